@@ -16,3 +16,9 @@ export const isPrefix = <E>(one: readonly E[], other: readonly E[], isSame?: Sam
 /** One of the logs is a prefix of the other. */
 export const agree = <E>(one: readonly E[], other: readonly E[], isSame?: Same<E>): boolean =>
   isPrefix(one, other, isSame) || isPrefix(other, one, isSame);
+
+/** Compares by the first number that differs, as elections compare logs: for example by the last epoch, and then by length. */
+export const isAtLeast = (one: readonly number[], other: readonly number[]): boolean => {
+  const shared = sharedLength(one, other);
+  return shared === other.length || one[shared] > other[shared];
+};

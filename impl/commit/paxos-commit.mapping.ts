@@ -1,5 +1,5 @@
-// The disks of the sites, for one transaction, seen as specs/commit/paxos-commit.ts. Leaders are not observed.
-import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit.ts";
+// The disks of the sites, for one transaction, seen as specs/commit/paxos-commit-faults.ts. Leaders are not observed.
+import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { type Ballot, first } from "../consensus/ballot.ts";
 import type { Words } from "../kit/core-of.ts";

@@ -1,7 +1,6 @@
 // Lamport's clock, vector clocks and hybrid clocks, and the mistakes that their properties exclude.
 import { instancesOf, mutant } from "../language/index.ts";
-import { eventsOf } from "./events.ts";
-import { logicalClocks } from "./logical-clocks.ts";
+import { eventsOf, logicalClocks } from "./logical-clocks.ts";
 
 export { logicalClocks };
 

@@ -1,6 +1,6 @@
 // Paxos Commit at small sizes, with and without crashes, and the mistakes that its properties exclude.
 import { instancesOf, mutant } from "../language/index.ts";
-import { paxosCommit } from "./paxos-commit.ts";
+import { paxosCommit } from "./paxos-commit-faults.ts";
 
 export { paxosCommit };
 

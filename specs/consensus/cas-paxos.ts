@@ -10,10 +10,10 @@
  *             need never be received. A node that refuses sends nothing (Conflict), since a proposer may begin again at any time.
  *             What a node says is on disk, so that a crash is a pause. A client that is told `unknown` does no more.
  */
-import { callOf, casHistory } from "../histories/cas-history.ts";
 import { casRegister } from "../histories/cas-register.ts";
 import { linearizable } from "../histories/consistency.ts";
 import { planOf } from "../histories/plan.ts";
+import { callOf, casHistory } from "../histories/register-history.ts";
 import type { Id, Read } from "../language/index.ts";
 import { boolean, ghost, ids, mapOf, oneOf, optional, range, record, sentMessages, spec } from "../language/index.ts";
 import { latestVotes, quorumsOf } from "../quorums.ts";

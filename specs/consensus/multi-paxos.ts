@@ -5,7 +5,7 @@
  * (phase 1), and then needs one round trip for each command (phase 2). It can propose in several slots before the first answer
  * arrives. So when a leader is lost, a slot may be empty before one in which there are votes. The next leader fills such a gap
  * with a no-op. Replicas execute what is chosen, slot by slot, and one that is behind catches up from another.
- * A command can also replace the acceptors (reconfiguration.ts).
+ * A command can also replace the acceptors. That takes effect some slots later, and no leader proposes further ahead.
  *
  * Source:     Lamport, "Paxos Made Simple", 2001, section 3; van Renesse and Altinbuken, "Paxos Made Moderately Complex", ACM
  *             Computing Surveys 47(3), 2015.
@@ -14,10 +14,9 @@
  *             up is one step. A client that asks again may have its command executed twice.
  */
 import type { Id, Read } from "../language/index.ts";
-import { ids, listOf, mapOf, optional, range, record, sentMessages, spec, when } from "../language/index.ts";
+import { ids, listOf, mapOf, oneOf, optional, range, record, sentMessages, spec, subsets, when } from "../language/index.ts";
 import { agree, isPrefix } from "../prefixes.ts";
 import { latestVotes } from "../quorums.ts";
-import { reconfiguration } from "./reconfiguration.ts";
 
 export interface MultiPaxos {
   readonly acceptors: number;
@@ -36,8 +35,6 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
   const Slot = range(1, slots);
   const Ballot = range(0, ballots - 1);
   const BallotOrNone = range(-1, ballots - 1);
-  const [replacement] = Command.values;
-  const { Members, Quorums, slotsThatMatterTo } = reconfiguration(Acceptor, Slot, replacedAfter);
   /** What can stand in a slot. Null is the no-op. */
   const Entry = optional(Command);
 
@@ -46,25 +43,25 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
     /** The acceptor's latest vote in one slot. A promise is one for every slot, all sent together. */
     "1b": { bal: Ballot, acc: Acceptor, slot: Slot, mbal: BallotOrNone, cmd: Entry },
     /** The leader counts the votes of those members whom it takes to decide about the slot. */
-    "2a": { bal: Ballot, slot: Slot, cmd: Entry, members: Members },
+    "2a": { bal: Ballot, slot: Slot, cmd: Entry, members: oneOf("first", "second") },
     "2b": { bal: Ballot, acc: Acceptor, slot: Slot, cmd: Entry },
   });
 
-  const Disk = record({
-    /** The greatest ballot that it has taken part in, in whichever slot. */
-    maxBal: BallotOrNone,
-    /** Of each slot the latest vote. */
-    vote: mapOf(Slot, record({ bal: BallotOrNone, cmd: Entry })),
-  });
   const state = {
-    acceptor: mapOf(Acceptor, Disk),
+    /** The greatest ballot that an acceptor has taken part in, in whichever slot; and of each slot its latest vote. */
+    acceptor: mapOf(Acceptor, record({ maxBal: BallotOrNone, vote: mapOf(Slot, record({ bal: BallotOrNone, cmd: Entry })) })),
     /** What each replica has executed. */
     replica: mapOf(Replica, record({ log: listOf(Entry, { atMost: slots }) })),
     messages,
   };
   type State = Read<typeof state>;
   type Entry = Id<"command"> | null;
-  type Proposal = { bal: number; slot: number; cmd: Entry; members: keyof typeof Quorums };
+  type Proposal = { bal: number; slot: number; cmd: Entry; members: "first" | "second" };
+
+  const majoritiesOf = (members: readonly Id<"acceptor">[]) =>
+    subsets(Acceptor).filter((some) => some.length * 2 > members.length && some.every((acc) => members.includes(acc)));
+  const split = replacedAfter === undefined ? acceptors : acceptors / 2;
+  const Quorums = { first: majoritiesOf(Acceptor.values.slice(0, split)), second: majoritiesOf(Acceptor.values.slice(split)) };
 
   const isAccepted = (s: State, { bal, slot, cmd, members }: Proposal) =>
     Quorums[members].some((quorum) => quorum.every((acc) => s.messages.has({ type: "2b", bal, acc, slot, cmd })));
@@ -72,8 +69,10 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
     s.messages.where({ type: "2a", slot, cmd }).some((m) => isAccepted(s, m));
   const chosenIn = (s: State, slot: number) => Entry.filter((cmd) => isChosen(s, slot, cmd));
 
+  /** The slots whose commands decide who decides about this one. */
+  const slotsThatMatterTo = (slot: number) => Slot.filter((earlier) => earlier + (replacedAfter ?? slots) <= slot);
   const membersFor = (s: State, slot: number) =>
-    slotsThatMatterTo(slot).some((earlier) => isChosen(s, earlier, replacement)) ? "second" : "first";
+    slotsThatMatterTo(slot).some((earlier) => isChosen(s, earlier, Command.values[0])) ? "second" : "first";
 
   /** What a quorum has reported to the leader of a ballot; nothing if not all of it has. */
   const reportsOf = (s: State, bal: number, quorum: readonly Id<"acceptor">[]) => {

@@ -1,6 +1,6 @@
 // Three servers: with a view server that replaces them without need, with crashes, and with a single view server that crashes.
 import { instancesOf, mutant } from "../language/index.ts";
-import { primaryBackup } from "./primary-backup.ts";
+import { primaryBackup } from "./primary-backup-faults.ts";
 
 export { primaryBackup };
 

@@ -1,6 +1,5 @@
 /**
- * Primary-backup replication: a primary answers the clients, a backup copies what it does, and a view server assigns the
- * roles.
+ * Primary-backup replication: a primary answers the clients, a backup copies what it does, and a view server assigns the roles.
  *
  * The view server numbers its views. If the primary fails, the next view promotes the backup, and makes a spare server the
  * new backup. The primary of a new view copies its state to the backup, and then acknowledges the view. The view server
@@ -10,26 +9,77 @@
  *
  * Source:     Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach", in Mullender (ed.), "Distributed
  *             Systems", 2nd edition, 1993.
- * Simplified: A request and its reply are one step. A crashed server stays down. The view server is one state machine, which
- *             is available while a majority of its replicas is up. That is what running it on Raft achieves.
+ * Simplified: A request and its reply are one step. The view server may suspect anybody, so a crashed server is one that takes
+ *             no more steps. primary-backup-faults.ts adds crashes, and shows when clients are still answered.
  */
-import { linearizable } from "../histories/consistency.ts";
-import { leadsTo, spec, when } from "../language/index.ts";
-import { type PrimaryBackup, primaryBackupState } from "./primary-backup-state.ts";
+import { planOf } from "../histories/plan.ts";
+import { registerClients } from "../histories/register-clients.ts";
+import type { Id, Seen, Write } from "../language/index.ts";
+import { boolean, ids, listOf, mapOf, oneOf, optional, range, record, SpecError, spec, variants } from "../language/index.ts";
 
-export const primaryBackup = (constants: PrimaryBackup) => {
-  const { views, exact = false, faults = 0, viewFaults = 0 } = constants;
-  const model = primaryBackupState(constants);
-  const { state, Server, Spare, Operation, viewOf, isPrimary, backupAnswers, serves, hasViewServer, somePending, nonePending } =
-    model;
-  const [, second] = Server.values;
+export interface PlainPrimaryBackup {
+  readonly servers: number;
+  /** The operations of each client, in order. */
+  readonly clients: readonly (readonly ("write" | "read")[])[];
+  readonly views: number;
+}
+
+export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBackup) => {
+  if (!(servers >= 2)) throw new SpecError(`servers: expected a primary and a backup at least, got ${servers}`);
+  const plan = planOf(clients);
+  const { Operation, kindOf, before } = plan;
+  const register = registerClients(plan, optional(Operation), null);
+  const Server = ids("server", servers);
+  const [first, second] = Server.values;
+  const Spare = optional(Server);
+  const View = variants({ View: { number: range(0, views), primary: Spare, backup: Spare } });
+
+  const Copy = record({
+    /** The latest view that it knows. */
+    view: View,
+    /** Of a primary: its backup, if it has one, has the state. */
+    isReady: boolean,
+    /** The operations that it has accepted, in order. They are its state. */
+    log: listOf(Operation, { atMost: Operation.size }),
+    /** Of a primary: the operation that its backup has accepted. */
+    accepted: optional(Operation),
+  });
+  const state = {
+    /** The current view, and whether its primary has acknowledged it. */
+    viewServer: record({ view: View, isAcknowledged: boolean }),
+    server: mapOf(Server, Copy),
+    operation: mapOf(Operation, oneOf("waiting", "pending", "done")),
+    ...register.state,
+  };
+  type State = Seen<typeof state>;
+  type S = Id<"server">;
+
+  const viewOf = (number: number, primary: S | null, backup: S | null) => ({ type: "View", number, primary, backup }) as const;
+  const firstViewOf = (p: S) => (p === first || p === second ? viewOf(1, first, second) : viewOf(0, null, null));
+  const isPrimary = (s: State, p: S) => s.server[p].view.primary === p;
+  /** The backup of this primary is in the same view. */
+  const backupAnswers = ({ server }: State, p: S) =>
+    server[p].view.backup !== null && server[server[p].view.backup].view.number === server[p].view.number;
+  /** The server can answer a client now. */
+  const serves = (s: State, p: S) =>
+    isPrimary(s, p) && s.server[p].isReady && (s.server[p].view.backup === null || backupAnswers(s, p));
+
+  const enter = (s: Write<typeof state>, p: S, view: ReturnType<typeof viewOf>) => {
+    s.server[p].view = view;
+    s.server[p].isReady = view.primary === p && view.backup === null;
+    s.server[p].accepted = null;
+  };
 
   return spec({
     name: "primary-backup",
-
     state,
 
-    init: model.init,
+    init: {
+      viewServer: { view: firstViewOf(first), isAcknowledged: true },
+      server: (p) => ({ view: firstViewOf(p), isReady: p === first, log: [], accepted: null }),
+      operation: "waiting",
+      ...register.init,
+    },
 
     actions: {
       // Views.
@@ -38,15 +88,11 @@ export const primaryBackup = (constants: PrimaryBackup) => {
       changeView: {
         params: { primary: Server, backup: Spare },
         guard: {
-          running: hasViewServer,
           acknowledged: (s) => s.viewServer.isAcknowledged,
-          differs: (s, { primary, backup }) => {
-            const { view } = s.viewServer;
-            return view.number < views && backup !== primary && (view.primary !== primary || view.backup !== backup);
-          },
+          differs: ({ viewServer: { view } }, { primary, backup }) =>
+            view.number < views && backup !== primary && (view.primary !== primary || view.backup !== backup),
           /** Only the primary and the backup have the state. */
           hasState: (s, { primary }) => [s.viewServer.view.primary, s.viewServer.view.backup].includes(primary),
-          needed: (s, { primary, backup }) => !exact || model.isRepair(s, primary, backup),
         },
         effect: (s, { primary, backup }) => {
           s.viewServer.view = viewOf(s.viewServer.view.number + 1, primary, backup);
@@ -59,15 +105,10 @@ export const primaryBackup = (constants: PrimaryBackup) => {
         params: { p: Server },
         by: "p",
         guard: {
-          running: (s, { p }) => s.server[p].up && hasViewServer(s),
           later: (s, { p }) => s.viewServer.view.number > s.server[p].view.number,
           notBackup: (s, { p }) => s.viewServer.view.backup !== p,
         },
-        effect: (s, { p }) => {
-          s.server[p].view = s.viewServer.view;
-          s.server[p].isReady = s.viewServer.view.primary === p && s.viewServer.view.backup === null;
-          s.server[p].accepted = null;
-        },
+        effect: (s, { p }) => enter(s, p, s.viewServer.view),
       },
 
       giveState: {
@@ -75,13 +116,11 @@ export const primaryBackup = (constants: PrimaryBackup) => {
         by: "p",
         guard: {
           primary: (s, { p, backup }) => isPrimary(s, p) && s.server[p].view.backup === backup && !s.server[p].isReady,
-          newer: (s, { p, backup }) => s.server[backup].up && s.server[backup].view.number < s.server[p].view.number,
+          newer: (s, { p, backup }) => s.server[backup].view.number < s.server[p].view.number,
         },
         effect: (s, { p, backup }) => {
-          s.server[backup].view = s.server[p].view;
+          enter(s, backup, s.server[p].view);
           s.server[backup].log = [...s.server[p].log];
-          s.server[backup].isReady = false;
-          s.server[backup].accepted = null;
           s.server[p].isReady = true;
         },
       },
@@ -90,7 +129,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
         params: { p: Server },
         by: "p",
         guard: {
-          unacknowledged: (s) => !s.viewServer.isAcknowledged && hasViewServer(s),
+          unacknowledged: (s) => !s.viewServer.isAcknowledged,
           current: (s, { p }) => isPrimary(s, p) && s.server[p].view.number === s.viewServer.view.number,
           ready: (s, { p }) => s.server[p].isReady,
         },
@@ -104,8 +143,11 @@ export const primaryBackup = (constants: PrimaryBackup) => {
       invoke: {
         environment: true,
         params: { op: Operation },
-        guard: (s, { op }) => model.isNext(s, op),
-        effect: (s, { op }) => model.invoke(s, op),
+        guard: (s, { op }) => s.operation[op] === "waiting" && before(op).every((other) => s.operation[other] === "done"),
+        effect: (s, { op }) => {
+          s.operation[op] = "pending";
+          register.invoke(s, op, op);
+        },
       },
 
       /** The primary forwards an operation, and its backup accepts it. */
@@ -124,7 +166,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
         },
       },
 
-      /** The primary executes what its backup has accepted, and answers the client. */
+      /** The primary executes what its backup has accepted, and answers. A read returns the last write before it in the log. */
       answer: {
         params: { p: Server, op: Operation },
         by: "p",
@@ -134,32 +176,11 @@ export const primaryBackup = (constants: PrimaryBackup) => {
           accepted: (s, { p, op }) => s.server[p].view.backup === null || s.server[p].accepted === op,
         },
         effect: (s, { p, op }) => {
-          if (!s.server[p].log.includes(op)) s.server[p].log.push(op);
+          const { log } = s.server[p];
+          if (!log.includes(op)) log.push(op);
           s.server[p].accepted = null;
-          model.respond(s, op, s.server[p].log);
-        },
-      },
-
-      // Faults.
-
-      crash: {
-        when: faults > 0,
-        environment: true,
-        params: { p: Server },
-        guard: (s, { p }) => s.faultsLeft > 0 && s.server[p].up,
-        effect: (s, { p }) => {
-          s.server[p].up = false;
-          s.faultsLeft--;
-        },
-      },
-
-      crashViewServer: {
-        when: viewFaults > 0,
-        environment: true,
-        guard: (s) => s.viewFaultsLeft > 0,
-        effect: (s) => {
-          s.viewServer.replicasUp--;
-          s.viewFaultsLeft--;
+          s.operation[op] = "done";
+          register.respond(s, op, log.slice(0, log.indexOf(op)).findLast((other) => kindOf(other) === "write") ?? null);
         },
       },
     },
@@ -169,31 +190,11 @@ export const primaryBackup = (constants: PrimaryBackup) => {
 
     invariants: {
       /** The clients cannot tell the servers from a single register. */
-      singleCopy: (s) => linearizable(model.operations(s), model.object),
+      singleCopy: register.linearizable,
 
       onePrimaryServes: (s) => Server.count((p) => serves(s, p)) <= 1,
     },
 
-    steps: {
-      /** A view is replaced only after its primary knows it and its backup has the state. */
-      viewWaits: (before, after) => {
-        const { number, primary, backup } = before.viewServer.view;
-        const knows = (p: typeof primary) => p === null || before.server[p].view.number >= number;
-        return after.viewServer.view.number === number || (knows(primary) && knows(backup));
-      },
-    },
-
-    fairness: { changeView: "weak", learnView: "weak", giveState: "weak", forward: "weak", answer: "weak" },
-
-    liveness: {
-      answered: when(exact, leadsTo(somePending, nonePending)),
-    },
-
-    witnesses: {
-      allAnswered: (s) => Operation.every((op) => s.operation[op] === "done"),
-
-      /** The first backup serves as the primary, with the earlier operations. */
-      promoted: (s) => s.server[second].view.primary === second && s.server[second].log.length > 1 && serves(s, second),
-    },
+    witnesses: { allAnswered: (s) => Operation.every((op) => s.operation[op] === "done") },
   });
 };

@@ -1,6 +1,6 @@
 // Zab with three servers, whose leaders follow one another, and the mistakes that its properties exclude.
 import { instancesOf, mutant } from "../language/index.ts";
-import { zab } from "./zab.ts";
+import { zab } from "./zab-recovery.ts";
 
 export { zab };
 

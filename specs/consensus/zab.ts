@@ -3,7 +3,7 @@
  *
  * Each leader has an epoch, which has three phases. Discovery: a majority promises to follow no older leader, and says how
  * recent its histories are; only a server whose own history is as recent can go on to lead. Synchronization: the others take over
- * that history, and write it to disk before the new epoch. Broadcast: once a majority has done so, the leader proposes
+ * that history, and write it to disk with the new epoch. Broadcast: once a majority has done so, the leader proposes
  * transactions, numbered without gaps. Each is committed when a majority has it on disk.
  *
  * Source:     Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011. The epochs
@@ -11,11 +11,11 @@
  *             the leader keeps its own history; in the paper it takes over the most recent one of a majority.
  * Simplified: The election gives each epoch one leader. Messages are never lost, but need never be received. A server's state is
  *             what it has on disk, so that a crash is a pause. Servers count acknowledgements themselves, and need no commit
- *             message. A transaction is named by its epoch and its number (its zxid).
+ *             message. A transaction is named by its epoch and its number (its zxid). zab-recovery.ts splits the write to disk.
  */
-import { type Id, ids, mapOf, type Read, record, sentMessages, spec } from "../language/index.ts";
+import { type Id, ids, listOf, mapOf, type Read, range, record, sentMessages, spec } from "../language/index.ts";
+import { agree, isAtLeast, isPrefix } from "../prefixes.ts";
 import { quorumsOf } from "../quorums.ts";
-import { areEqual, areInLine, carriesOn, contains, countIn, isGapless, isNotAheadOf, lastOf, typesFor } from "./zxids.ts";
 
 export interface Zab {
   readonly servers: number;
@@ -23,9 +23,21 @@ export interface Zab {
   readonly proposals: readonly number[];
 }
 
-export const zab = ({ servers, proposals }: Zab) => {
+type Zxid = { readonly epoch: number; readonly number: number };
+export const isSame = (one: Zxid, other: Zxid) => one.epoch === other.epoch && one.number === other.number;
+const lastOf = (history: readonly Zxid[]): Zxid => history.at(-1) ?? { epoch: 0, number: 0 };
+/** Epochs increase, and the numbers of each count up from 1. */
+const isNext = (last: Zxid, { epoch, number }: Zxid) =>
+  last.epoch === epoch ? number === last.number + 1 : last.epoch < epoch && number === 1;
+
+export const plainZab = ({ servers, proposals }: Zab) => {
   const Server = ids("server", servers);
-  const { Epoch, NewEpoch, Counter, Last, History } = typesFor(proposals);
+  const Epoch = range(0, proposals.length - 1);
+  const NewEpoch = range(1, proposals.length - 1);
+  const Counter = range(1, Math.max(...proposals));
+  /** The last zxid of a history. That of the empty one has the number 0. */
+  const Last = record({ epoch: Epoch, number: range(0, Counter.size) });
+  const History = listOf(record({ epoch: Epoch, number: Counter }), { atMost: proposals.reduce((sum, each) => sum + each) });
   const { byQuorum } = quorumsOf(Server);
 
   const messages = sentMessages({
@@ -51,15 +63,18 @@ export const zab = ({ servers, proposals }: Zab) => {
   type Receipt = { server: Id<"server">; m: { epoch: number } };
 
   const follows = (s: State, { server, m }: Receipt) => s.server[server].acceptedEpoch === m.epoch;
-  const isNew = (s: State, { server, m }: Receipt) => s.server[server].currentEpoch < m.epoch;
   const isEstablished = (s: State, epoch: number) =>
     epoch === 0 || byQuorum((from) => s.messages.has({ type: "AckLeader", epoch, from }));
+  /** A server is as recent as another reports to be: by the epoch of its latest leader, and then by its last zxid. */
+  const isAsRecent = ({ currentEpoch, history }: State["server"][Id<"server">], m: { currentEpoch: number; last: Zxid }) =>
+    isAtLeast([currentEpoch, lastOf(history).epoch, lastOf(history).number], [m.currentEpoch, m.last.epoch, m.last.number]);
 
   /** The leader of the epoch has committed the transaction: one of its own, or one that it has taken over. */
-  const isCommitted = (s: State, epoch: number, txn: { epoch: number; number: number }) =>
+  const isCommitted = (s: State, epoch: number, txn: Zxid) =>
     txn.epoch === epoch
       ? byQuorum((from) => s.messages.has({ type: "Ack", ...txn, from }))
-      : isEstablished(s, epoch) && s.messages.where({ type: "NewLeader", epoch }).some(({ history }) => contains(history, txn));
+      : isEstablished(s, epoch) &&
+        s.messages.where({ type: "NewLeader", epoch }).some((m) => m.history.some((t) => isSame(t, txn)));
 
   return spec({
     name: "zab",
@@ -101,27 +116,21 @@ export const zab = ({ servers, proposals }: Zab) => {
           follows: (s, { m }) => s.server[m.leader].acceptedEpoch === m.epoch,
           once: (s, { m }) => s.messages.where({ type: "NewLeader", epoch: m.epoch }).length === 0,
           mostRecent: (s, { m: { epoch, leader } }) =>
-            byQuorum((from) => s.messages.where({ type: "AckEpoch", epoch, from }).some(isNotAheadOf(s.server[leader]))),
+            byQuorum((from) =>
+              s.messages.where({ type: "AckEpoch", epoch, from }).some((m) => isAsRecent(s.server[leader], m)),
+            ),
         },
         effect: (s, { m }) => s.messages.add({ type: "NewLeader", epoch: m.epoch, history: s.server[m.leader].history }),
       },
 
-      // Synchronization, which writes to disk twice.
+      // Synchronization.
 
-      writeHistory: {
+      ackLeader: {
         params: { server: Server, m: messages.any("NewLeader") },
         by: "server",
-        guard: { follows, isNew, differs: (s, { server, m }) => !areEqual(m.history, s.server[server].history) },
+        guard: { follows, isNew: (s, { server, m }) => s.server[server].currentEpoch < m.epoch },
         effect: (s, { server, m }) => {
           s.server[server].history = [...m.history];
-        },
-      },
-
-      writeEpoch: {
-        params: { server: Server, m: messages.any("NewLeader") },
-        by: "server",
-        guard: { follows, isNew, hasHistory: (s, { server, m }) => areEqual(m.history, s.server[server].history) },
-        effect: (s, { server, m }) => {
           s.server[server].currentEpoch = m.epoch;
           s.messages.add({ type: "AckLeader", epoch: m.epoch, from: server });
         },
@@ -145,7 +154,8 @@ export const zab = ({ servers, proposals }: Zab) => {
         by: "server",
         guard: {
           follows: (s, { server, m }) => follows(s, { server, m }) && s.server[server].currentEpoch === m.epoch,
-          inOrder: (s, { server, m }) => countIn(s.server[server].history, m.epoch) === m.number - 1,
+          inOrder: (s, { server, m }) =>
+            s.server[server].history.filter((txn) => txn.epoch === m.epoch).length === m.number - 1,
         },
         effect: (s, { server, m }) => {
           s.server[server].history.push({ epoch: m.epoch, number: m.number });
@@ -169,31 +179,20 @@ export const zab = ({ servers, proposals }: Zab) => {
 
     invariants: {
       /** Agreement and total order: of two servers one has delivered what the other has, and perhaps more. */
-      totalOrder: (s) => Server.every((a) => Server.every((b) => areInLine(s.server[a].delivered, s.server[b].delivered))),
+      totalOrder: (s) => Server.every((a) => Server.every((b) => agree(s.server[a].delivered, s.server[b].delivered, isSame))),
 
       /** Of each leader everything is delivered up to some number, and nothing of it after something of the next leader. */
-      primaryOrder: (s) => Server.every((one) => isGapless(s.server[one].delivered)),
+      primaryOrder: (s) =>
+        Server.every((one) => s.server[one].delivered.every((txn, i, all) => isNext(lastOf(all.slice(0, i)), txn))),
 
       /** Primary integrity: a leader has all that was delivered before it begins to broadcast. */
       leaderHasDelivered: (s) =>
-        s.messages
-          .where({ type: "NewLeader" })
-          .every((m) => !isEstablished(s, m.epoch) || Server.every((one) => carriesOn(m, s.server[one].delivered))),
+        s.messages.where({ type: "NewLeader" }).every(({ epoch, history }) => {
+          const older = (one: Id<"server">) => s.server[one].delivered.filter((txn) => txn.epoch < epoch);
+          return !isEstablished(s, epoch) || Server.every((one) => isPrefix(older(one), history, isSame));
+        }),
     },
 
-    witnesses: {
-      everyoneDelivers: (s) => Server.every((one) => s.server[one].delivered.length > 0),
-
-      /** A transaction of the old leader that only a minority had is delivered by the new one. */
-      takenOver: (s) =>
-        s.messages.where({ type: "Ack", epoch: 0 }).length === 1 && Server.some((one) => s.server[one].delivered.length > 0),
-
-      /** It may just as well get lost, since nobody has been told of it. */
-      dropped: (s) =>
-        s.messages.has({ type: "NewLeader", epoch: 1, history: [] }) &&
-        isEstablished(s, 1) &&
-        Server.every((one) => s.server[one].history.length === 0) &&
-        s.messages.where({ type: "Ack", epoch: 0 }).length > 0,
-    },
+    witnesses: { everyoneDelivers: (s) => Server.every((one) => s.server[one].delivered.length > 0) },
   });
 };

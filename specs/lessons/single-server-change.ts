@@ -29,6 +29,7 @@ import {
   subsets,
   tuple,
 } from "../language/index.ts";
+import { isAtLeast } from "../prefixes.ts";
 
 export interface SingleServerChange {
   readonly fixed: boolean;
@@ -66,7 +67,7 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
   const majority = (s: Visible, i: S) => (removedAt(s, i) === null ? 3 : 2);
   const lastTerm = (log: readonly Entry[]) => log.at(-1)?.[0] ?? 0;
   const isUpToDate = (log: readonly Entry[], other: readonly Entry[]) =>
-    lastTerm(log) > lastTerm(other) || (lastTerm(log) === lastTerm(other) && log.length >= other.length);
+    isAtLeast([lastTerm(log), log.length], [lastTerm(other), other.length]);
   const hasAll = (s: State, i: S) =>
     s.history.committed.every(([term, removed], k) => {
       const entry = s.server[i].log[k];

@@ -27,6 +27,7 @@ import {
   type Seen,
   spec,
 } from "../language/index.ts";
+import { isAtLeast } from "../prefixes.ts";
 
 export interface ZabEpoch {
   readonly fixed: boolean;
@@ -52,12 +53,8 @@ export const zabEpoch = ({ fixed, epochs }: ZabEpoch) => {
   type Visible = Seen<typeof state>;
 
   /** Compares the epochs, then the last transactions. */
-  const isAhead = (s: Visible, i: S, j: S) => {
-    const [one, other] = [s.server[i], s.server[j]];
-    const last = (one.log.at(-1) ?? 0) - (other.log.at(-1) ?? 0);
-    const hasMore = last > 0 || (last === 0 && one.log.length >= other.log.length);
-    return one.epoch > other.epoch || (one.epoch === other.epoch && hasMore);
-  };
+  const rankOf = ({ epoch, log }: Visible["server"][S]) => [epoch, log.at(-1) ?? 0, log.length];
+  const isAhead = (s: Visible, i: S, j: S) => isAtLeast(rankOf(s.server[i]), rankOf(s.server[j]));
   const hasAll = (s: Visible, j: S) =>
     s.leader !== null && s.following[j] === "synced" && s.server[j].log.length === s.server[s.leader].log.length;
   const [first, second] = fixed ? (["history", "epoch"] as const) : (["epoch", "history"] as const);

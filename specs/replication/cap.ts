@@ -10,23 +10,9 @@
  * Simplified: While the network is up, a site forwards an operation, or updates the other's copy, in one step. There is one
  *             value to be written, so that copies need no version.
  */
-import { linearizable } from "../histories/consistency.ts";
 import { planOf } from "../histories/plan.ts";
-import { register } from "../histories/register.ts";
-import { registerHistory } from "../histories/register-history.ts";
-import {
-  boolean,
-  eventuallyAlways,
-  ghost,
-  type Id,
-  ids,
-  mapOf,
-  oneOf,
-  type Read,
-  record,
-  spec,
-  when,
-} from "../language/index.ts";
+import { registerClients } from "../histories/register-clients.ts";
+import { boolean, eventuallyAlways, type Id, ids, mapOf, oneOf, type Read, record, spec, when } from "../language/index.ts";
 
 export interface Cap {
   readonly design: "leader only" | "any replica";
@@ -40,20 +26,21 @@ export interface Cap {
 
 export const cap = (constants: Cap) => {
   const leaderOnly = constants.design === "leader only";
-  const { Client, Operation, clientOf, kindOf, before } = planOf(constants.clients);
+  const plan = planOf(constants.clients);
+  const { Client, Operation, clientOf, kindOf, before } = plan;
   const Site = ids("site", constants.clients.length);
   const [leader] = Site.values;
   const Value = oneOf("old", "new");
   /** The site that a client can reach. */
   const siteOf = (op: Id<"operation">) => Site.values[Client.values.indexOf(clientOf(op))];
 
-  const observed = registerHistory({ of: Operation, by: Client, value: Value });
+  const clients = registerClients(plan, Value, "old");
 
   const state = {
     site: mapOf(Site, record({ value: Value })),
     connected: boolean,
     operation: mapOf(Operation, record({ phase: oneOf("waiting", "asked", "answered") })),
-    history: ghost({ observed: observed.type }),
+    ...clients.state,
   };
   type State = Read<typeof state>;
 
@@ -68,7 +55,7 @@ export const cap = (constants: Cap) => {
       site: { value: "old" },
       connected: true,
       operation: { phase: "waiting" },
-      history: { observed: observed.empty },
+      ...clients.init,
     },
 
     actions: {
@@ -77,8 +64,7 @@ export const cap = (constants: Cap) => {
         guard: (s, { op }) => s.operation[op].phase === "waiting" && before(op).every((other) => isAnswered(s, other)),
         effect: (s, { op }) => {
           s.operation[op].phase = "asked";
-          const isWrite = kindOf(op) === "write";
-          observed.invoke(s.history.observed, op, clientOf(op), isWrite ? { type: "Write", value: "new" } : { type: "Read" });
+          clients.invoke(s, op, "new");
         },
       },
 
@@ -95,10 +81,8 @@ export const cap = (constants: Cap) => {
           s.operation[op].phase = "answered";
           if (kindOf(op) === "write") {
             for (const site of Site) if (s.connected || site === from) s.site[site].value = "new";
-            observed.respond(s.history.observed, op, { type: "Written" });
-          } else {
-            observed.respond(s.history.observed, op, { type: "Value", value: s.site[from].value });
           }
+          clients.respond(s, op, s.site[from].value);
         },
       },
 
@@ -124,9 +108,7 @@ export const cap = (constants: Cap) => {
     },
 
     invariants: {
-      linearizable: when(constants.promises !== "available", (s) =>
-        linearizable(observed.operations(s.history.observed), register<"old" | "new">("old")),
-      ),
+      linearizable: when(constants.promises !== "available", clients.linearizable),
     },
 
     // A site answers at last if it could again and again. The network need never recover.

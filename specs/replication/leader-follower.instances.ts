@@ -1,6 +1,6 @@
 // The three modes, each with as many crashes as it survives, and with one more; and the mistakes that the properties exclude.
 import { instancesOf, mutant } from "../language/index.ts";
-import { leaderFollower } from "./leader-follower.ts";
+import { leaderFollower } from "./high-water-mark.ts";
 
 export { leaderFollower };
 

@@ -12,17 +12,17 @@
  *
  * Source:     Kleppmann, "Designing Data-Intensive Applications", 2017, chapter 5, for the three modes; Apache Kafka, KIP-101,
  *             "Alter Replication Protocol to use Leader Epoch rather than High Watermark for Truncation", 2017, for epochs and
- *             for what went wrong before them (`truncation`).
+ *             for what went wrong before them (high-water-mark.ts).
  * Simplified: A service that does not fail detects a crash and appoints the next leader; the spec of raft does without one. A
  *             follower's request, the leader's answer and the follower's write to disk are one step, and the leader knows at once
  *             what a follower has stored. A crash keeps the log.
  */
 import { outagesOf } from "../faults.ts";
-import type { Read } from "../language/index.ts";
-import { boolean, eventuallyAlways, ids, implies, mapOf, optional, range, record, spec, when } from "../language/index.ts";
-import { epochLogs, holds, isAtLeast, match, shared } from "./epoch-logs.ts";
+import { boolean, ids, listOf, mapOf, optional, type Read, range, record, setOf, spec } from "../language/index.ts";
+import { eventuallyAlways, implies, when } from "../language/property.ts";
+import { isAtLeast, sharedLength } from "../prefixes.ts";
 
-export interface LeaderFollower {
+export interface PlainLeaderFollower {
   readonly mode: "synchronous" | "semi-synchronous" | "asynchronous";
   readonly replicas: number;
   readonly writes: number;
@@ -32,32 +32,37 @@ export interface LeaderFollower {
   readonly down: number;
   /** Only followers crash. */
   readonly leaderStays?: boolean;
-  /** How a follower finds the end of what it shares with the leader. Kafka used the high-water mark before version 0.11. */
-  readonly truncation?: "epoch" | "high-water mark";
 }
 
-export const leaderFollower = (constants: LeaderFollower) => {
-  const { leaderStays = false, truncation = "epoch" } = constants;
-  const byEpoch = truncation === "epoch";
+type Log = readonly { readonly epoch: number; readonly write: number }[];
+const holds = (log: Log, write: number) => log.some((entry) => entry.write === write);
+const rankOf = (log: Log) => [log.at(-1)?.epoch ?? 0, log.length];
+const match = (one: Log, other: Log) => {
+  const last = one.findLastIndex((entry, i) => i < other.length && entry.epoch === other[i].epoch);
+  return one.every((entry, i) => i > last || (entry.epoch === other[i].epoch && entry.write === other[i].write));
+};
+
+export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
+  const { leaderStays = false } = constants;
   const copiesNeeded = { synchronous: constants.replicas, "semi-synchronous": 2, asynchronous: 1 }[constants.mode];
   const Replica = ids("replica", constants.replicas);
-  const { Epoch, Write, Length, Log, client } = epochLogs(constants);
+  const Epoch = range(1, constants.epochs);
+  const Write = range(1, constants.writes);
 
   const Copy = record({
     up: boolean,
     /** On disk. */
-    log: Log,
+    log: listOf(record({ epoch: Epoch, write: Write }), { atMost: Write.size }),
     /** It has truncated its log since it began to follow this leader, and may copy. */
     following: boolean,
-    /** How much of the log is known to be stored by enough replicas. Truncation by epoch does not need it. */
-    highWaterMark: byEpoch ? range(0, 0) : Length,
   });
   const state = {
     replica: mapOf(Replica, Copy),
     /** Who leads, and since which epoch; nobody after a crash of the leader. */
     leader: optional(Replica),
     epoch: Epoch,
-    client,
+    /** The writes from 1 to `sent` were sent. */
+    client: record({ sent: range(0, Write.size), acknowledged: setOf(Write) }),
   };
   type State = Read<typeof state>;
 
@@ -71,7 +76,7 @@ export const leaderFollower = (constants: LeaderFollower) => {
     state,
 
     init: {
-      replica: { up: true, log: [], following: true, highWaterMark: 0 },
+      replica: { up: true, log: [], following: true },
       leader: Replica.values[0],
       epoch: 1,
       client: { sent: 0, acknowledged: [] },
@@ -97,10 +102,7 @@ export const leaderFollower = (constants: LeaderFollower) => {
           ofThisEpoch: (s, { write }) => leaderLog(s).some((entry) => entry.write === write && entry.epoch === s.epoch),
           stored: (s, { write }) => Replica.count((r) => holds(s.replica[r].log, write)) >= copiesNeeded,
         },
-        effect: (s, { write }) => {
-          s.client.acknowledged.add(write);
-          if (!byEpoch) s.replica[s.leader!].highWaterMark = s.replica[s.leader!].log.findIndex((e) => e.write === write) + 1;
-        },
+        effect: (s, { write }) => s.client.acknowledged.add(write),
       },
 
       // A follower truncates its log once, and then copies entry by entry.
@@ -110,25 +112,20 @@ export const leaderFollower = (constants: LeaderFollower) => {
         by: "r",
         guard: (s, { r }) => s.leader !== null && s.leader !== r && s.replica[r].up && !s.replica[r].following,
         effect: (s, { r }) => {
-          const { log, highWaterMark } = s.replica[r];
-          log.length = byEpoch ? shared(log, s.replica[s.leader!].log) : highWaterMark;
+          s.replica[r].log.length = sharedLength(s.replica[r].log, leaderLog(s), (a, b) => a.epoch === b.epoch);
           s.replica[r].following = true;
         },
       },
 
-      /** With the entry, or without one, the follower learns the leader's high-water mark. */
       followerCopies: {
         params: { r: Replica },
         by: "r",
         guard: {
           following: (s, { r }) => s.leader !== null && s.leader !== r && s.replica[r].up && s.replica[r].following,
-          behind: (s, { r }) =>
-            s.replica[r].log.length < leaderLog(s).length || s.replica[r].highWaterMark < s.replica[s.leader!].highWaterMark,
+          behind: (s, { r }) => s.replica[r].log.length < leaderLog(s).length,
         },
         effect: (s, { r }) => {
-          const { log, highWaterMark } = s.replica[s.leader!];
-          if (s.replica[r].log.length < log.length) s.replica[r].log.push(log[s.replica[r].log.length]);
-          s.replica[r].highWaterMark = Math.min(highWaterMark, s.replica[r].log.length);
+          s.replica[r].log.push(leaderLog(s)[s.replica[r].log.length]);
         },
       },
 
@@ -154,7 +151,8 @@ export const leaderFollower = (constants: LeaderFollower) => {
         guard: {
           leaderless: (s) => s.leader === null && s.epoch < constants.epochs,
           up,
-          mostAdvanced: (s, { r }) => Replica.every((q) => !s.replica[q].up || isAtLeast(s.replica[r].log, s.replica[q].log)),
+          mostAdvanced: (s, { r }) =>
+            Replica.every((q) => !s.replica[q].up || isAtLeast(rankOf(s.replica[r].log), rankOf(s.replica[q].log))),
         },
         effect: (s, { r }) => {
           s.leader = r;

@@ -1,7 +1,6 @@
 // Both rules, with and without concurrent writes; clocks that differ; two titles; and the mistakes that the properties exclude.
 import { instancesOf, mutant } from "../language/index.ts";
-import { latest } from "./conflict-rules.ts";
-import { multiLeader } from "./multi-leader.ts";
+import { latest, multiLeader } from "./multi-leader.ts";
 
 export { multiLeader };
 

@@ -1,6 +1,6 @@
 // A write-ahead log with one and two transactions, and mistakes that split or lose them.
 import { instancesOf, mutant } from "../language/index.ts";
-import { writeAheadLog } from "./write-ahead-log.ts";
+import { writeAheadLog } from "./log-truncation.ts";
 
 export { writeAheadLog };
 

@@ -5,17 +5,17 @@
  * Cells are changed in a cache. They reach the disk in any order, some before their transaction commits and some long after.
  * So each change is first recorded in a log, and a cell may be written to disk only after its record. A transaction is
  * committed when its commit record and all records before it are on disk. After a crash, recovery uses the log to undo
- * transactions that did not commit and to redo those that did. The log can be truncated when all cells are on disk.
+ * transactions that did not commit and to redo those that did. log-truncation.ts adds what a log needs to stay in use.
  *
  * Source:     Saltzer and Kaashoek, "Principles of Computer System Design", 2009, section 9.3, for the log and for recovery,
  *             which undoes losers backwards and then redoes winners forwards; Mohan et al., "ARIES", ACM TODS 17(1), 1992,
  *             section 1.1, for the write-ahead rule.
  * Simplified: Transactions run one at a time, as if under locks, and each writes its number to every cell. So all cells are
- *             equal if no transaction was split, and their value shows which one was last. Numbers are not reused. For
- *             the disk, and what a crash does to it, see cached-disk.ts.
+ *             equal if no transaction was split, and their value shows which one was last. Numbers are not reused. Records
+ *             reach the disk in any order. A torn record has a wrong checksum and counts as missing. At most one cell is torn.
  */
-import { boolean, ghost, listOf, oneOf, optional, type Read, range, setOf, spec, variants } from "../language/index.ts";
-import { cachedDisk } from "./cached-disk.ts";
+import type { Seen } from "../language/index.ts";
+import { ghost, listOf, mapOf, oneOf, optional, range, record, setOf, spec, variants } from "../language/index.ts";
 
 export interface WriteAheadLog {
   readonly cells: number;
@@ -24,41 +24,40 @@ export interface WriteAheadLog {
   readonly tears?: boolean;
 }
 
-export const writeAheadLog = ({ cells, transactions, tears = false }: WriteAheadLog) => {
+export const plainWriteAheadLog = ({ cells, transactions, tears = false }: WriteAheadLog) => {
   const Cell = range(1, cells);
   const Transaction = range(1, transactions);
   /** A cell holds the number of the transaction that wrote it. It starts at 0. */
   const Value = range(0, transactions);
   const records = transactions * (cells + 1);
   const Entry = variants({ Update: { by: Transaction, cell: Cell, old: optional(Value) }, Commit: { by: Transaction } });
-  const { isStable, isDirty, isClean, ...disk } = cachedDisk(Cell, Value, records);
+  const Position = range(0, records - 1);
 
   const state = {
-    cell: disk.cell,
+    /** Null means that a crash has torn the cell. */
+    cell: mapOf(Cell, record({ disk: optional(Value), cache: optional(Value) })),
     log: listOf(Entry, { atMost: records }),
-    stable: disk.stable,
+    /** The records of the log that are on disk. */
+    stable: setOf(Position),
     /** The latest transaction, and what the machine is doing. */
     transaction: Value,
     phase: oneOf("idle", "running", "committing", "undoing", "redoing"),
     /** The number of records that recovery still has to process in this pass. */
     left: range(0, records),
-    history: ghost({
-      /** The latest transaction that was reported as committed. */
-      acknowledged: Value,
-      /** The transactions whose client asked to commit. */
-      wanted: setOf(Transaction),
-      /** The machine has crashed during the current recovery. */
-      interrupted: boolean,
-    }),
+    /** The latest transaction that was reported as committed, and those whose client asked to commit. */
+    history: ghost({ acknowledged: Value, wanted: setOf(Transaction) }),
   };
-  type State = Omit<Read<typeof state>, "history">;
+  type State = Seen<typeof state>;
 
   const commits = (s: State, by: number) => s.log.some((entry) => entry.type === "Commit" && entry.by === by);
   const isUpdated = (s: State, cell: number) =>
     s.log.some((entry) => entry.type === "Update" && entry.by === s.transaction && entry.cell === cell);
+  const isDirty = (s: State, cell: number) => s.cell[cell].disk !== s.cell[cell].cache;
+  /** The log is read up to the first record that is not on disk. */
+  const readable = (s: State) => Position.values.find((position) => !s.stable.has(position)) ?? records;
   /** The write-ahead rule: the log is on disk up to the latest change of this cell. */
   const isRecorded = (s: State, cell: number) =>
-    isStable(s, s.log.findLastIndex((entry) => entry.type === "Update" && entry.cell === cell) + 1);
+    s.log.findLastIndex((e) => e.type === "Update" && e.cell === cell) < readable(s);
 
   return spec({
     name: "write-ahead-log",
@@ -66,11 +65,13 @@ export const writeAheadLog = ({ cells, transactions, tears = false }: WriteAhead
     state,
 
     init: {
-      ...disk.init,
+      cell: { disk: 0, cache: 0 },
+      log: [],
+      stable: [],
       transaction: 0,
       phase: "idle",
       left: 0,
-      history: { acknowledged: 0, wanted: [], interrupted: false },
+      history: { acknowledged: 0, wanted: [] },
     },
 
     actions: {
@@ -104,28 +105,28 @@ export const writeAheadLog = ({ cells, transactions, tears = false }: WriteAhead
 
       /** The client is told when the commit record and all records before it are on disk. */
       acknowledge: {
-        guard: { committing: (s) => s.phase === "committing", logged: (s) => isStable(s, s.log.length) },
+        guard: { committing: (s) => s.phase === "committing", logged: (s) => readable(s) === s.log.length },
         effect: (s) => {
           s.phase = "idle";
           s.history.acknowledged = s.transaction;
         },
       },
 
-      abort: {
-        guard: (s) => s.phase === "running",
-        effect: (s) => {
-          for (const e of s.log) if (e.type === "Update" && e.by === s.transaction) s.cell[e.cell].cache = e.old;
-          s.phase = "idle";
-        },
-      },
-
       // Records and cells reach the disk.
 
-      writeRecord: disk.writeRecord,
+      writeRecord: {
+        params: { position: Position },
+        guard: (s, { position }) => position < s.log.length && !s.stable.has(position),
+        effect: (s, { position }) => s.stable.add(position),
+      },
 
-      writeCell: { ...disk.writeCell, guard: { ...disk.writeCell.guard, recorded: (s, { c }) => isRecorded(s, c) } },
-
-      truncate: { guard: { idle: (s) => s.phase === "idle" && s.log.length > 0, clean: isClean }, effect: disk.clearLog },
+      writeCell: {
+        params: { c: Cell },
+        guard: { changed: (s, { c }) => isDirty(s, c), recorded: (s, { c }) => isRecorded(s, c) },
+        effect: (s, { c }) => {
+          s.cell[c].disk = s.cell[c].cache;
+        },
+      },
 
       // Recovery undoes transactions that did not commit, reading the log backwards. Then it redoes the others, forwards.
 
@@ -148,7 +149,6 @@ export const writeAheadLog = ({ cells, transactions, tears = false }: WriteAhead
         effect: (s) => {
           if (s.left === 0) {
             s.phase = "idle";
-            s.history.interrupted = false;
             return;
           }
           const entry = s.log[s.log.length - s.left];
@@ -159,14 +159,16 @@ export const writeAheadLog = ({ cells, transactions, tears = false }: WriteAhead
 
       // The environment.
 
-      /** A cell that was being written may be torn. Recovery starts from the beginning. */
+      /** The cache is lost, and a cell that was being written may be torn. Recovery starts from the beginning. */
       crash: {
         environment: true,
         params: { torn: optional(Cell) },
         guard: { beingWritten: (s, { torn }) => torn === null || (tears && isDirty(s, torn) && isRecorded(s, torn)) },
         effect: (s, { torn }) => {
-          disk.losePower(s, torn);
-          s.history.interrupted = s.phase === "undoing" || s.phase === "redoing";
+          if (torn !== null) s.cell[torn].disk = null;
+          for (const c of Cell) s.cell[c].cache = s.cell[c].disk;
+          s.log = s.log.slice(0, readable(s));
+          s.stable.assign(s.log.keys());
           s.phase = "undoing";
           s.left = s.log.length;
         },
@@ -190,9 +192,6 @@ export const writeAheadLog = ({ cells, transactions, tears = false }: WriteAhead
 
       /** A committed transaction is reported before any of its cells is on disk. */
       writtenLate: (s) => s.phase === "idle" && Cell.every((c) => (s.cell[c].disk ?? 0) < s.history.acknowledged),
-
-      /** A second recovery, after a crash during the first, changes a cell. */
-      recoversAgain: (s) => s.history.interrupted && s.phase === "redoing" && s.left === 0 && !isClean(s),
     },
 
     terminal: (s) => s.phase === "idle" && s.transaction === transactions,

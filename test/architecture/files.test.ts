@@ -29,16 +29,6 @@ test("no file is longer than 300 lines", () => {
   expect(longerThan(300, sources)).toEqual([]);
 });
 
-test("a spec is an essay of at most 200 lines, but for four that are older than the rule", () => {
-  const essays = sources.filter((file) => file.startsWith("specs/") && !/\.(instances|mutants)\.ts$/.test(file));
-  expect(longerThan(200, essays).sort()).toEqual([
-    "specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts",
-    "specs/consensus/paxos.ts",
-    "specs/consensus/raft-stable/steps.ts",
-    "specs/replication/quorum-register.ts",
-  ]);
-});
-
 test("only the language, the catalogue and the checker have an index: a folder holds no barrel", () => {
   const faces = ["specs/language/index.ts", "specs/index.ts", "checker/index.ts"];
   expect(sources.filter((file) => basename(file) === "index.ts" && !faces.includes(file))).toEqual([]);

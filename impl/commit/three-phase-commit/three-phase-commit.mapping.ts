@@ -1,5 +1,5 @@
 // The disks of the sites, for one transaction, seen as specs/commit/three-phase-commit/. There the first site has no vote of its own.
-import type { threePhaseCommit as specOf } from "../../../specs/commit/three-phase-commit/three-phase-commit.ts";
+import type { threePhaseCommit as specOf } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";

@@ -10,7 +10,7 @@
  *
  * Source:     Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the termination protocol as in Bernstein, Hadzilacos and Goodman,
  *             "Concurrency Control and Recovery in Database Systems", 1987, section 7.5.
- * Spec:       specs/commit/three-phase-commit/three-phase-commit.ts, with `lateVotes` and the same names.
+ * Spec:       specs/commit/three-phase-commit/three-phase-commit.ts, with the same names; `lateVotes` of non-blocking.ts.
  * Simplified: Outcomes are kept for ever.
  */
 import { dictionary } from "../../kit/fields.ts";

@@ -1,6 +1,6 @@
-// The servers' disks, the view server and what one client was told, seen as specs/consensus/primary-backup.ts.
+// The servers' disks, the view server and what one client was told, seen as specs/consensus/primary-backup-faults.ts.
 // The spec starts in view 1, of the first two nodes. A server that is down is one that takes no steps.
-import type { primaryBackup as primaryBackupSpec } from "../../../specs/consensus/primary-backup.ts";
+import type { primaryBackup as primaryBackupSpec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";

@@ -1,6 +1,6 @@
-// The disks of the nodes, before any snapshot, seen as specs/consensus/zab.ts. What they have delivered is not on disk.
+// The disks of the nodes, before any snapshot, seen as specs/consensus/zab-recovery.ts. What they have delivered is not on disk.
 // An epoch of the spec is a round, so this is for runs in which each round has one leader.
-import type { zab as specOf } from "../../../specs/consensus/zab.ts";
+import type { zab as specOf } from "../../../specs/consensus/zab-recovery.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";

@@ -6,7 +6,7 @@
  * A node that hears no leader asks the others for their votes. Only one whose history is as recent as those of a majority gets them.
  *
  * Source:     Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011.
- * Spec:       specs/consensus/zab.ts, with the same names. There the leader sends its whole history in one message.
+ * Spec:       specs/consensus/zab.ts and zab-recovery.ts, with the same names. There a whole history is one message.
  * Simplified: The members are fixed. Reads are transactions, too.
  */
 import { dictionary } from "../../kit/fields.ts";

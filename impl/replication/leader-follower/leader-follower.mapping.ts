@@ -1,8 +1,8 @@
-// The disks of the nodes and what clients were told, seen as specs/replication/leader-follower.ts while the first leader stays. The
+// The disks of the nodes and what clients were told, seen as specs/replication/high-water-mark.ts while the first leader stays. The
 // writes are numbered as in its log.
 
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
-import type { leaderFollower as specOf } from "../../../specs/replication/leader-follower.ts";
+import type { leaderFollower as specOf } from "../../../specs/replication/high-water-mark.ts";
 import { nameOf } from "../../consensus/raft/answers.ts";
 import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";

@@ -1,6 +1,6 @@
 // Three-Phase Commit with crashes, what happens to it under a partition, and the mistakes that its properties exclude.
 import { instancesOf, mutant } from "../../language/index.ts";
-import { threePhaseCommit } from "./three-phase-commit.ts";
+import { threePhaseCommit } from "./non-blocking.ts";
 
 export { threePhaseCommit };
 

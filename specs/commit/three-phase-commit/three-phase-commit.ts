@@ -5,196 +5,193 @@
  * commit. It first tells everybody that all can (pre-commit), and commits when everybody has acknowledged that. So no site
  * commits while another is still uncertain.
  *
- * If the coordinator crashes, the next site takes over and asks the others for their states (termination.ts). If any of them has
- * committed, all commit. If any has pre-committed, the new coordinator sends pre-commit again, and then commits. Otherwise all
- * abort.
+ * If the coordinator crashes, the next site takes over and asks the others for their states. If any has committed, all commit.
+ * If any has pre-committed, the new coordinator sends pre-commit again, and then commits. Otherwise all abort.
  *
  * Source:     Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the termination protocol as in Bernstein, Hadzilacos and
  *             Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section 7.5.
  * Simplified: Sites are fail-stop: they do not come back, and all others notice reliably that they have crashed. The sites
  *             coordinate in a fixed order, which takes the place of an election. Messages are never lost, but need never be
- *             received. The constants `partitions` and `alone` break these rules (broken-rules.ts).
+ *             received. non-blocking.ts shows why nobody waits, and what happens without these assumptions.
  */
-import { weakFor } from "../../fairness.ts";
-import { crashes, eventually, implies, instance, refinement, spec, when } from "../../language/index.ts";
-import { given } from "../given.ts";
-import { transactionCommit } from "../transaction-commit.ts";
-import { brokenRules } from "./broken-rules.ts";
-import { sitesOf, type ThreePhaseCommit } from "./sites.ts";
-import { termination } from "./termination.ts";
+import type { Id, Read, Write } from "../../language/index.ts";
+import { boolean, crashes, mapOf, oneOf, orderedIds, record, sentMessages, spec } from "../../language/index.ts";
 
-export const threePhaseCommit = (constants: ThreePhaseCommit) => {
-  const { partitions = false, alone = false, lateVotes = false, live = false } = constants;
-  const sites = sitesOf(constants);
-  const { Site, first, Participants, site, messages, state, init } = sites;
-  const { isDecided, isUndecided, isWorking, isCollecting, hasVoted, misses, everyOther, hears, obey } = sites;
-  const { everyone, someone, someUncertain, noneCommitted, allDecided } = sites;
-  const { decideAlone, partition } = brokenRules(sites);
-  const problem = instance(transactionCommit, { resourceManagers: constants.participants });
-  const { keys: ResourceManager } = problem.spec.state.rm;
-  const isAsked: typeof hears = lateVotes ? (s, { site }) => s.site[site].up && site !== first : hears;
+export const plainThreePhaseCommit = ({ participants }: { readonly participants: number }) => {
+  const Site = orderedIds("site", participants + 1);
+  const [first, ...Participants] = Site.values;
+  /** Who is uncertain has voted yes, and does not know how the others voted. */
+  const State = oneOf("working", "uncertain", "preCommitted", "committed", "aborted");
+  /** A site ignores coordinators before the latest that it has answered. It is `apart` beyond a partition; here there is none. */
+  const site = mapOf(Site, record({ up: boolean, state: State, coordinator: Site, apart: boolean }));
+
+  /** What has a field `by` goes from that coordinator to every other site. */
+  const messages = sentMessages({
+    CanCommit: { by: Site },
+    Vote: { from: Site, vote: oneOf("yes", "no") },
+    PreCommit: { by: Site },
+    Ack: { from: Site, to: Site },
+    DoCommit: { by: Site },
+    DoAbort: { by: Site },
+    /** The decision has arrived, and the coordinator may forget the transaction. */
+    Done: { from: Site },
+    StateRequest: { by: Site },
+    State: { from: Site, to: Site, state: State },
+  });
+
+  const state = { site, messages };
+  type S = Read<typeof state>;
+  type Site = Id<"site">;
+  type At = { site: Site };
+
+  const isUndecided = (s: S, { site }: At) => s.site[site].state !== "committed" && s.site[site].state !== "aborted";
+  const collecting = (s: S) => s.site[first].up && s.site[first].state === "working";
+  const hasVoted = (s: S, from: Site, vote: "yes" | "no") => s.messages.has({ type: "Vote", from, vote });
+  const isConnected = (s: S, one: Site, other: Site) => s.site[one].apart === s.site[other].apart;
+  const misses = (s: S, one: Site, other: Site) => !s.site[other].up || !isConnected(s, one, other);
+  const hears = (s: S, { site, m }: { site: Site; m: { by: Site } }) =>
+    s.site[site].up && site !== m.by && isConnected(s, site, m.by) && !Site.precedes(m.by, s.site[site].coordinator);
+  /** A coordinator waits for every site that it does not miss. */
+  const allAnswered = (s: S, type: "Ack" | "State", to: Site) =>
+    Site.every((from) => from === to || misses(s, to, from) || s.messages.where({ type, from, to }).length > 0);
+
+  /** A coordinator enters a state, and orders the others to follow. */
+  const stateAfter = { PreCommit: "preCommitted", DoCommit: "committed", DoAbort: "aborted" } as const;
+  type Order = keyof typeof stateAfter;
+  const order = (s: Write<typeof state>, by: Site, type: Order) => {
+    s.site[by].state = stateAfter[type];
+    s.messages.add({ type, by });
+  };
+
+  /** A site follows an order, and says so. */
+  const obeys = <T extends Order>(type: T) => ({
+    params: { site: Site, m: messages.any(type) },
+    by: "site" as const,
+    guard: { hears, isUndecided },
+    effect: (s: Write<typeof state>, { site, m }: At & { m: { by: Site } }) => {
+      s.site[site].state = stateAfter[type];
+      s.messages.add(type === "PreCommit" ? { type: "Ack", from: site, to: m.by } : { type: "Done", from: site });
+    },
+  });
+
+  /** After a yes the participant may not abort alone. */
+  const votes = (vote: "yes" | "no") => ({
+    params: { site: Site, m: messages.any("CanCommit") },
+    by: "site" as const,
+    guard: { hears, isWorking: (s: S, { site }: At) => s.site[site].state === "working" },
+    effect: (s: Write<typeof state>, { site }: At) => {
+      s.site[site].state = vote === "yes" ? "uncertain" : "aborted";
+      s.messages.add({ type: "Vote", from: site, vote });
+    },
+  });
+
+  /** The termination rule: a new coordinator gives one order, which depends on its own state and those reported to it. */
+  const knows = (s: S, site: Site, state: "preCommitted" | "committed") =>
+    s.site[site].state === state || s.messages.where({ type: "State", to: site, state }).length > 0;
+  const terminates = (type: Order, rule: Record<string, (s: S, at: At) => boolean>) => ({
+    params: { site: Site },
+    by: "site" as const,
+    guard: {
+      hasAllStates: (s: S, { site }: At) =>
+        s.site[site].up && s.messages.has({ type: "StateRequest", by: site }) && allAnswered(s, "State", site),
+      hasNotActed: (s: S, { site }: At) =>
+        !(Object.keys(stateAfter) as Order[]).some((type) => s.messages.has({ type, by: site })),
+      ...rule,
+    },
+    effect: (s: Write<typeof state>, { site }: At) => order(s, site, type),
+  });
 
   return spec({
     name: "three-phase-commit",
-
     state,
-
-    init,
+    init: { site: { up: true, state: "working", coordinator: first, apart: false }, messages: [] },
 
     actions: {
       // Phase one: can you commit?
-
       canCommit: {
-        guard: { collecting: isCollecting, once: (s) => !s.messages.has({ type: "CanCommit", by: first }) },
+        guard: { collecting, once: (s) => !s.messages.has({ type: "CanCommit", by: first }) },
         effect: (s) => s.messages.add({ type: "CanCommit", by: first }),
       },
+      voteYes: votes("yes"),
+      voteNo: votes("no"),
 
-      /** From here on the participant may not abort alone. */
-      voteYes: {
-        params: { site: Site, m: messages.any("CanCommit") },
-        by: "site",
-        guard: { hears: isAsked, isWorking },
-        effect: (s, { site }) => {
-          s.site[site].state = "uncertain";
-          s.messages.add({ type: "Vote", from: site, vote: "yes" });
-        },
-      },
-
-      voteNo: {
-        params: { site: Site, m: messages.any("CanCommit") },
-        by: "site",
-        guard: { hears: isAsked, isWorking },
-        effect: (s, { site }) => {
-          s.site[site].state = "aborted";
-          s.messages.add({ type: "Vote", from: site, vote: "no" });
-        },
-      },
-
-      // Phase two: all can.
-
+      // Phase two: all can. Or a participant has voted no, or crashed before it voted.
       preCommit: {
-        guard: { collecting: isCollecting, everyoneCan: (s) => Participants.every((from) => hasVoted(s, from, "yes")) },
-        effect: (s) => {
-          s.site[first].state = "preCommitted";
-          s.messages.add({ type: "PreCommit", by: first });
-        },
+        guard: { collecting, everyoneCan: (s) => Participants.every((from) => hasVoted(s, from, "yes")) },
+        effect: (s) => order(s, first, "PreCommit"),
       },
-
-      /** A participant has voted no, or crashed before it voted. */
       abort: {
         guard: {
-          collecting: isCollecting,
+          collecting,
           someoneCannot: (s) =>
-            Participants.some((from) => hasVoted(s, from, "no") || (misses(s, first, from) && !hasVoted(s, from, "yes"))),
+            Participants.some((p) => hasVoted(s, p, "no") || (misses(s, first, p) && !hasVoted(s, p, "yes"))),
         },
-        effect: (s) => {
-          s.site[first].state = "aborted";
-          s.messages.add({ type: "DoAbort", by: first });
-        },
+        effect: (s) => order(s, first, "DoAbort"),
       },
+      receivePreCommit: obeys("PreCommit"),
 
-      receivePreCommit: {
-        params: { site: Site, m: messages.any("PreCommit") },
-        by: "site",
-        guard: { hears, isUndecided },
-        effect: (s, { site, m }) => {
-          s.site[site].state = "preCommitted";
-          s.messages.add({ type: "Ack", from: site, to: m.by });
-        },
-      },
-
-      // Phase three: commit.
-
-      /** The coordinator, the first or a later one, does not wait for sites that have crashed. */
+      // Phase three: the coordinator, the first or a later one, commits.
       commit: {
         params: { site: Site },
         by: "site",
         guard: {
           preCommitted: (s, { site }) => s.site[site].up && s.site[site].state === "preCommitted",
-          everyoneKnows: (s, { site }) =>
-            s.messages.has({ type: "PreCommit", by: site }) &&
-            everyOther(s, site, (from) => s.messages.has({ type: "Ack", from, to: site })),
+          everyoneKnows: (s, { site }) => s.messages.has({ type: "PreCommit", by: site }) && allAnswered(s, "Ack", site),
+        },
+        effect: (s, { site }) => order(s, site, "DoCommit"),
+      },
+      receiveCommit: obeys("DoCommit"),
+      receiveAbort: obeys("DoAbort"),
+
+      // Termination: what those do who miss the coordinator.
+      takeOver: {
+        params: { site: Site },
+        by: "site",
+        guard: {
+          up: (s, { site }) => s.site[site].up,
+          missesAllBefore: (s, { site }) => site !== first && Site.every((p) => !Site.precedes(p, site) || misses(s, site, p)),
+          once: (s, { site }) => !s.messages.has({ type: "StateRequest", by: site }),
         },
         effect: (s, { site }) => {
-          s.site[site].state = "committed";
-          s.messages.add({ type: "DoCommit", by: site });
+          s.site[site].coordinator = site;
+          s.messages.add({ type: "StateRequest", by: site });
         },
       },
-
-      receiveCommit: {
-        params: { site: Site, m: messages.any("DoCommit") },
+      reportState: {
+        params: { site: Site, m: messages.any("StateRequest") },
         by: "site",
-        guard: { hears, isUndecided },
-        effect: (s, { site }) => obey(s, site, "committed"),
+        guard: { hears, once: (s, { site, m }) => s.site[site].coordinator !== m.by },
+        effect: (s, { site, m }) => {
+          s.site[site].coordinator = m.by;
+          s.messages.add({ type: "State", from: site, to: m.by, state: s.site[site].state });
+        },
       },
-
-      receiveAbort: {
-        params: { site: Site, m: messages.any("DoAbort") },
-        by: "site",
-        guard: { hears, isUndecided },
-        effect: (s, { site }) => obey(s, site, "aborted"),
-      },
-
-      // What those do who miss the coordinator.
-
-      ...given(!alone, () => termination(sites)),
-
-      decideAlone,
+      commitAsOthers: terminates("DoCommit", { someoneCommitted: (s, { site }) => knows(s, site, "committed") }),
+      /** Those that are uncertain must know that all can commit before anybody does: the new coordinator may crash, too. */
+      preCommitAgain: terminates("PreCommit", {
+        someonePreCommitted: (s, { site }) => knows(s, site, "preCommitted"),
+        nobodyCommitted: (s, { site }) => !knows(s, site, "committed"),
+      }),
+      abortAll: terminates("DoAbort", {
+        nobodyPreCommitted: (s, { site }) => !knows(s, site, "preCommitted") && !knows(s, site, "committed"),
+      }),
 
       // The environment.
-
       crash: crashes(site, ({ up }) => up, { up: false }),
-
-      partition,
     },
 
     invariants: {
       /** Atomicity: no site aborts where another commits, even one that has crashed since. */
-      consistent: (s) => !(someone(s, "aborted") && someone(s, "committed")),
-
-      /** What makes it non-blocking: while a site that is up is uncertain, nobody has committed, so that it may abort. */
-      uncertainMayAbort: when(!partitions && !alone, implies(someUncertain, noneCommitted)),
-    },
-
-    steps: {
-      decisionIsFinal: (before, after) =>
-        Site.every((one) => !isDecided(before, one) || after.site[one].state === before.site[one].state),
-    },
-
-    // Whoever can take a step of the protocol takes it at last.
-    fairness: {
-      canCommit: "weak",
-      preCommit: "weak",
-      abort: "weak",
-      ...weakFor(["site"], ["voteYes", "receivePreCommit", "commit", "receiveCommit", "receiveAbort"]),
-      ...given(!alone, () => weakFor(["site"], ["takeOver", "reportState", "commitAsOthers", "preCommitAgain", "abortAll"])),
-    },
-
-    liveness: {
-      /** Whoever crashes, and whenever: all others come to a decision. */
-      decides: when(live, eventually(allDecided)),
+      consistent: (s) =>
+        !(Site.some((p) => s.site[p].state === "aborted") && Site.some((p) => s.site[p].state === "committed")),
     },
 
     witnesses: {
-      everyoneCommits: (s) => everyone(s, "committed"),
-      everyoneAborts: (s) => everyone(s, "aborted"),
-
-      /** The first coordinator crashes before it commits, and the participants commit without it. */
-      commitsWithoutFirst: (s) =>
-        s.site[first].state === "preCommitted" && Participants.every((one) => s.site[one].state === "committed"),
+      everyoneCommits: (s) => Site.every((one) => s.site[one].state === "committed"),
+      everyoneAborts: (s) => Site.every((one) => s.site[one].state === "aborted"),
     },
 
     /** Everybody who is up has decided. A state in which somebody waits for ever would be a deadlock. */
-    terminal: allDecided,
-
-    refines: {
-      /** The participants go through the states that Transaction Commit allows them. The coordinator is not one of them. */
-      transactionCommit: refinement(problem, (s) => ({
-        rm: (rm) => {
-          const { state } = s.site[Participants[ResourceManager.values.indexOf(rm)]];
-          return { state: state === "uncertain" || state === "preCommitted" ? "prepared" : state };
-        },
-      })),
-    },
+    terminal: (s) => Site.every((site) => !s.site[site].up || !isUndecided(s, { site })),
   });
 };

@@ -15,8 +15,8 @@
  */
 import { partitionsOf } from "../../faults.ts";
 import type { Id, Read, Seen, Write } from "../../language/index.ts";
-import { eventuallyAlways, mapOf, oneOf, optional, orderedIds, record, setOf, spec, when } from "../../language/index.ts";
-import { termsOf } from "./terms.ts";
+import { ghost, mapOf, oneOf, optional, orderedIds, range, record, setOf, spec, tuple } from "../../language/index.ts";
+import { eventuallyAlways, when } from "../../language/property.ts";
 
 export interface Bully {
   readonly algorithm: "bully";
@@ -28,10 +28,9 @@ export interface Bully {
   readonly majority?: boolean;
 }
 
-export const bullyElection = (constants: Bully) => {
-  const { nodes, faults, partitions = false, majority = false } = constants;
+export const bullyElection = ({ nodes, faults, partitions = false, majority = false }: Bully) => {
   const Node = orderedIds("node", nodes);
-  const { Term, history, higherLedLater } = termsOf(Node, 2 * nodes * (faults + 1));
+  const Term = range(0, 2 * nodes * (faults + 1));
   const network = partitionsOf(Node, faults);
   type N = Id<"node">;
 
@@ -48,7 +47,7 @@ export const bullyElection = (constants: Bully) => {
       }),
     ),
     ...network.state,
-    history,
+    history: ghost({ leaders: setOf(tuple(Term, Node)) }),
   };
   type State = Read<typeof state>;
   type Visible = Seen<typeof state>;
@@ -194,7 +193,8 @@ export const bullyElection = (constants: Bully) => {
 
     witnesses: {
       /** A node restarts and takes over from a lower one. */
-      takenOver: higherLedLater,
+      takenOver: (s) =>
+        s.history.leaders.some(([term, n]) => s.history.leaders.some(([later, m]) => term < later && Node.precedes(n, m))),
     },
   });
 };

@@ -7,6 +7,8 @@
  *
  * Source:     Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
  *             Types", INRIA RR-7506, 2011, section 3.1.
+ * Simplified: Each update counts 1: larger amounts would merge in the same way. The replicas are fixed. They, their network and
+ *             the properties are those of state-based.ts.
  */
 import { range, record } from "../../language/index.ts";
 import { type Sizes, type StateBased, stateBased } from "./state-based.ts";

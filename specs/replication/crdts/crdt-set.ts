@@ -3,11 +3,14 @@
  *
  * Each addition has a name of its own, a dot: the replica, and how many updates it has made. A removal leaves a tombstone for
  * each addition that it takes away. So an addition that is concurrent with a removal stays, and what was removed can be added
- * again.
+ * again. That suits a shopping cart or a list of members, where a lost addition is worse than a lost removal.
+ *
+ * The replicas, their network and the properties are those of state-based.ts.
  *
  * Source:     Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
  *             Types", INRIA RR-7506, 2011, section 3.3.5, and 3.3.2 for the two-phase set, which has one tombstone for each element.
- * Simplified: The set can hold one element: what is done to one has no effect on another.
+ * Simplified: The set can hold one element: what is done to one has no effect on another. Tombstones stay for ever, since
+ *             an old state may arrive at any time.
  */
 import { boolean, range, record } from "../../language/index.ts";
 import { type Dot, type Sizes, type StateBased, stateBased } from "./state-based.ts";

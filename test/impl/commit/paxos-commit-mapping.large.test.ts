@@ -1,7 +1,7 @@
 import { conformance } from "../../../checker/kit/conformance.ts";
 import { paxosCommitMapping } from "../../../impl/commit/paxos-commit.mapping.ts";
 import { paxosCommit } from "../../../impl/commit/paxos-commit.ts";
-import { paxosCommit as spec } from "../../../specs/commit/paxos-commit.ts";
+import { paxosCommit as spec } from "../../../specs/commit/paxos-commit-faults.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 
 const prepare = { type: "prepare", transaction: "t" } as const;

@@ -1,7 +1,7 @@
 import { conformance } from "../../../checker/kit/conformance.ts";
 import { threePhaseCommitMapping } from "../../../impl/commit/three-phase-commit/three-phase-commit.mapping.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
-import { threePhaseCommit as spec } from "../../../specs/commit/three-phase-commit/three-phase-commit.ts";
+import { threePhaseCommit as spec } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 
 const prepare = { type: "prepare", transaction: "t" } as const;

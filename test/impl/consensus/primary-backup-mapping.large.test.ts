@@ -9,7 +9,7 @@ import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-ba
 import type { ServerNode } from "../../../impl/consensus/primary-backup/words.ts";
 import { keyValue } from "../../../impl/replication/key-value.ts";
 import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
-import { primaryBackup as spec } from "../../../specs/consensus/primary-backup.ts";
+import { primaryBackup as spec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 
 const store = primaryBackup(keyValue);

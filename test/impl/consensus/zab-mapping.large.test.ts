@@ -3,7 +3,7 @@ import type { Ballot } from "../../../impl/consensus/ballot.ts";
 import { zabMapping } from "../../../impl/consensus/zab/zab.mapping.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { keyValue } from "../../../impl/replication/key-value.ts";
-import { zab as spec } from "../../../specs/consensus/zab.ts";
+import { zab as spec } from "../../../specs/consensus/zab-recovery.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 
 const store = zab(keyValue);

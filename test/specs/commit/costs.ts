@@ -1,7 +1,7 @@
 // What a transaction costs that commits while nothing fails: requests and votes, what the protocol does between them and the
 // decision, the decision itself, and an acknowledgement from each participant.
-import { paxosCommit } from "../../../specs/commit/paxos-commit.ts";
-import { threePhaseCommit } from "../../../specs/commit/three-phase-commit/three-phase-commit.ts";
+import { paxosCommit } from "../../../specs/commit/paxos-commit-faults.ts";
+import { threePhaseCommit } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { type Costs, costsOf } from "../costs.ts";
 import { costRow } from "./two-phase-commit-recovery-costs.ts";
 

@@ -2,7 +2,7 @@
 // knows that each of them is committed. The others learn of it with what they are sent next.
 import { multiPaxos } from "../../../specs/consensus/multi-paxos.ts";
 import { raft } from "../../../specs/consensus/raft/raft.ts";
-import { zab } from "../../../specs/consensus/zab.ts";
+import { zab } from "../../../specs/consensus/zab-recovery.ts";
 import { type Costs, costsOf } from "../costs.ts";
 
 const SERVERS = 3;

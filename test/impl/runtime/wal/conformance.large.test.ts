@@ -1,9 +1,9 @@
-// The log on a disk that loses power at every call, followed in specs/storage/write-ahead-log.ts. The library keeps records and has
+// The log on a disk that loses power at every call, followed in specs/storage/log-truncation.ts. The library keeps records and has
 // no cells: the test makes the spec's records, and what comes back after a crash must be the spec's log.
 import { expect, test } from "vitest";
 import { watch } from "../../../../checker/conform/watch.ts";
 import { type AnySpec, instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
-import { writeAheadLog } from "../../../../specs/storage/write-ahead-log.ts";
+import { writeAheadLog } from "../../../../specs/storage/log-truncation.ts";
 import { drawn } from "./choices.ts";
 import { FakeDisk } from "./fake-disk.ts";
 import { openOn } from "./workload.ts";

@@ -1,6 +1,6 @@
 // Two ways to break the rules of three-phase commit, which show how much depends on them: sites that decide without a new
 // coordinator, and a network that splits.
-import { subsets } from "../../language/index.ts";
+import { subsets } from "../language/index.ts";
 import { actions, type Sites } from "./sites.ts";
 
 export const brokenRules = ({ constants: { alone = false, partitions = false }, Site, first, isUndecided, misses }: Sites) =>

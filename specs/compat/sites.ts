@@ -1,7 +1,7 @@
 // The sites, what they tell one another, and what they know of who is up.
-import type { Id, Read, Write } from "../../language/index.ts";
-import { boolean, mapOf, oneOf, orderedIds, record, sentMessages } from "../../language/index.ts";
-import type { Action } from "../../language/spec.ts";
+import type { Id, Read, Write } from "../language/index.ts";
+import { boolean, mapOf, oneOf, orderedIds, record, sentMessages } from "../language/index.ts";
+import type { Action } from "../language/spec.ts";
 
 export interface ThreePhaseCommit {
   readonly participants: number;

@@ -1,6 +1,6 @@
 // What the sites do that miss their coordinator: the next one takes over, and applies the termination rule to the states that the
 // others report.
-import type { Args, Id } from "../../language/index.ts";
+import type { Args, Id } from "../language/index.ts";
 import { actions, type Sites } from "./sites.ts";
 
 export const termination = ({ Site, messages, misses, everyOther, hears }: Sites) => {

@@ -1,5 +1,5 @@
 // Numbered terms, and the history of who has led in which.
-import { ghost, type Id, type OrderedIds, type Read, range, setOf, tuple } from "../../language/index.ts";
+import { ghost, type Id, type OrderedIds, type Read, range, setOf, tuple } from "../language/index.ts";
 
 export const termsOf = (Node: OrderedIds<Id<"node">>, last: number) => {
   const Term = range(0, last);

@@ -1,0 +1,2 @@
+export * from "../commit/paxos-commit.ts";
+export * from "../commit/paxos-commit-faults.ts";

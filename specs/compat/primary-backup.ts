@@ -1,0 +1,2 @@
+export * from "../consensus/primary-backup.ts";
+export * from "../consensus/primary-backup-faults.ts";

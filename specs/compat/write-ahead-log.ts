@@ -1,0 +1,2 @@
+export * from "../storage/log-truncation.ts";
+export * from "../storage/write-ahead-log.ts";

@@ -1,0 +1,2 @@
+export * from "../consensus/zab.ts";
+export * from "../consensus/zab-recovery.ts";

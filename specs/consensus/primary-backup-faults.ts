@@ -1,0 +1,140 @@
+/**
+ * Primary-backup replication with crashes: clients are answered as long as the view server and one server with the state are up.
+ *
+ * The protocol is that of primary-backup.ts. A server that is down takes no step and answers nobody, so its primary or its clients
+ * wait for the next view. Only the view server can make that. If it has one replica, it is a single point of failure.
+ *
+ * Source:     As for primary-backup.ts.
+ * Simplified: A crashed server stays down. The view server is one state machine, which is available while a majority of its
+ *             replicas is up. That is what running it on Raft achieves. Views are bounded, so answers are promised only if the
+ *             view server wastes none (`exact`).
+ */
+import { boolean, type Id, leadsTo, mapOf, range, record, type Seen, spec, when } from "../language/index.ts";
+import { initOf, variantOf, withFields } from "../variant.ts";
+import { type PlainPrimaryBackup, plainPrimaryBackup } from "./primary-backup.ts";
+
+export interface PrimaryBackup extends PlainPrimaryBackup {
+  /** The view server replaces only servers that are down. */
+  readonly exact?: boolean;
+  /** The maximum number of servers that crash. */
+  readonly faults?: number;
+  /** The replicas of the view server, and the maximum number of them that crash. */
+  readonly viewServers?: number;
+  readonly viewFaults?: number;
+}
+
+export const primaryBackup = (constants: PrimaryBackup) => {
+  const { exact = false, faults = 0, viewServers = 1, viewFaults = 0 } = constants;
+  const plain = plainPrimaryBackup(constants);
+  const { changeView, learnView, giveState, acknowledgeView, forward, answer } = plain.actions;
+  const Server = plain.state.server.keys;
+  const [, second] = Server.values;
+  const Operation = plain.state.operation.keys;
+  const init = initOf(plain);
+
+  const state = {
+    viewServer: record({ replicasUp: range(0, viewServers), ...plain.state.viewServer.fields }),
+    server: mapOf(Server, record({ up: boolean, ...plain.state.server.values.fields })),
+    operation: plain.state.operation,
+    faultsLeft: range(0, faults),
+    viewFaultsLeft: range(0, viewFaults),
+    history: plain.state.history,
+  };
+  type State = Seen<typeof state>;
+  type S = Id<"server">;
+
+  const isUp = (s: State, p: S | null) => p !== null && s.server[p].up;
+  const up = (s: State, { p }: { p: S }) => isUp(s, p);
+  const backupUp = (s: State, { p }: { p: S }) => isUp(s, s.server[p].view.backup);
+  /** A majority of the view server's replicas is up. */
+  const running = (s: State) => s.viewServer.replicasUp * 2 > viewServers;
+
+  /** The current view lacks a server that is up. These two are up, or there is nobody to be the backup. */
+  const isRepair = (s: State, { primary, backup }: { primary: S; backup: S | null }) => {
+    const { view } = s.viewServer;
+    const isBetter = isUp(s, backup) || !Server.some((p) => p !== primary && isUp(s, p));
+    return isUp(s, primary) && isBetter && !(isUp(s, view.primary) && isUp(s, view.backup));
+  };
+
+  const somePending = (s: State) => Operation.some((op) => s.operation[op] === "pending");
+  const nonePending = (s: State) => !somePending(s);
+
+  const withCrashes = spec({
+    name: "primary-backup",
+
+    state,
+
+    init: {
+      ...init,
+      viewServer: { replicasUp: viewServers, ...init.viewServer },
+      server: withFields(init.server, { up: true }),
+      faultsLeft: faults,
+      viewFaultsLeft: viewFaults,
+    },
+
+    actions: {
+      ...plain.actions,
+
+      // All who take part in a step must be up.
+
+      changeView: { ...changeView, guard: { running, ...changeView.guard, needed: exact ? isRepair : () => true } },
+      learnView: { ...learnView, guard: { up, running, ...learnView.guard } },
+      giveState: { ...giveState, guard: { up, ...giveState.guard, backupUp } },
+      acknowledgeView: { ...acknowledgeView, guard: { up, running, ...acknowledgeView.guard } },
+      forward: { ...forward, guard: { up, ...forward.guard, backupUp } },
+      answer: { ...answer, guard: { up, ...answer.guard } },
+
+      // Faults.
+
+      crash: {
+        when: faults > 0,
+        environment: true,
+        params: { p: Server },
+        guard: (s, { p }) => s.faultsLeft > 0 && s.server[p].up,
+        effect: (s, { p }) => {
+          s.server[p].up = false;
+          s.faultsLeft--;
+        },
+      },
+
+      crashViewServer: {
+        when: viewFaults > 0,
+        environment: true,
+        guard: (s) => s.viewFaultsLeft > 0,
+        effect: (s) => {
+          s.viewServer.replicasUp--;
+          s.viewFaultsLeft--;
+        },
+      },
+    },
+
+    /** Whether operations are answered is a matter of liveness. */
+    terminal: () => true,
+
+    steps: {
+      /** A view is replaced only after its primary knows it and its backup has the state. */
+      viewWaits: (before, after) => {
+        const { number, primary, backup } = before.viewServer.view;
+        const knows = (p: typeof primary) => p === null || before.server[p].view.number >= number;
+        return after.viewServer.view.number === number || (knows(primary) && knows(backup));
+      },
+    },
+
+    fairness: { changeView: "weak", learnView: "weak", giveState: "weak", forward: "weak", answer: "weak" },
+
+    liveness: {
+      answered: when(exact, leadsTo(somePending, nonePending)),
+    },
+
+    witnesses: {
+      /** The first backup serves as the primary, with the earlier operations. */
+      promoted: (s) => {
+        const { view, isReady, log } = s.server[second];
+        const isBacked = view.backup === null || (isUp(s, view.backup) && s.server[view.backup].view.number === view.number);
+        return isUp(s, second) && view.primary === second && isReady && isBacked && log.length > 1;
+      },
+    },
+  });
+
+  return variantOf(plain, withCrashes);
+};

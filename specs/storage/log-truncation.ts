@@ -1,0 +1,90 @@
+/**
+ * A write-ahead log that stays in use: it is truncated, transactions abort, and recovery itself is interrupted.
+ *
+ * The protocol is that of write-ahead-log.ts. The log can be truncated when all cells are on disk, since recovery then has nothing
+ * to do. An abort restores the cells in the cache and writes no record: recovery undoes whatever has no commit record. Recovery
+ * only assigns values from the log, so after another crash it can start again from the beginning.
+ *
+ * Source:     Saltzer and Kaashoek, "Principles of Computer System Design", 2009, section 9.3.
+ * Simplified: The whole log is truncated in one step, between transactions, so no checkpoint has to name those that are running.
+ */
+import { boolean, ghost, optional, type Seen, spec } from "../language/index.ts";
+import { initOf, variantOf } from "../variant.ts";
+import { plainWriteAheadLog, type WriteAheadLog } from "./write-ahead-log.ts";
+
+export const writeAheadLog = (constants: WriteAheadLog) => {
+  const plain = plainWriteAheadLog(constants);
+  const { writeRecord, writeCell, undo, redo, crash, ...transaction } = plain.actions;
+  const Cell = plain.state.cell.keys;
+
+  const history = ghost({
+    ...plain.state.history.fields,
+    /** The machine has crashed during the current recovery. */
+    interrupted: boolean,
+  });
+
+  const isClean = (s: Seen<typeof plain.state>) => Cell.every((c) => s.cell[c].disk === s.cell[c].cache);
+
+  const inUse = spec({
+    name: "write-ahead-log",
+
+    state: { ...plain.state, history },
+
+    init: { ...initOf(plain), history: { ...initOf(plain).history, interrupted: false } },
+
+    actions: {
+      ...transaction,
+
+      abort: {
+        guard: (s) => s.phase === "running",
+        effect: (s) => {
+          for (const e of s.log) if (e.type === "Update" && e.by === s.transaction) s.cell[e.cell].cache = e.old;
+          s.phase = "idle";
+        },
+      },
+
+      // The disk.
+
+      writeRecord,
+      writeCell,
+
+      truncate: {
+        guard: { idle: (s) => s.phase === "idle" && s.log.length > 0, clean: isClean },
+        effect: (s) => {
+          s.log = [];
+          s.stable.clear();
+        },
+      },
+
+      // Recovery and crashes are as before. The history notes whether they overlap.
+
+      undo,
+
+      redo: {
+        ...redo,
+        effect: (s, args) => {
+          redo.effect(s, args);
+          if (s.phase === "idle") s.history.interrupted = false;
+        },
+      },
+
+      crash: {
+        ...crash,
+        params: { torn: optional(Cell) },
+        effect: (s, args) => {
+          s.history.interrupted = s.phase === "undoing" || s.phase === "redoing";
+          crash.effect(s, args);
+        },
+      },
+    },
+
+    witnesses: {
+      /** A second recovery, after a crash during the first, changes a cell. */
+      recoversAgain: (s) => s.history.interrupted && s.phase === "redoing" && s.left === 0 && !isClean(s),
+    },
+
+    terminal: plain.terminal!,
+  });
+
+  return variantOf(plain, inUse);
+};
