@@ -16,6 +16,11 @@ export const catalogue: readonly Protocol[] = [
     load: () => import("./commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts"),
   },
   {
+    protocol: "two-phase-commit-replacement",
+    family: "commit",
+    load: () => import("./commit/two-phase-commit-replacement.instances.ts"),
+  },
+  {
     protocol: "three-phase-commit",
     family: "commit",
     load: () => import("./commit/three-phase-commit/three-phase-commit.instances.ts"),

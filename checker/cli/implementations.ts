@@ -7,6 +7,7 @@ import { kitProtocols } from "./nodes/kit-protocols.ts";
  */
 const others: Readonly<Record<string, readonly string[]>> = {
   "two-phase-commit": ["quorate run two-phase-commit"],
+  "two-phase-commit-replacement": ["quorate run two-phase-commit"],
   "two-phase-commit-recovery": ["quorate run two-phase-commit"],
   paxos: ["quorate run multi-paxos"],
   "paxos-roles": ["quorate run multi-paxos"],

@@ -5,7 +5,18 @@ import { complain } from "./complain.ts";
 import { conform, history } from "./log-commands.ts";
 import { installKit } from "./nodes/kit-protocols.ts";
 import { installKv } from "./nodes/kv-commands.ts";
-import { balance, get, openAccount, put, runCommit, runStore, status as statusOf, transfer } from "./nodes/node-commands.ts";
+import {
+  balance,
+  get,
+  listInDoubt,
+  openAccount,
+  put,
+  resolveInDoubt,
+  runCommit,
+  runStore,
+  status as statusOf,
+  transfer,
+} from "./nodes/node-commands.ts";
 import { addOptions } from "./options.ts";
 import { query } from "./query/query-row.ts";
 import { isDocument, type ReporterName } from "./reporter-name.ts";
@@ -47,6 +58,9 @@ export const run = async (argv: readonly string[]): Promise<number> => {
   install(accounts, openAccount, done);
   install(accounts, balance, done);
   install(program, transfer, done);
+  const inDoubt = program.command("in-doubt").description("finish the transfers of a coordinator that was replaced");
+  install(inDoubt, listInDoubt, done);
+  install(inDoubt, resolveInDoubt, done);
   program.commandsGroup("Query tables over several sites:");
   install(program, query, done);
   try {

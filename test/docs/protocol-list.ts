@@ -3,7 +3,7 @@
 /** What each is for, by the names of its specs. */
 export const PURPOSES: Readonly<Record<string, string>> = {
   "transaction-commit two-phase-commit": "all sites commit, or none",
-  "two-phase-commit-recovery": "the same with logs, crashes and lost messages",
+  "two-phase-commit-recovery two-phase-commit-replacement": "the same with logs, crashes, lost messages and lost disks",
   "three-phase-commit": "does not block after a crash, but splits in a partition",
   "paxos-commit": "does not block while most acceptors are up",
   "consensus voting paxos paxos-roles": "agree on one value",

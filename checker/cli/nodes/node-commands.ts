@@ -5,6 +5,7 @@ import {
   balanceOptions,
   type GetFlags,
   getOptions,
+  inDoubtOptions,
   type OpenFlags,
   openOptions,
   type PutFlags,
@@ -157,4 +158,35 @@ export const balance: CommandRow<AskFlags> = {
 ${ACCOUNT_STATUS}`,
   options: balanceOptions,
   load: async () => (await import("./account.ts")).balanceCommand,
+};
+
+const IN_DOUBT_STATUS = `Exit status:
+  0  done
+  1  refused, or the coordinator has not heard all stores yet
+  3  no answer: repeat the command, which does nothing twice
+  2  an error in the call`;
+
+export const listInDoubt: CommandRow<AskFlags> = {
+  usage: "list",
+  says: "list the transactions whose outcome no store knows, and say how new ids must begin",
+  more: `Examples:
+  quorate in-doubt list --at 127.0.0.1:7101
+
+${IN_DOUBT_STATUS}`,
+  options: inDoubtOptions,
+  load: async () => (await import("./in-doubt.ts")).listCommand,
+};
+
+export const resolveInDoubt: CommandRow<AskFlags> = {
+  usage: "resolve <transaction> <outcome>",
+  says: "commit or abort one of them, for good",
+  more: `The old coordinator must have stopped. Commit if the client was told "committed", or if a store that was lost too had committed.
+Otherwise abort.
+
+Examples:
+  quorate in-doubt resolve 1.7 abort --at 127.0.0.1:7101
+
+${IN_DOUBT_STATUS}`,
+  options: inDoubtOptions,
+  load: async () => (await import("./in-doubt.ts")).resolveCommand,
 };

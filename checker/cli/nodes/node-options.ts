@@ -141,7 +141,10 @@ export const runCommitOptions: OptionTable<RunCommitFlags> = {
     parse: natural,
   },
   ...runOptions,
-  replace: { flags: "--replace", says: "start a store whose disk was lost, on an empty folder and without its accounts" },
+  replace: {
+    flags: "--replace",
+    says: "start a node whose disk was lost, on an empty folder: a store has no accounts then; for the coordinator see quorate in-doubt",
+  },
 };
 
 export const askOptions: OptionTable<AskFlags> = {
@@ -196,6 +199,8 @@ export const transferOptions: OptionTable<TransferFlags> = {
   ...askOptions,
   at: { flags: "--at <host:port>", says: "the coordinator" },
 };
+
+export const inDoubtOptions: OptionTable<AskFlags> = { ...askOptions, at: transferOptions.at };
 
 export const openOptions: OptionTable<OpenFlags> = {
   amount: { flags: "--amount <n>", says: "initial balance in the smallest unit of money", parse: natural },

@@ -1,4 +1,4 @@
-import { commit, replaceableStore } from "../../../impl/commit/two-phase-commit/commit.ts";
+import { replaceableCoordinator, replaceableStore } from "../../../impl/commit/two-phase-commit/commit.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import { commitSettings } from "../../../impl/commit/two-phase-commit/embedded.ts";
 import type { Presumed } from "../../../impl/commit/two-phase-commit/variants.ts";
@@ -35,7 +35,7 @@ export const runTwoPhaseCommit = async (_: readonly string[], flags: RunCommitFl
   const cluster = flags.cluster ?? CLUSTER;
   const replace = flags.replace ?? false;
   const initialise = replace || (flags.initialise ?? false);
-  const protocol = self === coordinator ? commit : replaceableStore;
+  const protocol = self === coordinator ? replaceableCoordinator : replaceableStore;
   const options = nodeOptions(protocol, { config, cluster, self, peers, listen, data, initialise, replace });
   return serve(options, commitSettings(config), flags);
 };

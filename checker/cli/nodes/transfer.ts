@@ -11,12 +11,16 @@ import { required } from "./required.ts";
 import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
 
 export const transferCommand = async (_: readonly string[], flags: TransferFlags): Promise<number> => {
-  const { id = randomUUID() } = flags;
   const from = placeIn("--from", required(flags.from, "--from east/alice"));
   const to = placeIn("--to", required(flags.to, "--to west/bob"));
   const amount = required(flags.amount, "--amount 30");
+  // A coordinator that replaces a lost one says in each refusal how ids must begin, and every release refuses `balance`. To ask
+  // afterwards would not do: the transfer may have reached the lost coordinator first.
+  const asked = (command: TwoPhaseCommit["command"]) => ask<TwoPhaseCommit>({ core: commit, command, isResult }, flags);
+  const first = flags.id === undefined ? await asked({ type: "balance", account: from.account }) : undefined;
+  const id = flags.id ?? `${first !== undefined && "prefix" in first ? first.prefix : ""}${randomUUID()}`;
   const command: TwoPhaseCommit["command"] = { type: "transfer", id, from, to, amount };
-  const answer = await ask<TwoPhaseCommit>({ core: commit, command, isResult }, flags);
+  const answer = first?.type === "no-answer" ? first : await asked(command);
   const again = `ask again with --id ${id}, and it is done once`;
   const [status, text] = match(answer)
     .with({ type: "committed" }, () => [DONE, `committed: ${amount} from ${textOf(from)} to ${textOf(to)}, as ${id}`] as const)

@@ -16,6 +16,7 @@ import { frozenSchema } from "../../kit/schema.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { type CommitOptions, commitConfig } from "./config.ts";
 import { endIfDone, onAck, onInquiry, onTimeout, onVote, startCoordinator } from "./coordinator.ts";
+import { isFencedOff, onFence } from "./fence.ts";
 import { noneForgotten } from "./forgotten.ts";
 import { onAnswer, onInDoubt, onStoreInquiry } from "./in-doubt.ts";
 import { askForNext, isQuestion, onNext, replacing, tellNext } from "./joining.ts";
@@ -24,7 +25,9 @@ import type { CoordinatorNode, ParticipantNode, SiteNode } from "./node.ts";
 import { onDecision, onPrepare, startParticipant } from "./participant.ts";
 import { apply, checkpoint, isLong } from "./records.ts";
 import { onLocked, onStoreRequest, onTransfer } from "./requests.ts";
+import { undecided } from "./resolving.ts";
 import type { Site } from "./state.ts";
+import { onReport, pursue, releasePresumed, succeeding } from "./successor.ts";
 import { onAgreement, onTakeOver } from "./take-over.ts";
 import { idOf, type TransactionKey } from "./transaction-id.ts";
 import { isCommand, isMessage, isResult } from "./wire.ts";
@@ -50,17 +53,22 @@ export const commit = protocol(
     checks: { isMessage, isCommand, isResult },
     repeatable: true,
     shares: true,
-    ifLost:
-      "A node of two-phase-commit cannot catch up: no other has its accounts or decisions. If the newest folder of a store is gone, " +
-      "start the store once on an empty folder with --replace, and open its accounts again from your own records. If it is the " +
-      "coordinator's, read the balances (quorate account balance), start all nodes on new folders with --initialise and another " +
-      "--cluster, and open the accounts there.",
   },
   {
     initial: (config, self): Site => {
       if (self === config.coordinator) {
         const remembered = { young: {}, size: 0, old: {}, gone: noneForgotten };
-        return { role: "coordinator", config, start: 0, startedAt: null, begun: 0, transactions: {}, waiting: {}, remembered };
+        return {
+          role: "coordinator",
+          config,
+          start: 0,
+          startedAt: null,
+          begun: 0,
+          transactions: {},
+          waiting: {},
+          inherited: {},
+          remembered,
+        };
       }
       if (config.participants.includes(self))
         return { role: "participant", config, accounts: {}, transactions: {}, doubts: {}, low: { start: 0, number: 0 } };
@@ -79,6 +87,7 @@ export const commit = protocol(
     synced: (node) => {
       if (node.state.role !== "coordinator") return;
       for (const transaction of Object.values(node.state.transactions)) endIfDone(coordinator(node), transaction);
+      releasePresumed(coordinator(node));
     },
 
     serve: (node, command, { session, seq }) => {
@@ -87,16 +96,20 @@ export const commit = protocol(
       else onStoreRequest(store(node), { session, seq, command });
     },
 
-    refuses: (node, { type, tx }, from) => {
-      if (isJoining(node) && !(type === "Decision" && isQuestion(tx))) return JOINING;
+    refuses: (node, message, from) => {
+      const { type, tx } = message;
+      if (isJoining(node) && type !== "Fence" && !(type === "Decision" && isQuestion(tx))) return JOINING;
       const isFromStore = node.config.participants.includes(from);
-      const isForCoordinator = type === "Vote" || type === "Ack";
+      const isForCoordinator = type === "Vote" || type === "Ack" || type === "Report";
       if (coordinates(node)) {
         if (!isFromStore) return `${JSON.stringify(from)} is none of the stores`;
         return isForCoordinator || type === "Inquiry" ? undefined : `${type} is for stores, and this is the coordinator`;
       }
+      if (isFencedOff(store(node).state, message as Message)) return `${type} is from a coordinator that has been replaced`;
       const isAllowed =
-        type === "Prepare" || type === "Decision" ? from === node.config.coordinator : isFromStore && !isForCoordinator;
+        type === "Prepare" || type === "Decision" || type === "Fence"
+          ? from === node.config.coordinator
+          : isFromStore && !isForCoordinator;
       return isAllowed ? undefined : `${type} is not for ${JSON.stringify(from)} to send to a store`;
     },
     receive: {
@@ -108,18 +121,23 @@ export const commit = protocol(
       Ack: (node, { tx }, from) => onAck(coordinator(node), from, tx),
       // A store is in doubt.
       Inquiry: (node, { tx }, from) => {
-        if (!coordinates(node)) onStoreInquiry(store(node), from, tx);
-        else if (isQuestion(tx)) tellNext(coordinator(node), from, tx);
+        if (!coordinates(node)) return onStoreInquiry(store(node), from, tx);
+        // Nothing can be presumed before all stores have reported.
+        if (coordinator(node).state.reports !== undefined) return;
+        if (isQuestion(tx)) tellNext(coordinator(node), from, tx);
         else onInquiry(coordinator(node), from, tx);
       },
       Answer: (node, { tx, decision }) => onAnswer(store(node), tx, decision),
       TakeOver: (node, { tx }, from) => onTakeOver(store(node), from, tx),
       Agreement: (node, { tx, state }, from) => onAgreement(store(node), from, tx, state),
+      Fence: (node, { tx }, from) => onFence(store(node), from, tx),
+      Report: (node, report, from) => onReport(coordinator(node), from, report),
     },
 
     expire: {
       transaction: (node, { key }) => {
-        if (coordinates(node)) onTimeout(coordinator(node), idOf(key));
+        if (coordinates(node) && isQuestion(idOf(key))) pursue(coordinator(node));
+        else if (coordinates(node)) onTimeout(coordinator(node), idOf(key));
         else if (isJoining(node)) askForNext(store(node));
         else onInDoubt(store(node), idOf(key));
       },
@@ -129,7 +147,14 @@ export const commit = protocol(
     standing: (state) => {
       const transactions = Object.keys(state.transactions).length;
       if (state.role === "coordinator")
-        return { role: "coordinator", also: { transactions, waiting: Object.keys(state.waiting).length } };
+        return {
+          role: state.reports === undefined ? "coordinator" : "joining",
+          also: {
+            transactions,
+            waiting: Object.keys(state.waiting).length,
+            ...(state.term !== undefined && { "in doubt": undecided(state).length }),
+          },
+        };
       return {
         role: state.joining === undefined ? "store" : "joining",
         also: { transactions, "in doubt": Object.keys(state.doubts).length },
@@ -139,4 +164,21 @@ export const commit = protocol(
 );
 
 /** For a store, which an empty one can replace. Its accounts are nowhere else, so only an operator decides that. */
-export const replaceableStore: typeof commit = { ...commit, replacing, isRedundant: () => false };
+export const replaceableStore: typeof commit = {
+  ...commit,
+  replacing,
+  isRedundant: () => false,
+  ifLost:
+    "If the newest folder of this store is gone, start it once on an empty folder with --replace (in a program: replace: true, " +
+    "with its resource manager). No other node has its accounts: open them again from your own records.",
+};
+
+/** The same for the coordinator, which alone has the ids of earlier transfers. */
+export const replaceableCoordinator: typeof commit = {
+  ...commit,
+  replacing: succeeding,
+  isRedundant: () => false,
+  ifLost:
+    "If the newest folder of the coordinator is gone, start it once on an empty folder with --replace (in a program: " +
+    "replace: true). Then quorate in-doubt list names the transfers whose outcome no store knows.",
+};

@@ -3,9 +3,14 @@ import type { CommitConfig } from "./config.ts";
 import type { Place, Transfer, Work } from "./messages.ts";
 import { isCommand, wire } from "./wire.ts";
 
+/** Two safe integers and a dot. */
+const LONGEST_KEY = 33;
+
 /** Null where nothing is. */
 export const complaintOf = (command: unknown, config: CommitConfig): string | null => {
   if (!isCommand(command)) return wire.malformed(command) ?? null;
+  if (command.type === "inDoubt") return null;
+  if (command.type === "resolve") return ofText("transaction", command.transaction, LONGEST_KEY);
   const { name } = config.limits;
   if (command.type === "balance") return ofText("account", command.account, name);
   if (command.type === "open") {

@@ -1,13 +1,13 @@
 // The coordinator of transactions: it asks for votes, decides, tells, and forgets when nobody needs to be told any more.
 
-import { EARLY } from "../../kit/protocol.ts";
 import type { Lsn, NodeId, Request } from "../../runtime/core.ts";
 import { tryLater } from "./locked.ts";
 import type { Message, Outcome, Transfer } from "./messages.ts";
-import { type CoordinatorNode, cancelTimer, rulesOf, setTimer, variantOf } from "./node.ts";
+import { type CoordinatorNode, cancelTimer, rulesOf, setTimer, termOf, variantOf } from "./node.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
 import { remember, remembered } from "./remembered.ts";
 import type { Transaction } from "./state.ts";
+import { onInheritedAck, pursue, releasePresumed, tellInherited } from "./successor.ts";
 import { earliest, keyOf, type TransactionId } from "./transaction-id.ts";
 import { storesOf, workOf, writersOf } from "./work.ts";
 
@@ -23,6 +23,8 @@ export const startCoordinator = (node: CoordinatorNode): void => {
     if (isAcknowledged(node, outcome)) tell(node, transaction);
     endIfDone(node, transaction);
   }
+  pursue(node);
+  releasePresumed(node);
 };
 
 /** A transfer that makes sense and is not known. */
@@ -39,16 +41,19 @@ export const attempt = (node: CoordinatorNode, transfer: Transfer, askers: Trans
   const tx: TransactionId = { start, number };
   const collecting = variantOf(node).collects ? node.append({ type: "collecting", tx, transfer }) : null;
   const asksAfter = rules.asksAfter({ started: startedAt, collecting });
-  const low = Object.values(node.state.transactions).reduce((least, one) => earliest(least, one.tx), tx);
+  const low = earliestOf(state.inherited, earliestOf(state.transactions, tx));
   const work = workOf(transfer);
   const writers = writersOf(work, rules);
   for (const { store, operations } of work) {
-    node.send(store, { type: "Prepare", tx, low, operations, writers }, { after: asksAfter });
+    node.send(store, { type: "Prepare", tx, low, operations, writers, id: transfer.id, ...termOf(node) }, { after: asksAfter });
   }
   setTimer(node, tx, "votes");
   const stores = storesOf(work);
   hold(node, { tx, transfer, stores, writers, askers, tries, asksAfter, outcome: null, decidedAt: 0, yes: [], done: [] });
 };
+
+const earliestOf = (all: Readonly<Record<string, { readonly tx: TransactionId }>>, tx: TransactionId): TransactionId =>
+  Object.values(all).reduce((least, one) => earliest(least, one.tx), tx);
 
 const transactionOf = (node: CoordinatorNode, tx: TransactionId): Transaction | undefined => node.state.transactions[keyOf(tx)];
 
@@ -109,7 +114,11 @@ export const tell = (node: CoordinatorNode, transaction: Transaction): void => {
   const { tx, outcome, done } = transaction;
   if (outcome === null) return;
   for (const store of concernedBy(transaction, outcome).filter((one) => !done.includes(one))) {
-    node.send(store, { type: "Decision", tx, decision: decisionOf(outcome) }, { after: sentAfter(node, transaction, outcome) });
+    node.send(
+      store,
+      { type: "Decision", tx, decision: decisionOf(outcome), ...termOf(node) },
+      { after: sentAfter(node, transaction, outcome) },
+    );
   }
   if (isAcknowledged(node, outcome)) setTimer(node, tx, "again");
 };
@@ -126,6 +135,8 @@ export const endIfDone = (node: CoordinatorNode, transaction: Transaction): void
 };
 
 export const onAck = (node: CoordinatorNode, from: NodeId, tx: TransactionId): void => {
+  const inherited = node.state.inherited[keyOf(tx)];
+  if (inherited !== undefined) return onInheritedAck(node, from, inherited);
   const transaction = transactionOf(node, tx);
   if (transaction === undefined || transaction.outcome === null || transaction.done.includes(from)) return;
   if (!concernedBy(transaction, transaction.outcome).includes(from)) {
@@ -138,15 +149,21 @@ export const onAck = (node: CoordinatorNode, from: NodeId, tx: TransactionId): v
 
 /** A store is in doubt. What is not decided it hears when it is. */
 export const onInquiry = (node: CoordinatorNode, from: NodeId, tx: TransactionId): void => {
+  const inherited = node.state.inherited[keyOf(tx)];
+  if (inherited !== undefined) return tellInherited(node, inherited, [from]);
   const rules = rulesOf(node);
   const transaction = transactionOf(node, tx);
   if (transaction === undefined) {
-    return node.send(from, { type: "Decision", tx, decision: rules.presumes(variantOf(node)) }, EARLY);
+    return node.send(
+      from,
+      { type: "Decision", tx, decision: rules.presumes(variantOf(node)), ...termOf(node) },
+      { after: node.state.inheritedAt ?? 0 },
+    );
   }
   const decision = rules.answers(transaction.outcome);
   if (decision === null) return;
   const after = transaction.outcome === null ? 0 : sentAfter(node, transaction, transaction.outcome);
-  node.send(from, { type: "Decision", tx, decision }, { after });
+  node.send(from, { type: "Decision", tx, decision, ...termOf(node) }, { after });
 };
 
 /** The time for votes is up; or, when it is decided, for acknowledgements. */

@@ -7,11 +7,12 @@ import { placed, type Standing } from "../../kit/start.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { type Settings, withSettings } from "../../runtime/server/settings.ts";
 import { type NodeOptions, type RunningNode, startNode } from "../../runtime/server/start-node.ts";
-import { commit, replaceableStore } from "./commit.ts";
+import { commit, replaceableCoordinator, replaceableStore } from "./commit.ts";
 import { type CommitConfig, type CommitOptions, commitConfig } from "./config.ts";
+import { replacing } from "./joining.ts";
 import type { Command, Result } from "./messages.ts";
 import type { Served, TwoPhaseCommit } from "./protocol.ts";
-import { type ResourceManager, resourceOf } from "./resource.ts";
+import { heldBy, type ResourceManager, resourceOf } from "./resource.ts";
 import { flat } from "./state.ts";
 import { wire } from "./wire.ts";
 
@@ -28,12 +29,16 @@ export interface Transactions {
   readonly open: (asked: Asked<"open">) => Answer<"opened">;
   /** At a store. */
   readonly balance: (asked: Asked<"balance">) => Answer<"balance" | "locked">;
+  /** At a coordinator that replaces a lost one: the transactions whose outcome no store knows, and how new ids must begin. */
+  readonly inDoubt: () => Answer<"inDoubt">;
+  /** Gives one of them its outcome: commit if its client was told `committed`, or else abort. */
+  readonly resolve: (asked: Asked<"resolve">) => Answer<"resolved">;
   readonly close: () => Promise<void>;
 }
 
 export interface CommitNodeOptions extends Omit<Standing, "replace"> {
   readonly peers: NonNullable<Standing["peers"]>;
-  /** For a store without a resource manager whose disk was lost: it starts without accounts, on a folder without a log. */
+  /** For a node whose disk was lost, on a folder without a log. A store starts without accounts, a coordinator without ids. */
   readonly replace?: boolean;
   /** Which of `peers` coordinates. All others are stores. */
   readonly coordinator: NodeId;
@@ -60,7 +65,7 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
   const place = placed(options);
   const participants = Object.keys(place.peers).filter((node) => node !== coordinator);
   const config = commitConfig({ ...options.config, coordinator, participants });
-  const usual = nodeOptions(place.self === coordinator ? commit : replaceableStore, {
+  const usual = nodeOptions(place.self === coordinator ? replaceableCoordinator : replaceableStore, {
     ...place,
     config,
   }) as unknown as NodeOptions<Served>;
@@ -70,17 +75,18 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     return { ...callsOf((command) => node.request(command, timeoutMs), node.stop), node: shown(node, flat) };
   }
   if (place.self === coordinator) throw new RangeError("resource: the coordinator holds no data; give it to one of the stores");
-  if (place.replace)
-    throw new RangeError(
-      "replace: a new store cannot tell its resource manager what to do with prepared work; bring the folder back",
-    );
   if (config.presumed === "commit")
     throw new RangeError(
       'presumed: with "commit" nobody waits until a resource manager has committed; take "abort" or "nothing"',
     );
   const resource = resourceOf(manager, coordinator, log);
-  const { core, between } = resource;
+  const { between } = resource;
+  // Also without `replace`: an earlier start with it may have ended before it wrote its first record.
+  const held = await heldBy(manager);
+  const core = { ...resource.core, replacing: (at: number) => replacing(at, held) };
+  let failure: Error | undefined;
   const onEvent: typeof place.onEvent = (event) => {
+    if (event.kind === "failed") failure = event.error;
     resource.event(event as Parameters<typeof resource.event>[0]);
     place.onEvent(event);
   };
@@ -90,6 +96,8 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     await node.stop();
   };
   try {
+    // An older copy of the folder would abort work that the store has voted for since.
+    if (failure !== undefined) throw failure;
     await resource.begin(node.state);
   } catch (error) {
     await close();

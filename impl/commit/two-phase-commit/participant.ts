@@ -5,6 +5,7 @@ import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { Message, Operation, Reason, Redo } from "./messages.ts";
 import { cancelTimer, type ParticipantNode, rulesOf, setTimer, variantOf } from "./node.ts";
 import type { CommitRules } from "./rules.ts";
+import { endedOf, sinceOf } from "./since.ts";
 import type { Account, Entry, Participant } from "./state.ts";
 import { isBefore, keyOf, type TransactionId, type TransactionKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
@@ -25,10 +26,12 @@ export const startParticipant = (node: ParticipantNode): void => {
 export const onPrepare = (
   node: ParticipantNode,
   from: NodeId,
-  { tx, low, operations, writers }: Of<"Prepare">,
+  { tx, low, operations, writers, id }: Of<"Prepare">,
   rules = rulesOf(node),
 ): void => {
   forgetBefore(node, low);
+  // The lost store may have refused what its resource manager had prepared.
+  if (isBefore(tx, sinceOf(node.state))) return;
   const entry = entryOf(node, tx);
   if (rules.isKnown(entry)) return voteAgain(node, from, entry);
   const known = node.state.low;
@@ -39,7 +42,7 @@ export const onPrepare = (
     return node.send(from, { type: "Vote", tx, vote: "no", reason: found }, { after: rules.votesAfter("no", at) });
   }
   if (rules.hasOnlyRead(operations)) return node.send(from, { type: "Vote", tx, vote: "readOnly" }, { after: found.at });
-  const at = node.append({ type: "prepared", tx, low: known, redo: found.redo, writers });
+  const at = node.append({ type: "prepared", tx, low: known, redo: found.redo, writers, ...(id !== undefined && { id }) });
   if (rules.keepsLocks()) lock(node, found.redo, keyOf(tx));
   setTimer(node, tx, "inDoubt");
   node.send(from, { type: "Vote", tx, vote: "yes" }, { after: rules.votesAfter("yes", at) });
@@ -150,7 +153,9 @@ export const forgetBefore = ({ state }: ParticipantNode, low: TransactionId): vo
   forgetEnded(state);
 };
 
-const forgetEnded = ({ transactions, low }: Participant): void => {
+const forgetEnded = (store: Participant): void => {
+  const { transactions } = store;
+  const low = endedOf(store);
   for (const { tx, state } of Object.values(transactions))
     if (state !== "prepared" && isBefore(tx, low)) delete transactions[keyOf(tx)];
 };

@@ -12,6 +12,7 @@ import type { Command } from "./messages.ts";
 import { type CoordinatorNode, type ParticipantNode, rulesOf } from "./node.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
 import { recall } from "./remembered.ts";
+import { inDoubt, obstacleTo, prefixOf, resolve } from "./resolving.ts";
 import type { Account } from "./state.ts";
 import type { TransactionKey } from "./transaction-id.ts";
 
@@ -23,13 +24,18 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
   const { config } = node;
   const rules = rulesOf(node);
   const asked = request.command;
-  const refuse = (why: string) => node.reply(request, { type: "refused", why }, EARLY);
+  const prefix = prefixOf(node.state);
+  const refuse = (why: string) => node.reply(request, { type: "refused", why, ...(prefix !== "" && { prefix }) }, EARLY);
   const complaint = complaintOf(asked, config);
   if (complaint !== null) return refuse(complaint);
+  if (asked.type === "inDoubt") return node.reply(request, inDoubt(node.state));
+  if (asked.type === "resolve") return node.reply(request, resolve(node, asked));
   const command: Command = asked.type === "transaction" ? { ...asked, type: "transfer" } : asked;
   if (command.type !== "transfer") {
     return refuse(`the coordinator holds no accounts; ask one of the stores ${config.participants.join(", ")}`);
   }
+  const obstacle = obstacleTo(node.state, command.id);
+  if (obstacle !== undefined) return node.reply(request, obstacle, EARLY);
 
   const transactions = Object.values(node.state.transactions);
   const underWay = transactions.find(({ outcome, transfer }) => {
@@ -78,6 +84,8 @@ export const onStoreRequest = (node: ParticipantNode, request: Request<TwoPhaseC
   if (complaint !== null) return refuse(complaint);
   if (command.type === "transfer" || command.type === "transaction")
     return refuse(`a store transfers nothing alone; ask ${config.coordinator}`);
+  if (command.type === "inDoubt" || command.type === "resolve")
+    return refuse(`a store does not know what the others know; ask ${config.coordinator}`);
 
   const account = find(node.state.accounts, command.account);
   if (command.type === "open") return open(node, request, command, account);

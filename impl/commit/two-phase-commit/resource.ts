@@ -3,16 +3,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { liveCoreOf } from "../../kit/core-of.ts";
 import { mutate } from "../../kit/protocol.ts";
-import type { Core, Effect, NodeId } from "../../runtime/core.ts";
+import type { Core, Effect, Lsn, NodeId } from "../../runtime/core.ts";
 import type { NodeEvent } from "../../runtime/server/node-event.ts";
-import { commit } from "./commit.ts";
+import { replaceableStore } from "./commit.ts";
+import { isFencedOff } from "./fence.ts";
 import type { Message } from "./messages.ts";
-import type { ParticipantNode } from "./node.ts";
+import { type ParticipantNode, termOf } from "./node.ts";
 import { onPrepare } from "./participant.ts";
 import type { Served } from "./protocol.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
+import { endedOf, sinceOf } from "./since.ts";
 import type { Participant } from "./state.ts";
-import { idOf, isBefore, keyOf, type TransactionId, type TransactionKey } from "./transaction-id.ts";
+import { idOf, isBefore, keyOf, latest, type TransactionId, type TransactionKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
 type Done = void | Promise<void>;
@@ -48,7 +50,7 @@ type Prepare = Extract<Message, { type: "Prepare" }>;
 const AGAIN = 1_000;
 
 const rules: CommitRules = { ...commitRules, takesWork: (work) => work !== null };
-const takingWork = mutate(commit, {
+const takingWork = mutate(replaceableStore, {
   receive: { Prepare: (node, prepare, from) => onPrepare(node as ParticipantNode, from, prepare, rules) },
 });
 
@@ -59,6 +61,8 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
   const preparing = new Set<TransactionKey>();
   const finishing = new Set<TransactionKey>();
   const working = new Set<Promise<void>>();
+  /** Outcomes that wait for the log. A store that forgot one in a crash could be given the other by a new coordinator. */
+  const due: { readonly tx: TransactionId; readonly decision: Decision; readonly at: Lsn }[] = [];
   let state: Participant | undefined;
   let hand: Hand = () => undefined;
   let open: () => void = () => undefined;
@@ -80,7 +84,7 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
     finishing.delete(key);
     held.delete(key);
     // Now it is acknowledged.
-    hand(coordinator, { type: "Decision", tx, decision });
+    hand(coordinator, { type: "Decision", tx, decision, ...(state && termOf({ state })) });
   };
 
   const isDone = async (key: TransactionKey, decision: Decision): Promise<boolean> => {
@@ -116,7 +120,11 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
     if (message.type !== "Prepare" || from !== coordinator) return hand(from, message);
     const found = message.operations.find((operation) => "work" in operation);
     const key = keyOf(message.tx);
-    const isOld = state === undefined || key in state.transactions || isBefore(message.tx, state.low);
+    const isOld =
+      state === undefined ||
+      key in state.transactions ||
+      isBefore(message.tx, latest(state.low, sinceOf(state))) ||
+      isFencedOff(state, message);
     if (found === undefined || found.work === null || isOld) return hand(from, message);
     if (!preparing.has(key)) work(prepare(from, message, found.work));
   };
@@ -140,12 +148,22 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
       if (event.kind !== "step") return;
       state = event.state.state as Participant;
       for (const record of event.effects.flatMap((effect) => (effect.kind === "append" ? effect.records : [])))
-        if (record.type === "carriedOut" && held.has(keyOf(record.tx))) work(finish(record.tx, record.decision));
+        if (record.type === "carriedOut" && held.has(keyOf(record.tx))) due.push({ ...record, at: event.state.lsn });
+      while (due.length > 0 && due[0].at <= event.state.durable) {
+        const [{ tx, decision }] = due.splice(0, 1);
+        if (!isEnded && held.has(keyOf(tx))) work(finish(tx, decision));
+      }
     },
     begin: async (booted) => {
       for (const name of await manager.recover()) {
         const key = name as TransactionKey;
-        const entry = (booted.state as Participant).transactions[key];
+        const store = booted.state as Participant;
+        const entry = store.transactions[key];
+        if (entry === undefined && isBefore(idOf(name), sinceOf(store)) && !isBefore(idOf(name), endedOf(store)))
+          throw new RangeError(
+            `resource: the outcome of ${name} is not known, since recover did not name it when the store was replaced; ` +
+              "commit or abort it in the resource manager, and start again",
+          );
         held.add(key);
         // What it has no record of it has not voted for.
         if (entry?.state !== "prepared") await finish(idOf(name), entry?.state === "committed" ? "commit" : "abort");
@@ -158,5 +176,9 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
     },
   };
 };
+
+/** What a store that replaces a lost one is in doubt of. Any other name is of no transaction, and must not get into the log. */
+export const heldBy = async (manager: ResourceManager): Promise<readonly TransactionId[]> =>
+  (await manager.recover()).filter((name) => /^[1-9]\d{0,14}\.[1-9]\d{0,14}$/.test(name)).map(idOf);
 
 const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

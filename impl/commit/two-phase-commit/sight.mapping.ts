@@ -73,6 +73,7 @@ type Word = "collecting" | "commit" | "abort" | "end" | "prepared";
 
 const wordsOf = (record: CommitRecord, isIts: (tx: TransactionId) => boolean): readonly Word[] => {
   if (!("tx" in record) || !isIts(record.tx)) return [];
+  if (record.type === "resolved" || record.type === "released") return [];
   if (record.type === "decided") return [record.outcome.type === "committed" ? "commit" : "abort"];
   return [record.type === "carriedOut" ? record.decision : record.type];
 };
@@ -119,6 +120,8 @@ export const messageOf = (names: Names, from: NodeId, to: NodeId, message: Messa
       return { type: "TakeOver", by: names.participant(from) } as const;
     case "Agreement":
       return { type: "Agreement", from: names.participant(from), to: names.participant(to), state: message.state } as const;
+    default:
+      throw new RangeError(`${message.type} is of no transaction; see replacement.mapping.ts`);
   }
 };
 

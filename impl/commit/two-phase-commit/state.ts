@@ -4,8 +4,9 @@ import type { Memory } from "../../kit/memory.ts";
 import type { Buckets } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
-import type { Outcome, Redo, Standing, Transfer } from "./messages.ts";
+import type { Inherited, Outcome, Redo, Report, Standing, Transfer } from "./messages.ts";
 import type { TransactionId, TransactionKey } from "./transaction-id.ts";
+import type { Decision } from "./variants.ts";
 
 /** What the kit keeps. */
 interface Kept {
@@ -82,6 +83,15 @@ export interface Coordinator {
     readonly old: Buckets<Remembered>;
     readonly gone: Forgotten;
   };
+  /** When it replaced a lost coordinator, if it did. */
+  term?: number;
+  /** By store, until all have reported. */
+  reports?: Readonly<Record<NodeId, Report>>;
+  /** What the lost one left unfinished, and where the log has the latest decision on that. */
+  inherited: Record<TransactionKey, Inherited>;
+  inheritedAt?: Lsn;
+  /** What operators have decided, for one who asks again. */
+  resolved?: readonly { readonly tx: TransactionId; readonly decision: Decision }[];
 }
 
 export interface Account {
@@ -97,6 +107,8 @@ export interface Account {
 /** A transaction in which a participant has a record. Who has only read, or refuses, has nothing to redo. */
 export interface Entry {
   readonly tx: TransactionId;
+  /** Of the transfer, while it is prepared. */
+  readonly id?: string;
   readonly state: Standing;
   /** The new balances of all accounts that it holds. */
   readonly redo: readonly Redo[];
@@ -124,6 +136,10 @@ export interface Participant {
   low: TransactionId;
   /** It replaces a store that lost its disk, and does not know yet which transactions that one may have voted in. */
   joining?: number;
+  /** The first transaction that the lost store cannot have voted in. */
+  since?: TransactionId;
+  /** It obeys no coordinator of an earlier term. */
+  term?: number;
 }
 
 export type Site = Coordinator | Participant;

@@ -40,6 +40,13 @@ const transfer = z.object({ type: z.literal("transfer"), ...moved, work: work.op
 const aborted = { reason, store: store.nullable() };
 const outcome = z.union([z.object({ type: z.literal("committed") }), z.object({ type: z.literal("aborted"), ...aborted })]);
 
+/** When the coordinator replaced a lost one. The first coordinator has none. */
+const term = natural;
+/** For an operator: the transfer's id, if a store knows it, and what a commit would add to each account. */
+const described = { id: text.nullable(), changes: place.extend({ add: z.int() }).array() };
+/** A transaction of a lost coordinator, and the stores that have to hear its outcome. Null is in doubt. */
+const inherited = z.object({ tx, ...described, stores: store.array(), decision: decision.nullable() }).array();
+
 const presumed = z.enum(PRESUMED, { error: ({ input }) => `${JSON.stringify(input)} is none of ${PRESUMED.join(", ")}` });
 const milliseconds = z.object({
   /** How long the coordinator waits for votes. */
@@ -78,11 +85,11 @@ export const words = {
     limits: limits.prefault({}),
   },
   messages: {
-    Prepare: { tx, low, operations: operation.array(), writers },
+    Prepare: { tx, low, operations: operation.array(), writers, id: text.optional(), term: term.optional() },
     /** A no has a reason. */
     Vote: { tx, vote: z.enum(["yes", "readOnly", "no"]), reason: reason.optional() },
     /** `next` is for a store that replaces a lost one: no transaction from this one on has begun. */
-    Decision: { tx, decision, next: tx.optional() },
+    Decision: { tx, decision, next: tx.optional(), term: term.optional() },
     Ack: { tx },
     /** I am in doubt: what was decided? */
     Inquiry: { tx },
@@ -92,6 +99,10 @@ export const words = {
     TakeOver: { tx },
     /** I let you, and this is where I stand. */
     Agreement: { tx, state },
+    /** I replace the coordinator: obey no earlier one. `tx` has start 0, and my term as its number. */
+    Fence: { tx },
+    /** All that I know. See since.ts for the two bounds. */
+    Report: { tx, ended: tx, since: tx, entries: z.object({ tx, state, writers, ...described }).array() },
   },
   records: {
     /** The coordinator has begun to number transactions again. */
@@ -107,17 +118,29 @@ export const words = {
       start: natural,
       transactions: z.object({ tx, transfer, outcome: outcome.nullable() }).array(),
       remembered: z.object({ id: text, digest: text, outcome }).array(),
+      successor: z.object({ term, isReady: z.boolean(), inherited, resolved: z.object({ tx, decision }).array() }).optional(),
     },
+    // A coordinator that replaces a lost one.
+    succeeding: { term },
+    /** All stores have reported. */
+    succeeded: { start: natural, inherited },
+    /** By an operator. */
+    resolved: { tx, decision },
+    /** No store needs to be told any more. */
+    released: { tx },
     // A store.
+    fenced: { term },
     opened: { account, amount },
-    prepared: { tx, low, redo, writers },
+    prepared: { tx, low, redo, writers, id: text.optional() },
     carriedOut: { tx, decision },
     participantCheckpoint: {
       low,
       /** The store replaces one that lost its disk, and waits for the answer to the question with this number. */
       joining: natural.optional(),
+      since: tx.optional(),
+      term: term.optional(),
       accounts: z.object({ account, opened: amount, balance: amount }).array(),
-      transactions: z.object({ tx, state, redo, writers }).array(),
+      transactions: z.object({ tx, state, redo, writers, id: text.optional() }).array(),
     },
   },
   commands: {
@@ -128,6 +151,9 @@ export const words = {
     transfer: moved,
     /** It has a type of its own, since earlier releases would do the transfer and leave the work out. */
     transaction: { ...moved, work },
+    /** At a coordinator that replaces a lost one: the transactions whose outcome no store knows. */
+    inDoubt: {},
+    resolve: { transaction: text, decision },
   },
   results: {
     committed: {},
@@ -137,9 +163,12 @@ export const words = {
     balance: { amount: z.int() },
     /** The account takes part in a transfer that is not decided, as far as the store knows. */
     locked: {},
+    /** Ids of new transfers must begin with `prefix`. */
+    inDoubt: { prefix: text, transactions: z.object({ transaction: text, ...described, stores: store.array() }).array() },
+    resolved: {},
     unavailable: { why: text },
     /** The command makes no sense, and will not later. With `outcome` it was asked for so long ago that it may have been done then. */
-    refused: { why: text, outcome: z.literal("unknown").optional() },
+    refused: { why: text, outcome: z.literal("unknown").optional(), prefix: text.optional() },
   },
   /** Of a transaction, at its coordinator or at a store in doubt; and of a transfer that met a lock as this transaction. */
   timers: { transaction: { key: text }, locked: { key: text } },

@@ -23,7 +23,7 @@ const handlersWith = byRules((rules: CommitRules) =>
   handlersOf({ ...commit, checkpoint: (state) => checkpoint(state, rules) }),
 );
 
-const TABLES = { coordinator: ["transactions", "waiting"], participant: ["transactions", "doubts"] };
+const TABLES = { coordinator: ["transactions", "waiting", "inherited"], participant: ["transactions", "doubts"] };
 
 export class Turn<S extends AnyState = AnyState> extends FlatTurn<TwoPhaseCommit, S> {
   readonly rules: CommitRules;

@@ -81,7 +81,7 @@ const runOn = async <P extends Protocol>(
   const isJoining = (): boolean =>
     node !== undefined && options.core.members?.(node.state).every(({ id }) => id !== options.self) === true;
   // Only the others can tell that the folder is an older copy, so each has its say before the node reads anything.
-  const isDoubted = canCatchUp(options) && !options.initialise;
+  const isDoubted = options.core.replacing !== undefined && !options.initialise;
   const others = rollCall(isDoubted ? Object.keys(options.peers).filter((peer) => peer !== options.self) : []);
   const noticed: typeof onEvent = (event) => {
     onEvent(event);

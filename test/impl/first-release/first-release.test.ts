@@ -37,6 +37,12 @@ const store = { core: quorumStore(), wire: storeWire, configured: quorumStoreCon
 const configured: typeof commitConfig = (options) => commitConfig({ ...options, lockedTries: 0 });
 const commit = { core: twoPhaseCommit(), wire: commitWire, configured };
 
+/** Prepare has gained the transfer's id. The first release ignores fields that it does not know. */
+const withoutId = (effect: Effect<Protocol>) =>
+  effect.kind === "send" && effect.message.type === "Prepare"
+    ? { ...effect, message: { ...effect.message, id: undefined } }
+    : effect;
+
 test.each([
   ["quorum-store", store],
   ["two-phase-commit-abort", commit],
@@ -49,7 +55,7 @@ test.each([
     if (input?.kind === "request") expect(input.command).toSatisfy(wire.isCommand);
     const step = disk ? core.boot(configured(options), node, disk) : core.step(states.get(node), input);
     states.set(node, step.state);
-    expect(step.effects).toEqual(effects);
+    expect(step.effects.map(withoutId)).toEqual(effects);
     for (const effect of effects as Effect<Protocol>[]) {
       if (effect.kind === "send") expect(effect.message).toSatisfy(wire.isMessage);
       if (effect.kind === "reply") expect(effect.result).toSatisfy(wire.isResult);

@@ -16,6 +16,7 @@ export const accounts: Model<Readonly<Record<string, number>>, Command> = {
   apply: (state, command) => {
     if (command.type === "open") return { state: { [command.account]: command.amount, ...state }, result: { type: "opened" } };
     if (command.type === "balance") return { state, result: { type: "balance", amount: state[command.account] ?? null } };
+    if (!("from" in command)) throw new RangeError(`${command.type} is not modelled`);
     const [from, to, { amount }] = [command.from.account, command.to.account, command];
     if (!(state[from] >= amount && to in state)) return { state, result: { type: "aborted" } };
     return { state: { ...state, [from]: state[from] - amount, [to]: state[to] + amount }, result: { type: "committed" } };

@@ -17,7 +17,7 @@ test("a coordinator on an empty folder is refused and says what to do; the balan
   await expect.poll(() => till.node.connected(), { timeout: 30_000 }).toEqual(["bank"]);
   await till.close();
   const { node } = await open("till", "empty");
-  expect((await node.ended)?.message).toMatch(/its disk is another one.*cannot catch up.*quorate account balance/);
+  expect((await node.ended)?.message).toMatch(/its disk is another one.*--replace.*quorate in-doubt list/);
   expect(await bank.balance({ account: "ann" })).toEqual({ type: "balance", amount: 5 });
 });
 
@@ -47,9 +47,6 @@ test("an empty store replaces a lost one; earlier transfers are not done again, 
   await west.close();
 
   const anew = { data: join(home, "empty"), replace: true };
-  const resource = { prepare: () => {}, commit: () => {}, abort: () => {}, recover: () => [] };
-  await expect(open("till", anew)).rejects.toThrow("cannot take the place");
-  await expect(open("west", { ...anew, resource })).rejects.toThrow("replace: a new store cannot");
   const next = await open("west", anew);
   await expect.poll(() => next.open({ account: "bob", amount: 2 }), { timeout: 30_000 }).toEqual({ type: "opened" });
   expect([await pay("first"), await pay("second")]).toEqual([{ type: "committed" }, { type: "committed" }]);

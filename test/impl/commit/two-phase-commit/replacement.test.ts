@@ -1,74 +1,80 @@
-// Store b loses its disk at any moment of a transfer, and an empty one takes its place: every interleaving.
+// Coordinator a and store b lose their disks at any moment of a transfer: every interleaving is followed in the spec.
 import { expect, test } from "vitest";
-import { explore } from "../../../../checker/explore/explore.ts";
+import { conforms } from "../../../../checker/conform/conforms.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
 import { replacing } from "../../../../impl/commit/two-phase-commit/joining.ts";
-import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import type { Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
-import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
+import { replacementMapping } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
+import { PRESUMED, type Presumed, variants } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/compat/two-phase-commit/two-phase-commit.ts";
-import type { SystemState } from "../../../../impl/runtime/system-state.ts";
+import type { Core } from "../../../../impl/runtime/core.ts";
+import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit-replacement.ts";
+import { instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
-import { losingDisk } from "../../kit/losing-disk.ts";
-import { nodeFor, open, transfer } from "./accounts.ts";
-import { balance, Site } from "./transcript.ts";
+import { walked } from "../../kit/losing-disk.ts";
+import { type Losses, losingSites } from "./losing-sites.ts";
+import { balance, Site, tx } from "./transcript.ts";
 
-type Sites = SystemState<TwoPhaseCommit>;
+const right = twoPhaseCommit();
+const long = { timeout: 3_600_000 };
 
-const split = ({ nodes, replies }: Sites): string | undefined => {
-  const records = Object.values(nodes).flatMap(({ disk }) => disk.records);
-  const outcomes = [
-    ...records.flatMap((record) => (record.type === "carriedOut" ? [record.decision] : [])),
-    ...replies.map(({ result }) => result.type),
-  ];
-  return ["commit", "abort"].every((one) => outcomes.some((outcome) => outcome.startsWith(one)))
-    ? "committed and aborted"
-    : undefined;
+const held = (presumed: Presumed, losses: Losses, core = right) => {
+  const takesOverAfter = presumed === "nothing" ? 0 : null;
+  const config = commitConfig({ coordinator: "a", participants: ["b", "c"], presumed, takesOverAfter, lockedTries: 0 });
+  const target = instance(twoPhaseCommitReplacement, { stores: 2, presumed: variants[presumed].presumes });
+  return [target, losingSites(core, config, losses), replacementMapping(target, config, "t")] as const;
 };
 
-const found = (presumed: Presumed, faults: object, first = replacing) => {
-  const config = commitConfig({
-    coordinator: "a",
-    participants: ["b", "c"],
-    presumed,
-    takesOverAfter: presumed === "nothing" ? 0 : null,
-  });
-  const requests = [open("b"), open("c"), transfer("t", "b", "c")].map((command, seq) => ({
-    session: "s",
-    seq,
-    command,
-    to: nodeFor(command),
-  }));
-  const core = { ...twoPhaseCommit(), replacing: first };
-  const system = losingDisk<TwoPhaseCommit>({
-    core,
-    nodes: { a: config, b: config, c: config },
-    requests,
-    timers: 1,
-    copies: 1,
-    unchecked: true,
-    ...faults,
-  });
-  const { wrong, ended } = explore<Sites, unknown>(system, { wrongState: split });
-  return wrong?.what ?? ended;
-};
+const SMALL: readonly Losses[] = [
+  { lost: ["a"], timers: 0, again: true },
+  { lost: ["b"], timers: 0 },
+];
+const LARGE: readonly Losses[] = [
+  { lost: ["a"], timers: 1 },
+  { lost: ["a"], timers: 0, crashes: 1 },
+  { lost: ["b"], timers: 1, crashes: 1 },
+  { lost: ["a", "b"], timers: 0, again: true },
+];
 
-test.each(isLarge ? PRESUMED : (["abort"] as const))(
-  "%s presumed: the stores and the client agree",
-  { timeout: 3_600_000 },
-  (presumed) => {
-    expect(found(presumed, { crashes: isLarge ? 1 : 0 })).toBe("exhausted");
+for (const presumed of isLarge ? PRESUMED : (["abort"] as const)) {
+  test.each(isLarge ? LARGE : SMALL)(`${presumed} presumed, %j: all runs follow the spec`, long, async (losses) => {
+    expect((await conforms(...held(presumed, losses))).verdict).toBe("conforms");
+  });
+
+  test.runIf(isLarge)(`${presumed} presumed: so do seeded runs with later transfers and more faults`, long, () => {
+    const losses = { lost: ["a", "b"], timers: 6, crashes: 2, more: true, again: true } as const;
+    expect(walked(...held(presumed, losses), 500).wrong).toBeUndefined();
+  });
+}
+
+/** Nodes that take each message of a type as if it had these fields. */
+const misreading = (type: Message["type"], fields: object): Core<TwoPhaseCommit> => ({
+  ...right,
+  step: (state, input) =>
+    right.step(
+      state,
+      input.kind === "message" && input.message.type === type ? { ...input, message: { ...input.message, ...fields } } : input,
+    ),
+});
+
+const takingOldIds: Core<TwoPhaseCommit> = {
+  ...right,
+  step: (state, input) => {
+    const { term, ...asFirst } = state;
+    return right.step(input.kind === "request" && input.command.type === "transfer" ? asFirst : state, input);
   },
-);
+};
 
-test("they would not, if the new store began at once", () => {
-  const hasty = (): CommitRecord => ({
-    type: "participantCheckpoint",
-    low: { start: 0, number: 0 },
-    accounts: [],
-    transactions: [],
-  });
-  expect(found("abort", {}, hasty)).toBe("committed and aborted");
+test.runIf(isLarge).each<[string, Core<TwoPhaseCommit>, Losses["lost"]]>([
+  ["a new store votes in an earlier transaction", misreading("Decision", { next: tx(0, 0) }), ["b"]],
+  ["a fenced store votes", misreading("Prepare", { term: 9 }), ["a"]],
+  ["a fenced store obeys the old coordinator", misreading("Decision", { term: 9 }), ["a"]],
+  ["the new coordinator presumes what no store knows", misreading("Report", { ended: tx(2) }), ["a"]],
+  ["a new store is taken for one that never voted", misreading("Report", { since: tx(0, 0) }), ["a", "b"]],
+  ["the new coordinator takes an old id", takingOldIds, ["a"]],
+])("they leave it if %s", long, async (_, core, lost) => {
+  expect((await conforms(...held("abort", { lost, timers: 0, again: true }, core))).verdict).toBe("diverges");
 });
 
 test("the new store asks until it has the answer to its own question, and then acknowledges old decisions", () => {

@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { freeAddress } from "../../../../checker/kit/free-address.ts";
 import { type ResourceManager, type StartedCommitNode, startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
+import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { until } from "../../until.ts";
 
@@ -42,8 +43,13 @@ const site = async () => {
   const peers = { till: await freeAddress(), bank: await freeAddress(), shop: await freeAddress() };
   const running = new Map<string, StartedCommitNode>();
   onTestFinished(async () => void (await Promise.all([...running.values()].map((node) => node.close()))));
-  const start = async (id: keyof typeof peers, resource?: ResourceManager): Promise<StartedCommitNode> => {
-    const common = { id, peers, coordinator: "till", data: `${home}/${id}`, timeoutMs: 60_000 };
+  const start = async (
+    id: keyof typeof peers,
+    resource?: ResourceManager,
+    data: string = id,
+    replace = false,
+  ): Promise<StartedCommitNode> => {
+    const common = { id, peers, coordinator: "till", data: `${home}/${data}`, replace, timeoutMs: 60_000 };
     const config = { milliseconds: { votes: [20_000, 20_001], inDoubt: [5_000, 10_000], again: [50, 100] } } as const;
     const node = await startCommitNode({ ...common, config, ...(resource && { resource }) });
     running.set(id, node);
@@ -95,6 +101,33 @@ test("what was prepared and never voted for is aborted at the next start", { tim
   await start("shop", shop);
   expect(shop.calls).toEqual(["abort 1.7"]);
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
+});
+
+test.runIf(isLarge)(
+  "a new store aborts what was never committed, and does not guess about work that turns up later",
+  async () => {
+    const { shop, store, start, buy } = await site();
+    await buy("sofa", 900);
+    await buy("desk", 900);
+    await store.close();
+    shop.reserved.clear();
+    shop.reserved.set("1.1", "sofa");
+    const next = await start("shop", shop, "empty", true);
+    await until("it is aborted", () => shop.reserved.size === 0);
+    expect(shop.sold).toEqual([]);
+    await next.close();
+    shop.reserved.set("1.2", "desk");
+    await expect(start("shop", shop, "empty")).rejects.toThrow("the outcome of 1.2 is not known");
+  },
+);
+
+test("a resource manager commits only what the store has on disk", async () => {
+  const { shop, store, buy } = await site();
+  const unsynced: number[] = [];
+  shop.commit = () => void unsynced.push(store.node.state.lsn - store.node.state.durable);
+  await buy("lamp", 30);
+  await until("it commits", () => unsynced.length > 0);
+  expect(unsynced).toEqual([0]);
 });
 
 test("a store without a resource manager refuses work, and so does a coordinator's client that names none", async () => {

@@ -1,0 +1,95 @@
+// The first transaction of sites that lose their disks, seen as specs/commit/two-phase-commit-replacement.ts. A site has taken a step
+// when the record of it is on its disk.
+import type { twoPhaseCommitReplacement } from "../../../specs/commit/two-phase-commit-replacement.ts";
+import { type Id, type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
+import type { ActionsOf } from "../../../specs/language/instance.ts";
+import type { ActionHint } from "../../../specs/language/mapping.ts";
+import { byNode } from "../../runtime/by-node.ts";
+import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { NodeId } from "../../runtime/core.ts";
+import type { CommitConfig } from "./config.ts";
+import type { CommitRecord } from "./messages.ts";
+import type { TwoPhaseCommit } from "./protocol.ts";
+import { keyOf, type TransactionId } from "./transaction-id.ts";
+import type { Decision } from "./variants.ts";
+
+type Spec = ReturnType<typeof twoPhaseCommitReplacement>;
+type Sites = Cluster<TwoPhaseCommit>;
+type Step = ActionHint<ActionsOf<Spec>>;
+type Records = readonly CommitRecord[];
+
+const isFirst = ({ tx }: { readonly tx: TransactionId }): boolean => keyOf(tx) === "1.1";
+
+/** Logs are too short for any other checkpoint. */
+export const isReplaced = ([first]: Records): boolean =>
+  first?.type === "participantCheckpoint" || first?.type === "succeeding";
+
+export const logOf = (records: Records) =>
+  records.reduce<"empty" | "held" | "prepared" | Decision>((log, record) => {
+    if (record.type === "participantCheckpoint") return record.transactions.some(isFirst) ? "held" : "empty";
+    if (record.type === "prepared" && isFirst(record)) return "prepared";
+    return record.type === "carriedOut" && isFirst(record) ? record.decision : log;
+  }, "empty");
+
+/** What the client of this transfer was told. */
+export const toldOf = ({ replies }: Sites, id: string): readonly Decision[] =>
+  replies.flatMap(({ command, result: { type } }): Decision[] => {
+    if (command.type !== "transfer" || command.id !== id) return [];
+    return type === "committed" ? ["commit"] : type === "aborted" ? ["abort"] : [];
+  });
+
+const ofCoordinator = (record: CommitRecord): readonly Step[] => {
+  if (record.type === "succeeding") return ["loseCoordinator"];
+  if (record.type === "resolved" && isFirst(record)) return [{ action: "resolve", args: { outcome: record.decision } }];
+  if (record.type !== "succeeded") return [];
+  const found = record.inherited.find(isFirst);
+  return [{ action: "succeed", args: { outcome: found === undefined ? unobserved : found.decision } }];
+};
+
+const ofStore = (store: Id<"store">, record: CommitRecord, earlier: Records): readonly Step[] => {
+  if (record.type === "fenced") return [{ action: "fence", args: { store } }];
+  if (earlier.length === 0 && isReplaced([record])) return [{ action: "loseStore", args: { store, held: unobserved } }];
+  if (!("tx" in record && isFirst(record))) return [];
+  if (record.type === "carriedOut" && logOf(earlier) !== "empty")
+    return [{ action: "carryOut", args: { store, outcome: record.decision } }];
+  return [{ action: "vote", args: { store, yes: record.type === "prepared" } }];
+};
+
+/** `id` is that of the first transfer, which has all stores as writers. */
+export const replacementMapping = (
+  { spec }: Instance<Spec>,
+  { coordinator, participants }: CommitConfig,
+  id: string,
+): Mapping<Spec, Sites, Event<TwoPhaseCommit>> => {
+  const stores = spec.state.log.keys.values;
+  return {
+    view: (sites) => ({
+      log: (store: Id<"store">) => logOf(sites.nodes[participants[stores.indexOf(store)]].disk.records),
+      outside: { has: toldOf(sites, id) },
+      begun: unobserved,
+      who: unobserved,
+      lost: unobserved,
+      old: unobserved,
+      next: unobserved,
+      report: unobserved,
+      done: unobserved,
+    }),
+    actions: byNode((node: NodeId, before: Sites, after: Sites, { effects }: Event<TwoPhaseCommit>) => {
+      const [was, is] = [before, after].map(({ nodes }) => nodes[node].disk.records);
+      const kept = isReplaced(was) === isReplaced(is) ? was.length : 0;
+      const inOrder = is
+        .slice(kept)
+        .flatMap((record, i) =>
+          node === coordinator
+            ? ofCoordinator(record)
+            : ofStore(stores[participants.indexOf(node)], record, is.slice(0, kept + i)),
+        );
+      if (effects.some((one) => one.kind === "send" && one.message.type === "Prepare" && one.message.id === id))
+        inOrder.push("begin");
+      if (toldOf(after, id).length > toldOf(before, id).length) inOrder.push("answer");
+      return inOrder.length === 0 ? ("stutter" as const) : { inOrder };
+    }),
+    hidden: ["decide", "acknowledge", "joinEarly", "report"],
+    maxHidden: 6,
+  };
+};
