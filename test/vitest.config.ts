@@ -1,4 +1,5 @@
 import { defineConfig } from "vitest/config";
+import { boundImports } from "./bound-imports.ts";
 import { isLarge } from "./large.ts";
 
 /** Tests that take minutes, of all seeds and of large instances, are left to `npm run conformance`. */
@@ -22,9 +23,13 @@ const testsIn = (pattern: string): string => pattern.replace(/\*\*$/, "**/*.test
 
 // Two forks, since the machines that run this in earnest have two cores, and a check that fills both slows every other test.
 export default defineConfig({
+  // Coverage needs the columns as they are.
+  plugins: process.env.CONFORMANCE === "coverage" ? [] : [boundImports],
   test: {
     environment: "node",
     pool: "forks",
+    // Searches make many objects that die young.
+    execArgv: ["--max-semi-space-size=64"],
     globalSetup: "test/build.setup.ts",
     setupFiles: ["test/seed.setup.ts", ...(process.env.TEST_COSTS ? ["test/cost.setup.ts"] : [])],
     // For what hangs: no test should fail because the machine is busy.
