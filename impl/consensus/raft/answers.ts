@@ -33,14 +33,15 @@ export const applied = (
   machine: AnyStateMachine,
   request: RequestId,
   command: Tagged,
+  copy: (command: Tagged) => Tagged = thawed,
 ): Tagged | undefined => {
   if (isForgotten(state, request)) return undefined;
   const { session, seq } = request;
   state.answered[session] ??= dictionary();
   const answers = state.answered[session];
   const isNew = answers[seq] === undefined;
-  // The state machine may keep what it is given, and edit it.
-  const result = (answers[seq] ??= machine.apply[command.type](state.machine, thawed(command)) as Tagged);
+  // The state machine may keep what it is given, and edit it. It may also answer with a part of its state, which changes later.
+  const result = (answers[seq] ??= thawed(machine.apply[command.type](state.machine, copy(command)) as Tagged));
   makeRoom(state.answered, request, isNew);
   return result;
 };

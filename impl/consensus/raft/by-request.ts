@@ -1,13 +1,19 @@
-// A table of requests, as plain data. One text of session and number would be simpler, but V8 interns every such key.
+// A table of requests, as plain data. One text of session and number would be simpler, but V8 interns every such key. It is also slow
+// to add and delete large numbers as keys, so neighbours share a page.
 import type { RequestId } from "../../kit/protocol.ts";
 
-export type ByRequest<T> = Record<string, { size: number; readonly items: Record<number, T> }>;
+const PAGE = 32;
+
+/** No page ends in null, so that equal tables are equal data. */
+export type ByRequest<T> = Record<string, { size: number; readonly pages: Record<number, (T | null)[]> }>;
 
 /** Whether the request is new to the table. */
 export const put = <T>(table: ByRequest<T>, { session, seq }: RequestId, item: T): boolean => {
-  const own = (table[session] ??= { size: 0, items: {} });
-  const isNew = own.items[seq] === undefined;
-  own.items[seq] = item;
+  const own = (table[session] ??= { size: 0, pages: {} });
+  const page = (own.pages[Math.floor(seq / PAGE)] ??= []);
+  while (page.length <= seq % PAGE) page.push(null);
+  const isNew = page[seq % PAGE] === null;
+  page[seq % PAGE] = item;
   if (isNew) own.size++;
   return isNew;
 };
@@ -15,11 +21,15 @@ export const put = <T>(table: ByRequest<T>, { session, seq }: RequestId, item: T
 /** Gives what the table had for the request. */
 export const remove = <T>(table: ByRequest<T>, { session, seq }: RequestId): T | undefined => {
   const own = table[session];
-  const item = own?.items[seq];
+  const page = own?.pages[Math.floor(seq / PAGE)];
+  const item = page?.[seq % PAGE] ?? undefined;
   if (item === undefined) return undefined;
+  page[seq % PAGE] = null;
+  while (page.length > 0 && page[page.length - 1] === null) page.pop();
   if (--own.size === 0) delete table[session];
-  else delete own.items[seq];
+  else if (page.length === 0) delete own.pages[Math.floor(seq / PAGE)];
   return item;
 };
 
-export const allIn = <T>(table: ByRequest<T>): T[] => Object.values(table).flatMap(({ items }) => Object.values(items));
+export const allIn = <T>(table: ByRequest<T>): T[] =>
+  Object.values(table).flatMap(({ pages }) => Object.values(pages).flatMap((page) => page.filter((item) => item !== null)));

@@ -1,6 +1,7 @@
 // What a follower does with the log of its leader.
-import { constant } from "../../kit/copied.ts";
+import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { recordOf } from "./bundle.ts";
 import type { Member } from "./configuration.ts";
 import { hear, isCurrent } from "./election.ts";
 import { beforeConflict, type Entry, termAt } from "./log.ts";
@@ -30,9 +31,12 @@ export const append = (node: RaftNode, machine: AnyStateMachine, message: Append
   if (known === 0 && termAt(log, prevLogIndex) !== prevLogTerm) return answer(false, beforeConflict(log, prevLogIndex));
   // A late message may tell less than is known already: only what differs is written, and drops what followed.
   const fresh = entries.findIndex((entry, i) => i >= known && termAt(log, prevLogIndex + i + 1) !== entry.term);
-  if (fresh >= 0) node.append({ type: "Entries", prevLogIndex: prevLogIndex + fresh, entries: constant(entries.slice(fresh)) });
+  if (fresh >= 0) node.append(recordOf(prevLogIndex + fresh, entries.slice(fresh)));
   const matchIndex = prevLogIndex + entries.length;
-  commit(node, machine, Math.min(commitIndex, matchIndex));
+  const index = Math.min(commitIndex, matchIndex);
+  // The leader waits for the disk, not for the state machine: so the write begins first.
+  if (entries[fresh]?.bundle !== undefined && index > state.commitIndex) node.expireIn({ type: "commit", index }, SOON);
+  else commit(node, machine, index);
   answer(true, matchIndex);
 };
 

@@ -7,8 +7,17 @@ export interface Entry {
   readonly term: number;
   readonly request?: RequestId | undefined;
   readonly command?: Tagged | undefined;
+  /** In place of one request: `count` of them. See bundle.ts. */
+  readonly bundle?: string | undefined;
+  readonly count?: number | undefined;
   /** Who belongs to the cluster from here on. */
   readonly members?: readonly Member[] | undefined;
+}
+
+/** The entry of one request. */
+export interface Requested extends Entry {
+  readonly request: RequestId;
+  readonly command: Tagged;
 }
 
 export interface Log {
@@ -29,6 +38,16 @@ export const termAt = (log: Log, index: number): number =>
 
 export const entriesFrom = ({ base, entries }: Log, index: number, most = entries.length): Entry[] =>
   entries.slice(index - base.index - 1, index - base.index - 1 + most);
+
+/** Limits count a bundle as the entries that it stands for. */
+export const countAt = (log: Log, index: number): number => entryAt(log, index)?.count ?? 1;
+
+/** The last index that is followed by at least `count` requests up to `end`. It may lie before the log. */
+export const indexBefore = (log: Log, end: number, count: number): number => {
+  let [index, left] = [end, count];
+  while (left > 0 && index > log.base.index) left -= countAt(log, index--);
+  return index - Math.max(0, left);
+};
 
 /** Puts entries after `prevLogIndex`. Whatever followed it is gone. */
 export const putAfter = (log: Log, prevLogIndex: number, entries: readonly Entry[]): void => {

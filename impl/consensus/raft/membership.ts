@@ -4,7 +4,7 @@ import type { Tagged } from "../../kit/schema.ts";
 import { answer, nameOf } from "./answers.ts";
 import type { ClusterCommand, ClusterResult } from "./cluster-words.ts";
 import { latest, type Member, votersOf } from "./configuration.ts";
-import { lastIndex } from "./log.ts";
+import { indexBefore, lastIndex } from "./log.ts";
 import { meet, replicate } from "./replication.ts";
 import type { RaftNode, RaftState, Taken } from "./state.ts";
 
@@ -44,7 +44,7 @@ const isComplete = ({ votes, replaces }: Member): boolean => votes && replaces =
 /** It has the entry by which it joined, and lacks less than a message holds. */
 const hasCaughtUp = ({ state, config }: RaftNode, { id }: Member): boolean => {
   const { matchIndex } = state.peers[id];
-  return matchIndex >= latest(state.log).index && matchIndex + config.batch >= lastIndex(state.log);
+  return matchIndex >= latest(state.log).index && matchIndex >= indexBefore(state.log, lastIndex(state.log), config.batch);
 };
 
 /** Answers a change that is done, and begins one that is not. Whether its client has an answer now. */

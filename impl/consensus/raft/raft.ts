@@ -12,6 +12,7 @@ import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicat
 import type { Variants } from "../../kit/schema.ts";
 import type { Standing } from "../../runtime/status.ts";
 import { told } from "./answers.ts";
+import { recordOf } from "./bundle.ts";
 import { type clusterCommands, type clusterResults, isForCluster } from "./cluster-words.ts";
 import { everyone, firstConfiguration, latest, mayStand } from "./configuration.ts";
 import { beginTerm, countVote, isCurrent, isUpToDate, standForElection } from "./election.ts";
@@ -19,7 +20,7 @@ import { append, takePiece } from "./following.ts";
 import { heartbeat, progress } from "./leading.ts";
 import { entriesFrom, lastIndex, putAfter } from "./log.ts";
 import { change } from "./membership.ts";
-import { stored } from "./replication.ts";
+import { commit, stored } from "./replication.ts";
 import { ask, askAgain, flush, isRead, take, takeRead } from "./requests.ts";
 import { install, receive, recordsOf, replace } from "./snapshots.ts";
 import type { Peer, RaftNode, RaftState } from "./state.ts";
@@ -29,7 +30,7 @@ import { wordsOf } from "./words.ts";
 const initial = (machine: AnyStateMachine, nodes: readonly string[]): RaftState => ({
   ...{ currentTerm: 0, votedFor: null, received: null },
   log: { base: { index: 0, term: 0 }, entries: [], configurations: [firstConfiguration(nodes)] },
-  ...{ role: "follower", leader: null, commitIndex: 0, machine: machine.initial(), answered: dictionary() },
+  ...{ role: "follower", leader: null, commitIndex: 0, kept: 0, machine: machine.initial(), answered: dictionary() },
   ...{ votesGranted: [], waiting: dictionary(), asksAgain: false },
   ...{ peers: {}, round: 0, beat: 0, unheard: 0, reads: [], firstIndex: 0, underWay: dictionary() },
   ...{ snapshot: null, changes: [], transfer: null, gathered: null },
@@ -45,7 +46,7 @@ const standing = ({ role, leader, currentTerm, commitIndex, log, peers }: RaftSt
 
 const raftOf = (machine: AnyStateMachine) =>
   protocol(
-    { name: `raft-${machine.name}`, version: 2, opens: [1], schema: wordsOf(machine), repeatable: true },
+    { name: `raft-${machine.name}`, version: 2, opens: [1], schema: wordsOf(machine), repeatable: true, shares: true },
     {
       initial: ({ nodes }) => initial(machine, nodes),
       start: (node) => {
@@ -66,6 +67,7 @@ const raftOf = (machine: AnyStateMachine) =>
           log.configurations = [{ index: 0, members }];
         },
         Entries: ({ log }, { prevLogIndex, entries }) => putAfter(log, prevLogIndex, entries),
+        Bundles: ({ log }, { prevLogIndex, entries }) => putAfter(log, prevLogIndex, entries),
         Piece: (state, piece) => receive(state, piece),
         Installed: (state, snapshot) => install(state, machine, snapshot),
         Snapshot: (state, { snapshot }) => replace(state, snapshot as Parameters<typeof replace>[1], latest(state.log)),
@@ -73,7 +75,7 @@ const raftOf = (machine: AnyStateMachine) =>
       *checkpoint(state) {
         yield { type: "Term", term: state.currentTerm, votedFor: state.votedFor };
         yield* recordsOf(state);
-        yield { type: "Entries", prevLogIndex: state.commitIndex, entries: entriesFrom(state.log, state.commitIndex + 1) };
+        yield recordOf(state.commitIndex, entriesFrom(state.log, state.commitIndex + 1));
       },
 
       serve: (node, command, request) => ask(node, { request, command }),
@@ -146,6 +148,7 @@ const raftOf = (machine: AnyStateMachine) =>
         heartbeat: (node) => heartbeat(node),
         askAgain: (node) => askAgain(node, machine),
         flush: (node) => flush(node),
+        commit: (node, { index }) => commit(node, machine, index),
       },
       standing,
     },

@@ -1,13 +1,15 @@
 // The leader sends its log to the others, and commits what a majority has on disk.
-import { constant } from "../../kit/copied.ts";
+import { constant, itself, thawed } from "../../kit/copied.ts";
+import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { plain } from "../../runtime/plain.ts";
 import { answer, applied, begun } from "./answers.ts";
 import { batchFrom } from "./batch.ts";
+import { hasBundles, requestsIn } from "./bundle.ts";
 import { remove } from "./by-request.ts";
 import { configurationAt, everyone, latest, votersOf } from "./configuration.ts";
-import { dropUpTo, entryAt, lastIndex, termAt } from "./log.ts";
+import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "./log.ts";
 import { sendPiece } from "./snapshots.ts";
 import { early, type Peer, type RaftNode, type ReadIndex } from "./state.ts";
 
@@ -41,8 +43,9 @@ const WORTH = 128;
 
 /** It does not answer; or it has not stored what it was sent, and what is new can wait for that. */
 const isWaitedFor = ({ state, config }: RaftNode, { matchIndex, sentIndex, silence, credit }: Peer): boolean => {
-  const mayFollow = credit > 0 && lastIndex(state.log) - sentIndex >= Math.min(WORTH, config.batch);
-  return silence > 1 || (sentIndex > matchIndex && !mayFollow);
+  if (silence > 1) return true;
+  if (sentIndex <= matchIndex) return false;
+  return credit === 0 || sentIndex > indexBefore(state.log, lastIndex(state.log), Math.min(WORTH, config.batch));
 };
 
 export const stored = (peer: Peer, index: number): void => {
@@ -65,7 +68,8 @@ const appendAfter = ({ state }: RaftNode, prevLogIndex: number, most: number): A
   const { currentTerm: term, log, commitIndex, round } = state;
   const prevLogTerm = termAt(log, prevLogIndex);
   const entries = batchFrom(log, prevLogIndex + 1, most).map(plain);
-  return constant({ type: "AppendEntriesRequest", term, round, prevLogIndex, prevLogTerm, entries, commitIndex });
+  const message: Append = { type: "AppendEntriesRequest", term, round, prevLogIndex, prevLogTerm, entries, commitIndex };
+  return constant(hasBundles(entries) ? Object.assign(message, { bundles: true }) : message);
 };
 
 /** Gives the last message with entries, `sent` until now: nodes that are equally far get the same one, which is encoded once. */
@@ -99,16 +103,32 @@ export const commit = (node: RaftNode, machine: AnyStateMachine, index: number):
       settle(node);
       if (entry.request !== undefined) begun(state, entry.request);
     }
-    if (entry?.command === undefined || entry.request === undefined) continue;
-    const result = applied(state, machine, entry.request, entry.command);
-    if (state.role !== "leader") continue;
-    const via = remove(state.underWay, entry.request);
-    if (via !== undefined && result !== undefined) answer(node, via, entry.request, result);
+    state.kept += entry?.count ?? 1;
+    if (entry?.command !== undefined && entry.request !== undefined)
+      execute(node, machine, entry.request, thawed(entry.command));
+    if (entry?.bundle !== undefined)
+      for (const [session, requests] of requestsIn(entry.bundle))
+        for (const [seq, command] of requests) execute(node, machine, { session, seq }, command);
   }
-  if (state.commitIndex - state.log.base.index <= 2 * config.keep) return;
+  if (state.kept > 2 * config.keep) shorten(node);
+};
+
+const execute = (node: RaftNode, machine: AnyStateMachine, request: RequestId, command: Tagged): void => {
+  const { state } = node;
+  const result = applied(state, machine, request, command, itself);
+  if (state.role !== "leader") return;
+  const via = remove(state.underWay, request);
+  if (via !== undefined && result !== undefined) answer(node, via, request, result);
+};
+
+const shorten = ({ state, config }: RaftNode): void => {
+  const { log, snapshot, commitIndex } = state;
   // Whoever gets a snapshot needs all that follows it.
-  const upTo = Math.min(state.commitIndex - config.keep, state.snapshot?.index ?? state.commitIndex);
-  if (upTo > state.log.base.index) dropUpTo(state.log, upTo);
+  const needed = snapshot?.index ?? commitIndex;
+  if (needed <= log.base.index) return;
+  const upTo = Math.min(indexBefore(log, commitIndex, config.keep), needed);
+  for (let index = log.base.index + 1; index <= upTo; index++) state.kept -= countAt(log, index);
+  dropUpTo(log, upTo);
 };
 
 /** A configuration is committed: those before it do not count any more. Whoever has left is told that it has. */

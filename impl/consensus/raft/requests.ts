@@ -1,12 +1,12 @@
 // Clients may ask any node: it passes their requests on to the leader, again when the leader changes.
-import { constant } from "../../kit/copied.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { plain } from "../../runtime/plain.ts";
 import { answer } from "./answers.ts";
+import { bundled, recordOf } from "./bundle.ts";
 import { allIn, put, remove } from "./by-request.ts";
 import { isForCluster } from "./cluster-words.ts";
-import { type Entry, lastIndex } from "./log.ts";
+import { lastIndex, type Requested } from "./log.ts";
 import { replicate } from "./replication.ts";
 import { isForgotten } from "./sessions.ts";
 import { type Asked, early, type RaftNode, type Taken, type Waiting } from "./state.ts";
@@ -19,7 +19,7 @@ export const ask = (node: RaftNode, { request, command }: Asked): void => {
   const { state } = node;
   if (!state.asksAgain) node.expireIn({ type: "askAgain" }, AGAIN);
   state.asksAgain = true;
-  const waiting = { request: constant(request), command: constant(command), first: state.leader, isLate: false };
+  const waiting = { request, command, first: state.leader, isLate: false };
   put(state.waiting, request, waiting);
   pass(node, waiting);
 };
@@ -61,7 +61,7 @@ export const take = (node: RaftNode, { request, command, via }: Taken): void => 
   if (put(state.underWay, request, via)) gathered(node).push({ term: state.currentTerm, request, command });
 };
 
-const gathered = (node: RaftNode): Entry[] => {
+const gathered = (node: RaftNode): Requested[] => {
   if (node.state.gathered === null) {
     node.state.gathered = [];
     node.expireIn({ type: "flush" }, SOON);
@@ -75,11 +75,11 @@ const RECORD = 64;
 /** Requests that arrived together share their records and messages, and reads share a round. */
 export const flush = (node: RaftNode): void => {
   const { state } = node;
-  const entries = plain(state.gathered);
-  if (entries === null) return;
+  if (state.gathered === null) return;
+  const entries = bundled(plain(state.gathered), node.config.batch);
   state.gathered = null;
   for (let at = 0; at < entries.length; at += RECORD)
-    node.append({ type: "Entries", prevLogIndex: lastIndex(state.log), entries: constant(entries.slice(at, at + RECORD)) });
+    node.append(recordOf(lastIndex(state.log), entries.slice(at, at + RECORD)));
   replicate(node, (state.reads.at(-1)?.round ?? 0) > state.round);
 };
 

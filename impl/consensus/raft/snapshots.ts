@@ -2,7 +2,7 @@
 import { dictionary } from "../../kit/fields.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
-import { entriesFrom, termAt } from "./log.ts";
+import { entriesFrom, indexBefore, termAt } from "./log.ts";
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
 
 /** What the state machine is now stands for all entries that it has applied. */
@@ -44,9 +44,9 @@ const PATIENCE = 100;
  */
 export const forgetSnapshot = ({ state, self, config }: RaftNode, mostBeats: number): void => {
   if (state.snapshot === null) return;
-  const kept = state.commitIndex - config.keep;
+  const kept = indexBefore(state.log, state.commitIndex, config.keep);
   const lags = ([id, peer]: [string, Peer]) => id !== self && peer.nextIndex <= kept && peer.silence < mostBeats;
-  const isWorthIt = kept - state.snapshot.index <= PATIENCE * config.keep;
+  const isWorthIt = state.kept <= (PATIENCE + 1) * config.keep;
   if (isWorthIt && Object.entries(state.peers).some(lags)) return;
   state.snapshot = null;
   for (const id in state.peers) state.peers[id].at = 0;
@@ -96,6 +96,7 @@ export const replace = (
   const entries = follows ? [...entriesFrom(log, index + 1)] : [];
   state.log = { base: { index, term }, entries, configurations: [configuration, ...later] };
   state.commitIndex = index;
+  state.kept = 0;
   state.machine = machine;
   state.answered = likewise(dictionary(), answered) as RaftState["answered"];
 };

@@ -4,7 +4,7 @@ import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import type { ByRequest } from "./by-request.ts";
 import type { Member } from "./configuration.ts";
-import type { Entry, Log } from "./log.ts";
+import type { Log, Requested } from "./log.ts";
 import type { wordsOf } from "./words.ts";
 
 /** What a leader knows of a node, itself among them. */
@@ -83,6 +83,8 @@ export interface RaftState {
   role: "follower" | "preCandidate" | "candidate" | "leader";
   leader: string | null;
   commitIndex: number;
+  /** Requests in the committed entries that the log still has. */
+  kept: number;
   /** The state machine after all entries up to `commitIndex`, and the answers to requests that may come again. */
   machine: unknown;
   answered: Record<string, Record<number, Tagged>>;
@@ -100,7 +102,7 @@ export interface RaftState {
   unheard: number;
   reads: ReadIndex[];
   /** Entries of requests that arrive together, until they are appended together. Null if nothing waits for that. */
-  gathered: Entry[] | null;
+  gathered: Requested[] | null;
   /** Of this leader's first entry. Until it is committed, a leader does not know what others have committed. */
   firstIndex: number;
   /** Requests whose entries are not committed, by name, with the node that the client asked. */

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { interval, natural, node } from "../../kit/fields.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { schema, unionOf } from "../../kit/schema.ts";
+import { bundleField } from "./bundle.ts";
 import { withCluster } from "./cluster-words.ts";
 
 const [term, index] = [natural, natural];
@@ -20,14 +21,17 @@ export const wordsOf = (machine: AnyStateMachine) => {
   const { commands, results } = withCluster(machine);
   const command = unionOf(commands);
   /** A leader's first entry has neither command nor members. */
-  const entry = z.object({ term, request: request.optional(), command: command.optional(), members: members.optional() });
+  const entry = z.object({
+    ...{ term, request: request.optional(), command: command.optional(), members: members.optional() },
+    ...{ bundle: bundleField(command).optional(), count: natural.min(1).optional() },
+  });
   const entries = z.array(entry);
   return schema({
     config: {
       election: interval(150, 300).describe("milliseconds without a leader after which a node stands for election"),
       heartbeat: interval(40, 40).describe("milliseconds between a leader's messages"),
-      batch: natural.default(1_000).describe("entries in a message at most"),
-      keep: natural.default(10_000).describe("committed entries kept for nodes that lag; beyond that they get a snapshot"),
+      batch: natural.default(1_000).describe("commands at which a message is full"),
+      keep: natural.default(10_000).describe("committed commands kept for nodes that lag; beyond that they get a snapshot"),
       piece: natural.min(2).default(262_144).describe("characters of a snapshot in a message at most"),
     },
     messages: {
@@ -36,7 +40,11 @@ export const wordsOf = (machine: AnyStateMachine) => {
       PreVoteResponse: { term, granted: z.boolean() },
       RequestVoteRequest: { term, lastLogTerm: term, lastLogIndex: index },
       RequestVoteResponse: { term, granted: z.boolean() },
-      AppendEntriesRequest: { term, round: natural, prevLogIndex: index, prevLogTerm: term, entries, commitIndex: index },
+      AppendEntriesRequest: {
+        ...{ term, round: natural, prevLogIndex: index, prevLogTerm: term, entries, commitIndex: index },
+        /** Makes a release that knows no bundles refuse the message. */
+        bundles: z.literal(true).optional(),
+      },
       /** Answers this, and the last piece of a snapshot. Of a refusal, `matchIndex` is where the logs may agree at best. */
       AppendEntriesResponse: { term, round: natural, success: z.boolean(), matchIndex: index },
       /** A piece of the state after all entries up to `index`, the last of which is of `lastTerm`. It begins at character `at`. */
@@ -60,6 +68,8 @@ export const wordsOf = (machine: AnyStateMachine) => {
       Members: { members },
       /** They follow the entry `prevLogIndex`. Whatever did so before is gone. */
       Entries: { prevLogIndex: index, entries },
+      /** The same, with bundles among them. */
+      Bundles: { prevLogIndex: index, entries },
       /** A piece of a snapshot, from the leader of `term`; from this node itself in term 0. At 0 another snapshot begins. */
       Piece: { term, index, at: natural, text: z.string() },
       /** The pieces are all there. */
@@ -69,6 +79,6 @@ export const wordsOf = (machine: AnyStateMachine) => {
     },
     commands,
     results,
-    timers: { election: {}, heartbeat: {}, askAgain: {}, flush: {} },
+    timers: { election: {}, heartbeat: {}, askAgain: {}, flush: {}, commit: { index } },
   });
 };

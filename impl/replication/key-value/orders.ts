@@ -38,7 +38,7 @@ const known = new WeakMap<Held, Partial<Record<Order, Sorted>>>();
 export const inOrder = (held: Held, order: Order, first?: string): IterableIterator<[key: string, name: string]> =>
   sortedIn(held, order).entries(first);
 
-export const countOf = (held: Held): number => sortedIn(held, "name").size;
+export const countOf = (held: Held, order: Order = "name"): number => sortedIn(held, order).size;
 
 const sortedIn = (held: Held, order: Order): Sorted => {
   let orders = known.get(held);

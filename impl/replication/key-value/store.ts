@@ -1,7 +1,7 @@
 // What the nodes of a key-value store keep, and how it changes. Time is what the log says: it moves on with each command that brings a
 // later one, and never goes back.
 import { dictionary } from "../../kit/fields.ts";
-import { inOrder, reordered, timeText } from "./orders.ts";
+import { countOf, inOrder, reordered, timeText } from "./orders.ts";
 
 export interface Held {
   readonly value: string;
@@ -62,6 +62,7 @@ function* due({ held }: Store, now: number): Generator<string> {
 export const advance = (store: Store, asked: number | undefined): void => {
   if (asked === undefined || asked <= (store.now ?? 0)) return;
   store.now = asked;
+  if (countOf(store.held, "expires") === 0) return;
   for (const name of [...due(store, asked)]) drop(store, name, store.held[name]);
 };
 

@@ -16,6 +16,7 @@ export interface FrameDecoder {
 }
 
 const LEAST_ROOM = 1024;
+const REUSED_ROOM = 2 ** 17;
 
 /** Holds what was received, never what a length only promises: the bytes of one frame, and of what came with its end. */
 export const frameDecoder = (payloadBytes: number): FrameDecoder => {
@@ -25,6 +26,8 @@ export const frameDecoder = (payloadBytes: number): FrameDecoder => {
   const held = () => end - start;
 
   const push = (chunk: Uint8Array): void => {
+    // Memory outside the heap is slow to get, so a small room is used again.
+    if (held() === 0 && room.length <= REUSED_ROOM) [start, end] = [0, 0];
     if (end + chunk.length > room.length) {
       const needed = held() + chunk.length;
       // Doubling keeps the copies linear in the bytes, however small the chunks are.

@@ -67,7 +67,8 @@ export const writerAt = (place: Place, sealed: readonly Segment[], last: Tail): 
       const { bytes, sum } = frameOf(records, tail.lsn + 1, tail.sum, tail.salt);
       await tail.file.write(withZeros(bytes), tail.size);
       await tail.file.sync();
-      tail = { ...tail, size: tail.size + length, used: true, lsn: tail.lsn + records.length, sum };
+      const { path, firstLsn, file, salt, size, lsn } = tail;
+      tail = { path, firstLsn, file, salt, size: size + length, used: true, lsn: lsn + records.length, sum };
       return tail.lsn;
     },
     discard: async (upTo) => {

@@ -1,0 +1,143 @@
+// Requests that share an entry must have the effect of requests that do not.
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { bundled } from "../../../impl/consensus/raft/bundle.ts";
+import { allIn, type ByRequest, put, remove } from "../../../impl/consensus/raft/by-request.ts";
+import { raft } from "../../../impl/consensus/raft/raft.ts";
+import { configOf } from "../../../impl/kit/config-of.ts";
+import { coreOf, liveCoreOf } from "../../../impl/kit/core-of.ts";
+import { z } from "../../../impl/kit/fields.ts";
+import { replicated } from "../../../impl/kit/replicated.ts";
+import { compiledUnionOf } from "../../../impl/kit/schema.ts";
+import type { Effect, Protocol } from "../../../impl/runtime/core.ts";
+import { packed, unpacked } from "../../../impl/runtime/tcp/payload.ts";
+import { isLarge } from "../../large.ts";
+
+/** It edits its commands, and answers with a part of its state. */
+const protocol = raft(
+  replicated({
+    name: "words",
+    commands: { add: { words: z.array(z.string()) } },
+    results: { all: { words: z.array(z.string()) } },
+    initial: () => ({ words: [] as string[] }),
+    apply: {
+      add: (state, { words }) => {
+        state.words.push(...words.splice(0));
+        return { type: "all" as const, words: state.words };
+      },
+    },
+  }),
+);
+const messages = compiledUnionOf(protocol.schema.messages);
+const nodes = ["a", "b", "c"];
+
+/** Three nodes that exchange bytes. `a` leads, and `c` hears nothing until it is told to. */
+const clusterOf = (make: typeof coreOf, config: object) => {
+  const core = make(protocol, { gathers: true, slack: 8 });
+  type Step = ReturnType<typeof core.step>;
+  const memory: Record<string, Step["state"]> = {};
+  const disks = Object.fromEntries(nodes.map((node) => [node, [] as Buffer[]]));
+  const queue: [node: string, input: object][] = [];
+  const [replies, deaf] = [new Map<string, unknown>(), new Set(["c"])];
+  const perform = (node: string, effect: Effect<Protocol>): void => {
+    if (effect.kind === "append")
+      queue.push([node, { kind: "durable", lsn: disks[node].push(...effect.records.map((record) => packed(record))) }]);
+    if (effect.kind === "setTimer" && effect.milliseconds[1] === 0) queue.push([node, { kind: "timer", timer: effect.timer }]);
+    if (effect.kind === "reply") replies.set(`${effect.session} ${effect.seq}`, unpacked(packed(effect.result)));
+    if (effect.kind !== "send" || deaf.has(effect.to)) return;
+    queue.push([effect.to, { kind: "message", from: node, message: messages.parse(unpacked(packed(effect.message))) }]);
+  };
+  const settle = (node: string, { state, effects }: Step): void => {
+    memory[node] = state;
+    for (const effect of effects) perform(node, effect);
+  };
+  const give = (inputs: readonly object[]): void => {
+    for (const input of inputs) queue.push(["a", input]);
+    for (const [node, input] of queue) settle(node, core.step(memory[node], input as never));
+    queue.length = 0;
+  };
+  const fire = (type: string) => give([{ kind: "timer", timer: JSON.stringify({ type }) }]);
+  const start = (): void => {
+    for (const node of nodes) {
+      const records = disks[node].map((bytes) => unpacked(bytes)) as never[];
+      settle(node, core.boot(configOf(protocol, { nodes, ...config }), node, { lsn: records.length, records }));
+    }
+    fire("election");
+  };
+  start();
+  return { give, fire, start, replies, deaf, states: () => nodes.map((node) => memory[node].state) };
+};
+
+const asked = fc.record({
+  session: fc.constantFrom("x", "constructor"),
+  seq: fc.integer({ min: 1, max: 12 }),
+  word: fc.string({ unit: "binary", maxLength: 3 }),
+});
+const requestOf = ({ session, seq, word }: { session: string; seq: number; word: string }) => ({
+  ...{ kind: "request", session, seq },
+  command: { type: "add", words: [word] },
+});
+
+test.for([liveCoreOf, coreOf])("each request is done once and in order, also by a node that lags or restarts", (make) => {
+  const config = fc.record({ batch: fc.constantFrom(1, 3, 1_000), keep: fc.constantFrom(0, 4, 1_000) });
+  const property = fc.property(fc.array(fc.array(asked)), config, (bursts, config) => {
+    const cluster = clusterOf(make, config);
+    for (const burst of bursts) cluster.give(burst.map(requestOf));
+    const [words, replies] = [[] as string[], new Map<string, unknown>()];
+    for (const { session, seq, word } of bursts.flat())
+      if (!replies.has(`${session} ${seq}`))
+        replies.set(`${session} ${seq}`, { type: "all", words: words.slice(0, words.push(word)) });
+    expect(cluster.replies).toEqual(replies);
+    for (const change of [() => cluster.deaf.clear(), cluster.start]) {
+      change();
+      for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
+      for (const { machine, kept, log } of cluster.states()) {
+        expect(machine).toEqual({ words });
+        expect(kept).toBe(log.entries.reduce((sum, { count = 1 }) => sum + count, 0));
+      }
+    }
+  });
+  fc.assert(property, { numRuns: isLarge ? 1_000 : 15 });
+});
+
+test("`keep` counts requests, not bundles", () => {
+  const cluster = clusterOf(liveCoreOf, { keep: 10 });
+  for (const session of "abcdefg") cluster.give([1, 2, 3, 4, 5].map((seq) => requestOf({ session, seq, word: "" })));
+  expect(cluster.states()[0].log.entries.map(({ count }) => count)).toEqual([5, 5]);
+});
+
+test("a long command has an entry of its own", () => {
+  const entries = [1, 1, 70_000, 1, 1, 1, 1].map((length, seq) => ({
+    ...{ term: 1, request: { session: "x", seq } },
+    command: { type: "add", words: ["w".repeat(length)] },
+  }));
+  expect(bundled(entries, 3).map(({ count }) => count)).toEqual([2, undefined, 3, undefined]);
+});
+
+test.for([
+  ['[["x",[[1,{"type":"add","words":[]}]]]]', true],
+  ['[["x",[[1,{"type":"add","words":[1]}]]]]', false],
+  ['[["x",[[1,{"type":"drop"}]]]]', false],
+  ["[[", false],
+] as const)("a follower takes the bundle %s: %s", ([bundle, isTaken]) => {
+  const message = { type: "AppendEntriesRequest", term: 1, round: 1, prevLogIndex: 0, prevLogTerm: 0, commitIndex: 0 };
+  expect(z.validate(messages, { ...message, entries: [{ term: 1, count: 1, bundle }] })).toBe(isTaken);
+});
+
+test("a table of requests is a Map, and equal tables are equal data", () => {
+  const steps = fc.array(fc.tuple(fc.boolean(), fc.constantFrom(0, 1, 31, 32, 70, 2 ** 40)), { size: "medium" });
+  const property = fc.property(steps, (steps) => {
+    const [table, fresh]: ByRequest<number>[] = [{}, {}];
+    const map = new Map<number, number>();
+    for (const [item, [isPut, seq]] of steps.entries()) {
+      if (isPut) expect(put(table, { session: "x", seq }, item)).toBe(!map.has(seq));
+      else expect(remove(table, { session: "x", seq })).toBe(map.get(seq));
+      if (isPut) map.set(seq, item);
+      else map.delete(seq);
+    }
+    for (const [seq, item] of map) put(fresh, { session: "x", seq }, item);
+    expect(table).toEqual(fresh);
+    expect(allIn(table).sort()).toEqual([...map.values()].sort());
+  });
+  fc.assert(property);
+});
