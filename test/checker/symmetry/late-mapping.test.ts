@@ -13,6 +13,7 @@ import {
   refinement,
   spec,
 } from "../../../specs/language/index.ts";
+import { isLarge } from "../../large.ts";
 
 type Bias = "mapping" | "other" | "none";
 
@@ -80,7 +81,7 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
     }) as unknown as AnySpec;
   }, {});
 
-test.each((["mapping", "other"] as const).flatMap((bias) => [0, 1, 2].map((favoured) => [bias, favoured] as const)))(
+test.each((["mapping", "other"] as const).flatMap((bias) => (isLarge ? [0, 1, 2] : [1]).map((favoured) => [bias, favoured] as const)))(
   "the %s favours id %i in a state that is reached late: named",
   async (bias, favoured) => {
     const result = await check(late(bias, favoured), { symmetry: true });
