@@ -19,6 +19,13 @@ const alone = [
   "test/impl/runtime/wal/**",
 ];
 
+const execArgv = [
+  // Searches make many objects that die young.
+  "--max-semi-space-size=64",
+  // Most searches here end before V8 has optimised their code. Later versions of V8 lack this flag.
+  ...(!isLarge && process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
+];
+
 const testsIn = (pattern: string): string => pattern.replace(/\*\*$/, "**/*.test.ts");
 
 // Two forks, since the machines that run this in earnest have two cores, and a check that fills both slows every other test.
@@ -28,8 +35,7 @@ export default defineConfig({
   test: {
     environment: "node",
     pool: "forks",
-    // Searches make many objects that die young.
-    execArgv: ["--max-semi-space-size=64"],
+    execArgv,
     globalSetup: "test/build.setup.ts",
     setupFiles: ["test/seed.setup.ts", ...(process.env.TEST_COSTS ? ["test/cost.setup.ts"] : [])],
     // For what hangs: no test should fail because the machine is busy.

@@ -81,15 +81,14 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
     }) as unknown as AnySpec;
   }, {});
 
-test.each((["mapping", "other"] as const).flatMap((bias) => (isLarge ? [0, 1, 2] : [1]).map((favoured) => [bias, favoured] as const)))(
-  "the %s favours id %i in a state that is reached late: named",
-  async (bias, favoured) => {
-    const result = await check(late(bias, favoured), { symmetry: true });
-    const message = { mapping: "late: the mapping of leading is not symmetric", other: "leading.work" }[bias];
-    expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
-    expect((await check(late(bias, favoured))).verdict).toBe("violated");
-  },
-);
+test.each(
+  (["mapping", "other"] as const).flatMap((bias) => (isLarge ? [0, 1, 2] : [1]).map((favoured) => [bias, favoured] as const)),
+)("the %s favours id %i in a state that is reached late: named", async (bias, favoured) => {
+  const result = await check(late(bias, favoured), { symmetry: true });
+  const message = { mapping: "late: the mapping of leading is not symmetric", other: "leading.work" }[bias];
+  expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
+  expect((await check(late(bias, favoured))).verdict).toBe("violated");
+});
 test("and where none is favoured, nothing is", async () => {
   expect(await check(late("none", 0), { symmetry: true })).toMatchObject({ verdict: "verified", states: 1_773 });
 });
