@@ -6,6 +6,13 @@
  * concurrent writes one is lost. So the register is for values that are replaced as a whole, such as a setting or a title. Where
  * no write may be lost, keep both, as multi-leader.ts does with version vectors.
  *
+ * For example, with each write as (time, writer, value):
+ *
+ *   replica 1 writes red                  1 has (1, 1, red)
+ *   replica 2 writes green meanwhile      2 has (1, 2, green)
+ *   each merges the other's state         both have (1, 2, green): the times are equal, and the higher writer wins
+ *   replica 1 writes red again            1 has (2, 1, red), which wins wherever it arrives
+ *
  * The replicas, their network and the properties are those of state-based.ts. This file gives the state, the update, the merge,
  * and what a replica must show after the writes that it has seen.
  *
