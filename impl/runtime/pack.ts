@@ -1,5 +1,6 @@
 // Plain JSON as MessagePack, checked while it is written. Every message and record passes here, and a library would need a second pass
 // for the checks: it writes a Map as an empty object, and half a surrogate pair as another character. Tests compare the bytes.
+import { viewOf } from "./crc32c.ts";
 
 /** A value that would come back as something else. */
 export class NotPlain extends Error {
@@ -15,20 +16,24 @@ const NO_TEXT = "no Unicode text: it holds one half of a surrogate pair";
 let room = Buffer.allocUnsafeSlow(ROOM);
 /** Its getter is slow. */
 let memory = room.buffer;
+let view = viewOf(room);
 let start = 0;
 let at = 0;
 let deepest = 0;
 
+export type Seal = (view: DataView, start: number, end: number) => void;
+
 /**
- * A field that is undefined is left out. The first `spare` bytes are left for the caller's header.
+ * A field that is undefined is left out. The first `spare` bytes are left for the caller's header, which `seal` may fill in.
  * @throws NotPlain
  */
-export const pack = (value: unknown, depth: number, spare = 0): Buffer => {
+export const pack = (value: unknown, depth: number, spare = 0, seal?: Seal): Buffer => {
   at = start;
   deepest = depth;
   reserve(spare);
   at += spare;
   write(value, depth);
+  seal?.(view, start, at);
   const bytes = Buffer.from(memory, start, at - start);
   start = at;
   // Small values must not keep the room of a large one alive.
@@ -46,6 +51,7 @@ const move = (bytes: number): void => {
   start = 0;
   room = next;
   memory = next.buffer;
+  view = viewOf(next);
 };
 
 /** Bytes of a number, or of a header. */
@@ -95,7 +101,7 @@ const SHORT = 31;
 /** False if it is not Unicode. */
 const writeText = (text: string): boolean => {
   const { length } = text;
-  if (length > SHORT) return writeAnyText(text);
+  if (length > SHORT) return (length < 0x100 && writeIfAscii(text)) || writeAnyText(text);
   reserve(1 + length);
   const bytes = room;
   const first = at + 1;
@@ -106,6 +112,16 @@ const writeText = (text: string): boolean => {
   }
   bytes[at] = 0xa0 + length;
   at = first + length;
+  return true;
+};
+
+/** Saves the call that counts its bytes. There is room for any text of that length, so that none is cut. */
+const writeIfAscii = (text: string): boolean => {
+  const { length } = text;
+  reserve(HEAD + 3 * length);
+  if (room.write(text, at + 2) !== length) return false;
+  writeHead(0xd9, length, 1);
+  at += length;
   return true;
 };
 

@@ -4,7 +4,7 @@ import { newSession } from "../session.ts";
 import type { Address } from "./address.ts";
 import type { Connection } from "./connection.ts";
 import { dialler, type Failure, failureText } from "./dialler.ts";
-import { type Frame, HEADER, sealed } from "./frame.ts";
+import { type Frame, HEADER, sealOf } from "./frame.ts";
 import type { Common, NodeHello } from "./hello.ts";
 import { LIMITS, type Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
@@ -56,6 +56,8 @@ export interface Client<P extends Protocol> {
   /** Requests under way are rejected. */
   close(): Promise<void>;
 }
+
+const SEAL = sealOf("request");
 
 /** A client of a running cluster. It connects at once, and keeps the process alive until it is closed. */
 export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P> => {
@@ -189,7 +191,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       if (closed) throw new RequestFailed(seq, wasAsked ? "unknown" : "not-sent", "the client was closed");
       if (pending.has(seq)) throw new Error(`request ${seq} of this session is under way already`);
       lastSeq = Math.max(lastSeq, seq);
-      const frame = packed([seq, command], DEPTH.request, HEADER);
+      const frame = packed([seq, command], DEPTH.request, HEADER, SEAL);
       const bytes = frame.length - HEADER;
       if (bytes > limits.requestBytes) throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
       const limit = Math.min(wanted.timeoutMs ?? timeoutMs, LONGEST_WAIT);
@@ -205,7 +207,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       };
       const entry: Pending<P["result"]> = {
         seq,
-        frame: sealed("request", frame),
+        frame,
         once: wanted.once ?? false,
         isBound,
         sent: false,

@@ -38,6 +38,8 @@ const BEAT = frameOf("beat", new Uint8Array());
 
 /** Bytes that leave without waiting for the end of the turn, so that the other side can begin meanwhile. */
 const GATHERED = 2 ** 14;
+/** So does one frame of this length, ahead of this node's own write to its disk. */
+const LONG = 2 ** 12;
 
 /** The hello counts from now. */
 export const connectionOver = (socket: Socket, limits: Limits, events: ConnectionEvents): Connection => {
@@ -57,7 +59,7 @@ export const connectionOver = (socket: Socket, limits: Limits, events: Connectio
     wrote = true;
     if (gathered.push(frame) === 1) setImmediate(flush);
     gatheredBytes += frame.length;
-    if (gatheredBytes >= GATHERED) flush();
+    if (gatheredBytes >= GATHERED || frame.length >= LONG) flush();
     return !socket.writableNeedDrain;
   };
 

@@ -1,3 +1,4 @@
+import { viewOf } from "../crc32c.ts";
 import { FRAME_VERSION, type Frame, frameIn, PREFIX, TAG } from "./frame.ts";
 import { Malformed } from "./malformed.ts";
 
@@ -22,6 +23,7 @@ const REUSED_ROOM = 2 ** 17;
 export const frameDecoder = (payloadBytes: number): FrameDecoder => {
   let most = payloadBytes;
   let room: Buffer = Buffer.alloc(0);
+  let view = viewOf(room);
   let [start, end] = [0, 0];
   const held = () => end - start;
 
@@ -34,6 +36,7 @@ export const frameDecoder = (payloadBytes: number): FrameDecoder => {
       const wider = Buffer.allocUnsafe(Math.max(needed, 2 * held(), LEAST_ROOM));
       room.copy(wider, 0, start, end);
       [room, start, end] = [wider, 0, held()];
+      view = viewOf(room);
     }
     room.set(chunk, end);
     end += chunk.length;
@@ -41,14 +44,14 @@ export const frameDecoder = (payloadBytes: number): FrameDecoder => {
 
   const next = (): Frame | undefined => {
     if (held() < 4) return undefined;
-    const length = room.readUInt32BE(start);
+    const length = view.getUint32(start);
     if (length < TAG) throw new Malformed(`a frame has length ${length}; the least is ${TAG}`);
     if (length - TAG > most) throw new Malformed(`a frame has a payload of ${length - TAG} bytes; here the most is ${most}`);
-    if (held() > PREFIX) refuseVersion(room.readUInt8(start + PREFIX));
+    if (held() > PREFIX) refuseVersion(view.getUint8(start + PREFIX));
     if (held() < PREFIX + length) return undefined;
     const first = start;
     start += PREFIX + length;
-    return frameIn(room, first, start);
+    return frameIn(room, first, start, view);
   };
 
   return {

@@ -1,5 +1,6 @@
 // One frame: u32be length | u32be crc32c | u8 version | u8 type | payload. Length and checksum cover what follows both of them.
-import crc32c from "crc-32/crc32c.js";
+import { crc32c, viewOf } from "../crc32c.ts";
+import type { Seal } from "../pack.ts";
 import { Malformed } from "./malformed.ts";
 
 /** Of the framing, not of a protocol's messages. */
@@ -30,29 +31,30 @@ export const frameOf = (type: FrameType, payload: Uint8Array): Buffer => {
 };
 
 /** Fills in the header of a frame whose payload is in its place. */
+export const sealOf = (type: FrameType): Seal => {
+  const tag = (FRAME_VERSION << 8) | numbers[type];
+  return (view, start, end) => {
+    view.setUint32(start, end - start - PREFIX);
+    view.setUint16(start + PREFIX, tag);
+    view.setInt32(start + 4, crc32c(view, start + PREFIX, end));
+  };
+};
+
 export const sealed = (type: FrameType, frame: Buffer): Buffer => {
-  frame.writeUInt32BE(frame.length - PREFIX, 0);
-  frame[PREFIX] = FRAME_VERSION;
-  frame[PREFIX + 1] = numbers[type];
-  frame.writeInt32BE(crc32c.buf(frame.subarray(PREFIX)), 4);
+  sealOf(type)(viewOf(frame), 0, frame.length);
   return frame;
 };
 
-/** The checksums of each possible tag, from which that of a payload goes on. */
-const tagSums: number[] = [];
-
 /** The frame that these bytes are, from its length to its end. The payload is a view of them. */
-export const frameIn = (bytes: Buffer, start = 0, end: number = bytes.length): Frame => {
-  const said = bytes.readUInt32BE(start + 4);
+export const frameIn = (bytes: Buffer, start = 0, end: number = bytes.length, view: DataView = viewOf(bytes)): Frame => {
+  const said = view.getInt32(start + 4);
   const payload = bytes.subarray(start + HEADER, end);
-  const tag = bytes.readUInt16BE(start + PREFIX);
-  tagSums[tag] ??= crc32c.buf(bytes.subarray(start + PREFIX, start + HEADER));
-  const found = crc32c.buf(payload, tagSums[tag]) >>> 0;
+  const found = crc32c(view, start + PREFIX, end);
   if (said !== found) throw new Malformed(`a frame's checksum is ${hex(said)}, that of its bytes ${hex(found)}`);
-  const number = bytes.readUInt8(start + PREFIX + 1);
+  const number = bytes[start + PREFIX + 1];
   const type = types.get(number);
   if (!type) throw new Malformed(`a frame has type ${number}; there are ${[...types.keys()].join(", ")}`);
   return { type, payload };
 };
 
-const hex = (sum: number): string => sum.toString(16).padStart(8, "0");
+const hex = (sum: number): string => (sum >>> 0).toString(16).padStart(8, "0");

@@ -4,7 +4,7 @@ import type { Lsn, NodeId, Protocol } from "../core.ts";
 import type { PeerStatus } from "../status.ts";
 import { acceptor } from "./acceptor.ts";
 import { type Address, addressText } from "./address.ts";
-import { type FrameType, frameOf, HEADER, sealed } from "./frame.ts";
+import { frameOf, HEADER, sealOf } from "./frame.ts";
 import type { Common, Hello, NodeHello } from "./hello.ts";
 import { LIMITS, type Limits } from "./limits.ts";
 import { LongMessages } from "./long-messages.ts";
@@ -79,6 +79,8 @@ export interface Transport<P extends Protocol> {
   /** Accepts nothing more, lets out what was sent, closes everything. */
   close(): Promise<void>;
 }
+
+const SEALS = { message: sealOf("message"), reply: sealOf("reply") };
 
 /** Rejects when the address cannot be listened at. */
 export const openTransport = async <P extends Protocol>(options: TransportOptions<P>): Promise<Transport<P>> => {
@@ -200,11 +202,11 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
   const long = new LongMessages();
 
   /** The frame, or nothing if there is none for this value: too long, too deep, or not plain. */
-  const framed = (type: FrameType, value: unknown, to: string): Buffer | undefined => {
+  const framed = (type: keyof typeof SEALS, value: unknown, to: string): Buffer | undefined => {
     try {
-      const frame = packed(value, DEPTH.message, HEADER);
+      const frame = packed(value, DEPTH.message, HEADER, SEALS[type]);
       const bytes = frame.length - HEADER;
-      if (bytes <= limits.frameBytes) return sealed(type, frame);
+      if (bytes <= limits.frameBytes) return frame;
       if (type === "message") long.encoded(to, (value as P["message"]).type, bytes);
       const most = (type === "message" ? limits.messageBytes : undefined) ?? limits.frameBytes;
       if (bytes <= most) return inParts(frame.subarray(HEADER), limits.frameBytes);

@@ -42,3 +42,11 @@ test("whatever is read, the library reads alike", () => {
       }
   expect([...heads]).toEqual(expect.arrayContaining([0xca, 0xcb, 0xcf, 0xd3, 0xdb, 0xdd, 0xdf]));
 });
+
+test("a text comes back whatever its length and its last character, wherever the room ends", () => {
+  for (let length = 28; length < 260; length++) {
+    for (const text of ["a", "é", "€", "😀"].map((last) => "x".repeat(length) + last))
+      expect(unpack(pack(text, 0), 0)).toBe(text);
+    expect(() => pack(`${"x".repeat(length)}\ud800`, 0)).toThrow("surrogate");
+  }
+});

@@ -1,0 +1,32 @@
+// CRC-32C (Castagnoli), eight bytes at a time: Kounavis and Berry, "A Systematic Approach to Building High Performance Software-Based
+// CRC Generators", 2005. The library `crc-32` is as fast, but takes no range, and a view of each frame costs as much
+// as its checksum. Tests compare the two.
+
+const POLYNOMIAL = 0x82f63b78;
+
+/** Row n holds what each byte adds when n more bytes follow it. */
+const table = new Int32Array(8 * 256);
+for (let at = 0; at < table.length; at++) {
+  let sum = at < 256 ? at : table[at - 256];
+  for (let bit = 0; bit < 8; bit++) sum = (sum >>> 1) ^ (sum & 1 ? POLYNOMIAL : 0);
+  table[at] = sum;
+}
+
+export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+
+/** As a signed number. */
+export const crc32c = (view: DataView, start: number, end: number): number => {
+  const rows = table;
+  let sum = -1;
+  let at = start;
+  for (; at + 8 <= end; at += 8) {
+    const low = view.getInt32(at, true) ^ sum;
+    const high = view.getInt32(at + 4, true);
+    sum =
+      rows[0x300 + (high & 255)] ^ rows[0x200 + ((high >>> 8) & 255)] ^ rows[0x100 + ((high >>> 16) & 255)] ^ rows[high >>> 24];
+    sum ^= rows[0x700 + (low & 255)] ^ rows[0x600 + ((low >>> 8) & 255)];
+    sum ^= rows[0x500 + ((low >>> 16) & 255)] ^ rows[0x400 + (low >>> 24)];
+  }
+  for (; at < end; at++) sum = rows[(sum ^ view.getUint8(at)) & 255] ^ (sum >>> 8);
+  return ~sum;
+};

@@ -1,0 +1,13 @@
+import library from "crc-32/crc32c.js";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { crc32c, viewOf } from "../../../impl/runtime/crc32c.ts";
+
+test("the checksum of any range is the library's", () => {
+  const property = fc.property(fc.uint8Array({ minLength: 20, size: "large" }), fc.nat(9), fc.nat(9), (whole, start, cut) => {
+    const bytes = whole.subarray(1);
+    const end = bytes.length - cut;
+    expect(crc32c(viewOf(bytes), start, end)).toBe(library.buf(bytes.subarray(start, end)));
+  });
+  fc.assert(property);
+});
