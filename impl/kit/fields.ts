@@ -9,7 +9,10 @@ export const node: z.ZodString = name();
 
 /** Milliseconds: a time drawn from the interval, which keeps nodes from acting in step. */
 export const interval = (least: number, most: number): z.ZodDefault<z.ZodTuple<[z.ZodInt, z.ZodInt], null>> =>
-  z.tuple([z.int().min(1), z.int().min(1)]).default([least, most]);
+  z
+    .tuple([z.int().min(1), z.int().min(1)])
+    .refine(([from, to]) => from <= to, "expected the shorter time first")
+    .default([least, most]);
 
 /** A record for names from outside: a client may call its key `constructor`, which `{}` has already. */
 export const dictionary = <T>(): Record<string, T> => Object.create(null) as Record<string, T>;

@@ -20,7 +20,8 @@ const readings = [
 
 /** Throws a RangeError that names the flag, its text, and what is allowed. */
 export const valueOf = (field: string, type: z.ZodType, text: string): unknown => {
-  const readAs = readings.map((read) => type.safeParse(read(text)));
+  // A field that may be left out would take a reading that failed.
+  const readAs = readings.map((read) => read(text)).flatMap((value) => (value === undefined ? [] : [type.safeParse(value)]));
   const fitting = readAs.find(({ success }) => success);
   if (fitting !== undefined) return fitting.data;
   // A reading of the right type says more than that text is no number.

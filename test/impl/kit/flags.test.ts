@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { name, natural } from "../../../impl/kit/fields.ts";
+import { interval, name, natural, z } from "../../../impl/kit/fields.ts";
 import { valueOf } from "../../../impl/kit/flags.ts";
 
 test("text is read as what the field's type allows", () => {
@@ -10,4 +10,15 @@ test("text is read as what the field's type allows", () => {
 test("what is not allowed is refused with the reason", () => {
   expect(() => valueOf("leaseTime", natural.min(1), "0")).toThrow(/^--lease-time: "0" is not allowed: Too small.*>=1$/);
   expect(() => valueOf("most", natural, "many")).toThrow(/^--most: "many" is not allowed: .*expected number/);
+});
+
+test.each([
+  [natural.optional(), "all", "expected number"],
+  [natural.default(3), "", "expected number"],
+  [z.boolean().default(true), "no", "expected boolean"],
+  [interval(1, 2), "9,x", "expected tuple"],
+  [interval(1, 2), "-5,3", "Too small"],
+  [interval(1, 2), "900,100", "expected the shorter time first"],
+])("a field that may be left out does not take its default for a wrong value: %#", (type, text, why) => {
+  expect(() => valueOf("w", type, text)).toThrow(why);
 });
