@@ -17,7 +17,10 @@ export interface PeerStatus {
   /** Messages for it that have not left, and those that gave way to newer ones. */
   readonly waiting: number;
   readonly dropped: number;
+  /** Of the leader of a replicated log. */
   readonly behind?: number;
+  /** Since its last heartbeat: 0 or 1 for a peer that keeps up. Earlier releases do not tell. */
+  readonly silentSeconds?: number;
 }
 
 export interface NodeStatus extends Partial<Standing> {

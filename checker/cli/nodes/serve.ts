@@ -41,7 +41,11 @@ export const serve = async <P extends Protocol>(
     // Such a node starts anew or fails, and says so itself.
     if (event.kind !== "unreachable" || !event.refusal?.isOlder) state.event(event);
   };
-  const explained = (error: unknown): string => explain(error, core.ifLost ?? (core.replacing && REPLACE));
+  const explained = (error: unknown): string =>
+    options.replace && error instanceof LogError && error.code === "already-initialised"
+      ? `--replace needs an empty folder, and ${data} holds a log. If that is an older copy, move it away. If the node has been ` +
+        "started with --replace on this folder before, leave the flag out."
+      : explain(error, core.ifLost ?? (core.replacing && REPLACE));
   const status = await runNode<P>({ ...options, security, onEvent, explain: explained }, (node) => {
     if (metrics !== undefined) void measure(node, metrics);
     keep(data, settings);
@@ -86,7 +90,7 @@ const REPLACE =
 
 const adviceOn: Partial<Record<LogError["code"], string>> = {
   "not-initialised": "(--initialise has it initialised.)",
-  "already-initialised": "(Leave --initialise and --replace out.)",
+  "already-initialised": "(Leave --initialise out.)",
 };
 
 const adviceOnListening: Readonly<Record<string, string>> = {

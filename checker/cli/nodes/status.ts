@@ -33,13 +33,14 @@ export const statusText = (status: NodeStatus): string => {
     ["requests", `${requests.taken} taken, ${requests.answered} answered; ${requests.clients} clients`],
     ["running for", durationText(seconds)],
   ];
-  const peerRows = Object.entries(peers).map(([peer, { address, connected, waiting, dropped, behind }]) => {
+  const peerRows = Object.entries(peers).map(([peer, { address, connected, waiting, dropped, behind, silentSeconds }]) => {
     const state = connected ? "connected" : "not connected";
-    return [peer, address, state, behind === undefined ? "-" : String(behind), String(waiting), String(dropped)];
+    const silent = silentSeconds === undefined ? "-" : durationText(silentSeconds);
+    return [peer, address, state, behind === undefined ? "-" : String(behind), String(waiting), String(dropped), silent];
   });
   const head = `${node} at ${address}: ${protocol} ${version}, cluster ${cluster}`;
   const table =
-    peerRows.length === 0 ? [] : columns([["peer", "address", "state", "behind", "waiting", "dropped"], ...peerRows]);
+    peerRows.length === 0 ? [] : columns([["peer", "address", "state", "behind", "waiting", "dropped", "silent"], ...peerRows]);
   return [head, ...columns(rows), ...table].join("\n");
 };
 

@@ -64,6 +64,7 @@ const gauges = () => {
     waiting: gauge("peer_waiting", "Messages that wait for the peer.", ["peer"]),
     dropped: gauge("peer_dropped", "Messages for the peer that gave way to newer ones.", ["peer"]),
     behind: gauge("peer_behind", "By how many entries the peer is behind, as far as this node knows.", ["peer"]),
+    silent: gauge("peer_silent_seconds", "Since the peer's last heartbeat.", ["peer"]),
   };
   const state = gauge("state", "Other numbers of the protocol.", ["name"]);
 
@@ -80,10 +81,11 @@ const gauges = () => {
     numbers.clients.set(requests.clients);
     numbers.rejected.set(status.rejected);
     peers.behind.reset();
-    for (const [peer, { connected, waiting, dropped, behind }] of Object.entries(status.peers)) {
+    for (const [peer, { connected, waiting, dropped, behind, silentSeconds = 0 }] of Object.entries(status.peers)) {
       peers.connected.set({ peer }, connected ? 1 : 0);
       peers.waiting.set({ peer }, waiting);
       peers.dropped.set({ peer }, dropped);
+      peers.silent.set({ peer }, silentSeconds);
       if (behind !== undefined) peers.behind.set({ peer }, behind);
     }
     for (const [name, value] of Object.entries(status.also ?? {})) if (typeof value === "number") state.set({ name }, value);

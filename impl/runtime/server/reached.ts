@@ -9,7 +9,9 @@ import type { Lsn, NodeId } from "../core.ts";
 export interface Reached {
   /** 0 where nothing is known of this incarnation. */
   of(incarnation: string): Lsn;
-  note(node: NodeId, incarnation: string, lsn: Lsn): void;
+  /** The run that wrote that record, if the node told. */
+  writer(incarnation: string): string | undefined;
+  note(node: NodeId, incarnation: string, lsn: Lsn, writer?: string): void;
   /** What was noted is written, as far as the disk takes it. */
   written(): Promise<void>;
 }
@@ -17,12 +19,13 @@ export interface Reached {
 /** A log has its folder to itself, but for what begins with a dot. */
 const FILE = ".reached.json";
 
-type Known = Readonly<Record<NodeId, readonly [incarnation: string, lsn: Lsn]>>;
+type Known = Readonly<Record<NodeId, readonly [incarnation: string, lsn: Lsn, writer?: string]>>;
 
 export const reachedIn = (data: string): Reached => {
   const file = join(data, FILE);
   const known = new Map(Object.entries(read(file)));
-  const of = (incarnation: string): Lsn => [...known.values()].find(([one]) => one === incarnation)?.[1] ?? 0;
+  const entryOf = (incarnation: string) => [...known.values()].find(([one]) => one === incarnation);
+  const of = (incarnation: string): Lsn => entryOf(incarnation)?.[1] ?? 0;
   let isNew = false;
   let writing: Promise<void> | undefined;
   /** Not in one go with the node's work: a file system may hold up a rename until the disk has written other things. */
@@ -40,9 +43,10 @@ export const reachedIn = (data: string): Reached => {
   };
   return {
     of,
-    note: (node, incarnation, lsn) => {
+    writer: (incarnation) => entryOf(incarnation)?.[2],
+    note: (node, incarnation, lsn, writer) => {
       if (lsn <= of(incarnation)) return;
-      known.set(node, [incarnation, lsn]);
+      known.set(node, writer === undefined ? [incarnation, lsn] : [incarnation, lsn, writer]);
       isNew = true;
       writing ??= write();
     },
@@ -60,4 +64,7 @@ const read = (file: string): Known => {
 };
 
 const isEntry = (entry: unknown): boolean =>
-  Array.isArray(entry) && entry.length === 2 && typeof entry[0] === "string" && Number.isSafeInteger(entry[1]);
+  Array.isArray(entry) &&
+  typeof entry[0] === "string" &&
+  Number.isSafeInteger(entry[1]) &&
+  typeof (entry[2] ?? "") === "string";

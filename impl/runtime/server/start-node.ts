@@ -10,6 +10,7 @@ import { type Engine, engine, type Surroundings } from "./engine.ts";
 import { handOver } from "./hand-over.ts";
 import { inside } from "./inside.ts";
 import { type Membership, membership } from "./membership.ts";
+import { noteStart } from "./note-start.ts";
 import { canCatchUp, catchingUp, failureOf } from "./older-copy.ts";
 import { pressure } from "./pressure.ts";
 import { type Reached, reachedIn } from "./reached.ts";
@@ -202,7 +203,7 @@ interface Incoming<P extends Protocol> {
   status(): Promise<NodeStatus>;
 }
 
-const transportOf = <P extends Protocol>(
+const transportOf = async <P extends Protocol>(
   options: Ready<P>,
   log: Log<P>,
   reached: Reached,
@@ -217,7 +218,7 @@ const transportOf = <P extends Protocol>(
     request: (session, seq, command, bytes) => take({ kind: "request", session, seq, command }, bytes),
     event: onEvent,
     status,
-    progress: { own: () => log.durableLsn, ...reached },
+    progress: { own: () => log.durableLsn, starts: await noteStart(options.data, log.durableLsn), ...reached },
     met: log.peers,
     // A peer that is another than before is refused; a disk that cannot keep who was met ends the node.
     meets: (peer, incarnation) =>

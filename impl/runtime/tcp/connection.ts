@@ -22,6 +22,8 @@ export interface Connection {
   /** Bytes that were written and have not left. */
   readonly unsent: number;
   readonly remote: string;
+  /** When the last bytes came, by `performance.now`. */
+  readonly heardAt: number;
 }
 
 export interface ConnectionEvents {
@@ -53,6 +55,7 @@ export const connectionOver = (socket: Socket, limits: Limits, events: Connectio
   let gatheredBytes = 0;
   // Beats since the connection began, since the last byte, and since a frame began that has not ended.
   let [age, silent, unfinished] = [0, 0, 0];
+  let heardAt = performance.now();
 
   const write = (frame: Buffer): boolean => {
     if (phase === "closing") return false;
@@ -92,6 +95,7 @@ export const connectionOver = (socket: Socket, limits: Limits, events: Connectio
   const receive = (chunk: Buffer): void => {
     if (phase === "closing") return;
     silent = 0;
+    heardAt = performance.now();
     try {
       decoder.push(chunk);
       for (let frame = decoder.next(); frame; frame = isOpen() ? decoder.next() : undefined) {
@@ -163,5 +167,8 @@ export const connectionOver = (socket: Socket, limits: Limits, events: Connectio
       return socket.writableLength + gatheredBytes;
     },
     remote,
+    get heardAt() {
+      return heardAt;
+    },
   };
 };

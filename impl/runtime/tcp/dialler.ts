@@ -96,8 +96,9 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
         // A connection that lasted shows that all is well again; one that did not may be refused at once every time.
         if (openedAt !== undefined && performance.now() - openedAt > limits.backoffMs[1]) failures = 0;
         failures++;
-        if (openedAt === undefined) dialling.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
-        else dialling.lost(why, refusal);
+        if (openedAt !== undefined) dialling.lost(why, refusal);
+        // An attempt that this side gave up says nothing about the other.
+        else if (!stopped) dialling.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
         next(addresses.length, refusal !== undefined && refusal.code !== "late");
       },
     });

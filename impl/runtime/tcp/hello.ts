@@ -1,6 +1,7 @@
 // What each side of a connection says first. Nothing here is secret or signed: it keeps mistakes out, not attackers.
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
+import { areStarts, type Starts } from "../starts.ts";
 import { Malformed } from "./malformed.ts";
 import { packed, unpacked } from "./payload.ts";
 
@@ -19,6 +20,7 @@ export interface NodeHello extends Common {
   readonly incarnation: string;
   /** How far its log is on disk. Older versions do not say. */
   readonly lsn?: Lsn | undefined;
+  readonly starts?: Starts | undefined;
 }
 
 export interface ClientHello extends Common {
@@ -32,9 +34,10 @@ const MAGIC = "quorate";
 
 const common = { magic: MAGIC, cluster: P.string, protocol: P.string, version: P.number } as const;
 const name = P.string.minLength(1).maxLength(256);
+const log = { lsn: P.optional(P.number), starts: P.optional(P.when(areStarts)) } as const;
 const isHello = isMatching(
   P.union(
-    { ...common, role: "node", node: name, incarnation: name, lsn: P.optional(P.number) } as const,
+    { ...common, role: "node", node: name, incarnation: name, ...log } as const,
     { ...common, role: "client", session: name } as const,
   ),
 );

@@ -26,6 +26,8 @@ export interface PeerLink {
   readonly waiting: number;
   readonly address: Address;
   readonly isUp: boolean;
+  /** Since its last heartbeat, or since this link was made. */
+  readonly silentMs: number;
 }
 
 /** What a node says in a beat after it has given up messages, so that the other one can catch up. */
@@ -44,6 +46,7 @@ export const peerLink = (
   const queue = frameQueue(limits.queueFrames, limits.queueBytes);
   let address = at;
   let up: Connection | undefined;
+  let last: Pick<Connection, "heardAt"> = { heardAt: performance.now() };
   let writable = false;
   let dropped = 0;
   /** Since when drops are not told of: once in a row of them is enough. */
@@ -63,7 +66,7 @@ export const peerLink = (
       security,
       check,
       opened: (connection, reached) => {
-        [up, writable] = [connection, true];
+        [up, last, writable] = [connection, connection, true];
         event({ kind: "connected", peer, address: addressText(reached) });
         pump();
       },
@@ -112,6 +115,9 @@ export const peerLink = (
     },
     get address() {
       return address;
+    },
+    get silentMs() {
+      return performance.now() - last.heardAt;
     },
     get isUp() {
       return up !== undefined;

@@ -1,6 +1,7 @@
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
 import { takesPlaceOf } from "../incarnation.ts";
+import { writerOf } from "../starts.ts";
 import type { Common, Hello, NodeHello } from "./hello.ts";
 import { Malformed } from "./malformed.ts";
 import { packed, unpacked } from "./payload.ts";
@@ -87,13 +88,16 @@ const impostor = ({ node, incarnation }: NodeHello, { self, isMember, incarnatio
 export const strange = (node: NodeId): Refusal => refusal("unknown-node", `node ${quoted(node)} is no member of the cluster`);
 
 /** A disk that was restored from a copy, or whose log was cut, has forgotten what the node did since. */
-export const behind = ({ node, lsn = 0 }: NodeHello, known: Lsn): Refusal | undefined =>
-  lsn >= known
-    ? undefined
-    : forgetful(
-        `node ${quoted(node)} has a log up to record ${lsn}, and had one up to ${known}: its folder is an older copy, or was cut; bring ` +
-          "the newest one back, or start it on an empty folder with --replace, if its protocol can catch up",
-      );
+export const behind = ({ node, lsn = 0, starts }: NodeHello, known: Lsn, writer?: string): Refusal | undefined => {
+  const isOther = writer !== undefined && (writerOf(starts, known) ?? writer) !== writer;
+  if (lsn >= known && !isOther) return undefined;
+  const sign =
+    lsn < known ? `has a log up to record ${lsn}, and had one up to ${known}` : `has another record ${known} than it had`;
+  return forgetful(
+    `node ${quoted(node)} ${sign}: its folder is an older copy, or was cut; bring the newest one back, or start it on an empty ` +
+      "folder with --replace, if its protocol can catch up",
+  );
+};
 
 const forgetful = (why: string): Refusal => ({ code: "incarnation", why, forgot: true });
 const refusal = (code: RefusalCode, why: string): Refusal => ({ code, why });

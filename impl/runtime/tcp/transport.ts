@@ -1,6 +1,7 @@
 // A node among its peers and clients: TCP, frames, hellos and queues. Messages may be lost, repeated by nobody, and overtake one
 // another only across a reconnection: a protocol expects less than that.
 import type { Lsn, NodeId, Protocol } from "../core.ts";
+import { type Starts, writerOf } from "../starts.ts";
 import type { PeerStatus } from "../status.ts";
 import { acceptor } from "./acceptor.ts";
 import { type Address, addressText } from "./address.ts";
@@ -42,7 +43,10 @@ export interface TransportOptions<P extends Protocol> extends Common {
   readonly progress?: {
     own(): Lsn;
     of(incarnation: string): Lsn;
-    note(node: NodeId, incarnation: string, lsn: Lsn): void;
+    note(node: NodeId, incarnation: string, lsn: Lsn, writer?: string): void;
+    /** This node's runs, and the run of another that wrote its last known record. */
+    readonly starts?: Starts | undefined;
+    writer?(incarnation: string): string | undefined;
   };
   readonly limits?: Partial<Limits>;
   /** Without it nothing is encrypted or signed: for loopback, or a network that is private. */
@@ -92,6 +96,7 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
     progress
       ? {
           ...name,
+          starts: progress.starts,
           get lsn() {
             return lsn();
           },
@@ -137,11 +142,11 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
   const checkCaller = async (other: Hello): Promise<Refusal | undefined> => {
     if (other.role === "client" && turnedAway) return turnedAway;
     if (other.role !== "node" || other.lsn === undefined) return check(other);
-    const older = behind(other, progress?.of(other.incarnation) ?? 0);
+    const older = behind(other, progress?.of(other.incarnation) ?? 0, progress?.writer?.(other.incarnation));
     // A copy that is started beside its original must not take the original's place.
     if (older) return accepted.isConnected(other.node) ? older : { ...older, isOlder: true };
     const refusal = await check(other);
-    if (!refusal) progress?.note(other.node, other.incarnation, other.lsn);
+    if (!refusal) progress?.note(other.node, other.incarnation, other.lsn, writerOf(other.starts, other.lsn));
     return refusal;
   };
 
@@ -158,9 +163,9 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
     {
       hello,
       check: checkCaller,
-      beat: ({ node, incarnation }, payload) => {
+      beat: ({ node, incarnation, starts }, payload) => {
         const said = unpacked(payload);
-        if (typeof said === "number") progress?.note(node, incarnation, said);
+        if (typeof said === "number") progress?.note(node, incarnation, said, writerOf(starts, said));
         else if (said === GIVEN_UP) event({ kind: "missed", from: node });
       },
       status: async () => options.status?.() ?? hello,
@@ -269,9 +274,9 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
     },
     peers: () =>
       Object.fromEntries(
-        [...links].map(([peer, { address, isUp, waiting, dropped }]) => [
+        [...links].map(([peer, { address, isUp, waiting, dropped, silentMs }]) => [
           peer,
-          { address: addressText(address), connected: isUp, waiting, dropped },
+          { address: addressText(address), connected: isUp, waiting, dropped, silentSeconds: Math.floor(silentMs / 1_000) },
         ]),
       ),
     connected: () => [...links].filter(([, link]) => link.isUp).map(([peer]) => peer),

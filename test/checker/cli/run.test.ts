@@ -101,10 +101,7 @@ describe("a node's life", () => {
     const node = single(data, "--initialise");
     const address = addressText(await ready(node));
     expect(await refusal(data)).toEqual([2, expect.stringContaining(`Process ${node.child.pid} has the log`)]);
-    expect(await refusal(data, "--initialise")).toEqual([
-      2,
-      expect.stringMatching(/\(Leave --initialise and --replace out\.\)/),
-    ]);
+    expect(await refusal(data, "--initialise")).toEqual([2, expect.stringMatching(/\(Leave --initialise out\.\)/)]);
     expect(await refusal(data, "--cluster", "other")).toEqual([2, expect.stringContaining("the log of another cluster")]);
     expect(await refusal(data, "--peers", "a=7001,b=7002")).toEqual([
       2,
@@ -113,6 +110,12 @@ describe("a node's life", () => {
     expect(await refusal(join(home, "b"), "--initialise", "--listen", address)).toEqual([
       2,
       expect.stringMatching(/EADDRINUSE.*: another process listens there\./),
+    ]);
+    const two = ["--peers", `a=${address},b=127.0.0.1:9`];
+    await refusal(join(home, "d"), ...two, "--initialise", "--listen", address);
+    expect(await refusal(join(home, "d"), ...two, "--replace")).toEqual([
+      2,
+      expect.stringContaining("--replace needs an empty folder"),
     ]);
     mkdirSync(join(home, "c"));
     expect(await refusal(join(home, "c"))).toEqual([2, expect.stringContaining("holds no log")]);

@@ -62,16 +62,33 @@ test.each([
   expect(await b.node.ended).toBeUndefined();
 });
 
-test("a peer that comes back later notices it, though the old log has grown since", async () => {
-  const { open, restore } = await backedUp(startPaxos);
-  restore();
-  const [c, b] = [await open("c"), await open("b")];
-  const { incarnation } = b.node;
-  for (let i = 0; i < 5; i++) await b.put({ key: "later", value: `${i}` });
-  const a = await open("a");
-  await until("b has joined anew", () => b.node.incarnation !== incarnation && isJoined(b));
-  await a.close();
-  expect([await b.get({ key: "k" }), await c.get({ key: "later" })]).toMatchObject([{ value: "x" }, { value: "4" }]);
+test.each([0, 2])(
+  "a peer that comes back later notices it, though the old log has grown over %i restarts",
+  async (restarts) => {
+    const { open, restore } = await backedUp(startPaxos);
+    restore();
+    const c = await open("c");
+    let b = await open("b");
+    const { incarnation } = b.node;
+    for (let i = 0; i < 5; i++) {
+      await b.put({ key: "later", value: `${i}` });
+      if (i < 5 - restarts) continue;
+      await b.close();
+      b = await open("b");
+    }
+    const a = await open("a");
+    await until("b has joined anew", () => b.node.incarnation !== incarnation && isJoined(b));
+    await a.close();
+    expect([await b.get({ key: "k" }), await c.get({ key: "later" })]).toMatchObject([{ value: "x" }, { value: "4" }]);
+  },
+);
+
+test("a node that has only lost the list of its runs is no older copy", async () => {
+  const { open, folder } = await backedUp(startPaxos);
+  rmSync(join(folder, ".starts.json"));
+  const [, b] = [await open("a"), await open("b")];
+  expect(await b.get({ key: "k" })).toMatchObject({ value: "x" });
+  expect(oldIn(folder)).toEqual([]);
 });
 
 test("a copy that is started beside its original stops", async () => {

@@ -31,10 +31,8 @@ test("a node of any protocol says how it is, and who is behind", async () => {
   expect(leader).toMatchObject({ schema: 1, protocol: "raft-key-value", cluster: "quorate", also: { leader: leader.node } });
   expect(leader.log.bytes).toBeGreaterThan(100);
   expect(leader.log.last).toBeGreaterThan(0);
-  expect(Object.values(leader.peers)).toEqual([
-    { address: expect.any(String), connected: true, waiting: 0, dropped: 0, behind: 0 },
-    { address: expect.any(String), connected: true, waiting: 0, dropped: 0, behind: 0 },
-  ]);
+  const peer = { connected: true, waiting: 0, dropped: 0, behind: 0, silentSeconds: expect.any(Number) };
+  expect(Object.values(leader.peers)).toEqual(Array(2).fill({ address: expect.any(String), ...peer }));
   expect((await all())[0].requests).toEqual({ taken: 1, answered: 1, clients: 0 });
 
   const metrics = await serveMetrics(nodes[0].node, 0);
@@ -43,6 +41,9 @@ test("a node of any protocol says how it is, and who is behind", async () => {
   expect(text).toContain('quorate_peer_connected{peer="b"} 1');
   expect(text).toMatch(/quorate_info\{node="a",cluster="quorate",protocol="raft-key-value",version="2",role="\w+"\} 1/);
   await metrics.close();
+
+  await nodes[2].close();
+  await until("c is missed", async () => (await askStatus(peers.a)).peers.c.silentSeconds! >= 1);
 });
 
 test("where nobody listens", async () => {
@@ -63,7 +64,10 @@ test("as a table", () => {
       address: "10.0.0.1:7001",
     },
     ...{ role: "leader", also: { term: 3 }, seconds: 3_700, rejected: 0 },
-    peers: { b: { ...peer, connected: true, behind: 0 }, c: { ...peer, connected: false, behind: 120, dropped: 7 } },
+    peers: {
+      b: { ...peer, connected: true, behind: 0 },
+      c: { ...peer, connected: false, behind: 120, dropped: 7, silentSeconds: 75 },
+    },
     log: { last: 1_204, durable: 1_200, bytes: 3_500_000 },
     requests: { taken: 9, answered: 8, clients: 2 },
   });
@@ -73,7 +77,7 @@ test("as a table", () => {
   disk         3.3 MiB
   requests     9 taken, 8 answered; 2 clients
   running for  1 h 1 min
-  peer  address        state          behind  waiting  dropped
-  b     10.0.0.2:7001  connected      0       0        0
-  c     10.0.0.2:7001  not connected  120     0        7`);
+  peer  address        state          behind  waiting  dropped  silent
+  b     10.0.0.2:7001  connected      0       0        0        -
+  c     10.0.0.2:7001  not connected  120     0        7        1 min 15 s`);
 });

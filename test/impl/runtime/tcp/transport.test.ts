@@ -1,4 +1,4 @@
-import { Server } from "node:net";
+import { type AddressInfo, Server, type Socket } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { LongMessages } from "../../../../impl/runtime/tcp/long-messages.ts";
 import { Parts } from "../../../../impl/runtime/tcp/parts.ts";
@@ -20,6 +20,17 @@ test("messages go both ways, in order, and say from whom they are", async () => 
   expect(texts(ann.heard)).toEqual(numbers(1000));
   expect(texts(bob.heard)).toEqual(numbers(1000));
   expect(new Set(bob.heard.map(({ from }) => from))).toEqual(new Set(["ann"]));
+});
+
+test("an attempt that is given up when the node stops does not call the peer unreachable", async () => {
+  const sockets: Socket[] = [];
+  const silent = new Server((socket) => sockets.push(socket.resume()));
+  await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void silent.close());
+  const ann = await parrot("ann", { peers: { bob: loopback((silent.address() as AddressInfo).port) }, limits: {} });
+  await until("ann has called", () => sockets.length > 0);
+  await ann.transport.close();
+  expect(ann.events.map(({ kind }) => kind)).not.toContain("unreachable");
 });
 
 test("a message of several megabytes arrives whole; one above the limit is said to be unsendable, and harms nothing", async () => {
