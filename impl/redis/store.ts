@@ -18,6 +18,8 @@ export type Watched = readonly [key: string, version: number];
 export interface RedisStore {
   read(commands: readonly Command[]): Promise<readonly Reply[]>;
   write(commands: readonly Command[]): Promise<readonly Reply[]>;
+  /** The versions of these keys. Those that do not exist get one, which takes a write. */
+  watch?(keys: Words): Promise<Reply>;
   /** All or nothing, with nothing in between. Without an answer, a watched key has changed, and nothing was done. */
   transaction(commands: readonly Words[], watched: readonly Watched[]): Promise<readonly Reply[] | undefined>;
 }
@@ -28,13 +30,12 @@ export interface RedisStore {
  */
 const TOGETHER = 64 * 1024;
 
+/** A request needs one call at least. */
+const NOTHING: readonly Words[] = [["EXISTS", ""]];
+
 export const redisStore = (node: KeyValueNode): RedisStore => {
-  const run = async (commands: readonly Words[], whole = false, watched: readonly Watched[] = []) => {
-    const answer = await node.run({
-      calls: given(commands),
-      whole,
-      watched: watched.map(([key, version]) => [key, version]),
-    });
+  const run = async (commands: readonly Words[], more: Omit<Parameters<KeyValueNode["run"]>[0], "calls"> = {}) => {
+    const answer = await node.run({ calls: given(commands), ...more });
     if (answer.type === "replies") return answer.replies;
     if (answer.type === "changed") return undefined;
     throw new Error("why" in answer ? answer.why : `the store answers with ${answer.type}`);
@@ -46,7 +47,7 @@ export const redisStore = (node: KeyValueNode): RedisStore => {
     let answer = await node.read({ calls });
     if (answer.type === "expired") {
       // The log has to say that the time is up. It need not hold what is read, unless the next key expires at once.
-      await run([["EXISTS", ""]]);
+      await run(NOTHING);
       answer = await node.read({ calls });
     }
     if (answer.type === "expired") return done(commands);
@@ -57,7 +58,9 @@ export const redisStore = (node: KeyValueNode): RedisStore => {
   return {
     read: lane(read, TOGETHER),
     write: lane(done, TOGETHER),
-    transaction: (commands, watched) => run(commands, true, watched),
+    watch: async (keys) => (await run([["WATCH", ...keys]], { watching: [...keys] }))?.[0] ?? null,
+    transaction: (commands, watched) =>
+      run(commands.length > 0 ? commands : NOTHING, { whole: true, watched: watched.map(([key, version]) => [key, version]) }),
   };
 };
 

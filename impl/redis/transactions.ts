@@ -49,7 +49,8 @@ const exec = async (session: Session, store: RedisStore, own: (words: readonly s
 const watch = async (session: Session, { words, cost }: Command, store: RedisStore): Promise<Answer> => {
   if (session.transaction !== undefined) throw new CallError("ERR WATCH inside MULTI is not allowed");
   const keys = words.slice(1);
-  const [versions] = await store.read([{ words: ["WATCH", ...keys], cost }]);
+  const [found] = await store.read([{ words: ["WATCH", ...keys], cost }]);
+  const versions = Array.isArray(found) && found.includes(0) && store.watch ? await store.watch(keys) : found;
   if (!Array.isArray(versions)) return versions;
   const known = new Set(session.watched.map(([key]) => key));
   session.watched.push(...keys.flatMap((key, at) => (known.has(key) ? [] : [[key, Number(versions[at])] as const])));

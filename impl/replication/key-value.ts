@@ -5,7 +5,18 @@ import { replicated } from "../kit/replicated.ts";
 import { inOrder } from "./key-value/orders.ts";
 import { keysIn, perform } from "./key-value/perform.ts";
 import { reply } from "./key-value/reply.ts";
-import { advance, emptyStore, find, hasExpired, remove, type Store, timeOf, write } from "./key-value/store.ts";
+import {
+  advance,
+  emptyStore,
+  find,
+  hasExpired,
+  remove,
+  type Store,
+  timeOf,
+  versionOf,
+  watch,
+  write,
+} from "./key-value/store.ts";
 import { nameOf } from "./key-value/texts.ts";
 import { LONGEST } from "./key-value/values.ts";
 
@@ -19,6 +30,9 @@ const now = clock;
 const calls = z.array(z.array(z.string()).min(1)).min(1);
 /** They are one transaction: all are done, even if there is no room for all replies. */
 const whole = z.boolean().default(false);
+
+/** Keys that get a version first, even if they do not exist. */
+const watching = z.array(z.string().refine((name) => name === nameOf(name), "this key is reserved")).optional();
 
 type Answer = { type: "value"; value: string | null; version: number; expires?: number };
 
@@ -52,7 +66,7 @@ export const keyValue = replicated({
     /** Keys that begin with `prefix`, in order, after `after`. */
     list: { prefix: z.string().default(""), after: z.string().default(""), most: natural.max(1_000).default(100), now },
     /** What Redis does, with nothing in between. `watched` are keys with the versions that they must still have. */
-    run: { calls, whole, watched: z.array(z.tuple([z.string(), version])).default([]), now },
+    run: { calls, whole, watched: z.array(z.tuple([z.string(), version])).default([]), watching, now },
     /** The same for calls that only read. */
     read: { calls, whole, now },
   },
@@ -93,9 +107,10 @@ export const keyValue = replicated({
       }
       return { type: "keys", keys };
     },
-    run: (store, { calls, whole, watched, now }) => {
+    run: (store, { calls, whole, watched, watching = [], now }) => {
       advance(store, now);
-      if (watched.some(([name, version]) => (find(store, name)?.version ?? 0) !== version)) return { type: "changed" };
+      for (const name of watching) watch(store, name);
+      if (watched.some(([name, version]) => versionOf(store, name) !== version)) return { type: "changed" };
       return { type: "replies", replies: perform(store, calls, timeOf(store), { isWhole: whole }) };
     },
     read: (store, { calls, whole, now }) => {

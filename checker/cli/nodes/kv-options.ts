@@ -3,7 +3,7 @@ import { InvalidArgumentError } from "commander";
 import { type OptionTable, positive, whole } from "../options.ts";
 import { type AskFlags, askOptions } from "./node-options.ts";
 
-const PROTOCOLS = ["raft", "multi-paxos"] as const;
+export const PROTOCOLS = ["raft", "multi-paxos", "zab", "primary-backup"] as const;
 
 export interface KvFlags extends AskFlags {
   readonly protocol?: (typeof PROTOCOLS)[number];
@@ -25,7 +25,7 @@ export const kvOptions: OptionTable<KvFlags> = {
   at: { flags: "--at <list>", says: "comma-separated host:port of one or more nodes; any of them finds the leader" },
   protocol: {
     flags: "--protocol <name>",
-    says: `what the nodes run: ${PROTOCOLS.join(" or ")} (default: ${PROTOCOLS[0]})`,
+    says: `what the nodes run: ${PROTOCOLS.join(", ")} (default: ask them)`,
     parse: (text) => {
       const found = PROTOCOLS.find((name) => name === text);
       if (found === undefined) throw new InvalidArgumentError(`Allowed choices are ${PROTOCOLS.join(", ")}.`);

@@ -1,19 +1,37 @@
 // What the commands of `quorate kv` do.
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
+import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
+import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { type ClientOptions, connect } from "../../../impl/kit/client.ts";
 import { bytesOf, isText } from "../../../impl/replication/key-value/texts.ts";
 import { keyValue } from "../../../impl/replication/key-value.ts";
+import type { Address } from "../../../impl/runtime/tcp/address.ts";
+import { askStatus } from "../../../impl/runtime/tcp/ask-status.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
+import type { Security } from "../../../impl/runtime/tcp/security.ts";
 import { requireText } from "./given-text.ts";
-import type { KvCasFlags, KvFlags, KvListFlags, KvPutFlags } from "./kv-options.ts";
+import { type KvCasFlags, type KvFlags, type KvListFlags, type KvPutFlags, PROTOCOLS } from "./kv-options.ts";
 import { addressIn, CLUSTER } from "./members.ts";
 import { required } from "./required.ts";
 import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
 import { securityIn, tlsIn } from "./security-in.ts";
 
-const connected = (protocol: "raft" | "multi-paxos", options: ClientOptions) =>
-  protocol === "raft" ? connect(raft(keyValue), options) : connect(multiPaxos(keyValue), options);
+const logs = { raft, "multi-paxos": multiPaxos, zab, "primary-backup": primaryBackup };
+
+/** To a client they differ only in their names. */
+const connected = (name: keyof typeof logs, options: ClientOptions) =>
+  connect((logs[name] as typeof multiPaxos)(keyValue), options);
+
+/** What the first node to answer runs. If none does, the client keeps trying, and reports why. */
+const protocolAt = async (
+  addresses: readonly Address[],
+  timeoutMs: number,
+  security?: Security,
+): Promise<keyof typeof logs> => {
+  const status = await Promise.any(addresses.map((address) => askStatus(address, timeoutMs, security))).catch(() => undefined);
+  return PROTOCOLS.find((name) => status?.protocol === `${name}-${keyValue.name}`) ?? "raft";
+};
 
 type Kv = ReturnType<typeof connected>;
 type Answer = Awaited<ReturnType<Kv["get"]>>;
@@ -22,17 +40,19 @@ type Said = readonly [status: number, text?: string];
 
 /** Asks any of the nodes, which passes it on to the leader. */
 const asked = async <A extends Answer>(
-  { at, cluster = CLUSTER, timeout = 10, protocol = "raft", ...flags }: KvFlags,
+  { at, cluster = CLUSTER, timeout = 10, protocol, ...flags }: KvFlags,
   key: string | undefined,
   ask: (store: Kv) => Promise<A>,
   told: (answer: A) => Said,
 ): Promise<number> => {
   requireText();
-  const nodes = required(at, "--at 127.0.0.1:7601").split(",");
-  securityIn(flags);
-  const store = connected(protocol, {
+  const nodes = required(at, "--at 127.0.0.1:7601")
+    .split(",")
+    .map((one) => addressIn("--at", one.trim()));
+  const security = securityIn(flags);
+  const store = connected(protocol ?? (await protocolAt(nodes, Math.min(timeout * 1000, 2_000), security)), {
     ...tlsIn(flags),
-    at: nodes.map((one) => addressIn("--at", one.trim())),
+    at: nodes,
     cluster,
     timeoutMs: timeout * 1000,
   });

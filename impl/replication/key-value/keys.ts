@@ -4,7 +4,7 @@ import { globOf } from "./glob.ts";
 import { integerOf } from "./integers.ts";
 import { countOf, hashOf, hashText, inOrder } from "./orders.ts";
 import { CallError, OK, type Reply, syntaxError } from "./reply.ts";
-import { emptyStore, find, remove, type Store, write } from "./store.ts";
+import { emptyStore, find, remove, type Store, versionOf, write } from "./store.ts";
 
 const count = (keys: readonly string[], isCounted: (key: string) => boolean): number => keys.filter(isCounted).length;
 
@@ -94,6 +94,6 @@ export const keys: Calls = {
   SCAN: { arity: -2, isRead: true, run: scan },
   FLUSHDB: { arity: -1, run: clear },
   FLUSHALL: { arity: -1, run: clear },
-  /** The versions of keys, 0 without such a key: a transaction can ask that they are still the same. */
-  WATCH: { arity: -2, isRead: true, keys: ALL, run: (store, names) => names.map((name) => find(store, name)?.version ?? 0) },
+  /** The versions of keys: a transaction can ask that they are still the same. */
+  WATCH: { arity: -2, isRead: true, keys: ALL, run: (store, names) => names.map((name) => versionOf(store, name)) },
 };

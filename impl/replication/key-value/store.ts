@@ -17,6 +17,8 @@ export interface Store {
   version: number;
   /** The latest time that a command has brought. */
   now?: number;
+  /** Versions of watched keys that do not exist. Without them, a key that is written and deleted again would look unchanged. */
+  absent?: { newer: Record<string, number>; older: Record<string, number>; count: number };
 }
 
 export const emptyStore = (): Store => ({ held: dictionary(), version: 0 });
@@ -26,12 +28,34 @@ export const timeOf = (store: Store, asked = 0): number => Math.max(store.now ??
 
 export const find = ({ held }: Store, name: string): Held | undefined => (Object.hasOwn(held, name) ? held[name] : undefined);
 
+/** 0 for a key that neither exists nor is watched. */
+export const versionOf = (store: Store, name: string): number => {
+  const { newer = {}, older = {} } = store.absent ?? {};
+  return find(store, name)?.version ?? [newer, older].find((some) => Object.hasOwn(some, name))?.[name] ?? 0;
+};
+
+/** Nobody tells when a watch ends, so at least this many are kept. A transaction whose key is forgotten fails as if it had changed. */
+const WATCHED = 10_000;
+
+/** Gives the key a version, if it has none. */
+export const watch = (store: Store, name: string): void => {
+  if (versionOf(store, name) !== 0) return;
+  if (store.absent === undefined || store.absent.count >= WATCHED)
+    store.absent = { newer: {}, older: store.absent?.newer ?? {}, count: 0 };
+  store.absent.newer[name] = ++store.version;
+  store.absent.count++;
+};
+
 /** Each change has a version of its own. A key that is overwritten keeps its time only if it is given again. */
 export const write = (store: Store, name: string, value: string, expires?: number): void => {
   const before = find(store, name);
   const version = ++store.version;
   const held = expires === undefined ? { value, version } : { value, version, expires };
   store.held[name] = held;
+  if (before === undefined && store.absent !== undefined) {
+    delete store.absent.newer[name];
+    delete store.absent.older[name];
+  }
   reordered(store.held, name, before, held);
 };
 

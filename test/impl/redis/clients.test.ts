@@ -80,6 +80,19 @@ test("a transaction of one client and the changes of another", async () => {
   expect(await one.multi().decr("balance").exec()).toEqual([[null, 9]]);
 });
 
+test("a watched key that comes and goes has changed", async () => {
+  const [one, other] = [ioredis(), ioredis()];
+  await Promise.all([one.watch("passing"), other.watch("passing")]);
+  expect(await other.multi().set("passing", "1").del("passing").exec()).toHaveLength(2);
+  expect(await one.multi().set("after", "1").exec()).toBeNull();
+  await one.watch("passing");
+  await other.del("passing");
+  expect(await one.multi().ping().exec()).toEqual([[null, "PONG"]]);
+  await one.watch("passing");
+  await other.set("passing", "2");
+  expect(await one.multi().exec()).toBeNull();
+});
+
 test("a counter that many clients change at once", async () => {
   const clients = Array.from({ length: 10 }, () => ioredis());
   await Promise.all(clients.map((client) => Promise.all(Array.from({ length: 50 }, () => client.incr("hits")))));

@@ -48,6 +48,16 @@ test("a snapshot from before there was a time is read", () => {
   expect(list(store, all)).toEqual({ type: "keys", keys: ["constructor"] });
 });
 
+test("watches of missing keys are forgotten in the end, and their transactions then fail", () => {
+  const store = keyValue.initial();
+  const ask = (watching: string[], watched: [string, number][] = []) =>
+    run(store, { type: "run", whole: true, calls: [["WATCH", "constructor"]], watching, watched });
+  const others = (from: number) => Array.from({ length: 10_000 }, (_, i) => `k${from + i}`);
+  expect(ask(["constructor"])).toMatchObject({ replies: [[1]] });
+  expect(ask(others(0), [["constructor", 1]]).type).toBe("replies");
+  expect(ask(others(10_000), [["constructor", 1]]).type).toBe("changed");
+});
+
 test("a transaction whose watched key has changed does nothing", () => {
   const store = keyValue.initial();
   putting(store, "a");

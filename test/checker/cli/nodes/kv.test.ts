@@ -77,11 +77,11 @@ test("a key that expires says when", async () => {
   expect(Math.abs(expires - Date.now() - 3_600_000)).toBeLessThan(600_000);
 });
 
-test("nodes of the other protocol say what they run", async () => {
+test("nodes of another protocol are asked what they run", async () => {
   const other = await start(multiPaxos(keyValue), { data: join(home, "multi-paxos"), config });
   onTestFinished(other.close);
   const there = ["--at", addressText(other.node.address)];
-  const refused = await kv("get", "colour", ...there, "--timeout", "5");
-  expect(await kv("get", "colour", ...there, "--protocol", "multi-paxos")).toEqual([1, 'quorate: there is no key "colour"\n']);
+  const refused = await kv("get", "colour", ...there, "--timeout", "5", "--protocol", "raft");
+  expect(await kv("get", "colour", ...there)).toEqual([1, 'quorate: there is no key "colour"\n']);
   expect(refused).toEqual([3, expect.stringContaining('protocol "raft-key-value" met protocol "multi-paxos-key-value"')]);
 });
