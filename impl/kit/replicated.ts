@@ -1,7 +1,8 @@
 // What a replicated log carries: any deterministic state machine.
+import { z } from "zod";
 import { NotPlain, pack } from "../runtime/pack.ts";
 import { type SavedState, type Snapshot, withState } from "./saved-state.ts";
-import type { Member, Schema, Union, Variants } from "./schema.ts";
+import { type Member, type Schema, type Tagged, type Union, unionOf, type Variants } from "./schema.ts";
 
 export interface StateMachine<Q extends Variants, A extends Variants, S> {
   readonly name: string;
@@ -11,7 +12,7 @@ export interface StateMachine<Q extends Variants, A extends Variants, S> {
   readonly reads: readonly (keyof Q & string)[];
   /** Plain data: it is written to disk as a snapshot. */
   readonly initial: () => S;
-  /** Edits the state in place. The same commands in the same order must do the same on every node: no clock, no randomness. */
+  /** Edits the state in place. The same commands in the same order must do the same on every node: no clock, no randomness. It must not throw. */
   readonly apply: { readonly [T in keyof Q]: (state: S, command: Member<Q, T>) => Union<A> };
 }
 
@@ -59,6 +60,26 @@ const requirePlain = ({ name, initial }: AnyStateMachine): void => {
     throw new TypeError(`${name}: state${error.where} ${error.message}. ${allowed}`);
   }
 };
+
+/**
+ * What a command does. A read that throws is refused. Any other command may have changed half of the state by then, so the node has
+ * to stop.
+ */
+export const resultOf = (machine: AnyStateMachine, state: unknown, command: Tagged): Tagged => {
+  try {
+    return machine.apply[command.type](state, command) as Tagged;
+  } catch (cause) {
+    const why = `${machine.name}: the command ${JSON.stringify(command).slice(0, 200)} threw: ${cause instanceof Error ? cause.message : cause}`;
+    if (machine.reads.includes(command.type)) return { type: "refused", why: Buffer.from(why).toString() } as Tagged;
+    throw new Error(`${why}. The command is in the log: make \`apply\` answer it with a result, and start all nodes again.`, {
+      cause,
+    });
+  }
+};
+
+/** A field that holds what `resultOf` gives. */
+export const answerOf = (results: Variants): z.ZodType<Tagged> =>
+  z.union([unionOf(results), unionOf({ refused: { why: z.string() } })]);
 
 /** The words of a protocol that carries a state machine with these commands and results. */
 export type Carrying<Q extends Variants, A extends Variants> = Omit<Schema, "commands" | "results"> & {

@@ -8,6 +8,9 @@ import { applied, nameOf } from "../raft/answers.ts";
 import { likewise } from "../raft/snapshots.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "./words.ts";
 
+/** Slots between two records of what is chosen. After a restart of all nodes, the new leader proposes the later ones again. */
+const UNRECORDED = 256;
+
 /** Its leader says that all slots up to `upTo` are chosen. What this node has accepted in the same ballot is what was chosen. */
 export const execute = (node: MultiPaxosNode, machine: AnyStateMachine, ballot: Ballot, upTo: number): void => {
   const { state, config } = node;
@@ -22,7 +25,18 @@ export const execute = (node: MultiPaxosNode, machine: AnyStateMachine, ballot: 
     delete state.proposed[name];
     answerIfKnown(node, name);
   }
+  if (state.executed - (state.learned ?? 0) >= Math.min(UNRECORDED, Math.max(1, config.keep)))
+    node.append({ type: "Learned", upTo: state.executed });
   if (state.executed - state.base > 2 * config.keep) dropUpTo(state, state.executed - config.keep);
+};
+
+/** Executes only when the log is replayed. A log may begin amid the votes, if a snapshot follows. */
+export const learn = (state: MultiPaxosState, machine: AnyStateMachine, upTo: number): void => {
+  state.learned = upTo;
+  while (state.executed < upTo && state.executed + 1 in state.votes) {
+    const { request, command } = state.votes[++state.executed].entry;
+    if (request !== undefined && command !== undefined) applied(state, machine, request, command);
+  }
 };
 
 /** What the state machine is now stands for all slots that it has executed. */

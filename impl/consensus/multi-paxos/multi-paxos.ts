@@ -17,7 +17,7 @@ import type { Variants } from "../../kit/schema.ts";
 import { ask, askAgain, askAll } from "../asking.ts";
 import { first, isBefore, isSame } from "../ballot.ts";
 import { nameOf } from "../raft/answers.ts";
-import { execute, install, snapshotOf } from "./executing.ts";
+import { execute, install, learn, snapshotOf } from "./executing.ts";
 import { begin, hasPromises, lookForOthers, welcomed } from "./joining.ts";
 import { canvass, catchUp, follow, hear, heartbeat, propose, sayChosen, stand } from "./leading.ts";
 import { isMajority, type MultiPaxosState, wordsOf } from "./words.ts";
@@ -46,6 +46,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           state.votes[slot] = { ballot, entry };
         },
         Executed: (state, { snapshot }) => install(state, machine, snapshot),
+        Learned: (state, { upTo }) => learn(state, machine, upTo),
         Joining: (state) => {
           state.joining = [];
         },

@@ -60,6 +60,8 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
       Promised: { ballot },
       Accepted: { ballot, slot, entry },
       Executed: { snapshot },
+      /** The votes up to this slot are what was chosen. */
+      Learned: { upTo: slot },
       Joining: {},
       Joined: {},
     },
@@ -78,8 +80,10 @@ export interface MultiPaxosState {
   /** For a node that lost its disk and does not count yet, the others that are there. */
   joining: string[] | null;
 
-  // Lost in a crash, but for the last snapshot.
+  // Lost in a crash, but for the last snapshot and what was learned since.
   executed: number;
+  /** `executed`, as far as the log has it. */
+  learned?: number;
   machine: unknown;
   answered: Record<string, Record<number, Tagged>>;
 

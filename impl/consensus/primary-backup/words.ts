@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
 import type { Node } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
 import { type FieldTypes, schema, type Tagged, unionOf } from "../../kit/schema.ts";
 import type { Asked } from "../asking.ts";
 import { raft } from "../raft/raft.ts";
@@ -46,7 +46,7 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
 
       /** A client's request, from the node that it asked to the primary, and the answer back. */
       Ask: { request, command },
-      Answer: { request, result: unionOf(results) },
+      Answer: { request, result: answerOf(results) },
     },
     records: {
       views: within({ record: unionOf(group.records) }),

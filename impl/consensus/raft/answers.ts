@@ -3,7 +3,7 @@
 import { thawed } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { remove } from "./by-request.ts";
 import { isForgotten, makeRoom } from "./sessions.ts";
@@ -41,7 +41,7 @@ export const applied = (
   const answers = state.answered[session];
   const isNew = answers[seq] === undefined;
   // The state machine may keep what it is given, and edit it. It may also answer with a part of its state, which changes later.
-  const result = (answers[seq] ??= thawed(machine.apply[command.type](state.machine, copy(command)) as Tagged));
+  const result = (answers[seq] ??= thawed(resultOf(machine, state.machine, copy(command))));
   makeRoom(state.answered, request, isNew);
   return result;
 };

@@ -1,6 +1,6 @@
 // What a leader does when it is answered, and at each heartbeat.
 import { thawed } from "../../kit/copied.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { isForCluster } from "./cluster-words.ts";
 import { follow } from "./election.ts";
@@ -20,7 +20,7 @@ export const progress = (node: RaftNode, machine: AnyStateMachine): void => {
   answerReads(
     node,
     ({ command }): Tagged =>
-      isForCluster(machine, command) ? membersOf(node) : thawed(machine.apply[command.type](state.machine, thawed(command))),
+      isForCluster(machine, command) ? membersOf(node) : thawed(resultOf(machine, state.machine, thawed(command))),
   );
   reconfigure(node);
   if (hasLeft(node)) return leave(node);

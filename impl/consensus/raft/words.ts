@@ -1,7 +1,7 @@
 // What Raft's nodes say and keep, for a given state machine.
 import { z } from "zod";
 import { interval, natural, node } from "../../kit/fields.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
 import { schema, unionOf } from "../../kit/schema.ts";
 import { bundleField } from "./bundle.ts";
 import { withCluster } from "./cluster-words.ts";
@@ -62,7 +62,7 @@ export const wordsOf = (machine: AnyStateMachine) => {
       Resign: {},
       /** A client's request, from the node that it asked to the leader, and the answer back. `first`: another was asked before. */
       Ask: { request, command, first: node.optional() },
-      Answer: { request, result: unionOf(results) },
+      Answer: { request, result: answerOf(results) },
     },
     records: {
       Term: { term, votedFor: node.nullable() },

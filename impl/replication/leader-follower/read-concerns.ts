@@ -9,7 +9,7 @@ import { applied } from "../../consensus/raft/answers.ts";
 import { entriesFrom } from "../../consensus/raft/log.ts";
 import { thawed } from "../../kit/copied.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { ask } from "./requests.ts";
 import type { LeaderFollowerState, Replica } from "./words.ts";
@@ -29,7 +29,7 @@ export const read = (
   }
   if (readConcern === "linearizable") return ask(node, request, command);
   const seen = readConcern === "local" ? latest(state, machine) : state.machine;
-  node.reply(request, thawed(machine.apply[command.type](seen, command)) as never);
+  node.reply(request, thawed(resultOf(machine, seen, command)) as never);
 };
 
 /** The state after all entries of the log. Those that are not acknowledged may be dropped yet, so they are done on a draft. */

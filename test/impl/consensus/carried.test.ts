@@ -13,12 +13,17 @@ import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/record-co
 
 const tally = replicated({
   name: "tally",
-  commands: { add: { word: z.string() } },
+  commands: { add: { word: z.string() }, share: {} },
+  reads: ["share"],
   results: { count: { count: natural } },
   initial: () => new Map<string, number>(),
   snapshot: { save: (counts) => [...counts], load: (saved) => new Map(saved) },
   apply: {
+    share: () => {
+      throw new Error("nothing was counted");
+    },
     add: (counts, { word }) => {
+      if (word === "") throw new Error("no word");
       const count = (counts.get(word) ?? 0) + 1;
       counts.set(word, count);
       return { type: "count", count };
@@ -50,13 +55,14 @@ const nodeOf = (protocol: Log, options: CoreOptions = {}, make = liveCoreOf) => 
     settle(core.boot(config, "a", { lsn: disk.records.length, records }));
     fire("election");
   };
-  const add = (session: string, seq: number, word = "w"): unknown => {
+  const ask = (session: string, seq: number, command: object): unknown => {
     result = undefined;
-    settle(core.step(memory, { kind: "request", session, seq, command: { type: "add", word } as never }));
+    settle(core.step(memory, { kind: "request", session, seq, command: command as never }));
     return result;
   };
+  const add = (session: string, seq: number, word = "w") => ask(session, seq, { type: "add", word });
   start();
-  return { add, fire, start, disk, state: () => memory.state };
+  return { ask, add, fire, start, disk, state: () => memory.state };
 };
 
 describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (protocol) => {
@@ -69,6 +75,25 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     expect(node.add(session, 1_002)).toMatchObject({ count: 1_002 });
     node.fire("askAgain");
     expect(node.state().waiting).toEqual({});
+  });
+
+  test("a restart does not write the log once more", () => {
+    const [node, session] = [nodeOf(protocol), newSession()];
+    for (let seq = 1; seq <= 2_000; seq++) node.add(session, seq);
+    const before = node.disk.records.length;
+    node.start();
+    expect(node.add(session, 2_001)).toMatchObject({ count: 2_001 });
+    expect(node.disk.records.length - before).toBeLessThan(300);
+  });
+
+  test("a read that throws is refused; a write that throws stops the node, and is named", () => {
+    const node = nodeOf(protocol);
+    const why = 'tally: the command {"type":"share"} threw: nothing was counted';
+    expect(node.ask("s", 1, { type: "share" })).toEqual({ type: "refused", why });
+    expect(node.add("s", 2)).toMatchObject({ count: 1 });
+    expect(() => node.add("s", 3, "")).toThrow(
+      'the command {"type":"add","word":""} threw: no word. The command is in the log',
+    );
   });
 
   test("old answers are forgotten, though reads leave gaps between the numbers", () => {

@@ -35,7 +35,7 @@ conformance(protocol, {
     "1 node": {
       nodes: 1,
       timers: 1,
-      states: 26,
+      states: 30,
       requests: [
         [0, { type: "put", key, value: "a" }],
         [0, { type: "get", key }],

@@ -21,4 +21,7 @@ const INTRODUCTION = `# Bugs of Raft, made anew
 Other implementations of Raft had these bugs, or its authors warn of them. Each is put into the implementation of \`quorate run raft\` by
 replacing some of its handlers, and a test has to find it: what a client is told must be linearizable, no two leaders may have the same
 term, nothing committed may change, and healthy nodes must answer.
+
+Two are the nearest mistakes that this design allows. It changes one member at a time, so the first row counts nodes without a vote, not
+two configurations. And its disk acknowledges in order, so the late acknowledgement is a follower's.
 `;
