@@ -20,10 +20,12 @@ export interface PaxosCommit extends PlainPaxosCommit {
   readonly faults?: number;
   /** Whether it is checked that everybody comes to a decision. */
   readonly live?: boolean;
+  /** Whether every RM votes at last. Otherwise it may be silent for ever. */
+  readonly allVote?: boolean;
 }
 
 export const paxosCommit = (constants: PaxosCommit) => {
-  const { resourceManagers, faults = 0, live = false } = constants;
+  const { resourceManagers, faults = 0, live = false, allVote = false } = constants;
   const plain = plainPaxosCommit(constants);
   const { phase1b, phase2b } = plain.actions;
   const RM = plain.state.rm.keys;
@@ -61,6 +63,7 @@ export const paxosCommit = (constants: PaxosCommit) => {
       phase2b: { weak: ["acc", "m"] },
       decideCommit: "weak",
       decideAbort: "weak",
+      ...given(allVote, () => ({ rmPrepare: { weak: ["rm"] } as const })),
       ...given(constants.ballots > 1, () => ({
         phase1a: { weak: ["bal", "rm"] } as const,
         phase1b: { weak: ["acc", "m"] } as const,

@@ -66,7 +66,16 @@ export const oneMissing = instance(
 export const blocked = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 1, ballots: 2, faults: 1, live: true },
-  { name: "blocked", expect: { verdict: "violated", breaks: "decides", states: 2_850, generated: 17_978, depth: 17 } },
+  {
+    name: "blocked",
+    expect: { verdict: "violated", breaks: "decides", states: 2_850, generated: 17_978, depth: 17 },
+  },
+);
+/** The same with RMs that all vote: those that have prepared may not abort alone. */
+export const inDoubt = instance(
+  paxosCommit,
+  { resourceManagers: 2, acceptors: 1, ballots: 2, faults: 1, live: true, allVote: true },
+  { name: "in-doubt", expect: { verdict: "violated", breaks: "decides", states: 2_850, generated: 17_978, depth: 17 } },
 );
 
 const { keys: RM } = twoPhase.spec.state.rm;

@@ -107,6 +107,14 @@ export const answersEarly = mutant(replicas, "a node answers before its safe tim
   also: ["snapshotIsolation"],
 });
 
+/** The commit has the smaller timestamp, and becomes visible between two reads: x is old, and y is new. */
+export const nonMonotonic = mutant(replicas, "a reader does not wait for a commit in flight", {
+  actions: { read: { guard: { safe: (s, { t, n }) => s.txn[t].done === 0 || s.txn[t].snapshot <= s.node[n].safeTime } } },
+  breaks: "snapshotIsolation",
+  after: 7,
+  also: ["oneSnapshot"],
+});
+
 export const readsNotValidated = mutant(noWriteSkew, "what a transaction read is not validated", {
   actions: { commit: { guard: { readsAreCurrent: () => true } } },
   breaks: "serializable",

@@ -34,7 +34,7 @@ const runs = runsOfTable("atomic-commit");
 const answers = [
   [
     "The coordinator crashes: does everybody else come to a decision?",
-    await answer(runs, paxosCommit.blocked, "decides"),
+    await answer(runs, paxosCommit.inDoubt, "decides"),
     await answer(runs, threePhase.live, "decides"),
     await answer(runs, paxosCommit.oneFault, "decides"),
   ],
@@ -42,7 +42,7 @@ const answers = [
     "The network splits: do all who decide agree?",
     await answer(runs, twoPhase.liveAbort, "atomicity"),
     await answer(runs, threePhase.partition, "consistent"),
-    await answer(runs, paxosCommit.oneBallot, "consistent"),
+    await answer(runs, paxosCommit.published, "consistent"),
   ],
   [
     "Can a participant that has voted yes decide alone when it hears nothing?",
@@ -65,7 +65,7 @@ F is how many crashes of acceptors Paxos Commit survives. With F = 0 it costs wh
 
 ## What it survives
 
-Each "no" links to the shortest run that shows it. In \`paxos-commit/blocked\` there is one acceptor, so that it is two-phase commit, and that acceptor crashes.
+Each "no" links to the shortest run that shows it. In \`paxos-commit/in-doubt\` there is one acceptor, so that it is two-phase commit. That acceptor crashes, and participants that have voted yes wait for ever.
 
 ${markdownTable(["", "two-phase commit", "three-phase commit", "Paxos Commit, F = 1"], answers)}
 Three-phase commit never waits, but it is right only if every site that does not answer has really crashed. In the specs of the other two a message may arrive late or never, as in a partition.

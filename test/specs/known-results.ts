@@ -33,7 +33,7 @@ const commit: Results = {
   "paxos-commit": {
     "one crash of three acceptors blocks nobody": "one-fault",
     "with F = 0 it is two-phase commit": "two-phase",
-    "with F = 0 a crash of the one acceptor blocks everybody": "blocked",
+    "with F = 0 a crash of the one acceptor blocks everybody": "in-doubt",
   },
 };
 
@@ -165,6 +165,8 @@ const others: Results = {
     "with validation neither happens": "serializable",
     "without first committer wins, an update is lost": "the first committer does not win",
     "a replica must not answer before its safe time": "a node answers before its safe time",
+    "a snapshot that misses an earlier commit still in flight is not monotonic":
+      "a reader does not wait for a commit in flight",
   },
   "parallel-snapshot-isolation": { "two readers see two writes in opposite orders": "long-fork" },
   "isolation-levels": { "which level allows which anomaly": "docs/tables/isolation-levels.md" },
