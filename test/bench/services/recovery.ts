@@ -11,6 +11,9 @@ const GOAL_MS = 600;
 /** Long enough for nodes to turn their clients away. */
 const OUTAGE_MS = 2_500;
 
+/** A log that is nearly empty would hide work that grows with it. */
+const PUTS_BEFORE = 30_000;
+
 export const recoveryLines = async (name: string, folder: string, runs: number): Promise<string[]> => {
   const addresses = await Promise.all(Array.from({ length: 5 }, freeAddress));
   const links = await Promise.all(addresses.map(cuttable));
@@ -37,6 +40,13 @@ export const recoveryLines = async (name: string, folder: string, runs: number):
       await Promise.all(majority.map(restart));
       return put();
     },
+    "all were killed, and a majority is ready again": async (majority) => {
+      await Promise.all(nodes.map(kill));
+      await Promise.all(majority.map(restart));
+      const time = await put();
+      await Promise.all([...nodes.keys()].filter((i) => !majority.includes(i)).map(restart));
+      return time;
+    },
     "a suspended majority goes on": async (majority) => {
       for (const i of majority) nodes[i].child.kill("SIGSTOP");
       await sleep(OUTAGE_MS);
@@ -53,6 +63,7 @@ export const recoveryLines = async (name: string, folder: string, runs: number):
 
   const lines: string[] = [];
   try {
+    for (let done = 0; done < PUTS_BEFORE; done += 500) await Promise.all(Array.from({ length: 500 }, put));
     for (const [what, suffer] of Object.entries(faults)) {
       const times: number[] = [];
       while (times.length < runs) {

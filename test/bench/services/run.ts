@@ -5,14 +5,13 @@ import { join } from "node:path";
 import { machine } from "../baseline.ts";
 import { table } from "../table.ts";
 import { etcd, etcdClient, etcdVersion } from "./etcd.ts";
+import { COMPARED, goalLines } from "./goals.ts";
 import { type Measured, measure, syncsOfDisk } from "./measure.ts";
 import { clientOf, ours } from "./ours.ts";
 import { recoveryLines } from "./recovery.ts";
 import { KEYS, type Load, type Service, VALUE } from "./service.ts";
 
 const IN_FLIGHT = [1, 16, 64, 512, 1_000];
-/** Where Raft is compared with etcd. */
-const COMPARED = [64, 512];
 const WARM_UP_SECONDS = 3;
 
 interface Row extends Measured, Pick<Load, "operation" | "inFlight"> {
@@ -21,12 +20,11 @@ interface Row extends Measured, Pick<Load, "operation" | "inFlight"> {
   readonly asked: "leader" | "all";
 }
 
-/** Those of which `services/NAME/NODES` contains the text. etcd comes right after Raft: a machine's speed changes by the minute. */
+/** Those of which `services/NAME/NODES` contains the text. etcd comes with Raft. */
 const chosenBy = (only: string): (readonly [name: string, nodes: number])[] =>
   [3, 1].flatMap((nodes) =>
     Object.keys(clientOf)
       .filter((name) => `services/${name}/${nodes}`.includes(only))
-      .flatMap((name) => (name === "raft" ? [name, "etcd"] : [name]))
       .map((name) => [name, nodes] as const),
   );
 
@@ -41,10 +39,7 @@ const rowsOf = async (name: string, service: Service, seconds: number): Promise<
   await row("put", 256, WARM_UP_SECONDS);
   const rows: Row[] = [];
   for (const operation of ["put", "get"] as const)
-    for (const inFlight of IN_FLIGHT) {
-      const isCompared = operation === "put" && all.length > 1 && COMPARED.includes(inFlight);
-      rows.push(await row(operation, inFlight, isCompared ? 2 * seconds : seconds));
-    }
+    for (const inFlight of IN_FLIGHT) rows.push(await row(operation, inFlight, seconds));
   if (all.length > 1 && rows[0].asked === "leader")
     for (const inFlight of COMPARED) rows.push(await row("put", inFlight, seconds, true));
   return rows;
@@ -67,33 +62,29 @@ const lineOf = ({ name, nodes, asked, operation, inFlight, rate, p50, p99, cpu, 
     failed,
   ].map(String);
 
-function* goalsOf(rows: readonly Row[]): Iterable<string> {
-  const verdict = (holds: boolean) => (holds ? "met" : "MISSED");
-  for (const inFlight of COMPARED) {
-    const [raft, etcd] = ["raft", "etcd"].map((name) =>
-      rows.find((row) => row.name === name && row.nodes === 3 && row.operation === "put" && row.inFlight === inFlight),
-    );
-    if (raft === undefined) continue;
-    const about = `raft, 3 nodes, ${inFlight} in flight:`;
-    yield `${about} ${(raft.rate / raft.syncs).toFixed(1)} puts an fsync; at least 10: ${verdict(raft.rate >= 10 * raft.syncs)}`;
-    if (etcd === undefined) continue;
-    yield `${about} ${(raft.rate / etcd.rate).toFixed(1)} times etcd's puts; at least 4: ${verdict(raft.rate >= 4 * etcd.rate)}`;
-    yield `${about} ${(raft.cpu / etcd.cpu).toFixed(2)} of etcd's CPU a put; at most 1: ${verdict(raft.cpu <= etcd.cpu)}`;
-  }
-}
-
 const benchLoad = async (only: string, seconds: number, folder: string): Promise<void> => {
   const chosen = chosenBy(only);
   if (chosen.length === 0) return;
-  const version = chosen.some(([name]) => name === "etcd") ? etcdVersion() : undefined;
+  const version = chosen.some(([name]) => name === "raft") ? etcdVersion() : undefined;
   const client = version && etcdClient(folder);
   const disk = syncsOfDisk(folder);
   const rows: Row[] = [];
+  const goals: string[] = [];
   for (const [name, nodes] of chosen) {
-    const data = mkdtempSync(join(folder, "data-"));
-    const service = name === "etcd" ? client && (await etcd(client, nodes, data)) : await ours(name, nodes, data);
-    process.stderr.write(service ? `services/${name}/${nodes} ...\n` : "etcd is left out: it needs etcd and go\n");
-    if (service) rows.push(...(await rowsOf(name, service, seconds).finally(service.stop)));
+    process.stderr.write(`services/${name}/${nodes} ...\n`);
+    const data = () => mkdtempSync(join(folder, "data-"));
+    const service = await ours(name, nodes, data());
+    let peer: Service | undefined;
+    try {
+      rows.push(...(await rowsOf(name, service, seconds)));
+      if (name !== "raft") continue;
+      peer = client ? await etcd(client, nodes, data()) : undefined;
+      if (peer) rows.push(...(await rowsOf("etcd", peer, seconds)));
+      else process.stderr.write("etcd is left out: it needs etcd and go\n");
+      if (nodes > 1) goals.push(...(await goalLines(service, peer, seconds)));
+    } finally {
+      await Promise.all([service.stop(), peer?.stop()]);
+    }
   }
   console.log(
     `\n${machine().cpu}, ${availableParallelism()} cores, Node ${machine().node}${client ? `, etcd ${version}` : ""}`,
@@ -101,7 +92,7 @@ const benchLoad = async (only: string, seconds: number, folder: string): Promise
   console.log(`${KEYS} keys, values of ${VALUE.length} bytes; CPU an operation and fsyncs are sums over all nodes`);
   console.log(`the disk alone: ${disk} fsyncs a second before, ${syncsOfDisk(folder)} after`);
   console.log(`\n${table([HEADING, ...rows.map(lineOf)])}\n`);
-  for (const goal of goalsOf(rows)) console.log(goal);
+  for (const goal of goals) console.log(goal);
 };
 
 export const benchServices = async (only: string, seconds: number): Promise<void> => {

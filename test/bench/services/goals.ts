@@ -1,0 +1,37 @@
+// Raft against etcd. The speed of a machine changes by the minute, so both clusters stay up and bear the load in turns.
+import { type Measured, measure } from "./measure.ts";
+import { type Service, sum } from "./service.ts";
+
+/** Puts in flight. */
+export const COMPARED: readonly number[] = [64, 512];
+const TURNS = 8;
+
+const puts = async (service: Service, inFlight: number, seconds: number): Promise<Measured> =>
+  measure(service, { operation: "put", inFlight, seconds, at: [(await service.leader()) ?? 0] });
+
+const mean = (all: readonly Measured[], figure: "rate" | "cpu" | "syncs"): number =>
+  sum(all.map((one) => one[figure])) / all.length;
+
+const verdict = (holds: boolean): string => (holds ? "met" : "MISSED");
+
+/** Both are warmed up. */
+export const goalLines = async (raft: Service, etcd: Service | undefined, seconds: number): Promise<string[]> => {
+  const lines: string[] = [];
+  for (const inFlight of COMPARED) {
+    const [ours, theirs]: Measured[][] = [[], []];
+    for (let turn = 0; turn < TURNS; turn++) {
+      ours.push(await puts(raft, inFlight, seconds));
+      if (etcd) theirs.push(await puts(etcd, inFlight, seconds));
+    }
+    const about = `raft, 3 nodes, ${inFlight} in flight:`;
+    const perSync = mean(ours, "rate") / mean(ours, "syncs");
+    lines.push(`${about} ${perSync.toFixed(1)} puts an fsync; at least 10: ${verdict(perSync >= 10)}`);
+    if (!etcd) continue;
+    const [rate, cpu] = (["rate", "cpu"] as const).map((figure) => mean(ours, figure) / mean(theirs, figure));
+    const turns = ours.map((one, turn) => one.rate / theirs[turn].rate);
+    const range = `${Math.min(...turns).toFixed(1)} to ${Math.max(...turns).toFixed(1)} in ${TURNS} turns`;
+    lines.push(`${about} ${rate.toFixed(2)} times etcd's puts (${range}); at least 4: ${verdict(rate >= 4)}`);
+    lines.push(`${about} ${cpu.toFixed(2)} of etcd's CPU a put; at most 1: ${verdict(cpu <= 1)}`);
+  }
+  return lines;
+};
