@@ -14,10 +14,10 @@ for (let at = 0; at < table.length; at++) {
 
 export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
-/** As a signed number. */
-export const crc32c = (view: DataView, start: number, end: number): number => {
+/** As a signed number. The seed is the checksum of what goes before. */
+export const crc32c = (view: DataView, start: number, end: number, seed = 0): number => {
   const rows = table;
-  let sum = -1;
+  let sum = ~seed;
   let at = start;
   for (; at + 8 <= end; at += 8) {
     const low = view.getInt32(at, true) ^ sum;

@@ -47,10 +47,19 @@ export const recordOf = (prevLogIndex: number, entries: Entry[]) =>
 const checked: { readonly bundle: string; readonly requests: Run[] }[] = [];
 const KEPT = 16;
 
+const keep = (bundle: string, requests: Run[]): void => {
+  if (checked.push({ bundle, requests }) > KEPT) checked.shift();
+};
+
 /** The caller may keep and edit them. */
 export const requestsIn = (bundle: string): Run[] => {
   const at = checked.findIndex((one) => one.bundle === bundle);
   return at < 0 ? JSON.parse(bundle) : checked.splice(at, 1)[0].requests;
+};
+
+/** Parses it now, while there is nothing else to do. */
+export const readAhead = (bundle: string | undefined): void => {
+  if (bundle !== undefined && !checked.some((one) => one.bundle === bundle)) keep(bundle, JSON.parse(bundle));
 };
 
 /** A field that holds a bundle of such commands. */
@@ -60,7 +69,7 @@ export const bundleField = (command: z.ZodType<Tagged>): z.ZodString => {
     list ??= z.compile(z.array(z.tuple([z.string(), z.array(z.tuple([natural, command]))])));
     const requests = parsed(bundle);
     if (!z.validate(list, requests)) return false;
-    if (checked.push({ bundle, requests: requests as Run[] }) > KEPT) checked.shift();
+    keep(bundle, requests as Run[]);
     return true;
   }, "not a JSON list of sessions with their numbered commands");
 };

@@ -12,13 +12,13 @@ import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicat
 import type { Variants } from "../../kit/schema.ts";
 import type { Standing } from "../../runtime/status.ts";
 import { told } from "./answers.ts";
-import { recordOf } from "./bundle.ts";
+import { readAhead, recordOf } from "./bundle.ts";
 import { type clusterCommands, type clusterResults, isForCluster } from "./cluster-words.ts";
 import { everyone, firstConfiguration, latest, mayStand } from "./configuration.ts";
 import { beginTerm, countVote, isCurrent, isUpToDate, standForElection } from "./election.ts";
 import { append, takePiece } from "./following.ts";
 import { heartbeat, progress } from "./leading.ts";
-import { entriesFrom, lastIndex, putAfter } from "./log.ts";
+import { entriesFrom, entryAt, lastIndex, putAfter } from "./log.ts";
 import { change } from "./membership.ts";
 import { commit, stored } from "./replication.ts";
 import { ask, askAgain, flush, isRead, take, takeRead } from "./requests.ts";
@@ -122,6 +122,8 @@ const raftOf = (machine: AnyStateMachine) =>
           else if (round >= peer.sentRound) goBack(peer, matchIndex);
           peer.nextIndex = Math.max(peer.nextIndex, peer.matchIndex + 1);
           progress(node, machine);
+          // Its own disk is mostly the first to answer, and then it waits for the others.
+          if (from === node.self) readAhead(entryAt(node.state.log, node.state.commitIndex + 1)?.bundle);
         },
         InstallSnapshotResponse: (node, { index, at, ...heard }, from) => {
           const peer = answering(node, heard, from);

@@ -85,17 +85,16 @@ export const engine = <P extends Protocol>(
   /** Does what a step wants, and answers what it chooses, before anything else is handed to the core. */
   const settle = (first: Step<P>, before: readonly Leaving<P>[] = []): void => {
     let step = first;
-    let leaving = before;
+    // Before the step sets its timers: a socket is written at the end of the turn, and must not wait for them.
+    for (const effect of before) release(effect);
     for (;;) {
       const wanted = host.perform(step);
       state = step.state;
-      for (const effect of leaving) release(effect);
       for (const effect of wanted) release(effect);
       const { choice } = host;
       if (!choice) break;
       host.choice = undefined;
       step = driver.step(self, state, { kind: "choice", label: choice.label, index: randomInt(choice.of) });
-      leaving = [];
     }
     if (host.pending > 0) syncing ??= syncAll();
   };

@@ -1,4 +1,5 @@
 import type { Protocol } from "../core.ts";
+import { deadlines } from "../deadlines.ts";
 import { LONGEST_WAIT } from "../longest-wait.ts";
 import { newSession } from "../session.ts";
 import type { Address } from "./address.ts";
@@ -65,6 +66,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   const { cluster, protocol, version, addresses, session = newSession(), timeoutMs = 10_000 } = options;
   const limits = { ...LIMITS, ...options.limits };
   const pending = new Map<number, Pending<P["result"]>>();
+  const clock = deadlines(() => pending.values());
   let up: Connection | undefined;
   /** Who is connected, or was last. */
   let met: Met | undefined;
@@ -195,9 +197,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       const bytes = frame.length - HEADER;
       if (bytes > limits.requestBytes) throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
       const limit = Math.min(wanted.timeoutMs ?? timeoutMs, LONGEST_WAIT);
-      const timer = setTimeout(() => entry.fail(`no answer within ${limit} ms`), limit);
       const settle = () => {
-        clearTimeout(timer);
         pending.delete(seq);
         apart.delete(entry);
         asking.delete(entry);
@@ -211,6 +211,8 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
         once: wanted.once ?? false,
         isBound,
         sent: false,
+        deadline: clock.after(limit),
+        late: () => entry.fail(`no answer within ${limit} ms`),
         resolve: (result) => {
           settle();
           asked.delete(seq);
@@ -231,6 +233,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     request,
     close: async () => {
       closed = true;
+      clock.cancel();
       for (const entry of [...pending.values()]) entry.fail("the client was closed");
       await dialled.close();
     },

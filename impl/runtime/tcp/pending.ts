@@ -1,8 +1,9 @@
 import type { NodeId } from "../core.ts";
+import type { Timed } from "../deadlines.ts";
 import type { Address } from "./address.ts";
 
 /** A request of a client that is under way. */
-export interface Pending<Result> {
+export interface Pending<Result> extends Timed {
   readonly seq: number;
   readonly frame: Buffer;
   readonly once: boolean;

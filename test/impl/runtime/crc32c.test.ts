@@ -8,6 +8,7 @@ test("the checksum of any range is the library's", () => {
     const bytes = whole.subarray(1);
     const end = bytes.length - cut;
     expect(crc32c(viewOf(bytes), start, end)).toBe(library.buf(bytes.subarray(start, end)));
+    expect(crc32c(viewOf(bytes), start, end, 0xfedcba98)).toBe(library.buf(bytes.subarray(start, end), 0xfedcba98));
   });
   fc.assert(property);
 });

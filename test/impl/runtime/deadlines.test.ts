@@ -1,0 +1,21 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { deadlines, type Timed } from "../../../impl/runtime/deadlines.ts";
+
+test("each request is late at its own time, unless it is settled before", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const [pending, late, start] = [new Map<string, Timed>(), [] as string[], performance.now()];
+  const clock = deadlines(() => pending.values());
+  for (const [name, milliseconds] of Object.entries({ slow: 300, settled: 50, quick: 100, last: 900 })) {
+    const fail = () => {
+      pending.delete(name);
+      late.push(`${name} ${performance.now() - start}`);
+    };
+    pending.set(name, { deadline: clock.after(milliseconds), late: fail });
+  }
+  pending.delete("settled");
+  vi.advanceTimersByTime(500);
+  expect(late).toEqual(["quick 100", "slow 300"]);
+  clock.cancel();
+  expect(vi.getTimerCount()).toBe(0);
+});
