@@ -98,7 +98,8 @@ export const keepsPromises = (coordinator: NodeId): Observer<TwoPhaseCommit> => 
 
   const learn = ({ args, action, after }: Observed<TwoPhaseCommit>) => {
     const core = after.nodes[coordinator].core;
-    if (action !== "request" || args.node !== coordinator || core?.role !== "coordinator") return;
+    // A transfer that met a lock is tried again by a timer.
+    if ((action !== "request" && action !== "timer") || args.node !== coordinator || core?.role !== "coordinator") return;
     for (const [key, { transfer }] of Object.entries(core.transactions)) {
       transfers.set(key as TransactionKey, transfer);
     }

@@ -43,6 +43,10 @@ describe("clusters with faults keep their promises, and once healed come to an e
     PATIENCE,
   );
 
+  test("a second try that commits just before the coordinator crashes", () => {
+    expect(outcomeOf(shapeOf(4_056), { seed: 4_056 }).failure).toBeUndefined();
+  });
+
   test("a tape gives its run again", () => {
     const first = outcomeOf(shapeOf(4), { seed: 4 });
     expect(outcomeOf(shapeOf(4), { tape: first.tape }).statistics).toEqual(first.statistics);
