@@ -1,5 +1,5 @@
 import { immerable } from "immer";
-import { strict } from "../../specs/language/strict.ts";
+import { expecting, strict } from "../../specs/language/strict.ts";
 import { oncePer } from "../model/once-per.ts";
 import { isDense, type ScalarSchema } from "../model/schema.ts";
 import { Misread, noSuchKey, PARTS } from "./misread.ts";
@@ -15,12 +15,15 @@ const prototypeOf = oncePer((keys: ScalarSchema): object => {
     if (names.has(name)) return undefined;
     throw new Misread(map, noSuchKey(keys, name));
   });
+  if (!isDense(keys)) expecting(prototype, [...names.keys()]);
   PARTS.set(prototype, (path, name) => `${path}[${names.get(name)}]`);
   return prototype;
 });
 
 /** A frozen map of the state, with these values in the order of its keys. */
 export const plainMap = (keys: ScalarSchema, values: readonly unknown[]): unknown => {
-  const map = isDense(keys) ? [...values] : Object.fromEntries(keys.values.map((key, i) => [key, values[i]]));
-  return Object.freeze(Object.setPrototypeOf(map, prototypeOf(keys)));
+  if (isDense(keys)) return Object.freeze(Object.setPrototypeOf([...values], prototypeOf(keys)));
+  const map = Object.create(prototypeOf(keys));
+  for (let i = 0; i < values.length; i++) map[keys.values[i] as string] = values[i];
+  return Object.freeze(map);
 };
