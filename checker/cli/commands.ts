@@ -19,6 +19,7 @@ import {
   simulateOptions,
   workerOptions,
 } from "./options.ts";
+import { tuned } from "./tuned.ts";
 
 /** A command of `quorate`. Its code is loaded only when it runs: help must be quick. */
 export interface CommandRow<F> {
@@ -73,7 +74,7 @@ Exit status, the first that applies to any target:
   3  incomplete: stopped by a limit or Ctrl-C
   0  everything is as expected`,
   options: checkOptions,
-  load: async () => (await import("./check-command.ts")).checkCommand,
+  load: async () => tuned((await import("./check-command.ts")).checkCommand),
 };
 
 export const worker: CommandRow<WorkerFlags> = {
@@ -126,7 +127,7 @@ Exit status:
   2  an error in a spec or the call
   3  incomplete: stopped by a limit or Ctrl-C`,
   options: mutantsOptions,
-  load: async () => (await import("./mutants-command.ts")).mutantsCommand,
+  load: async () => tuned((await import("./mutants-command.ts")).mutantsCommand),
 };
 
 export const replay: CommandRow<ReplayFlags> = {
