@@ -49,7 +49,7 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
     kept = await keptSearch(search, instance, options);
     // Not spread: an error's stack, which is not for printing, would be lost.
     return Object.assign(
-      await decided(model, search, options, kept),
+      await decided(model, engine, options, kept),
       workersOf(engine, options),
       engine.reduction ? { partialOrder: engine.reduction() } : {},
       checkpointOf(kept),
@@ -92,19 +92,20 @@ const checkpointOf = (kept: KeptSearch | undefined): Pick<Result, "checkpoint"> 
   return { checkpoint: { ...(from === undefined ? {} : { from }), ...(failure === undefined ? {} : { failure }) } };
 };
 
-const decided = async (model: Model, search: Search, options: CheckOptions, kept?: KeptSearch): Promise<Result> => {
+const decided = async (model: Model, engine: Engine, options: CheckOptions, kept?: KeptSearch): Promise<Result> => {
+  const { search, secondsOfProof = 0 } = engine;
   const { ending: searched, seconds } = await runSearch(search, options, PATIENCE, () => kept?.attend());
   // Where it threw, what is known may be half changed: the last checkpoint stands.
   kept?.end(typeof searched !== "object");
   const live = searched === "exhausted" ? await runLiveness(model, search, seconds, options) : UNDECIDED;
   const ending = searched === "exhausted" ? live.ending : searched;
-  return judged(model, search, { ending, live, seconds: seconds + live.seconds }, options);
+  return judged(model, search, { ending, live, seconds: secondsOfProof + seconds + live.seconds, searched }, options);
 };
 
 const decidedByCluster = async (model: Model, cluster: ClusterOptions, options: CheckOptions): Promise<Result> => {
   const { coordinate } = await import("./cluster/coordinate.ts");
   const { search, ending, seconds } = await coordinate(model, cluster, options);
-  return judged(model, search, { ending, live: UNDECIDED, seconds }, options);
+  return judged(model, search, { ending, live: UNDECIDED, seconds, searched: ending }, options);
 };
 
 const judged = (model: Model, search: Searched, ended: Ended, options: CheckOptions): Result => {
@@ -165,12 +166,14 @@ const mutantOf = (instance: AnyInstance): { readonly mutant?: string } => {
 
 interface Ended {
   readonly ending: Ending;
+  /** How the search of the states ended. A limit may still come afterwards, while liveness is decided. */
+  readonly searched: Ending;
   readonly live: Decided;
   readonly seconds: number;
 }
 
 /** The counts of a search, as far as it came. */
-const resultOf = (model: Model, search: Searched, { ending, live, seconds }: Ended): Result => {
+const resultOf = (model: Model, search: Searched, { searched, live, seconds }: Ended): Result => {
   const { engine, states, generated, depth, cut, taken, bytes } = search;
   const rate = (count: number) => (seconds > 0 ? Math.round(count / seconds) : 0);
   return {
@@ -184,7 +187,7 @@ const resultOf = (model: Model, search: Searched, { ending, live, seconds }: End
     statesPerSecond: rate(states),
     generatedPerSecond: rate(generated),
     bytesPerState: states > 0 ? Math.round(bytes / states) : 0,
-    properties: propertyResults(model, search, ending === "exhausted", live),
+    properties: propertyResults(model, search, searched === "exhausted", live),
     actions: { ...taken },
   };
 };

@@ -13,18 +13,22 @@ import { Unproven } from "./unproven.ts";
 interface Reduced {
   readonly search: Search;
   reduction(): Reduction;
+  readonly secondsOfProof: number;
 }
 
 /** A search with partial order reduction. Where that is not proven to be sound, it is a full one. */
 export const reducedSearch = (model: Model, mostRuns?: number): Reduced => {
+  const began = performance.now();
   const proof = provenOrWhyNot(model, mostRuns);
-  if (typeof proof === "string") return { search: compiledSearch(model), reduction: () => ({ skipped: 0, unused: proof }) };
+  const secondsOfProof = (performance.now() - began) / 1_000;
+  if (typeof proof === "string")
+    return { search: compiledSearch(model), secondsOfProof, reduction: () => ({ skipped: 0, unused: proof }) };
   const steppers: ReducedStepper[] = [];
   const search = compiledSearch(model, PACE, undefined, (searched, pace, listener) => {
     steppers.push(new ReducedStepper(proof, searched, pace, listener));
     return steppers.at(-1)!;
   });
-  return { search, reduction: () => ({ skipped: steppers.reduce((sum, { skipped }) => sum + skipped, 0) }) };
+  return { search, secondsOfProof, reduction: () => ({ skipped: steppers.reduce((sum, { skipped }) => sum + skipped, 0) }) };
 };
 
 const provenOrWhyNot = (model: Model, mostRuns: number | undefined): Proof | string => {

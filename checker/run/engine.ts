@@ -11,6 +11,8 @@ export interface Engine {
   readonly search: Search;
   readonly alone?: Alone;
   reduction?(): Reduction;
+  /** What it took to prove the reduction sound, or to give that up. */
+  readonly secondsOfProof?: number;
 }
 
 /** A search by the engine asked for: the compiled one, unless another is named. Its code is loaded when it is first needed. */

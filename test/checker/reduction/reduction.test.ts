@@ -76,6 +76,19 @@ test("a proof that is cut short is not used, and says what is too broad", () => 
   expect(reducedSearch(model, 30).reduction().unused).toBe("the proof needs more than 30 cases, the most for sum");
 });
 
+test("the seconds of a result include those of the proof", async () => {
+  const both = { guard: (s: State) => s.a === 0, effect: (s: State) => void ([s.a, s.b] = [1, 1]) };
+  let hasWaited = false;
+  // No run has a = 1 and b = 0, so only the proof waits here.
+  const slow = ({ a, b }: State) => {
+    if (a === b || hasWaited) return true;
+    for (const until = performance.now() + 500; performance.now() < until; );
+    return (hasWaited = true);
+  };
+  const { seconds } = await reduced(counters({ actions: { both }, invariants: { slow } }));
+  expect(seconds).toBeGreaterThanOrEqual(0.5);
+});
+
 test("few cases that each read very much use up the proof's budget, too", () => {
   const state = { a: N, b: N, c: N, wide: setOf(range(0, 499)) };
   const parts = { state, init: { a: 0, b: 0, c: 0, wide: [] }, invariants: { few: (s: Loose) => s.a + s.wide.size < 9 } };

@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { check } from "../../../checker/check.ts";
 import { compiledSearch } from "../../../checker/compile/search/compiled-search.ts";
 import { modelOf } from "../../../checker/model/model-of.ts";
 import { referenceSearch } from "../../../checker/reference/reference-search.ts";
 import { runLiveness } from "../../../checker/run/run-liveness.ts";
 import { SLICE } from "../../../checker/run/run-search.ts";
+import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
 import { ended } from "../compile/summary.ts";
 import { named } from "../liveness/mutex.ts";
 
@@ -48,4 +50,28 @@ test("the steps that are taken again for the graph are not counted, wherever a l
     () => search.generated,
   );
   expect(new Set(atPauses)).toEqual(new Set([generated]));
+});
+
+test("invariants are decided, though a limit came while liveness was", async () => {
+  const controller = new AbortController();
+  const isDone = ({ n }: { n: number }) => {
+    if (!controller.signal.aborted) for (const until = performance.now() + 2 * SLICE; performance.now() < until; );
+    controller.abort();
+    return n === 2;
+  };
+  const counter = () =>
+    spec({
+      name: "counter",
+      state: { n: range(0, 2) },
+      init: { n: 0 },
+      actions: { up: { guard: (s) => s.n < 2, effect: (s) => void s.n++ } },
+      terminal: (s) => s.n === 2,
+      invariants: { small: (s) => s.n < 3 },
+      liveness: { done: eventually(isDone) },
+    });
+  expect(await check(instance(counter, {}), { engine: "reference", signal: controller.signal })).toMatchObject({
+    verdict: "incomplete",
+    stoppedBy: "interrupted",
+    properties: { small: { verdict: "verified" }, deadlock: { verdict: "verified" }, done: { verdict: "incomplete" } },
+  });
 });
