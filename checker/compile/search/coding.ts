@@ -20,12 +20,12 @@ export class Coding {
     kernel.takeStepsBy(this.#walked, this.#walked);
   }
 
-  /** Before the next state is expanded, after so many. Recipes need no code while nearly all states are expanded in batches. */
+  /** Before the next state is expanded, after so many. Recipes and properties need no code while nearly all states are expanded in batches. */
   attend(expanded: number, isBatched: boolean): void {
     if (expanded < this.#next && !this.#traced.isStale && isBatched === this.#wasBatched) return;
     this.#wasBatched = isBatched;
     while (this.#next <= expanded) this.#next *= CODED_AGAIN;
-    this.#kernel.codePredicates();
+    if (!isBatched) this.#kernel.codePredicates();
     if (isBatched && !this.#traced.isStale) return;
     if (this.#traced.runs < this.#codedRuns * WORTH_CODING && !this.#traced.isStale) return;
     this.#codedRuns = this.#traced.runs;

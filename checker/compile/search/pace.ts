@@ -11,7 +11,7 @@ export interface Pace {
   readonly codedFirst: number;
   /** Successors that were met a little before are left out once so many states are stored. */
   readonly siftedFrom: number;
-  /** States are expanded in WebAssembly after so many; never, if it is left out. */
+  /** States are expanded in WebAssembly after so many, or once so many are stored; never, if it is left out. */
   readonly batchedFrom?: number;
   /** Its memos are judged, and perhaps split, when their misses have cost so much. */
   readonly askedOnTrial?: number;

@@ -12,6 +12,7 @@ const SHARE = 1 / 16;
 
 export class Batching {
   readonly #host: Host;
+  readonly #from: number;
   #expander: Expander | undefined;
   /** When it is next started or regrouped, in states expanded, and how many runs of recipes were known the last time. */
   #next: number;
@@ -21,6 +22,7 @@ export class Batching {
 
   constructor(host: Host, from: number) {
     this.#host = host;
+    this.#from = from;
     this.#next = from;
   }
 
@@ -37,7 +39,7 @@ export class Batching {
   attend(expanded: number, bytes: number): void {
     if (this.isOn && !(this.#host.traced.areAllTraced && this.#pays(this.#expander!, Math.max(STATES_ON_TRIAL, expanded / 2))))
       this.#use(undefined);
-    if (expanded < this.#next) return;
+    if (expanded < this.#next && !this.#isSureToBegin(expanded)) return;
     this.#next = Math.max(1, expanded) * CODED_AGAIN;
     if (!this.#host.traced.areAllTraced) return;
     this.#expander ??= Expander.of(this.#host, bytes * SHARE);
@@ -46,6 +48,11 @@ export class Batching {
       this.#expander?.regroup();
     }
     if (!this.isOn) this.#use(this.#expander);
+  }
+
+  /** Stored states will all be expanded. Once there are enough, waiting would only have JavaScript optimised for nothing. */
+  #isSureToBegin(expanded: number): boolean {
+    return this.#next === this.#from && this.#host.kernel.count >= this.#from && expanded * CODED_AGAIN >= this.#from;
   }
 
   #use(expander: Expander | undefined): void {

@@ -110,6 +110,17 @@ test("without WebAssembly the search is the same", () => {
   expect([without.search.batched!(), without.told]).toEqual([0, told]);
 });
 
+test("WebAssembly begins once enough states are stored, though fewer are expanded", () => {
+  const model = grid({}, {}, 100);
+  const pace = { ...UNCOMPARED, batchedFrom: 1_030 };
+  const limits = { ...UNLIMITED, states: 1_065 };
+  const search = compiledSearch(model, pace);
+  const came = ended(search, limits);
+  expect(search.states - search.queue).toBeLessThan(1_030);
+  expect(search.batched!()).toBeGreaterThan(0);
+  expect(summaryOf(model, search, came)).toEqual(byReference(model, limits));
+});
+
 test("memos that outgrow their share of the memory are dropped, and the search is the same", () => {
   const model = grid({ steps: { grows: (s: Point, t: Point) => t.x + t.y > s.x + s.y } }, {}, 2_000);
   const limits = { states: isLarge ? 200_000 : 20_000, bytes: 12 * 2 ** 20 };
