@@ -69,6 +69,8 @@ export interface CrewPace {
   /** The threads are made no sooner than so many states wait to be expanded and so many milliseconds were spent on more than warming up. */
   readonly fromQueue: number;
   readonly fromMilliseconds: number;
+  /** With so many waiting they are made at once: many more states follow, and the threads learn the spec while the search does. */
+  readonly longQueue: number;
   /**
    * Milliseconds that the search loses by having them made, and for each that it took itself to warm up: until they are fast as
    * well, they compete with it for memory and for whoever optimises code.
@@ -98,6 +100,7 @@ export interface CrewPace {
 export const CREW_PACE: CrewPace = {
   fromQueue: 8_192,
   fromMilliseconds: 2_000,
+  longQueue: 300_000,
   cost: 200,
   costOfWarmUp: 2,
   costOfLoader: 450,

@@ -18,6 +18,7 @@ import * as grids from "./grids.ts";
 const EARLY: CrewPace = {
   fromQueue: 0,
   fromMilliseconds: 0,
+  longQueue: Number.POSITIVE_INFINITY,
   cost: 0,
   costOfWarmUp: 0,
   costOfLoader: 0,

@@ -9,6 +9,7 @@ import type { Model } from "../../../../checker/model/model.ts";
 export const AT_ONCE: CrewPace = {
   fromQueue: 0,
   fromMilliseconds: 0,
+  longQueue: Number.POSITIVE_INFINITY,
   cost: 0,
   costOfWarmUp: 0,
   costOfLoader: 0,
