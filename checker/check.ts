@@ -173,7 +173,9 @@ interface Ended {
 }
 
 /** The counts of a search, as far as it came. */
-const resultOf = (model: Model, search: Searched, { searched, live, seconds }: Ended): Result => {
+const resultOf = (model: Model, search: Searched, { ending, searched, live, seconds }: Ended): Result => {
+  // An error may show that the spec is not deterministic, and then the search has proven nothing.
+  const isComplete = searched === "exhausted" && typeof ending !== "object";
   const { engine, states, generated, depth, cut, taken, bytes } = search;
   const rate = (count: number) => (seconds > 0 ? Math.round(count / seconds) : 0);
   return {
@@ -187,7 +189,7 @@ const resultOf = (model: Model, search: Searched, { searched, live, seconds }: E
     statesPerSecond: rate(states),
     generatedPerSecond: rate(generated),
     bytesPerState: states > 0 ? Math.round(bytes / states) : 0,
-    properties: propertyResults(model, search, searched === "exhausted", live),
+    properties: propertyResults(model, search, isComplete, live),
     actions: { ...taken },
   };
 };

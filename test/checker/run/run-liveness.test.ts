@@ -52,6 +52,21 @@ test("the steps that are taken again for the graph are not counted, wherever a l
   expect(new Set(atPauses)).toEqual(new Set([generated]));
 });
 
+const counting = (isDone: (s: { n: number }) => boolean) =>
+  instance(
+    () =>
+      spec({
+        name: "counter",
+        state: { n: range(0, 2) },
+        init: { n: 0 },
+        actions: { up: { guard: (s) => s.n < 2, effect: (s) => void s.n++ } },
+        terminal: (s) => s.n === 2,
+        invariants: { small: (s) => s.n < 3 },
+        liveness: { done: eventually(isDone) },
+      }),
+    {},
+  );
+
 test("invariants are decided, though a limit came while liveness was", async () => {
   const controller = new AbortController();
   const isDone = ({ n }: { n: number }) => {
@@ -59,19 +74,18 @@ test("invariants are decided, though a limit came while liveness was", async () 
     controller.abort();
     return n === 2;
   };
-  const counter = () =>
-    spec({
-      name: "counter",
-      state: { n: range(0, 2) },
-      init: { n: 0 },
-      actions: { up: { guard: (s) => s.n < 2, effect: (s) => void s.n++ } },
-      terminal: (s) => s.n === 2,
-      invariants: { small: (s) => s.n < 3 },
-      liveness: { done: eventually(isDone) },
-    });
-  expect(await check(instance(counter, {}), { engine: "reference", signal: controller.signal })).toMatchObject({
+  expect(await check(counting(isDone), { engine: "reference", signal: controller.signal })).toMatchObject({
     verdict: "incomplete",
     stoppedBy: "interrupted",
     properties: { small: { verdict: "verified" }, deadlock: { verdict: "verified" }, done: { verdict: "incomplete" } },
+  });
+});
+
+test("invariants stay open when an error came while liveness was decided", async () => {
+  const throws = () => JSON.parse("");
+  expect(await check(counting(throws), { engine: "reference" })).toMatchObject({
+    verdict: "error",
+    states: 3,
+    properties: { small: { verdict: "incomplete" } },
   });
 });
