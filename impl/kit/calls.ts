@@ -21,7 +21,11 @@ type Each<W extends Asked> = {
 };
 
 /** A spread with a new field after it would make a hidden class for each command. */
-const tagged = (type: string, fields: object): { readonly type: string } => Object.assign({ type }, fields, { type });
+const tagged = (type: string, fields: object): { readonly type: string } => {
+  const command = Object.assign({ type }, fields);
+  command.type = type;
+  return command;
+};
 
 export const callsOf = <W extends Asked>(
   { schema }: { readonly schema: W },

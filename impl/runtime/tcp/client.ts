@@ -11,7 +11,7 @@ import { LIMITS, type Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
 import { numbered } from "./numbered.ts";
 import { DEPTH, packed, unpacked } from "./payload.ts";
-import type { Met, Pending } from "./pending.ts";
+import { type Ends, type Met, Request } from "./pending.ts";
 import { type Refusal, refusalOf } from "./refusal.ts";
 import { RequestFailed } from "./request-failed.ts";
 import type { Security } from "./security.ts";
@@ -65,7 +65,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   if (options.addresses.length === 0) throw new Error("a client needs the address of at least one node");
   const { cluster, protocol, version, addresses, session = newSession(), timeoutMs = 10_000 } = options;
   const limits = { ...LIMITS, ...options.limits };
-  const pending = new Map<number, Pending<P["result"]>>();
+  const pending = new Map<number, Request<P["result"]>>();
   const clock = deadlines(() => pending.values());
   let up: Connection | undefined;
   /** Who is connected, or was last. */
@@ -80,15 +80,15 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   /** The addresses that refused this client for what it is: when all did, waiting is of no use. */
   const refusals = new Map<string, string>();
 
-  /** Those that were sent on this connection and are not answered. */
-  const asking = new Set<Pending<P["result"]>>();
+  /** The number of this connection, and how many requests were sent on it and are not answered. */
+  let [connections, asking] = [0, 0];
   /** Whether there is one among those under way that a node refuses, so that each is asked alone. */
   let isCareful = false;
 
   /** Those under way that wait for another node than who is connected. */
-  const apart = new Set<Pending<P["result"]>>();
+  const apart = new Set<Request<P["result"]>>();
 
-  const ask = (request: Pending<P["result"]>): void => {
+  const ask = (request: Request<P["result"]>): void => {
     if (!up || !met) return;
     if (request.isBound) {
       const first = asked.get(request.seq) ?? met;
@@ -97,22 +97,23 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       if (first.incarnation !== met.incarnation) return request.fail(`${first.node} has lost its memory since it was asked`);
       asked.set(request.seq, first);
     }
-    if (isCareful && asking.size > 0) return;
+    if (isCareful && asking > 0) return;
     request.sent = true;
-    asking.add(request);
+    if (request.sentOn !== connections) asking++;
+    request.sentOn = connections;
     up.write(request.frame);
   };
 
   /** The node could make nothing of a request. Which one shows when they are asked one by one. */
   const refused = ({ why }: Refusal): void => {
-    const [suspect, ...others] = asking;
+    const [suspect, ...others] = [...pending.values()].filter(({ sentOn }) => sentOn === connections);
     isCareful = others.length > 0;
     if (suspect && !isCareful) suspect.fail(`refused: ${why}`, "refused");
   };
 
   const askNext = (): void => {
-    for (const request of pending.values()) if (!asking.has(request)) ask(request);
-    isCareful = pending.size > asking.size;
+    for (const request of pending.values()) if (request.sentOn !== connections) ask(request);
+    isCareful = pending.size > asking;
   };
 
   /** The nodes that requests under way belong to, that of the oldest first. */
@@ -168,7 +169,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
         met = greeted && { node: greeted.node, incarnation: greeted.incarnation, address };
         refusals.clear();
         apart.clear();
-        asking.clear();
+        [connections, asking] = [connections + 1, 0];
         for (const request of pending.values()) ask(request);
       },
       frame: answer,
@@ -182,6 +183,21 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     },
     limits,
   );
+
+  const ends: Ends<P["result"]> = {
+    settled: (request, isAnswered) => {
+      pending.delete(request.seq);
+      if (apart.size > 0) apart.delete(request);
+      if (request.sentOn === connections) asking--;
+      request.sentOn = -1;
+      if (!closed) {
+        if (isCareful) askNext();
+        goOn();
+      }
+      if (isAnswered && asked.size > 0) asked.delete(request.seq);
+    },
+    trouble: () => trouble,
+  };
 
   const request = (command: P["command"], wanted: RequestOptions = {}): Promise<P["result"]> =>
     new Promise((resolve, reject) => {
@@ -197,32 +213,13 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       const bytes = frame.length - HEADER;
       if (bytes > limits.requestBytes) throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
       const limit = Math.min(wanted.timeoutMs ?? timeoutMs, LONGEST_WAIT);
-      const settle = () => {
-        pending.delete(seq);
-        apart.delete(entry);
-        asking.delete(entry);
-        if (closed) return;
-        if (isCareful) askNext();
-        goOn();
-      };
-      const entry: Pending<P["result"]> = {
-        seq,
-        frame,
-        once: wanted.once ?? false,
-        isBound,
-        sent: false,
-        deadline: clock.after(limit),
-        late: () => entry.fail(`no answer within ${limit} ms`),
-        resolve: (result) => {
-          settle();
-          asked.delete(seq);
-          resolve(result);
-        },
-        fail: (why, outcome = entry.sent || wasAsked ? "unknown" : "not-sent") => {
-          settle();
-          reject(new RequestFailed(seq, outcome, trouble && outcome !== "refused" ? `${why} (${trouble})` : why));
-        },
-      };
+      const once = wanted.once ?? false;
+      const entry = new Request(
+        { seq, frame, once, isBound, wasAsked, limit, deadline: clock.after(limit) },
+        ends,
+        resolve,
+        reject,
+      );
       pending.set(seq, entry);
       ask(entry);
       goOn();
