@@ -11,6 +11,17 @@ export const thawed = <T>(value: T): T => {
   return copy;
 };
 
+/** Whether it comes back from JSON as it is. */
+export const isJson = (value: unknown): boolean => {
+  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
+  if (typeof value !== "object") return typeof value === "string" || typeof value === "boolean";
+  if (value === null) return true;
+  if (Array.isArray(value)) return value.findIndex((item) => !isJson(item)) < 0 && Object.keys(value).length === value.length;
+  if (value.constructor !== Object) return false;
+  for (const name in value) if (!isJson((value as Record<string, unknown>)[name])) return false;
+  return true;
+};
+
 /** Plain data that never changes from here on, all the way down. Nobody need copy it any more: for what passes through many hands. */
 export const constant = <T>(value: T): T => {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;

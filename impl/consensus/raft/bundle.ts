@@ -1,6 +1,7 @@
 // Requests that arrive together share one entry, as JSON. A text is sent, written and kept in one piece, while objects would be walked
 // at each of these steps, and by the garbage collector.
 import { z } from "zod";
+import { isJson, thawed } from "../../kit/copied.ts";
 import { natural } from "../../kit/fields.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { sizeOf } from "../../kit/size-of.ts";
@@ -30,11 +31,14 @@ export const bundled = (entries: readonly Requested[], most: number): Entry[] =>
 
 const bundleOf = (entries: readonly Requested[]): Entry => {
   const runs: Run[] = [];
+  let run: Run | undefined;
   for (const { request, command } of entries) {
-    if (runs.at(-1)?.[0] !== request.session) runs.push([request.session, []]);
-    runs[runs.length - 1][1].push([request.seq, command]);
+    if (run?.[0] !== request.session) runs.push((run = [request.session, []]));
+    run[1].push([request.seq, command]);
   }
-  return { term: entries[0].term, count: entries.length, bundle: JSON.stringify(runs) };
+  const bundle = JSON.stringify(runs);
+  keep({ bundle, requests: runs, isOwn: false });
+  return { term: entries[0].term, count: entries.length, bundle };
 };
 
 export const hasBundles = (entries: readonly Entry[]): boolean => entries.some(({ bundle }) => bundle !== undefined);
@@ -43,23 +47,44 @@ export const hasBundles = (entries: readonly Entry[]): boolean => entries.some((
 export const recordOf = (prevLogIndex: number, entries: Entry[]) =>
   ({ type: hasBundles(entries) ? "Bundles" : "Entries", prevLogIndex, entries }) as const;
 
-/** A follower reads a bundle to check it, and applies it a message later. The last few are kept, so that each is read once. */
-const checked: { readonly bundle: string; readonly requests: Run[] }[] = [];
+interface Known {
+  readonly bundle: string;
+  requests: Run[];
+  /** False while the commands are those of the waiting requests, which nobody may edit. */
+  isOwn: boolean;
+}
+
+/** A leader writes a bundle, or a follower checks it, and applies it a message later. The last few are kept, to save parsing them. */
+const known: Known[] = [];
 const KEPT = 16;
 
-const keep = (bundle: string, requests: Run[]): void => {
-  if (checked.push({ bundle, requests }) > KEPT) checked.shift();
+const keep = (one: Known): void => {
+  if (known.push(one) > KEPT) known.shift();
 };
+
+/** A copy is faster than parsing. But the leader must apply exactly what the others read in the text. */
+const own = (one: Known): Run[] => {
+  if (one.isOwn) return one.requests;
+  const isSame = one.requests.every((run) => run[1].every((request) => isJson(request[1])));
+  one.requests = isSame ? one.requests.map(copyOf) : JSON.parse(one.bundle);
+  one.isOwn = true;
+  return one.requests;
+};
+
+const copyOf = ([session, requests]: Run): Run => [session, requests.map((request) => [request[0], thawed(request[1])])];
 
 /** The caller may keep and edit them. */
 export const requestsIn = (bundle: string): Run[] => {
-  const at = checked.findIndex((one) => one.bundle === bundle);
-  return at < 0 ? JSON.parse(bundle) : checked.splice(at, 1)[0].requests;
+  const at = known.findIndex((one) => one.bundle === bundle);
+  return at < 0 ? JSON.parse(bundle) : own(known.splice(at, 1)[0]);
 };
 
-/** Parses it now, while there is nothing else to do. */
+/** Reads it now, while there is nothing else to do. */
 export const readAhead = (bundle: string | undefined): void => {
-  if (bundle !== undefined && !checked.some((one) => one.bundle === bundle)) keep(bundle, JSON.parse(bundle));
+  if (bundle === undefined) return;
+  const one = known.find((other) => other.bundle === bundle);
+  if (one === undefined) keep({ bundle, requests: JSON.parse(bundle), isOwn: true });
+  else own(one);
 };
 
 /** A field that holds a bundle of such commands. */
@@ -69,7 +94,7 @@ export const bundleField = (command: z.ZodType<Tagged>): z.ZodString => {
     list ??= z.compile(z.array(z.tuple([z.string(), z.array(z.tuple([natural, command]))])));
     const requests = parsed(bundle);
     if (!z.validate(list, requests)) return false;
-    keep(bundle, requests as Run[]);
+    keep({ bundle, requests: requests as Run[], isOwn: true });
     return true;
   }, "not a JSON list of sessions with their numbered commands");
 };

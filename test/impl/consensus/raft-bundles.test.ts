@@ -1,7 +1,8 @@
 // Requests that share an entry must have the effect of requests that do not.
+import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { bundled } from "../../../impl/consensus/raft/bundle.ts";
+import { bundled, readAhead, requestsIn } from "../../../impl/consensus/raft/bundle.ts";
 import { allIn, type ByRequest, put, remove } from "../../../impl/consensus/raft/by-request.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { configOf } from "../../../impl/kit/config-of.ts";
@@ -104,6 +105,23 @@ test("`keep` counts requests, not bundles", () => {
   const cluster = clusterOf(liveCoreOf, { keep: 10 });
   for (const session of "abcdefg") cluster.give([1, 2, 3, 4, 5].map((seq) => requestOf({ session, seq, word: "" })));
   expect(cluster.states()[0].log.entries.map(({ count }) => count)).toEqual([5, 5]);
+});
+
+test("the leader applies what the others read in a bundle, and may edit it", () => {
+  const odd = fc.constantFrom(-0, Number.NaN, undefined, new Date(0), new Map(), new Array(2), Object.create(null));
+  const value = fc.oneof(fc.jsonValue(), odd, fc.array(odd), fc.anything());
+  const objectsIn = (whole: unknown): unknown[] =>
+    whole === Object(whole) ? [whole, ...Object.values(whole as object).flatMap(objectsIn)] : [];
+  const property = fc.property(fc.array(value, { minLength: 2, maxLength: 3 }), fc.boolean(), (values, isAhead) => {
+    const entries = values.map((value, seq) => ({ term: 1, request: { session: "s", seq }, command: { type: "set", value } }));
+    const [{ bundle = "" }] = bundled(entries, 10);
+    if (isAhead) readAhead(bundle);
+    const requests = requestsIn(bundle);
+    expect(isDeepStrictEqual(requests, JSON.parse(bundle))).toBe(true);
+    const waiting = new Set(objectsIn(entries));
+    expect(objectsIn(requests).filter((part) => waiting.has(part))).toEqual([]);
+  });
+  fc.assert(property, { numRuns: 1_000 });
 });
 
 test("a long command has an entry of its own", () => {
