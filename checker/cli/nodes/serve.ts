@@ -3,6 +3,7 @@ import { type RunOptions, runNode, STATUS } from "../../../impl/runtime/server/r
 import type { RunningNode } from "../../../impl/runtime/server/start-node.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { LogError } from "../../../impl/runtime/wal/log-error.ts";
+import { tuneForServing } from "../tuned.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
 import { readiness } from "./readiness.ts";
 import { securityIn } from "./security-in.ts";
@@ -47,6 +48,7 @@ export const serve = async <P extends Protocol>(
         "started with --replace on this folder before, leave the flag out."
       : explain(error, core.ifLost ?? (core.replacing && REPLACE));
   const status = await runNode<P>({ ...options, security, onEvent, explain: explained }, (node) => {
+    tuneForServing();
     if (metrics !== undefined) void measure(node, metrics);
     keep(data, settings);
     at = addressText(node.address);
