@@ -17,12 +17,6 @@ interface Append {
   readonly commitIndex: number;
 }
 
-/**
- * Milliseconds after which a busy follower applies what is committed. It cannot answer the leader meanwhile, so followers do it at
- * different moments: a majority does not need them all.
- */
-export const APPLY_AFTER = [1, 20] as const;
-
 export const append = (node: RaftNode, machine: AnyStateMachine, message: Append, from: string): void => {
   const { term, round, prevLogIndex, prevLogTerm, entries, commitIndex } = message;
   const { state } = node;

@@ -7,7 +7,7 @@
  * Spec:   specs/consensus/raft/, with the same names.
  */
 import { dictionary } from "../../kit/fields.ts";
-import { type Protocol, protocol } from "../../kit/protocol.ts";
+import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import type { Standing } from "../../runtime/status.ts";
@@ -16,7 +16,7 @@ import { readAhead, recordOf } from "./bundle.ts";
 import { type clusterCommands, type clusterResults, isForCluster } from "./cluster-words.ts";
 import { everyone, firstConfiguration, latest, mayStand } from "./configuration.ts";
 import { beginTerm, countVote, isCurrent, isUpToDate, standForElection } from "./election.ts";
-import { APPLY_AFTER, append, takePiece } from "./following.ts";
+import { append, takePiece } from "./following.ts";
 import { heartbeat, progress } from "./leading.ts";
 import { entriesFrom, entryAt, lastIndex, putAfter } from "./log.ts";
 import { change } from "./membership.ts";
@@ -110,7 +110,7 @@ const raftOf = (machine: AnyStateMachine) =>
         AppendEntriesRequest: (node, message, from) => append(node, machine, message, from),
         InstallSnapshotRequest: (node, message, from) => takePiece(node, message, from),
         Commit: (node, { index }, from) => {
-          if (from === node.self) node.expireIn({ type: "commit", index }, APPLY_AFTER);
+          if (from === node.self) node.expireIn({ type: "commit", index }, SOON);
         },
 
         // The leader.
