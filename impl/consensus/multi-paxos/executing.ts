@@ -21,13 +21,16 @@ export const execute = (node: MultiPaxosNode, machine: AnyStateMachine, ballot: 
     const { request, command } = vote.entry;
     if (request === undefined || command === undefined) continue;
     applied(state, machine, request, command);
+    // Looking up a name costs as much as executing, and mostly only the leader knows any.
+    if (state.role !== "leader" && !state.asksAgain) continue;
     const name = nameOf(request);
     delete state.proposed[name];
     answerIfKnown(node, name);
   }
   if (state.executed - (state.learned ?? 0) >= Math.min(UNRECORDED, Math.max(1, config.keep)))
     node.append({ type: "Learned", upTo: state.executed });
-  if (state.executed - state.base > 2 * config.keep) dropUpTo(state, state.executed - config.keep);
+  if (state.executed - state.base <= 2 * config.keep) return;
+  while (state.base < state.executed - config.keep) delete state.votes[++state.base];
 };
 
 /** Executes only when the log is replayed. A log may begin amid the votes, if a snapshot follows. */

@@ -37,7 +37,7 @@ export const reported = ({ promises, executed }: MultiPaxosState): { readonly sl
   const latest: Record<number, Vote> = {};
   for (const { slot, ballot, entry } of Object.values(promises).flat())
     if (latest[slot] === undefined || isBefore(latest[slot].ballot, ballot)) latest[slot] = { ballot, entry };
-  const last = Math.max(executed, ...Object.keys(latest).map(Number));
+  const last = Object.keys(latest).reduce((most, slot) => Math.max(most, Number(slot)), executed);
   return Array.from({ length: last - executed }, (_, i) => {
     const slot = executed + 1 + i;
     return { slot, entry: latest[slot]?.entry ?? {} };
@@ -55,6 +55,7 @@ export const lead = (node: MultiPaxosNode): void => {
   state.next = state.executed + 1;
   state.proposals = {};
   state.proposed = dictionary();
+  delete state.gathered;
   Object.assign(state, { late: 0, stuck: 0, helped: {} });
   for (const { entry } of begun) propose(node, entry);
   node.cancel({ type: "election" });

@@ -9,17 +9,16 @@
  * Spec:       specs/consensus/multi-paxos.ts, whose messages 1a, 1b, 2a and 2b are Prepare, Promise, Accept and Accepted.
  * Simplified: The members are fixed. Reads take a slot, too.
  */
-import { constant } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
-import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
+import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import { ask, askAgain, askAll } from "../asking.ts";
 import { first, isBefore, isSame } from "../ballot.ts";
-import { nameOf } from "../raft/answers.ts";
+import { countVotes, gather, proposeGathered, vote } from "./accepting.ts";
 import { execute, install, learn, snapshotOf } from "./executing.ts";
 import { begin, hasPromises, lookForOthers, welcomed } from "./joining.ts";
-import { canvass, catchUp, follow, hear, heartbeat, propose, sayChosen, stand } from "./leading.ts";
+import { canvass, catchUp, follow, hear, heartbeat, sayChosen, stand } from "./leading.ts";
 import { isMajority, type MultiPaxosState, wordsOf } from "./words.ts";
 
 const initial = (machine: AnyStateMachine): MultiPaxosState => ({
@@ -88,12 +87,14 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           node.send(from, { type: "Promise", ballot, votes: votes.filter(({ slot }) => slot > executed) });
         },
         Accept: (node, { ballot, slot, entry }, from) => {
-          const { state } = node;
-          if (state.joining !== null || !hear(node, ballot, from)) return;
-          const vote = state.votes[slot];
-          const isNews = slot > state.base && (vote === undefined || !isSame(vote.ballot, ballot));
-          if (isNews) node.append(constant({ type: "Accepted", ballot, slot, entry }));
+          if (node.state.joining !== null || !hear(node, ballot, from)) return;
+          vote(node, ballot, slot, entry);
           node.send(from, { type: "Accepted", ballot, slot });
+        },
+        AcceptAll: (node, { ballot, slot, entries }, from) => {
+          if (node.state.joining !== null || !hear(node, ballot, from)) return;
+          for (const [i, entry] of entries.entries()) vote(node, ballot, slot + i, entry);
+          node.send(from, { type: "AcceptedAll", ballot, slot, count: entries.length });
         },
 
         // The leader.
@@ -103,29 +104,14 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           state.promises[from] = votes;
           if (hasPromises(node)) begin(node);
         },
-        Accepted: (node, { ballot, slot }, from) => {
-          const { state } = node;
-          if (state.role !== "leader" || !isSame(ballot, state.promised)) return;
-          const accepted = state.proposals[slot]?.accepted;
-          if (accepted === undefined || accepted.includes(from)) return;
-          accepted.push(from);
-          const before = state.chosen;
-          while (isMajority(node, state.proposals[state.chosen + 1]?.accepted.length ?? 0))
-            delete state.proposals[++state.chosen];
-          if (state.chosen === before) return;
-          state.stuck = 0;
-          node.expireIn({ type: "chosen" }, SOON);
-        },
+        Accepted: (node, { ballot, slot }, from) => countVotes(node, ballot, slot, 1, from),
+        AcceptedAll: (node, { ballot, slot, count }, from) => countVotes(node, ballot, slot, count, from),
         Conflict: (node, { promised }) => {
           const { state } = node;
           state.round = Math.max(state.round, promised.round);
           if (state.role !== "follower" && isBefore(state.promised, promised)) follow(node, null);
         },
-        Ask: (node, { request, command }) => {
-          const { role, answered, proposed } = node.state;
-          const isKnown = answered[request.session]?.[request.seq] !== undefined || nameOf(request) in proposed;
-          if (role === "leader" && !isKnown) propose(node, { request, command });
-        },
+        Ask: (node, asked) => gather(node, asked),
         Behind: (node, { executed }, from) => catchUp(node, executed, from),
 
         Rejoin: (node, { executed }, from) => {
@@ -155,6 +141,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
       expire: {
         election: (node) => (node.state.joining === null ? canvass(node) : lookForOthers(node)),
         heartbeat: (node) => heartbeat(node),
+        gathered: (node) => proposeGathered(node),
         chosen: (node) => {
           if (node.state.role === "leader") sayChosen(node);
         },

@@ -43,6 +43,9 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
       /** Phase 2, for one slot. */
       Accept: { ballot, slot, entry },
       Accepted: { ballot, slot },
+      /** The same for several slots, from this one on. */
+      AcceptAll: { ballot, slot, entries: z.array(entry) },
+      AcceptedAll: { ballot, slot, count: natural },
       /** A later ballot was promised. */
       Conflict: { promised: ballot },
       /** All slots up to this one are chosen. Says also that the leader is alive. */
@@ -67,7 +70,7 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
     },
     commands,
     results,
-    timers: { election: {}, heartbeat: {}, askAgain: {}, chosen: {} },
+    timers: { election: {}, heartbeat: {}, askAgain: {}, gathered: {}, chosen: {} },
   });
 };
 
@@ -94,6 +97,8 @@ export interface MultiPaxosState {
   round: number;
   /** Requests of this node's own clients that are not answered, by name. */
   waiting: Record<string, { readonly request: RequestId; readonly command: Tagged }>;
+  /** The timer for them is set. It always is while there are any. */
+  asksAgain?: boolean;
 
   /** The nodes that hear no leader, as far as they have told this one. */
   missing: string[];
@@ -106,7 +111,9 @@ export interface MultiPaxosState {
   chosen: number;
   /** The slots after it, with the nodes that have accepted. */
   proposals: Record<number, { readonly entry: Entry; readonly accepted: string[] }>;
-  /** Names of the requests that it has proposed, until they are executed. */
+  /** Requests that get their slots once all that has arrived is read. */
+  gathered?: Entry[];
+  /** Names of the requests that it has gathered or proposed, until they are executed. */
   proposed: Record<string, true>;
   /** `next` at the last heartbeat: slots before it have had their time. */
   late: number;

@@ -6,9 +6,10 @@ import type { MultiPaxosNode, MultiPaxosState } from "../../../impl/consensus/mu
 import { keyValue } from "../../../impl/replication/key-value.ts";
 import { conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";
-import { logScripts } from "./log-scripts.ts";
+import { beat, begin, logScripts } from "./log-scripts.ts";
 
 const key = "k";
+const together = "requests that arrive together share their messages";
 const protocol = multiPaxos(keyValue);
 
 /** What is executed is the same everywhere, and no two votes of a ballot differ. */
@@ -35,7 +36,7 @@ conformance(protocol, {
     "1 node": {
       nodes: 1,
       timers: 1,
-      states: 30,
+      states: 32,
       requests: [
         [0, { type: "put", key, value: "a" }],
         [0, { type: "get", key }],
@@ -46,16 +47,37 @@ conformance(protocol, {
       ...{ nodes: 2, timers: 1, crashes: 1, requests: [[0, { type: "put", key, value: "a" }]], states: 410 },
     },
   },
+  alsoSimulated: {
+    "requests that arrive together": { nodes: 3, seeds: 10, gathers: true, next: anyCommand, requests: 12 },
+  },
   simulated: {
     nodes: 3,
     seeds: 20,
     next: anyCommand,
   },
-  scripted: logScripts<MultiPaxosState>({
-    leads: (state) => state?.role === "leader",
-    done: (state) => state?.executed,
-    beats: 2,
-  }),
+  scripted: {
+    ...logScripts<MultiPaxosState>({ leads: (state) => state?.role === "leader", done: (state) => state?.executed, beats: 2 }),
+    [together]: {
+      ...{ nodes: 3, gathers: true, requests: [..."xyz"].map((key) => ["a", { type: "put", key, value: key }] as const) },
+      script: (run) => {
+        begin(run, "a");
+        for (const request of [0, 1, 2]) run.ask(request);
+        run.fire("a", "gathered");
+        run.require("b is sent one message", run.deliver("a", "b") && !run.deliver("a", "b"));
+        run.settle(["a", "b"], () => false, /./, ["a"]);
+        run.require("nothing is chosen while only a has it on disk", run.stateOf("a")?.chosen === 0);
+        run.settle(["a", "b"]);
+        run.require("each has a slot of its own", run.stateOf("a")?.chosen === 3);
+        run.fire("a", "chosen");
+        run.crash("a");
+        run.lose(({ from }) => from === "a");
+        run.fire("b", "election");
+        begin(run, "c", ["b", "c"]);
+        beat(run, "c", 1);
+        run.require("the next leader executes all three", run.stateOf("c")?.executed === 3);
+      },
+    },
+  },
   mutants: {
     "whoever hears no leader stands at once": {
       mistake: { expire: { election: (node) => stand(node as unknown as MultiPaxosNode) } },
@@ -100,6 +122,10 @@ conformance(protocol, {
         },
       },
       foundBy: "simulated",
+    },
+    "AcceptedAll is sent before it is on disk": {
+      mistake: { early: ["AcceptedAll"] },
+      foundBy: together,
     },
     "Accepted is sent before it is on disk": { mistake: { early: ["Accepted"] }, foundBy: "simulated", large: true },
   },

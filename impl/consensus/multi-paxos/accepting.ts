@@ -1,0 +1,65 @@
+// Phase 2: acceptors vote, and the leader counts. Requests that arrive together share their messages, but each has its own slot.
+import { constant, thawed } from "../../kit/copied.ts";
+import { SOON } from "../../kit/protocol.ts";
+import type { Asked } from "../asking.ts";
+import { type Ballot, isSame } from "../ballot.ts";
+import { nameOf } from "../raft/answers.ts";
+import { fitting } from "../raft/batch.ts";
+import { propose } from "./leading.ts";
+import { type Entry, isMajority, type MultiPaxosNode } from "./words.ts";
+
+/** The leader is asked. It proposes once it has read all that has arrived. */
+export const gather = (node: MultiPaxosNode, { request, command }: Asked): void => {
+  const { state } = node;
+  const name = nameOf(request);
+  if (state.role !== "leader" || state.answered[request.session]?.[request.seq] !== undefined || name in state.proposed) return;
+  state.proposed[name] = true;
+  if (state.gathered === undefined) node.expireIn({ type: "gathered" }, SOON);
+  (state.gathered ??= []).push({ request, command });
+};
+
+export const proposeGathered = (node: MultiPaxosNode): void => {
+  const { state, config } = node;
+  let left = state.gathered ?? [];
+  delete state.gathered;
+  // The next leader is asked again.
+  if (state.role !== "leader") return;
+  while (left.length > 0) {
+    const entries = fitting(left);
+    left = left.slice(entries.length);
+    if (entries.length === 1) {
+      propose(node, entries[0]);
+      continue;
+    }
+    const message = constant({
+      type: "AcceptAll",
+      ballot: thawed(state.promised),
+      slot: state.next,
+      entries: thawed(entries),
+    } as const);
+    for (const entry of entries) state.proposals[state.next++] = { entry, accepted: [] };
+    for (const id of config.nodes) node.send(id, message, { early: true });
+  }
+};
+
+export const vote = (node: MultiPaxosNode, ballot: Ballot, slot: number, entry: Entry): void => {
+  const { votes, base } = node.state;
+  const before = votes[slot];
+  if (slot > base && (before === undefined || !isSame(before.ballot, ballot)))
+    node.append(constant({ type: "Accepted", ballot, slot, entry }));
+};
+
+/** A node has voted in `count` slots, from `first` on. */
+export const countVotes = (node: MultiPaxosNode, ballot: Ballot, first: number, count: number, from: string): void => {
+  const { state } = node;
+  if (state.role !== "leader" || !isSame(ballot, state.promised)) return;
+  const { proposals, chosen, next } = state;
+  for (let slot = Math.max(first, chosen + 1); slot < Math.min(first + count, next); slot++) {
+    const { accepted } = proposals[slot];
+    if (!accepted.includes(from)) accepted.push(from);
+  }
+  while (isMajority(node, proposals[state.chosen + 1]?.accepted.length ?? 0)) delete proposals[++state.chosen];
+  if (state.chosen === chosen) return;
+  state.stuck = 0;
+  node.expireIn({ type: "chosen" }, SOON);
+};
