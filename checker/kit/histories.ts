@@ -84,13 +84,15 @@ const isExplained = <State>(operations: readonly Seen[], model: Model<State>): b
   const search = (left: readonly Seen[], state: State): boolean => {
     const complete = left.filter(({ result }) => result !== undefined);
     if (complete.length === 0) return true;
-    const situation = `${left.map(({ id }) => id).join()} ${textOf(state)}`;
+    const before = textOf(state);
+    const situation = `${left.map(({ id }) => id).join()} ${before}`;
     if (tried.has(situation)) return false;
     tried.add(situation);
-    return left.some((next) => {
+    // Each operation without an answer doubles the orders, so these are tried last, and only where they change something.
+    return [...complete, ...left.filter(({ result }) => result === undefined)].some((next) => {
       if (complete.some(({ id }) => next.after.has(id))) return false;
       const { state: after, result } = model.apply(state, next.call);
-      if (next.result !== undefined && textOf(result) !== textOf(next.result)) return false;
+      if (next.result === undefined ? textOf(after) === before : textOf(result) !== textOf(next.result)) return false;
       return search(
         left.filter((one) => one !== next),
         after,

@@ -48,7 +48,7 @@ conformance(protocol, {
     },
   },
   alsoSimulated: {
-    "requests that arrive together": { nodes: 3, seeds: 10, gathers: true, next: anyCommand, requests: 12 },
+    "requests that arrive together": { nodes: 3, seeds: 10, gathers: true, next: anyCommand },
   },
   simulated: {
     nodes: 3,
