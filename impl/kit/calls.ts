@@ -21,11 +21,7 @@ type Each<W extends Asked> = {
 };
 
 /** A spread with a new field after it would make a hidden class for each command. */
-const tagged = (type: string, fields: object): { readonly type: string } => {
-  const command = Object.assign({ type }, fields);
-  command.type = type;
-  return command;
-};
+const tagged = (type: string, fields: object): { readonly type: string } => Object.assign({ type }, fields, { type });
 
 export const callsOf = <W extends Asked>(
   { schema }: { readonly schema: W },

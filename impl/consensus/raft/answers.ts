@@ -6,7 +6,7 @@ import type { RequestId } from "../../kit/protocol.ts";
 import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { remove } from "./by-request.ts";
-import { isTooOld, makeRoom } from "./sessions.ts";
+import { isForgotten, makeRoom } from "./sessions.ts";
 import { early, type RaftNode, type RaftState } from "./state.ts";
 
 export const nameOf = ({ session, seq }: RequestId): string => `${seq} ${session}`;
@@ -35,17 +35,13 @@ export const applied = (
   command: Tagged,
   copy: (command: Tagged) => Tagged = thawed,
 ): Tagged | undefined => {
+  if (isForgotten(state, request)) return undefined;
   const { session, seq } = request;
-  const answers = state.answered[session] ?? opened(state, session);
-  if (isTooOld(answers, seq)) return undefined;
-  const before = answers[seq];
+  state.answered[session] ??= dictionary();
+  const answers = state.answered[session];
+  const isNew = answers[seq] === undefined;
   // The state machine may keep what it is given, and edit it. It may also answer with a part of its state, which changes later.
-  const result = before ?? (answers[seq] = thawed(resultOf(machine, state.machine, copy(command))));
-  makeRoom(state.answered, request, before === undefined, answers);
+  const result = (answers[seq] ??= thawed(resultOf(machine, state.machine, copy(command))));
+  makeRoom(state.answered, request, isNew);
   return result;
-};
-
-const opened = ({ answered }: Pick<RaftState, "answered">, session: string): Record<number, Tagged> => {
-  answered[session] = dictionary();
-  return answered[session];
 };

@@ -36,19 +36,12 @@ const periodsOf = (answered: Answered): Periods => {
 /** Nobody knows any more whether it was done. So it is not done now, and gets no answer: to its client the outcome is unknown. */
 export const isForgotten = ({ answered }: { readonly answered: Answered }, { session, seq }: RequestId): boolean => {
   const known: Session | undefined = answered[session];
-  return known !== undefined && isTooOld(known, seq);
+  return known !== undefined && seq <= Math.max((known.latest ?? 0) - MOST, known.dropped ?? -1);
 };
 
-export const isTooOld = ({ latest = 0, dropped = -1 }: Session, seq: number): boolean =>
-  seq <= Math.max(latest - MOST, dropped);
-
 /** This request was answered: drops the answers that are too old now. */
-export const makeRoom = (
-  answered: Answered,
-  { session, seq }: RequestId,
-  isNew: boolean,
-  own: Session = answered[session],
-): void => {
+export const makeRoom = (answered: Answered, { session, seq }: RequestId, isNew: boolean): void => {
+  const own: Session = answered[session];
   if (!dropsLate(session)) return void delete own[seq - MOST];
   const periods = periodsOf(answered);
   const { latest = 0 } = own;
