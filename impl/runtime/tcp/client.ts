@@ -11,7 +11,7 @@ import { LIMITS, type Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
 import { numbered } from "./numbered.ts";
 import { DEPTH, packed, unpacked } from "./payload.ts";
-import { type Ends, type Met, Request } from "./pending.ts";
+import { type Ends, type Met, PendingRequest } from "./pending.ts";
 import { type Refusal, refusalOf } from "./refusal.ts";
 import { RequestFailed } from "./request-failed.ts";
 import type { Security } from "./security.ts";
@@ -65,7 +65,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   if (options.addresses.length === 0) throw new Error("a client needs the address of at least one node");
   const { cluster, protocol, version, addresses, session = newSession(), timeoutMs = 10_000 } = options;
   const limits = { ...LIMITS, ...options.limits };
-  const pending = new Map<number, Request<P["result"]>>();
+  const pending = new Map<number, PendingRequest<P["result"]>>();
   const clock = deadlines(() => pending.values());
   let up: Connection | undefined;
   /** Who is connected, or was last. */
@@ -86,9 +86,9 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   let isCareful = false;
 
   /** Those under way that wait for another node than who is connected. */
-  const apart = new Set<Request<P["result"]>>();
+  const apart = new Set<PendingRequest<P["result"]>>();
 
-  const ask = (request: Request<P["result"]>): void => {
+  const ask = (request: PendingRequest<P["result"]>): void => {
     if (!up || !met) return;
     if (request.isBound) {
       const first = asked.get(request.seq) ?? met;
@@ -214,7 +214,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       if (bytes > limits.requestBytes) throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
       const limit = Math.min(wanted.timeoutMs ?? timeoutMs, LONGEST_WAIT);
       const once = wanted.once ?? false;
-      const entry = new Request(
+      const entry = new PendingRequest(
         { seq, frame, once, isBound, wasAsked, limit, deadline: clock.after(limit) },
         ends,
         resolve,

@@ -18,7 +18,7 @@ export interface Pending<Result> extends Timed {
 /** What a client does when a request ends. */
 export interface Ends<Result> {
   /** It is no longer under way. */
-  settled(request: Request<Result>, isAnswered: boolean): void;
+  settled(request: PendingRequest<Result>, isAnswered: boolean): void;
   /** Why the client is not connected, if it is not. */
   trouble(): string | undefined;
 }
@@ -35,7 +35,7 @@ interface Asked {
 }
 
 /** A class, since closures for each request cost as much as encoding it. */
-export class Request<Result> implements Pending<Result> {
+export class PendingRequest<Result> implements Pending<Result> {
   declare readonly seq: number;
   declare readonly frame: Buffer;
   declare readonly once: boolean;
