@@ -129,7 +129,8 @@ export const kernelSource = (
     if (batches !== undefined && settled >= staged && !isFull && runBatch(Math.min(end, head + states))) return;
     for (let done = 0; done < states && head < end && !isFull; done++) {
       expand();
-      if (count + batch > capacity || count + batch > mostInTable) return;
+      // Batches wait for no more than this state: one that was half expanded, or one that makes a table grow.
+      if (batches !== undefined || count + batch > capacity || count + batch > mostInTable) return;
     }
   }
   ${isShared ? windowSource(layout, { isIndexed, isAsked: asked !== "", ofStates: ofStates(framed) }) : "const window = undefined;"}

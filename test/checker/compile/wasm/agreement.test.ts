@@ -9,6 +9,7 @@ import { StepRecords } from "../../../../checker/compile/wasm/step-records.ts";
 import { hashOfWords } from "../../../../checker/compile/words/hash-of-words.ts";
 import type { Model } from "../../../../checker/model/model.ts";
 import { modelOf } from "../../../../checker/model/model-of.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { type AnySpec, type Instance, implies, instance, range, spec } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
@@ -119,6 +120,13 @@ test("WebAssembly begins once enough states are stored, though fewer are expande
   expect(search.states - search.queue).toBeLessThan(1_030);
   expect(search.batched!()).toBeGreaterThan(0);
   expect(summaryOf(model, search, came)).toEqual(byReference(model, limits));
+});
+
+test("WebAssembly goes on at once after a table has grown", () => {
+  const search = compiledSearch(modelOf(instance(twoPhaseCommit, { resourceManagers: 6 }), ["consistent"]), BATCHED.batched);
+  expect(ended(search)).toBe("exhausted");
+  // Of 50,816 states. Before each growth, the last 256 places are filled state by state.
+  expect(search.states - search.batched!()).toBeLessThan(2_500);
 });
 
 test("memos that outgrow their share of the memory are dropped, and the search is the same", () => {
