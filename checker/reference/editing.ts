@@ -97,7 +97,7 @@ export const stranger = (schema: Schema, path: string, name: string): SpecError 
 /** One effect's edits. */
 export class Editing {
   readonly #faces = new Map<unknown, Loose>();
-  readonly #drafts = new WeakMap<object, unknown>();
+  readonly #drafts = new Map<unknown, unknown>();
   #replaced: Part | undefined;
 
   /** The draft as the effect is given it: all that it assigns goes through here. */

@@ -108,10 +108,10 @@ export class Differential {
 
   #sameArguments(action: ModelAction, one: Arguments, other: Arguments): boolean {
     // Ids and numbers are told by identity, messages and other composite values by how they read.
-    return (
-      action.parameters.every(({ name }) => one[name] === other[name]) ||
-      stepText(this.#model, action, one) === stepText(this.#model, action, other)
-    );
+    const differing = action.parameters.find(({ name }) => one[name] !== other[name]);
+    if (differing === undefined) return true;
+    if (typeof one[differing.name] !== "object") return false;
+    return stepText(this.#model, action, one) === stepText(this.#model, action, other);
   }
 
   #disagree(action: ModelAction, args: Arguments, how: string): never {
