@@ -52,11 +52,12 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     }
     return at;
   }
-  function eachWon(from, to, run) {
-    for (let t = 0; t < threads; t++) {
-      const start = t * (won.length / threads), end = start + wonBefore[to * threads + t];
-      for (let i = start + wonBefore[from * threads + t]; i < end; i++) run(i);
-    }
+  /** Where in the lists lies what a thread has won in this chunk. */
+  function wonFrom(chunk, t) { return (t * (won.length / threads) + wonBefore[chunk * threads + t]) | 0; }
+  /** Notes their slots, both by candidate and in a list of which there are n already. */
+  function listWon(first, end, won, slots, from, settling, listed, n) {
+    for (let i = first; i < end; i++) listed[n++] = settling[won[i] - from] = slots[i];
+    return n;
   }
   const window = {
     get memory() { return { arena: A, parents: P, table: T }; },
@@ -67,13 +68,11 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
       mask = T.length / ${perSlot} - 1;
       bits = 32 - Math.clz32(mask);
       mostInTable = Math.floor(mask * ${FULL});
-      low = regionOf(T);
-      ${isInlined(layout, isIndexed) ? "wrap = T.length - 1;" : ""}
     },
     shares(candidates, share) {
       ({ words: CW, hashes: CH, parents: CP, won, slots, wonBefore } = candidates);
       ({ thread, threads, regions } = share);
-      list = thread * (won.length / threads);
+      list = (thread * (won.length / threads)) | 0;
       together = ${ofStates};
     },
     stand(stored, next) { count = stored; head = next; staged = 0; settled = 0; },
@@ -104,7 +103,7 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     },
     claim(chunk, from, to) {
       makeRoom(to - from);
-      const n = listOwn(from, to, CH, mask, regions, own, homes);
+      const n = listOwn(from, to, CH, mask, regions, own, ownHashes);
       claimed = wonBefore[chunk * threads + thread];
       const hasRoom = claimed + n <= won.length / threads && count + (claimed + n) * threads <= mask * ${FULLEST};
       if (hasRoom) claimOwn(n);
@@ -116,8 +115,8 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
       settling.fill(-1, 0, to - from);
       makeRoom(to - from);
       let n = 0;
-      eachWon(chunk, chunk + 1, (i) => { homes[n++] = settling[won[i] - from] = slots[i]; });
-      ${isInlined(layout, isIndexed) ? "" : "touched ^= readHomes(n, T, homes);"}
+      for (let t = 0; t < threads; t++) n = listWon(wonFrom(chunk, t), wonFrom(chunk + 1, t), won, slots, from, settling, own, n);
+      ${isInlined(layout, isIndexed) ? "" : "touched ^= readHomes(n, own, T, mask);"}
       for (let c = from; c < to; c++) {
         const slot = settling[c - from];
         if (slot < 0) continue;
@@ -130,10 +129,12 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
         index++;
       }
     },
-    clear(from, to) { eachWon(from, to, (i) => { const slot = slots[i]; ${ways.clear("slot")} }); },
+    clear(from, to) {
+      for (let t = 0; t < threads; t++) for (let i = wonFrom(from, t); i < wonFrom(to, t); i++) ${ways.clear("slots[i]")}
+    },
     needsArena(stored) { return stored > capacity; },
     needsTable(stored) { return stored > mostInTable; },
-    widerTable() { former ??= T; widen(); newTable(); low = regionOf(T); },
+    widerTable() { former ??= T; widen(); newTable(); },
     widerArena(stored) { while (stored > capacity) growArena(); },
     fill() {
       ${ways.fill}

@@ -19,17 +19,21 @@ const READ_TOGETHER = 8;
 
 /** The loops take the kernel's variables as arguments, which V8 keeps in registers. It would read the variables in every round. */
 export const insertSource = (words: number, { home, touch, find, enter }: Insertion, arena: ArenaSource): string => `
-  function fetch(n, H, T, A, mask) {
+  function readHomes(n, H, T, mask) {
     let sum = 0, j = 0, h = 0;
     for (; j + ${READ_TOGETHER} <= n; j += ${READ_TOGETHER}) { ${each(READ_TOGETHER, (i) => `h = H[j + ${i}]; sum ^= T[${home}];`, " ")} }
     for (; j < n; j++) { h = H[j]; sum ^= T[${home}]; }
+    return sum;
+  }
+  function fetch(n, H, T, A, mask, count) {
+    let sum = readHomes(n, H, T, mask);
     ${touch}
     return sum;
   }
-  function touch() { touched ^= fetch(staged, H, T, A, mask); }
+  function touch() { touched ^= fetch(staged, H, T, A, mask, count); }
   function insert(j, parent) {
     const o = j * ${words}, h = H[j];
-    let slot = ${home};
+    let slot = ${home}, passed = 0;
     ${find((index) => `return ${index};`)}
     if (count >= most) { isFull = true; return -1; }
     ${arena.makeRoom}
@@ -46,10 +50,9 @@ export const insertSource = (words: number, { home, touch, find, enter }: Insert
     }
   }
   function insertAll(B, parents, first, n, head, H, T, A, P, mask, count) {
-    const wrap = T.length - 1;
     states: for (let j = 0; j < n; j++) {
       const o = (first + j) * ${words}, h = H[j];
-      let slot = ${home};
+      let slot = ${home}, passed = 0;
       ${find(() => "continue states;")}
       const parent = head + parents[first + j];
       ${arena.append}
@@ -63,7 +66,7 @@ export const insertSource = (words: number, { home, touch, find, enter }: Insert
     for (let first = 0; first < all; first += batch) {
       const n = Math.min(batch, all - first);
       hashAll(states, first, n, H);
-      touched ^= fetch(n, H, T, A, mask);
+      touched ^= fetch(n, H, T, A, mask, count);
       count = insertAll(states, parents, first, n, head, H, T, A, P, mask, count);
     }
   }`;

@@ -10,8 +10,8 @@ import { copySource, hashSource, parentSource, wordParameters } from "./words-so
 const SMALL_BITS = 22;
 
 /**
- * A larger index is made when so much of it is full: a miss looks at 6 slots then (Knuth, TAOCP 3, section 6.4), which lie in one
- * or two lines of the cache.
+ * A larger index is made when so much of it is full: a miss looks at about 6 slots then, as with linear probing (Knuth, TAOCP 3,
+ * section 6.4), which mostly lie in one line of the cache.
  */
 export const FULL = 0.7;
 /** Beside a compressed arena the index is half of all memory. */
@@ -69,18 +69,20 @@ export interface Keeping {
   readonly siftedFrom: number;
 }
 
-/** The next slot to look at: within its region where there are any, else anywhere. */
-export const nextSource = (step: number, all: string, isShared: boolean): string =>
-  isShared ? `(slot & ~low) | ((slot + ${step}) & low)` : `(slot + ${step}) & ${all}`;
+/**
+ * The next slot to look at, after so many were `passed`: the home XOR that number (blocked probing; Pagh, Pagh and Ružić, "Linear
+ * probing with constant independence", 2007). So a line of the cache, and a region, is left only when it is full.
+ */
+export const nextSource = (step: number): string => `slot ^ passed ^ (passed = (passed + ${step}) | 0)`;
 
 /**
  * The index holds the states themselves, marked by a bit that they leave free. What insertion gives for a known state is -1
  * instead of its place in the arena.
  */
-const inlinedSource = (words: number, isShared: boolean, arena: ArenaSource): string => {
+const inlinedSource = (words: number, arena: ArenaSource): string => {
   const last = words - 1;
   const slotOf = words === 2 ? "(h & mask) << 1" : "h & mask";
-  const next = nextSource(words, "wrap", isShared);
+  const next = nextSource(words);
   const same = words === 2 ? "x === marked && T[slot] === B[o]" : "x === marked";
   const insertion: Insertion = {
     home: slotOf,
@@ -94,17 +96,12 @@ const inlinedSource = (words: number, isShared: boolean, arena: ArenaSource): st
     enter: `${words === 2 ? "T[slot] = B[o];" : ""} T[slot + ${last}] = marked;`,
   };
   return `
-  let wrap = T.length - 1;
   ${insertSource(words, insertion, arena)}
-  function newTable() {
-    T = space((mask + 1) * ${words});
-    wrap = T.length - 1;
-  }
+  function newTable() { T = space((mask + 1) * ${words}); }
   function fillTable() {
     const former = T;
     newTable();
     takePages(0, T.length);
-    ${isShared ? "low = regionOf(T);" : ""}
     refill(former, 0, former.length);
   }
   /** Puts what lies between two slots of the index that was before into the one at hand: in order of hashes, and so side by side. */
@@ -113,7 +110,7 @@ const inlinedSource = (words: number, isShared: boolean, arena: ArenaSource): st
       const marked = former[a + ${last}];
       if (marked === 0) continue;
       ${hashSource(words, (i) => (Number(i) === last ? "(marked & 0x7fffffff)" : `former[a + ${i}]`))}
-      let slot = ${slotOf};
+      let slot = ${slotOf}, passed = 0;
       while (T[slot + ${last}] !== 0) slot = ${next};
       ${words === 2 ? "T[slot] = former[a];" : ""} T[slot + ${last}] = marked;
     }
@@ -124,15 +121,16 @@ const inlinedSource = (words: number, isShared: boolean, arena: ArenaSource): st
  * The index holds places in the arena: a place plus one in a slot's low bits and, above, as much of the hash as is left. A
  * state is compared only when those bits agree, and then word by word, so that no two states are ever taken for one.
  */
-const indexedSource = (words: number, isShared: boolean, arena: ArenaSource): string => {
-  const next = nextSource(1, "mask", isShared);
+const indexedSource = (words: number, arena: ArenaSource): string => {
+  const next = nextSource(1);
   const insertion: Insertion = {
     home: "h & mask",
     // No branch: where the tags differ, the first state is read.
     touch:
       arena.touch &&
       `for (let j = 0; j < n; j++) {
-        const h = H[j], e = T[h & mask], index = ((e & mask) - 1) & (0 - ((((e ^ h) & ~mask) === 0) & (e !== 0)));
+        const h = H[j], e = T[h & mask], place = (e & mask) - 1;
+        const index = place & (0 - ((((e ^ h) & ~mask) === 0) & (e !== 0) & (place < count)));
         ${arena.touch}
       }`,
     find: (ifKnown) => `
@@ -152,7 +150,6 @@ const indexedSource = (words: number, isShared: boolean, arena: ArenaSource): st
   function fillTable() {
     newTable();
     takePages(0, T.length);
-    ${isShared ? "low = regionOf(T);" : ""}
     const hashes = new Int32Array(256);
     for (let first = 0; first < count; first += hashes.length) refill(T, hashes, first, Math.min(hashes.length, count - first));
   }
@@ -163,11 +160,9 @@ const indexedSource = (words: number, isShared: boolean, arena: ArenaSource): st
       ${hashSource(words, (i) => `A[a + ${i}]`)}
       hashes[index - first] = h;
     }
-    let sum = 0;
-    for (let j = 0; j < n; j++) sum ^= T[hashes[j] & mask];
-    touched ^= sum;
+    touched ^= readHomes(n, hashes, T, mask);
     for (let j = 0; j < n; j++) {
-      let slot = hashes[j] & mask;
+      let slot = hashes[j] & mask, passed = 0;
       while (T[slot] !== 0) slot = ${next};
       T[slot] = (hashes[j] & ~mask) | (first + j + 1);
     }
@@ -190,7 +185,6 @@ export const tableSource = (
   ${arena.declared}
   let bits = ${isShared ? LEAST_SHARED_BITS : 12}, mask = (1 << bits) - 1, mostInTable = Math.floor(mask * ${full});
   let T = space((mask + 1) * ${inlined ? words : 1});
-  ${isShared ? `function regionOf(table) { return table.length / ${REGIONS} - 1; } let low = regionOf(T);` : ""}
   let count = 0, most = Infinity, isFull = false;
   let batch = 256, B = new Int32Array(batch * ${words}), H = new Int32Array(batch), O = new Int32Array(batch), M = new Int32Array(batch), staged = 0;
   /** Reading what inserting will read, all at once, asks the memory for every staged state before the first is needed. */
@@ -205,7 +199,7 @@ export const tableSource = (
   }
   ${familiarSource(wordParameters(words), siftedFrom)}
   ${stageSource(words, isSymmetric)}
-  ${inlined ? inlinedSource(words, isShared, arena) : indexedSource(words, isShared, arena)}
+  ${inlined ? inlinedSource(words, arena) : indexedSource(words, arena)}
   function widen() {
     bits += bits < ${SMALL_BITS} ? 2 : 1;
     mask = (1 << bits) - 1;

@@ -1,10 +1,14 @@
-// Integers of which there may be many, and more to come: those that threads share lie where they can become longer.
+// Integers of which there may be many, and more to come.
 
 /** Reserved for each, though not taken: as much as one of them can have. */
 const MOST_BYTES = 2 ** 32;
 
-/** Integers behind those of one thread, so that they are copied less often. Pages that are not touched cost nothing. */
-const MOST_SPARE = 2 ** 25;
+/** More integers than this are worth reserving room for, even for one thread: to copy them would hold them twice. */
+const MANY = 2 ** 16;
+
+/** The usual allocators put so many bytes before a large block, at the start of a page. */
+const HEADER = 16;
+const LINE = 64;
 
 /** Of one thread. */
 export const integers = (length: number): Int32Array => new Int32Array(length);
@@ -12,7 +16,11 @@ export const integers = (length: number): Int32Array => new Int32Array(length);
 /** Of several. */
 export const sharedIntegers = (length: number): Int32Array => new Int32Array(new SharedArrayBuffer(length * 4));
 
-/** Of several, to be lengthened. */
+/** They probably begin at a line of the cache. A program cannot see addresses, and a wrong guess costs only speed. */
+export const alignedIntegers = (length: number, isShared: boolean): Int32Array =>
+  new Int32Array(new (isShared ? SharedArrayBuffer : ArrayBuffer)(length * 4 + LINE), LINE - HEADER, length);
+
+/** To be lengthened in place. The buffer is a shared one, since V8 is slow to read any other that can grow. */
 export const growingIntegers = (length: number): Int32Array => new Int32Array(growing(length * 4), 0, length);
 
 const growing = (bytes: number): SharedArrayBuffer => {
@@ -32,8 +40,7 @@ export const lengthened = (some: Int32Array, length: number): Int32Array => {
     if (length * 4 > buffer.byteLength) buffer.grow(length * 4);
     return new Int32Array(buffer, 0, length);
   }
-  if (length * 4 <= buffer.byteLength) return new Int32Array(buffer, 0, length);
-  const longer = isShared ? sharedIntegers(length) : integers(length + Math.min(7 * length, MOST_SPARE)).subarray(0, length);
+  const longer = (isShared ? sharedIntegers : length > MANY ? growingIntegers : integers)(length);
   longer.set(some);
   return longer;
 };

@@ -13,18 +13,18 @@ describe.each([
 ])("%s", (_, make, isInPlace) => {
   test("keep what they hold when they become longer, and have zeros after it", () => {
     const some = counted(make(3));
-    const longer = lengthened(some, 100_000);
+    const longer = lengthened(some, 10_000);
     expect([...longer.subarray(0, 5)]).toEqual([1, 2, 3, 0, 0]);
-    expect(longer).toHaveLength(100_000);
+    expect(longer).toHaveLength(10_000);
     expect(longer.buffer instanceof SharedArrayBuffer).toBe(make !== integers);
     expect(longer.buffer === some.buffer).toBe(isInPlace);
   });
 });
 
-test("those of one thread are not copied each time", () => {
-  const some = counted(lengthened(integers(1), 2));
-  const longer = lengthened(some, 4);
-  expect([...longer]).toEqual([1, 2, 0, 0]);
+test("those of one thread are copied no more once they are many", () => {
+  const some = lengthened(counted(integers(2)), 100_000);
+  const longer = lengthened(some, 10_000_000);
+  expect([...longer.subarray(0, 4)]).toEqual([1, 2, 0, 0]);
   expect(longer.buffer).toBe(some.buffer);
 });
 
