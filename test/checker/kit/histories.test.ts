@@ -31,7 +31,7 @@ test("a history with unanswered requests is judged as by trying every order", ()
     lasts: fc.nat(3),
   });
   const verdicts = new Set<boolean>();
-  const property = fc.property(fc.array(operation, { maxLength: 6 }), (operations) => {
+  const property = fc.property(fc.array(operation, { maxLength: 7 }), (operations) => {
     const history = operations.map(({ call, answer }, i) => ({
       ...{ id: `${i}`, client: `${i}`, call },
       result: answer === undefined ? undefined : { type: "was", n: answer },
@@ -43,4 +43,22 @@ test("a history with unanswered requests is judged as by trying every order", ()
   });
   fc.assert(property, { numRuns: 2_000 });
   expect(verdicts.size).toBe(2);
+});
+
+test.for([
+  ["hide each other", (i: number) => ({ type: "set", n: i + 1 })],
+  ["are equal", () => ({ type: "add", n: 1 })],
+] as const)("unanswered writes that %s are not tried in every combination", ([, callOf]) => {
+  const writes = Array.from({ length: 40 }, (_, i) => ({ call: callOf(i), result: undefined }));
+  const read = { call: { type: "get", n: 0 }, result: { type: "was", n: 99 } };
+  const history = [...writes, read].map((one, i) => ({ id: `${i}`, client: `${i}`, after: new Set<string>(), ...one }));
+  let steps = 0;
+  const counted: Model<number, Call> = {
+    ...model,
+    apply: (state, call) => {
+      expect(++steps).toBeLessThan(5_000);
+      return model.apply(state, call);
+    },
+  };
+  expect(wrongHistory(history, counted as Model<number>)).toContain("not linearizable");
 });
