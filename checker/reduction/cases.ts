@@ -29,9 +29,10 @@ type Node = Branch | Outcome;
 const BRANCHES_PER_RUN = 4;
 const READS_PER_RUN = 32;
 
-/** How many more runs a proof may take. */
+/** How many more runs a proof may take, and until when, by `performance.now`. */
 export interface Budget {
   runs: number;
+  readonly until: number;
 }
 
 export class Cases {
@@ -68,6 +69,7 @@ export class Cases {
 
   #learn(path: readonly number[], budget: Budget): Node {
     const { all } = this.#cells;
+    if (performance.now() > budget.until) throw new Unproven("the proof needs more than half of the time limit");
     const { reads, outcome } = this.#run();
     const cells = [...new Set(reads)];
     budget.runs -= Math.max(1, (cells.length - path.length) / BRANCHES_PER_RUN, reads.length / READS_PER_RUN);

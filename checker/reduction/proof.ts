@@ -6,14 +6,12 @@ import { encode } from "../compile/words/encode.ts";
 import { layoutOf } from "../compile/words/layout.ts";
 import { BEFORE, CURRENT } from "../compile/words/words.ts";
 import type { Model } from "../model/model.ts";
-import { Cases } from "./cases.ts";
+import { type Budget, Cases } from "./cases.ts";
 import { Cells } from "./cells.ts";
 import { Runs } from "./runs.ts";
 import { type Transition, transitionsOf } from "./transitions.ts";
 import { Unproven } from "./unproven.ts";
 import { type Examine, type Visible, visibleOf } from "./visible.ts";
-
-const MOST_RUNS = 200_000;
 
 export interface Proof {
   readonly cells: Cells;
@@ -24,8 +22,8 @@ export interface Proof {
   readonly visible: Visible;
 }
 
-/** Throws Unproven if that takes more than so many runs of recipes and predicates. */
-export const proofOf = (model: Model, mostRuns: number = MOST_RUNS): Proof => {
+/** Throws Unproven if the budget does not suffice. */
+export const proofOf = (model: Model, budget: Readonly<Budget>): Proof => {
   const layout = layoutOf(model.variables);
   const cells = new Cells(layout);
   const runs = new Runs(layout, cells);
@@ -35,7 +33,7 @@ export const proofOf = (model: Model, mostRuns: number = MOST_RUNS): Proof => {
   }
   BEFORE.set(CURRENT);
 
-  const complete = completer(mostRuns);
+  const complete = completer(budget);
   const sources = model.actions.map((action) => transitionsOf(action, layout, cells, runs));
   let transitions: Transition[] = [];
   for (let known = -1; known < cells.values; ) {
@@ -53,8 +51,8 @@ export const proofOf = (model: Model, mostRuns: number = MOST_RUNS): Proof => {
   return { cells, transitions, goals, visible: visibleOf(model, cells, transitions, examine) };
 };
 
-const completer = (mostRuns: number): ((cases: Cases) => Cases) => {
-  const budget = { runs: mostRuns };
+const completer = (given: Readonly<Budget>): ((cases: Cases) => Cases) => {
+  const budget = { ...given };
   const spent = new Map<string, number>();
   return (cases) => {
     const before = budget.runs;
@@ -62,7 +60,7 @@ const completer = (mostRuns: number): ((cases: Cases) => Cases) => {
     spent.set(cases.name, (spent.get(cases.name) ?? 0) + before - budget.runs);
     if (isComplete) return cases;
     const [[broadest]] = [...spent].sort(([, one], [, other]) => other - one);
-    throw new Unproven(`the proof needs more than ${mostRuns} cases, the most for ${broadest}`);
+    throw new Unproven(`the proof needs more than ${given.runs} cases, the most for ${broadest}`);
   };
 };
 

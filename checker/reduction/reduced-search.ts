@@ -4,8 +4,9 @@ import { PACE } from "../compile/search/pace.ts";
 import { Refusal } from "../compile/words/words.ts";
 import type { Search } from "../explore/search.ts";
 import type { Model } from "../model/model.ts";
-import type { Reduction } from "../result.ts";
+import type { CheckOptions, Reduction } from "../result.ts";
 import { NeverCameBack, patiently, Suspended } from "../run/patience.ts";
+import type { Budget } from "./cases.ts";
 import { type Proof, proofOf } from "./proof.ts";
 import { ReducedStepper } from "./reduced-stepper.ts";
 import { Unproven } from "./unproven.ts";
@@ -16,10 +17,19 @@ interface Reduced {
   readonly secondsOfProof: number;
 }
 
-/** A search with partial order reduction. Where that is not proven to be sound, it is a full one. */
-export const reducedSearch = (model: Model, mostRuns?: number): Reduced => {
+const MOST_RUNS = 200_000;
+/** A case takes about half a kibibyte. */
+const RUNS_PER_MEBIBYTE = 2_000;
+
+/** A search with partial order reduction. Where that is not proven to be sound, it is a full one: half of each limit is left for it. */
+export const reducedSearch = (
+  model: Model,
+  { seconds = Number.POSITIVE_INFINITY, memory = Number.POSITIVE_INFINITY }: Pick<CheckOptions, "seconds" | "memory"> = {},
+  mostRuns = MOST_RUNS,
+): Reduced => {
   const began = performance.now();
-  const proof = provenOrWhyNot(model, mostRuns);
+  const runs = Math.min(mostRuns, Math.floor((memory / 2) * RUNS_PER_MEBIBYTE));
+  const proof = provenOrWhyNot(model, { runs, until: began + (seconds / 2) * 1_000 });
   const secondsOfProof = (performance.now() - began) / 1_000;
   if (typeof proof === "string")
     return { search: compiledSearch(model), secondsOfProof, reduction: () => ({ skipped: 0, unused: proof }) };
@@ -31,11 +41,11 @@ export const reducedSearch = (model: Model, mostRuns?: number): Reduced => {
   return { search, secondsOfProof, reduction: () => ({ skipped: steppers.reduce((sum, { skipped }) => sum + skipped, 0) }) };
 };
 
-const provenOrWhyNot = (model: Model, mostRuns: number | undefined): Proof | string => {
+const provenOrWhyNot = (model: Model, budget: Budget): Proof | string => {
   if (model.liveness.length > 0) return "liveness needs every step";
   if (model.symmetric.length > 0) return "states are counted up to symmetry";
   try {
-    return patiently(() => proofOf(model, mostRuns));
+    return patiently(() => proofOf(model, budget));
   } catch (error) {
     forget();
     // A recipe may loop in a state that is not reachable. What is wrong with an initial state the search tells better.

@@ -30,7 +30,7 @@ export const searchBy = async (
 /** The same, by as many threads as are asked for where they can be had. */
 export const engineFor = async (model: Model, options: CheckOptions): Promise<Engine> => {
   const { engine, workers = 1 } = options;
-  if (options.partialOrder) return (await import("../reduction/reduced-search.ts")).reducedSearch(model);
+  if (options.partialOrder) return (await import("../reduction/reduced-search.ts")).reducedSearch(model, options);
   if (workers === 1) return { search: await searchBy(engine, model, undefined, options.compress) };
   if (engine === "reference") return { search: await searchBy(engine, model), alone: { why: "reference" } };
   const crew = await crewFor(model, options, workers);

@@ -21,7 +21,7 @@ const kept = (search: Search, states: number) => {
 
 /** Both searches of a model; undefined if there is no proof, or the full search is too large. */
 export const compared = (model: Model, states: number, mostRuns?: number) => {
-  const { search, reduction } = reducedSearch(model, mostRuns);
+  const { search, reduction } = reducedSearch(model, {}, mostRuns);
   if (reduction().unused !== undefined) return undefined;
   const whole = compiledSearch(model, PACES["never compared"]);
   const full = kept(whole, states);

@@ -1,5 +1,5 @@
 // What the reduction saves, and for each of its conditions a spec whose mistake would be missed without it.
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../checker/check.ts";
 import type { Loose } from "../../../checker/model/model.ts";
 import { modelOf } from "../../../checker/model/model-of.ts";
@@ -73,7 +73,36 @@ test("liveness is decided by a full search", async () => {
 
 test("a proof that is cut short is not used, and says what is too broad", () => {
   const model = modelOf(counters({ invariants: { sum: (s: State) => s.a + s.b + s.c < 9 } }));
-  expect(reducedSearch(model, 30).reduction().unused).toBe("the proof needs more than 30 cases, the most for sum");
+  expect(reducedSearch(model, {}, 30).reduction().unused).toBe("the proof needs more than 30 cases, the most for sum");
+});
+
+describe("a proof keeps to the limits", () => {
+  const WIDE = range(0, 20);
+  const up = (name: keyof State) => ({ guard: (s: State) => s[name] < 20, effect: (s: State) => void s[name]++ });
+  const wide = (sum: (s: State) => boolean) =>
+    counters({ state: { a: WIDE, b: WIDE, c: WIDE }, actions: { a: up("a"), b: up("b"), c: up("c") }, invariants: { sum } });
+  const sum = (s: State) => s.a + s.b + s.c <= 60;
+
+  test("on memory", async () => {
+    const one = wide(sum);
+    expect((await check(one, { partialOrder: true, memory: 16 })).partialOrder?.unused).toBeUndefined();
+    const { verdict, partialOrder } = await check(one, { partialOrder: true, memory: 4 });
+    expect([verdict, partialOrder?.unused]).toEqual(["verified", "the proof needs more than 4000 cases, the most for sum"]);
+  });
+
+  test("on time, and the search has what is left", async () => {
+    // The clock moves only when the invariant is asked: by 1 ms, of 9,261 cases.
+    let now = 0;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
+    onTestFinished(() => clock.mockRestore());
+    const { verdict, seconds, partialOrder } = await check(
+      wide((s) => ++now > 0 && sum(s)),
+      { partialOrder: true, seconds: 8 },
+    );
+    expect([verdict, partialOrder?.unused]).toEqual(["incomplete", "the proof needs more than half of the time limit"]);
+    expect(seconds).toBeGreaterThanOrEqual(8);
+    expect(seconds).toBeLessThan(9);
+  });
 });
 
 test("the seconds of a result include those of the proof", async () => {
@@ -92,7 +121,7 @@ test("the seconds of a result include those of the proof", async () => {
 test("few cases that each read very much use up the proof's budget, too", () => {
   const state = { a: N, b: N, c: N, wide: setOf(range(0, 499)) };
   const parts = { state, init: { a: 0, b: 0, c: 0, wide: [] }, invariants: { few: (s: Loose) => s.a + s.wide.size < 9 } };
-  expect(reducedSearch(modelOf(counters(parts)), 100).reduction().unused).toContain("the most for few");
+  expect(reducedSearch(modelOf(counters(parts)), {}, 100).reduction().unused).toContain("the most for few");
 });
 
 test("an initial state that is wrong is told as without the reduction", async () => {
