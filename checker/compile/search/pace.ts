@@ -17,6 +17,8 @@ export interface Pace {
   readonly askedOnTrial?: number;
   /** A memo that reads at most so many bits stays a table, which is faster than a tree: it will soon have all their values. */
   readonly narrowBits?: number;
+  /** A table of steps that has so many bytes gets rows, which answer for it more quickly. */
+  readonly rowsFrom?: number;
   /** Whether stored states are compressed, which is slower. Only for a search by one thread. */
   readonly isCompressed?: boolean;
 }

@@ -3,7 +3,7 @@
 import { popCount } from "../recall/pop-count.ts";
 import { graft, type Path } from "./graft.ts";
 import type { Heap } from "./heap.ts";
-import { keyWord, MEMO, type Plan } from "./plan.ts";
+import { keyWord, MEMO, type Plan, ROWS, rowBytes } from "./plan.ts";
 
 /** Masks by word. Words from MOST_WORDS on are those of the state before the step. */
 export type Reads = ReadonlyMap<number, number>;
@@ -45,6 +45,7 @@ export class Memo {
     if ((mask & ~ints[at]) === 0) return;
     ints[at] |= mask;
     this.#heap.write(this.address + MEMO.stillFor, 0);
+    this.#heap.write(this.address + MEMO.rowFor, 0);
     this.#isWider = true;
   };
 
@@ -76,11 +77,21 @@ export class Memo {
     this.#bits = 0;
     this.#heap.write(this.address + MEMO.table, 0);
     this.#heap.write(this.address + MEMO.shift, 0);
+    this.#heap.write(this.address + MEMO.rows, 0);
   }
 
   becomeTable(): void {
     this.#entries = 0;
     this.#newTable(FIRST_BITS);
+  }
+
+  /** Puts rows before a table of steps, once it has so many bytes. */
+  addRows(from: number): void {
+    const at = this.address + MEMO.rows;
+    if (this.isTree || this.#bytesOf(this.#bits) < from || this.#heap.ints[at >> 2] !== 0) return;
+    const { lanes } = this.#plan;
+    const bytes = ((8 * (lanes + 1)) << ROWS.changeBits) + (rowBytes(lanes) << ROWS.bits);
+    if (this.#heap.canSpare(bytes)) this.#heap.write(at, this.#heap.allocate(bytes));
   }
 
   keepInTree(path: Path | undefined, answer: number): void {

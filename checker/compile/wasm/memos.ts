@@ -26,6 +26,8 @@ interface Group<T = unknown> {
 /** A memo is judged when its misses have cost so many questions. It fails if that took fewer states than this for each question. */
 const ASKED_ON_TRIAL = 16_384;
 const STATES_PER_QUESTION = 2;
+/** A smaller table mostly lies in the cache. */
+const ROWS_FROM = 2 ** 22;
 
 /** The module numbers the messages of an ordered network queue by queue. */
 const rankIn = (network: Plan["networks"][number], number: number): number => {
@@ -44,6 +46,7 @@ export class Memos {
   readonly #onTrial = new Set<Group>();
   readonly #trial: number;
   readonly #narrowBits: number;
+  readonly #rowsFrom: number;
   #expanded = 0;
   /** What misses have cost, in questions: look-ups of a recipe or a property in JavaScript. */
   asked = 0;
@@ -51,6 +54,7 @@ export class Memos {
   constructor(heap: Heap, plan: Plan, model: Model, ways: TracedActions["ways"], pace: Pace) {
     this.#trial = pace.askedOnTrial ?? ASKED_ON_TRIAL;
     this.#narrowBits = pace.narrowBits ?? 0;
+    this.#rowsFrom = pace.rowsFrom ?? ROWS_FROM;
     this.#heap = heap;
     this.#plan = plan;
     this.#ways = ways;
@@ -94,6 +98,7 @@ export class Memos {
     if (answer === ANSWER.unknown) return answer;
     if (memo.isTree) memo.keepInTree(kind.pathOf?.(members[0]), answer);
     else memo.keep(entry, answer);
+    if (group.list === LIST.steps) memo.addRows(this.#rowsFrom);
     const cost = kind.costOf(members, memo);
     this.asked += cost;
     group.asked += cost;

@@ -3,6 +3,7 @@
 import type { Model } from "../../model/model.ts";
 import { ANSWER, CELL, ENABLED, EXPANDED, LIST, MEMO, type Plan, RETURNED, STEP } from "./plan.ts";
 import { mask, REHASH, recall } from "./recall-source.ts";
+import { unlessInRow } from "./rows-source.ts";
 import { operateSource, operationsSource } from "./slots-source.ts";
 import {
   add,
@@ -108,7 +109,7 @@ const stepProperties = (plan: Plan): string => {
         `(br_if $holds (i32.eq ${load("@memo", MEMO.stillFor)} (global.get $serial)))
         (i32.store offset=${MEMO.stillFor} @memo (global.get $serial))`,
       )}
-      ${recall(plan, transition(plan))})`,
+      ${unlessInRow(plan, recall(plan, transition(plan)))})`,
   );
 };
 
@@ -185,6 +186,7 @@ const expandSource = (plan: Plan, model: Model): string => {
   (func $expand (param $state i32) (param $room i32) (param $isFiltered i32) (result i32)
     ${locals("i32", ["memo", "entry", "shift", "answer", "position", "row", "network", "place", "member"])}
     ${locals("i32", ["step", "operation", "counter", "raised", "recent", "fresh", "next", "returned", "isLive"])}
+    ${locals("i32", ["rows", "change", "bitsAt"])}
     ${locals("i64", ["bits", ...times(lanes, (i) => `p${i}`), ...times(lanes, (i) => `s${i}`), ...times(2 * lanes + 1, (i) => `k${i}`)])}
     (global.set $serial (i32.add (global.get $serial) #1))
     ${times(lanes, (i) => set(`p${i}`, lane(i))).join(" ")}

@@ -14,7 +14,24 @@ export const MOST_SUCCESSORS = 8_192;
 const FILTER_BYTES = 2 ** 19;
 
 /** A memo: a hash table from the bits that its masks select to an answer. An entry is an answer in 8 bytes, then its key. */
-export const MEMO = { table: 0, shift: 4, end: 8, number: 12, next: 16, stillFor: 20, masks: 24 } as const;
+export const MEMO = {
+  table: 0,
+  shift: 4,
+  end: 8,
+  number: 12,
+  next: 16,
+  stillFor: 20,
+  rows: 24,
+  row: 28,
+  rowFor: 32,
+  masks: 40,
+} as const;
+/**
+ * What `rows` of a memo of steps leads to: 2^`changeBits` changes, each with a tag, and then 2^`bits` rows. A row has a bit for each
+ * change, and then its key. `row` is that of the state whose serial number is `rowFor`.
+ */
+export const ROWS = { changeBits: 8, bits: 15, key: 32 } as const;
+export const rowBytes = (lanes: number): number => ROWS.key + 8 * lanes;
 /** In a memo whose `shift` is 0, `table` links to a decision tree instead. A node reads a word of the key; values above `last` count as it. */
 export const NODE = { address: 0, mask: 4, shift: 8, last: 12, links: 16 } as const;
 /** What an action does with given arguments. For each lane, `lanes` has the bits that it keeps and the bits that it sets. */

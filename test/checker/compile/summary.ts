@@ -56,6 +56,7 @@ export const UNCOMPARED: Pace = { comparedSteps: 0, comparedStates: Number.POSIT
 export const BATCHED = {
   "batched and compared": { ...COMPARED, batchedFrom: 0 },
   batched: { ...UNCOMPARED, batchedFrom: 0 },
+  "batched by rows": { ...UNCOMPARED, batchedFrom: 0, rowsFrom: 0 },
   "batched by trees": { ...UNCOMPARED, batchedFrom: 0, askedOnTrial: 1 },
 };
 

@@ -1,10 +1,10 @@
 // A search in WebAssembly stores the same states in the same order as one in JavaScript, and finds the same. `npm run conformance`
 // also holds it against the reference engine, wherever tests go through PACES.
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { compiledSearch } from "../../../../checker/compile/search/compiled-search.ts";
 import type { Pace } from "../../../../checker/compile/search/pace.ts";
 import { Memo } from "../../../../checker/compile/wasm/memo.ts";
-import { ANSWER } from "../../../../checker/compile/wasm/plan.ts";
+import { ANSWER, ROWS } from "../../../../checker/compile/wasm/plan.ts";
 import { StepRecords } from "../../../../checker/compile/wasm/step-records.ts";
 import { hashOfWords } from "../../../../checker/compile/words/hash-of-words.ts";
 import type { Model } from "../../../../checker/model/model.ts";
@@ -104,6 +104,57 @@ const searched = (model: Model, pace: Pace, limits = UNLIMITED) => {
   return { search, told: { came, states, generated, cut, taken, findings, witnessed, stored, ...search.coverage() } };
 };
 
+describe("rows", () => {
+  const pace = BATCHED["batched by rows"];
+  type Draft = { x: number; y: number; z: number };
+  const right = { guard: (s: Point) => s.x < 12, effect: (s: Draft) => void s.x++ };
+  const up = { guard: (s: Point) => s.y < 12, effect: (s: Draft) => void s.y++ };
+  const MISTAKES = {
+    "another change in the same state": { steps: { not: (s: Point, t: Point) => !(isThere(s) && t.y > s.y) } },
+    "the same change by another action": {
+      actions: { right, again: right, up },
+      steps: { not: (s: Point, _: Point, { name }: Step) => !(isThere(s) && name === "again") },
+    },
+    // A row for x and y alone looks like one for z = 0.
+    "a state that differs in what was not read before": {
+      state: { x: range(0, 12), y: range(0, 12), z: range(0, 1) },
+      init: { x: 0, y: 0, z: 1 },
+      actions: { right, up, drop: { effect: (s: Draft) => void (s.z = 0) } },
+      steps: { not: (s: Draft, t: Point) => t.x === s.x || s.x !== 5 || s.y !== 5 || s.z === 1 },
+    },
+  };
+
+  test.for(Object.entries(MISTAKES))("do not hide %s", ([, parts]) => {
+    const { told } = searched(grid(parts), pace);
+    expect(told.came).toBe("violated");
+    expect(told).toEqual(searched(grid(parts), UNCOMPARED).told);
+  });
+
+  test.for(["bits", "changeBits"])("do not hide a mistake where places are shared, for lack of %s", (few) => {
+    const usual = { ...ROWS };
+    onTestFinished(() => void Object.assign(ROWS, usual));
+    Object.assign(ROWS, { [few]: 1 });
+    for (const x of [5, 6, 7]) {
+      const not = (s: Point, t: Point) => s.x !== x || t.y === s.y || s.y !== 10;
+      expect(searched(grid({ steps: { not } }), pace).told.came).toBe("violated");
+    }
+  });
+
+  test("answer in place of the table", () => {
+    const asked = (pace: Pace) => {
+      // The table stays empty.
+      const keep = vi.spyOn(Memo.prototype, "keep").mockClear();
+      const model = grid({ steps: { grows: (s: Point, t: Point) => t.x >= s.x } }, {}, 40);
+      keep.mockImplementation(() => {});
+      ended(compiledSearch(model, pace));
+      const calls = keep.mock.calls.filter(([, answer]) => answer === ANSWER.holds).length;
+      keep.mockRestore();
+      return calls;
+    };
+    expect(asked(pace)).toBeLessThan(asked(BATCHED.batched) / 10);
+  });
+});
+
 test("without WebAssembly the search is the same", () => {
   const { told } = searched(GRIDS["an invariant"], BATCHED.batched);
   vi.stubGlobal("WebAssembly", undefined);
@@ -152,7 +203,7 @@ describe.runIf(isLarge)("the catalogue with its mutants, batched and compressed"
   const instances = all.filter((one) => one?.kind === "instance");
   test.for(instances.map((one) => [one.target, one.mutant ?? "", one] as const))("%s %s", ([, , one]) => {
     const limits = { ...UNLIMITED, states: 10_000 };
-    const { told } = searched(modelOf(one), { ...BATCHED.batched, askedOnTrial: 200, isCompressed: true }, limits);
+    const { told } = searched(modelOf(one), { ...BATCHED.batched, askedOnTrial: 200, rowsFrom: 0, isCompressed: true }, limits);
     expect(told).toEqual(searched(modelOf(one), UNCOMPARED, limits).told);
   });
 });
