@@ -21,7 +21,7 @@ const MOST_RUNS = 200_000;
 /** A case takes about half a kibibyte. */
 const RUNS_PER_MEBIBYTE = 2_000;
 
-/** A search with partial order reduction. Where that is not proven to be sound, it is a full one: half of each limit is left for it. */
+/** A search with partial order reduction. Where that is not proven to be sound, it is a full one. The proof gets half of each limit. */
 export const reducedSearch = (
   model: Model,
   { seconds = Number.POSITIVE_INFINITY, memory = Number.POSITIVE_INFINITY }: Pick<CheckOptions, "seconds" | "memory"> = {},
