@@ -1,6 +1,7 @@
 // Requests of this process to its own node. They need no connection, but are held to the same rules as those that come over one.
 import type { Protocol } from "../core.ts";
 import { LONGEST_WAIT } from "../longest-wait.ts";
+import { Outstanding } from "../outstanding.ts";
 import { newSession } from "../session.ts";
 import { DEPTH, packed, unpacked } from "../tcp/payload.ts";
 import { RequestFailed } from "../tcp/request-failed.ts";
@@ -22,7 +23,7 @@ interface Asking<P extends Protocol> {
 
 export const inside = <P extends Protocol>({ isCommand, take, requestBytes }: Asking<P>): Inside<P> => {
   const own = newSession();
-  const pending = new Map<number, { answer(result: P["result"]): void; fail(why: string): void }>();
+  const pending = new Outstanding<{ answer(result: P["result"]): void; fail(why: string): void }>();
   let last = 0;
   let ended: string | undefined;
   return {
@@ -51,7 +52,7 @@ export const inside = <P extends Protocol>({ isCommand, take, requestBytes }: As
           settle();
           resolve(unpacked(packed(result)) as P["result"]);
         };
-        pending.set(seq, { answer, fail });
+        pending.add(seq, { answer, fail });
         take({ session: own, seq, command }, bytes.length);
       }),
     answered: (session, seq, result) => {

@@ -1,6 +1,7 @@
 import type { Protocol } from "../core.ts";
 import { deadlines } from "../deadlines.ts";
 import { LONGEST_WAIT } from "../longest-wait.ts";
+import { Outstanding } from "../outstanding.ts";
 import { newSession } from "../session.ts";
 import type { Address } from "./address.ts";
 import type { Connection } from "./connection.ts";
@@ -65,7 +66,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   if (options.addresses.length === 0) throw new Error("a client needs the address of at least one node");
   const { cluster, protocol, version, addresses, session = newSession(), timeoutMs = 10_000 } = options;
   const limits = { ...LIMITS, ...options.limits };
-  const pending = new Map<number, PendingRequest<P["result"]>>();
+  const pending = new Outstanding<PendingRequest<P["result"]>>();
   const clock = deadlines(() => pending.values());
   let up: Connection | undefined;
   /** Who is connected, or was last. */
@@ -117,7 +118,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   };
 
   /** The nodes that requests under way belong to, that of the oldest first. */
-  const owed = (): Met[] => [...pending.keys()].flatMap((seq) => asked.get(seq) ?? []);
+  const owed = (): Met[] => [...pending.values()].flatMap(({ seq }) => asked.get(seq) ?? []);
 
   /** On to the next node, once nothing is under way that this one alone can answer. */
   const goOn = (): void => {
@@ -207,7 +208,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
         throw new Error(`a command is an object with a type, not ${JSON.stringify(command)}`);
       const isBound = options.isBound?.(command) ?? false;
       if (closed) throw new RequestFailed(seq, wasAsked ? "unknown" : "not-sent", "the client was closed");
-      if (pending.has(seq)) throw new Error(`request ${seq} of this session is under way already`);
+      if (pending.get(seq)) throw new Error(`request ${seq} of this session is under way already`);
       lastSeq = Math.max(lastSeq, seq);
       const frame = packed([seq, command], DEPTH.request, HEADER, SEAL);
       const bytes = frame.length - HEADER;
@@ -220,7 +221,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
         resolve,
         reject,
       );
-      pending.set(seq, entry);
+      pending.add(seq, entry);
       ask(entry);
       goOn();
     });
