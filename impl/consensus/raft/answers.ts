@@ -6,7 +6,7 @@ import type { RequestId } from "../../kit/protocol.ts";
 import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { remove } from "./by-request.ts";
-import { isForgotten, makeRoom } from "./sessions.ts";
+import { answerTo, isForgotten, makeRoom, remember } from "./sessions.ts";
 import { early, type RaftNode, type RaftState } from "./state.ts";
 
 export const nameOf = ({ session, seq }: RequestId): string => `${seq} ${session}`;
@@ -36,12 +36,12 @@ export const applied = (
   copy: (command: Tagged) => Tagged = thawed,
 ): Tagged | undefined => {
   if (isForgotten(state, request)) return undefined;
-  const { session, seq } = request;
-  state.answered[session] ??= dictionary();
-  const answers = state.answered[session];
-  const isNew = answers[seq] === undefined;
+  const { answered } = state;
+  answered[request.session] ??= dictionary();
+  const before = answerTo(answered, request);
   // The state machine may keep what it is given, and edit it. It may also answer with a part of its state, which changes later.
-  const result = (answers[seq] ??= thawed(resultOf(machine, state.machine, copy(command))));
-  makeRoom(state.answered, request, isNew);
+  const result = before ?? thawed(resultOf(machine, state.machine, copy(command)));
+  makeRoom(answered, request, before === undefined);
+  if (before === undefined) remember(answered, request, result);
   return result;
 };

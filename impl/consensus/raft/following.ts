@@ -1,4 +1,5 @@
 // What a follower does with the log of its leader.
+import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { recordOf } from "./bundle.ts";
 import type { Member } from "./configuration.ts";
@@ -33,8 +34,8 @@ export const append = (node: RaftNode, machine: AnyStateMachine, message: Append
   if (fresh >= 0) node.append(recordOf(prevLogIndex + fresh, entries.slice(fresh)));
   const matchIndex = prevLogIndex + entries.length;
   const index = Math.min(commitIndex, matchIndex);
-  // The leader waits for the disk, not for the state machine: so the answer leaves first.
-  if (entries[fresh]?.bundle !== undefined && index > state.commitIndex) node.send(node.self, { type: "Commit", index });
+  // The leader waits for the disk, not for the state machine: so that works while the disk does.
+  if (entries[fresh]?.bundle !== undefined && index > state.commitIndex) node.expireIn({ type: "commit", index }, SOON);
   else commit(node, machine, index);
   answer(true, matchIndex);
 };

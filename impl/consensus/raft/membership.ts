@@ -6,6 +6,7 @@ import type { ClusterCommand, ClusterResult } from "./cluster-words.ts";
 import { latest, type Member, votersOf } from "./configuration.ts";
 import { indexBefore, lastIndex } from "./log.ts";
 import { meet, replicate } from "./replication.ts";
+import { answerTo } from "./sessions.ts";
 import type { RaftNode, RaftState, Taken } from "./state.ts";
 
 type Change = Extract<ClusterCommand, { readonly type: "add-member" | "remove-member" | "replace-member" }>;
@@ -50,11 +51,10 @@ const hasCaughtUp = ({ state, config }: RaftNode, { id }: Member): boolean => {
 /** Answers a change that is done, and begins one that is not. Whether its client has an answer now. */
 const proceed = (node: RaftNode, asked: Taken): boolean => {
   const { state } = node;
-  const { session, seq } = asked.request;
   const command = asked.command as Change;
   const { members } = latest(state.log);
   const joining = members.find(({ id }) => id === (command.type === "replace-member" ? command.by : command.id));
-  const hasBegun = state.answered[session]?.[seq] !== undefined;
+  const hasBegun = answerTo(state.answered, asked.request) !== undefined;
   const next = hasBegun ? undefined : after(located(node), command, lastIndex(state.log) + 1);
   if (typeof next === "object") {
     configure(node, next, asked);

@@ -10,6 +10,7 @@ import { hasBundles, requestsIn } from "./bundle.ts";
 import { remove } from "./by-request.ts";
 import { configurationAt, everyone, latest, votersOf } from "./configuration.ts";
 import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "./log.ts";
+import { useRing, withoutRings } from "./sessions.ts";
 import { sendPiece } from "./snapshots.ts";
 import { early, type Peer, type RaftNode, type ReadIndex } from "./state.ts";
 
@@ -94,6 +95,9 @@ export const ofMajority = ({ state }: RaftNode, what: "matchIndex" | "round"): n
   return reached.sort((a, b) => b - a)[Math.floor(reached.length / 2)];
 };
 
+/** Requests of one session in one entry. */
+const BUSY = 16;
+
 /** Applies what is committed, and answers the clients of the leader's own entries. */
 export const commit = (node: RaftNode, machine: AnyStateMachine, index: number): void => {
   const { state, config } = node;
@@ -107,8 +111,10 @@ export const commit = (node: RaftNode, machine: AnyStateMachine, index: number):
     if (entry?.command !== undefined && entry.request !== undefined)
       execute(node, machine, entry.request, thawed(entry.command));
     if (entry?.bundle !== undefined)
-      for (const [session, requests] of requestsIn(entry.bundle))
+      for (const [session, requests] of requestsIn(entry.bundle)) {
+        if (requests.length >= BUSY) useRing(state.answered, session);
         for (const [seq, command] of requests) execute(node, machine, { session, seq }, command);
+      }
   }
   if (state.kept > 2 * config.keep) shorten(node);
 };
@@ -157,5 +163,5 @@ export const answerReads = (node: RaftNode, read: (asked: ReadIndex) => Tagged):
 
 /** @deprecated A snapshot as version 1 wrote it. See snapshots.ts. */
 export const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftNode["state"]) => ({
-  ...{ index, term: termAt(log, index), machine, answered },
+  ...{ index, term: termAt(log, index), machine, answered: withoutRings(answered) },
 });

@@ -8,7 +8,7 @@ import { allIn, put, remove } from "./by-request.ts";
 import { isForCluster } from "./cluster-words.ts";
 import { lastIndex, type Requested } from "./log.ts";
 import { replicate } from "./replication.ts";
-import { isForgotten } from "./sessions.ts";
+import { answerTo, isForgotten } from "./sessions.ts";
 import { type Asked, early, type RaftNode, type Taken, type Waiting } from "./state.ts";
 
 /** Milliseconds after which a request is passed on again: the message, or the leader, may be lost. */
@@ -54,7 +54,7 @@ export const askAgain = (node: RaftNode, machine: AnyStateMachine): void => {
 /** The leader is asked to change something, by itself or by another node. */
 export const take = (node: RaftNode, { request, command, via }: Taken): void => {
   const { state } = node;
-  const before = state.answered[request.session]?.[request.seq];
+  const before = answerTo(state.answered, request);
   if (before !== undefined) return answer(node, via, request, before);
   // The next leader is asked as soon as it is known.
   if (state.transfer !== null) return;

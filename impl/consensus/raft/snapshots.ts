@@ -3,12 +3,13 @@ import { dictionary } from "../../kit/fields.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
 import { entriesFrom, indexBefore, termAt } from "./log.ts";
+import { withoutRings } from "./sessions.ts";
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
 
 /** What the state machine is now stands for all entries that it has applied. */
 const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftState): Snapshot => {
   const { members } = configurationAt(log.configurations, index);
-  return { index, term: termAt(log, index), members, text: JSON.stringify([machine, answered]) };
+  return { index, term: termAt(log, index), members, text: JSON.stringify([machine, withoutRings(answered)]) };
 };
 
 /** The next characters of a text, and never half a surrogate pair: that would be no text. */

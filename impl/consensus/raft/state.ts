@@ -85,7 +85,7 @@ export interface RaftState {
   commitIndex: number;
   /** Requests in the committed entries that the log still has. */
   kept: number;
-  /** The state machine after all entries up to `commitIndex`, and the answers to requests that may come again. */
+  /** The state machine after all entries up to `commitIndex`, and the answers to requests that may come again: see `answerTo`. */
   machine: unknown;
   answered: Record<string, Record<number, Tagged>>;
   votesGranted: string[];

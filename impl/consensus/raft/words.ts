@@ -56,8 +56,6 @@ export const wordsOf = (machine: AnyStateMachine) => {
       InstallSnapshotResponse: { term, round: natural, index, at: natural },
       /** The leader wants this node to lead. */
       TimeoutNow: { term },
-      /** To itself, once its log is on disk: entries up to here are committed. */
-      Commit: { index },
       /** To itself: it is about to be stopped. */
       Resign: {},
       /** A client's request, from the node that it asked to the leader, and the answer back. `first`: another was asked before. */

@@ -66,7 +66,7 @@ const clusterOf = (make: typeof coreOf, config: object) => {
     fire("election");
   };
   start();
-  return { give, fire, start, replies, deaf, states: () => nodes.map((node) => memory[node].state) };
+  return { give, fire, start, replies, deaf, disks, states: () => nodes.map((node) => memory[node].state) };
 };
 
 const asked = fc.record({
@@ -99,6 +99,33 @@ test.for([liveCoreOf, coreOf])("each request is done once and in order, also by 
     }
   });
   fc.assert(property, { numRuns: isLarge ? 1_000 : 15 });
+});
+
+test.for([liveCoreOf, coreOf])("a busy session is answered once, and is stored as earlier releases read it", (make) => {
+  const cluster = clusterOf(make, { keep: 50 });
+  const add = (seq: number) => ({
+    ...{ kind: "request", session: "~x", seq },
+    command: { type: "add", words: seq % 100 === 0 ? [`${seq}`] : [] },
+  });
+  const words = (count: number) => Array.from({ length: count }, (_, i) => `${100 * (i + 1)}`);
+  const askAgain = () => {
+    cluster.replies.clear();
+    cluster.give([500, 501, 1_400].map(add));
+    expect(Object.fromEntries(cluster.replies)).toEqual({
+      "~x 501": { type: "all", words: words(5) },
+      "~x 1400": { type: "all", words: words(14) },
+    });
+    for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
+    for (const { machine } of cluster.states()) expect(machine).toEqual({ words: words(15) });
+  };
+  for (let first = 1; first <= 1_500; first += 20) cluster.give(Array.from({ length: 20 }, (_, i) => add(first + i)));
+  expect(cluster.states()[0].answered["~x"]).toHaveProperty("ring");
+  cluster.deaf.clear();
+  askAgain();
+  const stored = Buffer.concat(cluster.disks.a).toString();
+  expect([stored.includes('"1400":{"type":"all"'), stored.includes('"ring"')]).toEqual([true, false]);
+  cluster.start();
+  askAgain();
 });
 
 test("`keep` counts requests, not bundles", () => {

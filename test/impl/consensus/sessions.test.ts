@@ -1,5 +1,7 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { applied, begun } from "../../../impl/consensus/raft/answers.ts";
+import { answerTo, useRing, withoutRings } from "../../../impl/consensus/raft/sessions.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 
@@ -56,4 +58,47 @@ test("a node that starts from a snapshot forgets the same", () => {
   const restored = JSON.parse(JSON.stringify(state));
   for (const one of [state, restored]) comeAndGo(one, 50, 90);
   expect(JSON.stringify(restored) === JSON.stringify(state)).toBe(true);
+});
+
+test("a session with a ring answers and forgets as one without", () => {
+  const step = fc.record({
+    what: fc.constantFrom("add", "add", "add", "begin", "ring", "ring", "restore"),
+    session: fc.constantFrom("~a", "~a", "~b", "earlier"),
+    by: fc.oneof(fc.constantFrom(-1_001, -1_000, -999, -1, 0, 1, 999, 1_000, 1_001), fc.integer({ min: -1_200, max: 2_500 })),
+    count: fc.constantFrom(1, 1, 3, 400, 1_100),
+  });
+  let rings = 0;
+  const property = fc.property(fc.array(step, { minLength: 15, maxLength: 30 }), (steps) => {
+    const [plain, ringed] = [fresh(), fresh()];
+    const highest: Record<string, number> = {};
+    for (const { what, session, by, count } of steps) {
+      const first = Math.max(0, (highest[session] ?? 0) + by);
+      const seqs = Array.from({ length: what === "add" ? count : 1 }, (_, i) => first + i);
+      if (what === "ring") useRing(ringed.answered, session);
+      if (what === "restore") ringed.answered = JSON.parse(JSON.stringify(withoutRings(ringed.answered)));
+      if (what === "begin") for (const state of [plain, ringed]) begun(state, { session, seq: first });
+      if (what === "add") highest[session] = Math.max(highest[session] ?? 0, first + count - 1);
+      const [expected, found] = [plain, ringed].map((state) =>
+        JSON.stringify([
+          seqs.map((seq) => [answerTo(state.answered, { session, seq }), what === "add" && add(state, session, seq)]),
+          state.machine,
+        ]),
+      );
+      expect(found).toBe(expected);
+    }
+    if ("ring" in (ringed.answered["~a"] ?? {})) rings++;
+    expect(JSON.stringify(withoutRings(ringed.answered))).toBe(JSON.stringify(plain.answered));
+  });
+  fc.assert(property, { numRuns: 60, seed: 1 });
+  expect(rings).toBeGreaterThan(10);
+});
+
+test("the ring of a session that has gone is dropped", () => {
+  const state = fresh();
+  for (let seq = 1; seq <= 1_500; seq++) add(state, "~busy", seq);
+  useRing(state.answered, "~busy");
+  expect(state.answered["~busy"]).toHaveProperty("ring");
+  comeAndGo(state, 0, 90);
+  expect(state.answered["~busy"]).toEqual({ dropped: 1_500 });
+  expect(add(state, "~busy", 1_500)).toBeUndefined();
 });
