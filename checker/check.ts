@@ -93,14 +93,18 @@ const checkpointOf = (kept: KeptSearch | undefined): Pick<Result, "checkpoint"> 
 };
 
 const decided = async (model: Model, engine: Engine, options: CheckOptions, kept?: KeptSearch): Promise<Result> => {
-  const { search, secondsOfProof = 0 } = engine;
-  const left = options.seconds === undefined ? options : { ...options, seconds: options.seconds - secondsOfProof };
+  const { search, ofProof = { seconds: 0, memory: 0 } } = engine;
+  const left = {
+    ...options,
+    ...(options.seconds !== undefined && { seconds: options.seconds - ofProof.seconds }),
+    ...(options.memory !== undefined && { memory: options.memory - ofProof.memory }),
+  };
   const { ending: searched, seconds } = await runSearch(search, left, PATIENCE, () => kept?.attend());
   // Where it threw, what is known may be half changed: the last checkpoint stands.
   kept?.end(typeof searched !== "object");
   const live = searched === "exhausted" ? await runLiveness(model, search, seconds, left) : UNDECIDED;
   const ending = searched === "exhausted" ? live.ending : searched;
-  return judged(model, search, { ending, live, seconds: secondsOfProof + seconds + live.seconds, searched }, options);
+  return judged(model, search, { ending, live, seconds: ofProof.seconds + seconds + live.seconds, searched }, options);
 };
 
 const decidedByCluster = async (model: Model, cluster: ClusterOptions, options: CheckOptions): Promise<Result> => {

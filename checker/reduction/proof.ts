@@ -22,8 +22,8 @@ export interface Proof {
   readonly visible: Visible;
 }
 
-/** Throws Unproven if the budget does not suffice. */
-export const proofOf = (model: Model, budget: Readonly<Budget>): Proof => {
+/** Takes its runs from the budget. Throws Unproven if that does not suffice. */
+export const proofOf = (model: Model, budget: Budget): Proof => {
   const layout = layoutOf(model.variables);
   const cells = new Cells(layout);
   const runs = new Runs(layout, cells);
@@ -51,8 +51,8 @@ export const proofOf = (model: Model, budget: Readonly<Budget>): Proof => {
   return { cells, transitions, goals, visible: visibleOf(model, cells, transitions, examine) };
 };
 
-const completer = (given: Readonly<Budget>): ((cases: Cases) => Cases) => {
-  const budget = { ...given };
+const completer = (budget: Budget): ((cases: Cases) => Cases) => {
+  const given = budget.runs;
   const spent = new Map<string, number>();
   return (cases) => {
     const before = budget.runs;
@@ -60,7 +60,7 @@ const completer = (given: Readonly<Budget>): ((cases: Cases) => Cases) => {
     spent.set(cases.name, (spent.get(cases.name) ?? 0) + before - budget.runs);
     if (isComplete) return cases;
     const [[broadest]] = [...spent].sort(([, one], [, other]) => other - one);
-    throw new Unproven(`the proof needs more than ${given.runs} cases, the most for ${broadest}`);
+    throw new Unproven(`the proof needs more than ${given} cases, the most for ${broadest}`);
   };
 };
 

@@ -14,14 +14,14 @@ import { Unproven } from "./unproven.ts";
 interface Reduced {
   readonly search: Search;
   reduction(): Reduction;
-  readonly secondsOfProof: number;
+  readonly ofProof: { readonly seconds: number; readonly memory: number };
 }
 
 const MOST_RUNS = 200_000;
 /** A case takes about half a kibibyte. */
 const RUNS_PER_MEBIBYTE = 2_000;
 
-/** A search with partial order reduction. Where that is not proven to be sound, it is a full one. The proof gets half of each limit. */
+/** A search with partial order reduction. Where that is not proven to be sound, it is a full one. The proof gets up to half of each limit. */
 export const reducedSearch = (
   model: Model,
   { seconds = Number.POSITIVE_INFINITY, memory = Number.POSITIVE_INFINITY }: Pick<CheckOptions, "seconds" | "memory"> = {},
@@ -29,16 +29,21 @@ export const reducedSearch = (
 ): Reduced => {
   const began = performance.now();
   const runs = Math.min(mostRuns, Math.floor((memory / 2) * RUNS_PER_MEBIBYTE));
-  const proof = provenOrWhyNot(model, { runs, until: began + (seconds / 2) * 1_000 });
-  const secondsOfProof = (performance.now() - began) / 1_000;
+  const budget = { runs, until: began + (seconds / 2) * 1_000 };
+  const proof = provenOrWhyNot(model, budget);
+  // Also if it was given up: V8 is slow to give memory back.
+  const ofProof = {
+    seconds: (performance.now() - began) / 1_000,
+    memory: (runs - Math.max(0, budget.runs)) / RUNS_PER_MEBIBYTE,
+  };
   if (typeof proof === "string")
-    return { search: compiledSearch(model), secondsOfProof, reduction: () => ({ skipped: 0, unused: proof }) };
+    return { search: compiledSearch(model), ofProof, reduction: () => ({ skipped: 0, unused: proof }) };
   const steppers: ReducedStepper[] = [];
   const search = compiledSearch(model, PACE, undefined, (searched, pace, listener) => {
     steppers.push(new ReducedStepper(proof, searched, pace, listener));
     return steppers.at(-1)!;
   });
-  return { search, secondsOfProof, reduction: () => ({ skipped: steppers.reduce((sum, { skipped }) => sum + skipped, 0) }) };
+  return { search, ofProof, reduction: () => ({ skipped: steppers.reduce((sum, { skipped }) => sum + skipped, 0) }) };
 };
 
 const provenOrWhyNot = (model: Model, budget: Budget): Proof | string => {

@@ -11,8 +11,8 @@ export interface Engine {
   readonly search: Search;
   readonly alone?: Alone;
   reduction?(): Reduction;
-  /** What it took to prove the reduction sound, or to give that up. */
-  readonly secondsOfProof?: number;
+  /** What it took to prove the reduction sound, or to give that up, in the units of the limits. */
+  readonly ofProof?: { readonly seconds: number; readonly memory: number };
 }
 
 /** A search by the engine asked for: the compiled one, unless another is named. Its code is loaded when it is first needed. */

@@ -90,6 +90,25 @@ describe("a proof keeps to the limits", () => {
     expect([verdict, partialOrder?.unused]).toEqual(["verified", "the proof needs more than 4000 cases, the most for sum"]);
   });
 
+  test("on memory, and the search has what is left", async () => {
+    // The proof is given up, so both searches are full ones. They have a million states.
+    const range100 = range(0, 99);
+    const step = (name: keyof State) => ({ guard: (s: State) => s[name] < 99, effect: (s: State) => void s[name]++ });
+    const large = counters({
+      state: { a: range100, b: range100, c: range100 },
+      actions: { a: step("a"), b: step("b"), c: step("c") },
+      invariants: { sum: (s: State) => s.a + s.b + s.c < 300 },
+    });
+    const [reduced, half, whole] = [
+      await check(large, { partialOrder: true, memory: 8 }),
+      await check(large, { memory: 4 }),
+      await check(large, { memory: 8 }),
+    ];
+    expect([reduced.verdict, reduced.partialOrder?.skipped]).toEqual(["incomplete", 0]);
+    expect(reduced.states).toBe(half.states);
+    expect(reduced.states).toBeLessThan(whole.states);
+  });
+
   test("on time, and the search has what is left", async () => {
     // The clock moves only when the invariant is asked: by 1 ms, of 9,261 cases.
     let now = 0;
