@@ -34,7 +34,7 @@ export const append = (node: RaftNode, machine: AnyStateMachine, message: Append
   if (fresh >= 0) node.append(recordOf(prevLogIndex + fresh, entries.slice(fresh)));
   const matchIndex = prevLogIndex + entries.length;
   const index = Math.min(commitIndex, matchIndex);
-  // The leader waits for the disk, not for the state machine: so that works while the disk does.
+  // The leader waits for this write. So start it first, and apply the committed entries while it runs.
   if (entries[fresh]?.bundle !== undefined && index > state.commitIndex) node.expireIn({ type: "commit", index }, SOON);
   else commit(node, machine, index);
   answer(true, matchIndex);

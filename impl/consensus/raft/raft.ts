@@ -7,7 +7,7 @@
  * Spec:   specs/consensus/raft/, with the same names.
  */
 import { dictionary } from "../../kit/fields.ts";
-import { type Protocol, protocol } from "../../kit/protocol.ts";
+import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import type { Standing } from "../../runtime/status.ts";
@@ -109,6 +109,9 @@ const raftOf = (machine: AnyStateMachine) =>
         // Followers.
         AppendEntriesRequest: (node, message, from) => append(node, machine, message, from),
         InstallSnapshotRequest: (node, message, from) => takePiece(node, message, from),
+        Commit: (node, { index }, from) => {
+          if (from === node.self) node.expireIn({ type: "commit", index }, SOON);
+        },
 
         // The leader.
         AppendEntriesResponse: (node, { term, success, matchIndex, round }, from) => {

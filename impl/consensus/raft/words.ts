@@ -56,6 +56,8 @@ export const wordsOf = (machine: AnyStateMachine) => {
       InstallSnapshotResponse: { term, round: natural, index, at: natural },
       /** The leader wants this node to lead. */
       TimeoutNow: { term },
+      /** To itself: entries up to here are committed. Only scripts and handlers written for earlier releases send it. */
+      Commit: { index },
       /** To itself: it is about to be stopped. */
       Resign: {},
       /** A client's request, from the node that it asked to the leader, and the answer back. `first`: another was asked before. */

@@ -128,6 +128,15 @@ test.for([liveCoreOf, coreOf])("a busy session is answered once, and is stored a
   askAgain();
 });
 
+test("a script may still give a node its own `Commit`", () => {
+  const core = liveCoreOf(protocol, { gathers: true });
+  const { state } = core.boot(configOf(protocol, { nodes }), "a", { lsn: 0, records: [] });
+  const message = messages.parse({ type: "Commit", index: 0 });
+  expect(core.step(state, { kind: "message", from: "a", message } as never).effects).toMatchObject([
+    { kind: "setTimer", timer: JSON.stringify({ type: "commit", index: 0 }) },
+  ]);
+});
+
 test("`keep` counts requests, not bundles", () => {
   const cluster = clusterOf(liveCoreOf, { keep: 10 });
   for (const session of "abcdefg") cluster.give([1, 2, 3, 4, 5].map((seq) => requestOf({ session, seq, word: "" })));
