@@ -49,22 +49,26 @@ function* runsOf(kernel: Kernel): Iterable<Int32Array> {
   }
 }
 
-/** The bits that differ in some state from the first one. */
-const changedBits = (kernel: Kernel, words: number): Int32Array => {
-  const changed = new Int32Array(words);
-  const first = kernel.arena(0, 1);
-  for (const run of runsOf(kernel)) {
-    for (let word = 0; word < words; word++) {
-      let bits = 0;
-      for (let at = word; at < run.length; at += words) bits |= run[at] ^ first[word];
-      changed[word] |= bits;
-    }
-  }
-  return changed;
+/** The bits in which a word of some of these states differs from the given one. */
+const differences = (run: Int32Array, word: number, words: number, given: number): number => {
+  let bits = 0;
+  for (let at = word; at < run.length; at += words) bits |= run[at] ^ given;
+  return bits;
 };
 
-const isChanged = (place: Place, changed: Int32Array): boolean =>
-  masksOf(place).some(({ word, mask }) => (changed[word] & mask) !== 0);
+const neverChanged = (leaves: readonly Leaf[], kernel: Kernel, words: number): string[] => {
+  const first = kernel.arena(0, 1).slice();
+  const changed = new Int32Array(words);
+  let open = leaves.map(({ path, place }) => ({ path, masks: masksOf(place) }));
+  for (const run of runsOf(kernel)) {
+    // Most variables change early, and their words need not be looked at again.
+    for (const word of new Set(open.flatMap(({ masks }) => masks.map(({ word }) => word))))
+      changed[word] |= differences(run, word, words, first[word]);
+    open = open.filter(({ masks }) => masks.every(({ word, mask }) => (changed[word] & mask) === 0));
+    if (open.length === 0) break;
+  }
+  return open.map(({ path }) => path);
+};
 
 /** An enumeration, which is worth saying of that some value was never held. */
 const enumerationOf = (place: Place): ScalarSchema | undefined =>
@@ -102,10 +106,9 @@ const guardsAlwaysTrue = (model: Model, kernel: Kernel): string[] => {
 
 export const coverageOf = (model: Model, layout: Layout, kernel: Kernel): Omit<Coverage, "mappingsNeverChanged"> => {
   const leaves = leavesOf(layout.root, "", "");
-  const changed = changedBits(kernel, layout.words);
   return {
     guardsAlwaysTrue: guardsAlwaysTrue(model, kernel),
-    variablesNeverChanged: leaves.filter(({ place }) => !isChanged(place, changed)).map(({ path }) => path),
+    variablesNeverChanged: neverChanged(leaves, kernel, layout.words),
     valuesNeverSeen: valuesNeverSeen(leaves, kernel, layout.words),
     premisesNeverHeld: model.invariants
       .filter(({ premise }, i) => premise && kernel.premisesHeld[i] === 0)
