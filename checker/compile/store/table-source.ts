@@ -209,11 +209,11 @@ export const tableSource = (
   /** Writes to each page of a new index once: a page that is read first is given twice, which other threads have to be told. */
   function takePages(from, to) { for (let i = from; i < to; i += ${PAGE}) T[i] = 0; }
   function bytes(stored = count) { return arenaBytes() + (T.length + B.length + H.length + O.length + M.length) * 4 + familiarBytes(stored); }
-  /** What the next growth would bring. */
+  /** What the next growth would bring. One batch can fill the arena. */
   function bytesGrown() {
     const arena = arenaBytes() * (count + batch > capacity ? grownCapacity(capacity) / capacity : 1);
     const table = count + batch > mostInTable ? T.length * (bits < ${SMALL_BITS} ? 4 : 2) : T.length;
-    return arena + (table + B.length + H.length + O.length + M.length) * 4 + familiarBytes(count);
+    return arena + (table + B.length + H.length + O.length + M.length) * 4 + familiarBytes(capacity);
   }
 `;
 };
