@@ -32,10 +32,14 @@ export const AT = {
   /** Counts the windows; and the first since which each became part of the search as a whole. */
   window: 13,
   since: 14,
+  /** The chunks that the first thread stored during the survey, the states that there are with them, and how many there may be. */
+  early: 15,
+  storedEarly: 16,
+  mostEarly: 17,
 } as const;
 
-/** Numbers of a row in `chunks`: where its candidates begin and end, -1 before it was surveyed, and where its new states are stored. */
-export const CHUNK = { begin: 0, end: 1, base: 2, numbers: 3 } as const;
+/** Numbers of a row in `chunks`: where its candidates begin and end, where its new states are stored, and the window that surveyed it. */
+export const CHUNK = { begin: 0, end: 1, base: 2, window: 3, numbers: 4 } as const;
 
 /** States of a window that all threads expand, to be compared. */
 export const TRIED = 3;

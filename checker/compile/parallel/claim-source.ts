@@ -10,6 +10,8 @@ interface Ways {
   /** Gives the state that was put there its place in the arena. */
   readonly settle: (slot: string, index: string) => string;
   readonly clear: (slot: string) => string;
+  /** Finds the `slot` of the state that is stored at `index`, lies at `A[a..]`, and has the hash `h`. */
+  readonly locate: string;
   /** Puts what is stored into the index, which is empty: this thread's part. */
   readonly fill: string;
   /** Functions that only these statements call. */
@@ -24,11 +26,12 @@ const sameSource = (words: number, one: string, i: string, other: string, j: str
 
 const inlined = (words: number): Ways => {
   const last = words - 1;
+  const home = words === 2 ? "(h & mask) << 1" : "h & mask";
   const isThere = words === 2 ? "x === marked && T[slot] === CW[o]" : "x === marked";
   return {
     claim: `
     const marked = CW[o + ${last}] | 0x80000000;
-    let slot = ${words === 2 ? "(h & mask) << 1" : "h & mask"}, passed = 0;
+    let slot = ${home}, passed = 0;
     for (let x = T[slot + ${last}]; x !== 0; x = T[slot + ${last}]) {
       if (${isThere}) continue candidates;
       slot = ${nextSource(words)};
@@ -36,6 +39,9 @@ const inlined = (words: number): Ways => {
     ${words === 2 ? "T[slot] = CW[o];" : ""} T[slot + ${last}] = marked;`,
     settle: () => "",
     clear: (slot) => `T[${slot} + ${last}] = 0;`,
+    locate: `
+    let slot = ${home}, passed = 0;
+    while (T[slot + ${last}] !== (A[a + ${last}] | 0x80000000)${words === 2 ? " || T[slot] !== A[a]" : ""}) slot = ${nextSource(words)};`,
     // A part of the former index goes into regions that no other part does: into each that lies so many parts behind the last.
     fill: `const parts = Math.max(1, ${REGIONS} * former.length / T.length), part = (former.length / parts) | 0;
       for (let i = 0; i < parts; i++) {
@@ -66,6 +72,7 @@ const indexed = (words: number): Ways => {
     T[slot] = tag | (count + claimed + 1);`,
     settle: (slot, index) => `T[${slot}] = (T[${slot}] & ~mask) | (${index} + 1);`,
     clear: (slot) => `T[${slot}] = 0;`,
+    locate: `let slot = h & mask, passed = 0; while ((T[slot] & mask) !== index + 1) slot = ${next};`,
     fill: `for (let region = 0; region < ${REGIONS}; region++) if ((regions >>> region) & 1) takeRegion(region);
       makeRoom(H.length);
       for (let first = 0; first < count; first += H.length) {

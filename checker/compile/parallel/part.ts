@@ -42,7 +42,7 @@ export class Part {
   /** Does its share of what all do. */
   do(duty: Duty): void {
     const { control, witnessed } = this.#board;
-    this.#window.stand(control[AT.stored], control[AT.from]);
+    this.#window.stand(control[AT.storedEarly], control[AT.from]);
     this.#stepper.listenTo(this.#watch.listener);
     // A witness that this thread saw in a chunk that was undone is looked for again.
     this.#window.sees(witnessed);
@@ -56,12 +56,12 @@ export class Part {
   }
 
   /** Takes chunk after chunk, until none is left or one before it has turned out unusual. */
-  #taken(): number {
+  #taken(mostAtOnce = Number.POSITIVE_INFINITY): number {
     const { control, extent } = this.#board;
     if (this.#chunk === this.#runEnd) {
       // Neighbours have successors in common, which a thread's filter drops. Runs get shorter, so that all threads end together.
       const left = control[AT.kept] - Atomics.load(control, AT.cursor);
-      const run = Math.max(1, Math.floor(left / (2 * extent.threads)));
+      const run = Math.max(1, Math.min(mostAtOnce, Math.floor(left / (2 * extent.threads))));
       this.#chunk = Atomics.add(control, AT.cursor, run);
       this.#runEnd = this.#chunk + run;
     }
@@ -86,7 +86,7 @@ export class Part {
     this.#window.remembers(control[AT.window], control[AT.since]);
     this.#next = this.#thread * extent.candidates;
     this.#end = this.#next + extent.candidates;
-    for (let chunk = this.#taken(); chunk >= 0; chunk = this.#taken()) {
+    for (let chunk = this.#nextToSurvey(); chunk >= 0; chunk = this.#nextToSurvey()) {
       const from = control[AT.from] + chunk * extent.statesPerChunk;
       const last = this.#lastOf(chunk);
       const begin = this.#next;
@@ -101,7 +101,39 @@ export class Part {
       }
       chunks[chunk * CHUNK.numbers + CHUNK.end] = this.#next;
       chunks[chunk * CHUNK.numbers + CHUNK.begin] = begin;
+      Atomics.store(chunks, chunk * CHUNK.numbers + CHUNK.window, control[AT.window]);
     }
+  }
+
+  /** The first thread surveys only when it has nothing to store, and takes one chunk at a time, since storing waits for it. */
+  #nextToSurvey(): number {
+    if (this.#thread > 0 || this.#board.control[AT.mostEarly] === 0) return this.#taken();
+    while (this.#storedNext());
+    return this.#taken(1);
+  }
+
+  /** Stores the next chunk if it is surveyed, and the other threads still have some to take. */
+  #storedNext(): boolean {
+    const { control, chunks } = this.#board;
+    const chunk = control[AT.early];
+    const row = chunk * CHUNK.numbers;
+    if (Atomics.load(control, AT.cursor) >= control[AT.kept]) return false;
+    if (Atomics.load(chunks, row + CHUNK.window) !== control[AT.window]) return false;
+    let fits = false;
+    const isUnusual = this.#watch.during(() => {
+      fits = this.#window.store(chunks[row + CHUNK.begin], chunks[row + CHUNK.end], control[AT.mostEarly]);
+    }, this.#lastOf(chunk));
+    if (isUnusual) {
+      this.#window.unstore(control[AT.storedEarly]);
+      this.#unusual(chunk);
+    }
+    if (isUnusual || !fits) {
+      control[AT.mostEarly] = 0;
+      return false;
+    }
+    control[AT.early]++;
+    control[AT.storedEarly] = this.#stepper.kernel.count;
+    return true;
   }
 
   #try(): void {
@@ -127,7 +159,7 @@ export class Part {
   #claim(): void {
     const { control, chunks } = this.#board;
     let isCrowded = false;
-    for (let chunk = 0; chunk < control[AT.kept]; chunk++) {
+    for (let chunk = control[AT.early]; chunk < control[AT.kept]; chunk++) {
       const row = chunk * CHUNK.numbers;
       if (!this.#window.claim(chunk, chunks[row + CHUNK.begin], chunks[row + CHUNK.end])) isCrowded = true;
     }

@@ -38,6 +38,10 @@ export interface WindowKernel {
   survey(from: number, to: number, at: number, end: number): number;
   /** The same of one state, with its steps recorded. */
   surveyRecorded(state: number, at: number, end: number): number;
+  /** Stores a chunk's new states, and asks of them what is asked of new states; false, and nothing done, if they might not fit. */
+  store(from: number, to: number, mostStored: number): boolean;
+  /** Takes out what `store` has put behind so many states. */
+  unstore(stored: number): void;
   /** Puts a chunk's candidates of this thread's regions into the index, the first of those that are alike; false when there is no room. */
   claim(chunk: number, from: number, to: number): boolean;
   /** Stores those of a chunk's candidates that were won, from this place on, and asks of them what is asked of new states. */

@@ -31,24 +31,24 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
   /** Of a chunk's candidates, the slots of those that are new. */
   let settling = new Int32Array(1024);
   ${claimSource(words, ways)}
+  /** The properties of these candidates are still to be checked. That is noted by the complement of their parent's place. */
   function collect(at, end) {
     if (at + staged > end) return -1;
     for (let j = 0; j < staged; j++) {
       const b = j * ${words}, c = at * ${words};
       ${copySource(words, "CW", "c", "B", "b")}
       CH[at] = H[j];
-      CP[at++] = head;
+      CP[at++] = ~head;
     }
     return at;
   }
-  /** The properties of these candidates are checked already. That is noted by the complement of their parents' places. */
-  function collectBatch(X, parents, n, at) {
+  function collectBatch(X, parents, n, head, CW, CH, CP, at) {
     for (let j = 0; j < n; j++, at++) {
       const x = j * ${words}, c = at * ${words};
       ${hashSource(words, (i) => `X[x + ${i}]`)}
       ${copySource(words, "CW", "c", "X", "x")}
       CH[at] = h;
-      CP[at] = ~(head + parents[j]);
+      CP[at] = head + parents[j];
     }
     return at;
   }
@@ -58,6 +58,10 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
   function listWon(first, end, won, slots, from, settling, listed, n) {
     for (let i = first; i < end; i++) listed[n++] = settling[won[i] - from] = slots[i];
     return n;
+  }
+  function nextUnchecked(P, index, end) {
+    while (index < end && P[index] >= 0) index++;
+    return index;
   }
   const window = {
     get memory() { return { arena: A, parents: P, table: T }; },
@@ -82,7 +86,7 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
         const isBatched = batches !== undefined && !recording;
         if (isBatched) {
           const expanded = batches.expand(head, to, end - at, true);
-          at = collectBatch(batches.successors, batches.parents, batches.returned, at);
+          at = collectBatch(batches.successors, batches.parents, batches.returned, head, CW, CH, CP, at);
           head += expanded;
           if (head === to) break;
         }
@@ -100,6 +104,29 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     triedRecorded(state) {
       recording = true; recorder = listener.record;
       try { return window.tried(state); } finally { recording = false; }
+    },
+    store(from, to, mostStored) {
+      if (count + to - from > Math.min(mostStored, capacity, mostInTable)) return false;
+      const before = count;
+      for (let first = from; first < to; first += batch) {
+        const n = Math.min(batch, to - first), hashes = CH.subarray(first, first + n);
+        touched ^= fetch(n, hashes, T, A, mask, count);
+        count = insertAll(CW, CP, first, n, 0, hashes, T, A, P, mask, count);
+      }
+      for (let index = before; (index = nextUnchecked(P, index, count)) < count; index++) {
+        P[index] = ~P[index];
+        ${isAsked ? "load(index); ask(index, 0);" : ""}
+      }
+      return true;
+    },
+    unstore(stored) {
+      // The last first: the search for a state passes only slots that were taken before it.
+      while (count > stored) {
+        const index = --count, a = index * ${words};
+        ${hashSource(words, (i) => `A[a + ${i}]`)}
+        ${ways.locate}
+        ${ways.clear("slot")}
+      }
     },
     claim(chunk, from, to) {
       makeRoom(to - from);
@@ -125,7 +152,7 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
         const parent = CP[c];
         P[index] = parent < 0 ? ~parent : parent;
         ${ways.settle("slot", "index")}
-        ${isAsked ? "if (parent >= 0) { load(index); ask(index, 0); }" : ""}
+        ${isAsked ? "if (parent < 0) { load(index); ask(index, 0); }" : ""}
         index++;
       }
     },

@@ -1,6 +1,8 @@
 // A search by several threads, window by window. A window is a run of states of one depth; its chunks are dealt with by whoever is
-// free, and then stored in the order in which one thread would have stored them. At the first chunk in which anything unusual
-// happens a window ends, and what it did there is undone: the search deals with that chunk alone, and so tells of it as ever.
+// free, and stored in the order in which one thread would have stored them. The first thread stores chunks early, while the others
+// still survey, which costs no more than in a search alone. All threads store the rest: they claim it by regions of the index, and
+// then settle it. At the first chunk in which anything unusual happens a window ends, and what it did there is undone: the search
+// deals with that chunk alone, and so tells of it as ever.
 
 import type { Stepper } from "../search/stepper.ts";
 import { grownCapacity } from "../store/arena-source.ts";
@@ -15,7 +17,8 @@ import type { Memory, WindowKernel } from "./window-kernel.ts";
 /** What a search allows a window: so many states, and as many bytes for their table and images as there are and may come. */
 export interface Room {
   readonly states: number;
-  readonly bytes: number;
+  /** They get fewer during a window, as memos grow. */
+  bytes(): number;
 }
 
 const isSame = (one: Memory, other: Memory) =>
@@ -105,15 +108,22 @@ export class Windows {
     const stored = kernel.count;
     const chunks = Math.ceil((to - from) / extent.statesPerChunk);
     Object.assign(control, { [AT.from]: from, [AT.to]: to, [AT.chunks]: chunks, [AT.stored]: stored });
+    Object.assign(control, { [AT.early]: 0, [AT.storedEarly]: stored, [AT.mostEarly]: this.#mostEarly(room) });
     control[AT.unusual] = chunks;
     control[AT.window]++;
     yield* this.#all("survey", chunks);
     yield* this.#try(control[AT.unusual]);
-    yield* this.#claim(Math.min(chunks, control[AT.unusual]), stored, room);
-    const settled = this.#keep(stored, room);
+    yield* this.#claim(Math.min(chunks, control[AT.unusual]), room);
+    const settled = this.#keep(room);
     yield* this.#all("settle", settled);
     this.#commit(this.#clear(Math.min(settled, control[AT.unusual]), settled), from, to);
     this.#resize(performance.now() - began, kernel.head - from, to - from);
+  }
+
+  /** How many states there may be through chunks that are stored early. No table grows for them. */
+  #mostEarly(room: Room): number {
+    const most = Math.min(room.states, this.#window.memory.parents.length);
+    return this.#bytesFor(most) <= room.bytes() ? most : 0;
   }
 
   /** Has all threads take the same steps: what comes of them must be the same. */
@@ -130,7 +140,7 @@ export class Windows {
   *#all(duty: Duty, kept: number): Generator<void, void> {
     const { control } = this.#board;
     control[AT.kept] = kept;
-    control[AT.cursor] = 0;
+    control[AT.cursor] = control[AT.early];
     this.#renew();
     this.#crew.give(duty);
     this.#own(duty);
@@ -157,41 +167,43 @@ export class Windows {
   }
 
   /** Has the candidates put into the index. Few of them may be new: it is made larger for all only when there was no room. */
-  *#claim(surveyed: number, stored: number, room: Room): Generator<void, void> {
-    const { control, chunks } = this.#board;
+  *#claim(surveyed: number, room: Room): Generator<void, void> {
+    const { control, chunks, extent } = this.#board;
+    const [early, stored] = [control[AT.early], control[AT.storedEarly]];
+    this.#board.candidates.wonBefore.fill(0, early * extent.threads, (early + 1) * extent.threads);
     let candidates = 0;
-    for (let row = 0; row < surveyed * CHUNK.numbers; row += CHUNK.numbers)
+    for (let row = early * CHUNK.numbers; row < surveyed * CHUNK.numbers; row += CHUNK.numbers)
       candidates += chunks[row + CHUNK.end] - chunks[row + CHUNK.begin];
     for (const expected of [stored, stored + candidates]) {
-      const kept = this.#hasTable(expected, room) ? surveyed : 0;
+      const kept = this.#hasTable(expected, room) ? surveyed : early;
       control[AT.crowded] = 0;
       if (this.#memory.table !== this.#window.memory.table) yield* this.#all("fill", kept);
       yield* this.#all("claim", kept);
       if (control[AT.crowded] === 0) return;
-      this.#clear(0, kept);
+      this.#clear(early, kept);
     }
-    control[AT.kept] = 0;
+    control[AT.kept] = early;
   }
 
   /** Makes the index large enough for so many states, unless it would take more room than there is. */
   #hasTable(states: number, room: Room): boolean {
     while (this.#window.needsTable(states)) {
-      if (this.#stepper.kernel.bytes(states) + this.#window.memory.table.length * 12 > room.bytes) return false;
+      if (this.#stepper.kernel.bytes(states) + this.#window.memory.table.length * 12 > room.bytes()) return false;
       this.#window.widerTable();
     }
     return true;
   }
 
   /** Says where the new states of each chunk are stored. How many chunks fit. */
-  #keep(stored: number, room: Room): number {
+  #keep(room: Room): number {
     const { control, chunks } = this.#board;
     const claimed = control[AT.kept];
-    let base = stored;
-    let fits = 0;
+    let base = control[AT.storedEarly];
+    let fits = control[AT.early];
     for (; fits < claimed; fits++) {
       chunks[fits * CHUNK.numbers + CHUNK.base] = base;
       const next = base + wonIn(this.#board, fits);
-      if (next > room.states || this.#bytesFor(next) > room.bytes) break;
+      if (next > room.states || this.#bytesFor(next) > room.bytes()) break;
       base = next;
     }
     if (this.#window.needsArena(base)) this.#window.widerArena(base);
@@ -218,7 +230,9 @@ export class Windows {
     const { control, chunks, counts, extent } = this.#board;
     const { kernel } = this.#stepper;
     const stored =
-      kept > 0 ? chunks[(kept - 1) * CHUNK.numbers + CHUNK.base] + wonIn(this.#board, kept - 1) : control[AT.stored];
+      kept > control[AT.early]
+        ? chunks[(kept - 1) * CHUNK.numbers + CHUNK.base] + wonIn(this.#board, kept - 1)
+        : control[AT.storedEarly];
     for (let chunk = 0; chunk < kept; chunk++) {
       let at = chunk * extent.counts;
       for (const counted of countsOf(kernel)) for (let i = 0; i < counted.length; i++) counted[i] += counts[at++];

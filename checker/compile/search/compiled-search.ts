@@ -179,7 +179,7 @@ class CompiledSearch implements Search {
     if (windows === undefined) return false;
     if (!windows.isOpen) {
       windows.settleMishaps();
-      const bytes = limits.bytes - this.bytes + this.#kernel.bytes();
+      const bytes = () => limits.bytes - this.bytes + this.#kernel.bytes();
       const room = { states: limits.states, bytes };
       if (this.#findings.areNew || !windows.open(this.#levelEnd, this.#areWitnessed, room)) return false;
     }

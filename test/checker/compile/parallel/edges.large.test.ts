@@ -47,8 +47,8 @@ const textOf = (counts: readonly number[]) => counts.join("");
 type Limits = typeof UNLIMITED;
 type Way = readonly [how: keyof typeof PACES, pace: Partial<CrewPace>];
 
-const searched = (model: ReturnType<typeof modelOf>, threads: number, [how, pace]: Way, limits: Limits) => {
-  const crew = threads > 1 ? new OneThread(model, threads, { ...AT_ONCE, ...pace }, PACES[how]) : undefined;
+const searched = (model: ReturnType<typeof modelOf>, threads: number, [how, pace]: Way, limits: Limits, share = 1) => {
+  const crew = threads > 1 ? new OneThread(model, threads, { ...AT_ONCE, ...pace }, PACES[how], share) : undefined;
   const search = compiledSearch(model, PACES[how], crew);
   const came = ended(search, limits, 0);
   const found = search.findings.map(({ property, depth, run }) => [property, depth, run().at(-1)]);
@@ -60,6 +60,7 @@ const textsOf = (states: Iterable<object>) =>
 const agree = (constants: Grid, way: Way, limits = UNLIMITED) => {
   const model = modelOf(instance(grid, constants));
   const alone = searched(model, 1, way, limits).told;
+  expect(searched(model, 2, way, limits, 0.7).told).toEqual(alone);
   const { search, told } = searched(model, 2, way, limits);
   expect(told).toEqual(alone);
   return search;
@@ -122,8 +123,8 @@ describe("windows in which far more is new than was stored before", () => {
   const least = searched(model, 2, way, { ...UNLIMITED, states: 3_000 }).search.bytes;
   test.each([3.5, 4, 4.5, 5, 6])("keep to a limit on memory though the arena grows several times: %f MiB more", (more) => {
     const bytes = least + more * 2 ** 20;
-    const { search } = searched(model, 2, way, { ...UNLIMITED, bytes });
-    expect(search.bytes).toBeLessThanOrEqual(bytes);
+    for (const share of [1, 0.7])
+      expect(searched(model, 2, way, { ...UNLIMITED, bytes }, share).search.bytes).toBeLessThanOrEqual(bytes);
   });
 });
 
@@ -156,8 +157,12 @@ describe("an index that becomes larger while threads search, and of which each f
   ])("of $words words", ({ words, beside, slot }) => {
     const model = modelOf(instance(() => counters(beside), {}));
     expect(layoutOf(model.variables).words).toBe(words);
-    for (const threads of [2, 3]) {
-      const crew = new OneThread(model, threads, pace);
+    for (const [threads, share] of [
+      [2, 1],
+      [3, 1],
+      [2, 0.7],
+    ]) {
+      const crew = new OneThread(model, threads, pace, undefined, share);
       const search = compiledSearch(model, undefined, crew);
       expect(ended(search, UNLIMITED, 0)).toBe("exhausted");
       const taken = crew.table.filter((value, i) => i % slot === slot - 1 && value !== 0).length;

@@ -1,4 +1,5 @@
 // A crew whose threads are all this one: they do their duties in turn, so that what each does first can be chosen.
+import { AT, type Board } from "../../../../checker/compile/parallel/board.ts";
 import type { Built, Crew, CrewPace, Invitation, Mishap } from "../../../../checker/compile/parallel/crew.ts";
 import { Member } from "../../../../checker/compile/parallel/serve.ts";
 import type { Memory } from "../../../../checker/compile/parallel/window-kernel.ts";
@@ -29,13 +30,18 @@ export class OneThread implements Crew {
   readonly pace: CrewPace;
   /** The index that all share. */
   table: Int32Array = new Int32Array();
+  storedEarly = 0;
   readonly #model: Model;
   readonly #ofMembers: Pace;
+  readonly #share: number;
+  #board: Board | undefined;
   #members: readonly Member[] = [];
   #numbers: number[][] = [];
   #mishaps: Mishap[] = [];
 
-  constructor(model: Model, threads: number, pace = AT_ONCE, ofMembers = PACE) {
+  /** The members survey this share of each window. If they leave a chunk to the search's own thread, it stores chunks early. */
+  constructor(model: Model, threads: number, pace = AT_ONCE, ofMembers = PACE, share = 1) {
+    this.#share = share;
     this.#model = model;
     this.others = threads - 1;
     this.pace = pace;
@@ -50,6 +56,7 @@ export class OneThread implements Crew {
   }
   join(invitation: Invitation): void {
     this.table = invitation.memory.table;
+    this.#board = invitation.board;
     this.#numbers = this.#members.map((member, i) => member.join(invitation, i + 1));
   }
   rehearsed(): readonly (readonly number[])[] {
@@ -60,7 +67,12 @@ export class OneThread implements Crew {
     for (const member of this.#members) member.adopt(memory);
   }
   give(duty: Parameters<Crew["give"]>[0]): void {
+    const { control } = this.#board!;
+    const kept = control[AT.kept];
+    if (duty === "survey") control[AT.kept] = Math.floor(kept * this.#share);
+    else if (duty === "try") this.storedEarly += control[AT.storedEarly] - control[AT.stored];
     for (const member of this.#members) this.#mishaps.push(...member.do(duty));
+    if (control[AT.kept] < kept) [control[AT.cursor], control[AT.kept]] = [control[AT.kept], kept];
   }
   areThrough(): boolean {
     return true;
@@ -69,7 +81,7 @@ export class OneThread implements Crew {
     return this.#members.flatMap((member) => member.sampled);
   }
   again(): OneThread {
-    return new OneThread(this.#model, this.others + 1, this.pace, this.#ofMembers);
+    return new OneThread(this.#model, this.others + 1, this.pace, this.#ofMembers, this.#share);
   }
   mishaps(): readonly Mishap[] {
     return this.#mishaps.splice(0);

@@ -24,22 +24,24 @@ const isInstance = (value: unknown): value is Instance<AnySpec> & { readonly mut
 const modules = await Promise.all(catalogue.map(({ load }) => load()));
 const instances = modules.flatMap((exported) => Object.values(exported).filter(isInstance));
 
-/** How windows fall: as a rule; a state to a chunk; in one chunk that has no room for more than a few candidates. */
-const WAYS: readonly (readonly [threads: number, pace: CrewPace])[] = [
+/** How windows fall: as a rule; a state to a chunk; in one chunk that has no room for more than a few candidates; stored early. */
+const WAYS: readonly (readonly [threads: number, pace: CrewPace, share?: number])[] = [
   [2, AT_ONCE],
   [3, { ...AT_ONCE, statesPerChunk: 1 }],
   [4, { ...AT_ONCE, statesPerChunk: 40, firstWindow: 40, mostCandidates: 9 }],
+  [2, { ...AT_ONCE, statesPerChunk: 2 }, 0.6],
 ];
 
 type Limits = typeof UNLIMITED;
 
 const together = (
   model: ReturnType<typeof modelOf>,
-  [threads, pace]: (typeof WAYS)[number],
+  [threads, pace, share]: (typeof WAYS)[number],
   limits: Limits,
   how?: keyof typeof PACES,
 ) => {
-  const search = compiledSearch(model, PACES[how ?? "as it is"], new OneThread(model, threads, pace, PACES[how ?? "as it is"]));
+  const ofSearch = PACES[how ?? "as it is"];
+  const search = compiledSearch(model, ofSearch, new OneThread(model, threads, pace, ofSearch, share));
   return { ...summaryOf(model, search, ended(search, limits, 0)), used: search.threads?.threads };
 };
 
