@@ -1,6 +1,6 @@
 // What a search and its workers say to each other, beside what lies on the board.
 import type { Invitation } from "../compile/parallel/crew.ts";
-import type { Memory } from "../compile/parallel/window-kernel.ts";
+import type { SentMemory } from "./sent-memory.ts";
 import type { Whereabouts } from "./whereabouts.ts";
 
 /** What a worker is to build. */
@@ -28,5 +28,5 @@ export type FromWorker =
   | { readonly kind: "mishap"; readonly state: number; readonly error: Told };
 
 export type ToWorker =
-  | { readonly kind: "join"; readonly invitation: Invitation }
-  | { readonly kind: "memory"; readonly memory: Memory };
+  | { readonly kind: "join"; readonly invitation: Omit<Invitation, "memory">; readonly memory: SentMemory }
+  | { readonly kind: "memory"; readonly memory: SentMemory };

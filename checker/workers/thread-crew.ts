@@ -18,6 +18,7 @@ import { PATIENCE } from "../run/patience.ts";
 import { madeBy } from "./bootstrap.ts";
 import { needsLoader } from "./import-module.ts";
 import type { FromWorker, Task, ToWorker } from "./messages.ts";
+import { toSend } from "./sent-memory.ts";
 
 interface Member {
   readonly worker: Worker;
@@ -97,9 +98,9 @@ export class ThreadCrew implements Crew {
     return built.every((one) => one !== undefined) ? built : undefined;
   }
 
-  join(invitation: Invitation): void {
+  join({ memory, ...invitation }: Invitation): void {
     this.#board = invitation.board;
-    this.#say({ kind: "join", invitation });
+    this.#say({ kind: "join", invitation, memory: toSend(memory) });
   }
 
   rehearsed(): readonly (readonly number[])[] | undefined {
@@ -110,7 +111,7 @@ export class ThreadCrew implements Crew {
   }
 
   renew(memory: Memory): void {
-    this.#say({ kind: "memory", memory });
+    this.#say({ kind: "memory", memory: toSend(memory) });
     this.#board!.control[AT.memory]++;
   }
 

@@ -8,6 +8,7 @@ import { PACE } from "../compile/search/pace.ts";
 import { modelOf } from "../model/model-of.ts";
 import { NeverCameBack, patiently, Suspended } from "../run/patience.ts";
 import type { FromWorker, Task, Told, ToWorker } from "./messages.ts";
+import { received } from "./sent-memory.ts";
 import { instanceAt } from "./whereabouts.ts";
 
 const { task, port } = workerData as { readonly task: Task; readonly port: MessagePort };
@@ -26,8 +27,8 @@ const build = async ({ where, properties, symmetry }: Task): Promise<Member | un
 /** What was sent before a duty was given out is there, or on its way. */
 const nextMemory = (): Memory => {
   for (;;) {
-    const received = receiveMessageOnPort(port)?.message as ToWorker | undefined;
-    if (received?.kind === "memory") return received.memory;
+    const heard = receiveMessageOnPort(port)?.message as ToWorker | undefined;
+    if (heard?.kind === "memory") return received(heard.memory);
   }
 };
 
@@ -56,8 +57,8 @@ const staying = setInterval(() => {}, 2 ** 30);
 const member = await build(task);
 clearInterval(staying);
 if (member !== undefined) {
-  port.once("message", (received: ToWorker) => {
-    if (received.kind === "join") takePart(member, received.invitation);
+  port.once("message", (heard: ToWorker) => {
+    if (heard.kind === "join") takePart(member, { ...heard.invitation, memory: received(heard.memory) });
     port.close();
   });
   say({ kind: "built", fingerprint: member.fingerprint });
