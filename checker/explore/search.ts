@@ -56,11 +56,11 @@ export type LabelOf = (action: number, args: Arguments) => number;
  */
 export interface Search {
   readonly engine: "compiled" | "reference";
-  /** Goes on for about so many milliseconds; at most `states` are stored. */
+  /** Goes on for about so many milliseconds; at most `states` are stored. After "broken" it must be resumed. */
   advance(
     milliseconds: number,
     limits: { readonly states: number; readonly bytes: number },
-  ): "more" | "exhausted" | "violated" | "states" | "memory";
+  ): "more" | "exhausted" | "violated" | "states" | "memory" | "broken";
   /** After a violation: goes on with the next depth, until another property is violated. */
   goOn(): void;
   readonly states: number;

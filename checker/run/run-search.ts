@@ -40,6 +40,8 @@ export const runSearch = async (
       const came = patiently(() => search.advance(slice, limits), patience);
       spent += performance.now() - start;
       if (came === "violated" && keepGoing) search.goOn();
+      // To store many millions of states again takes longer than a slice may.
+      else if (came === "broken") search.resume();
       else if (came !== "more") return ended(came);
     } catch (thrown) {
       if (thrown instanceof Suspended) {

@@ -145,10 +145,7 @@ class CompiledSearch implements Search {
         this.#together?.attend(performance.now() - began, limits.bytes - this.bytes, this.#areWitnessed);
       return "more";
     } catch (error) {
-      if (error instanceof CrewStuck) {
-        this.resume();
-        return "more";
-      }
+      if (error instanceof CrewStuck) return "broken";
       forget();
       throw error instanceof CrewLost ? error : this.#blamed(error);
     }

@@ -1,5 +1,5 @@
 // A recipe or a property that goes round for ever holds the thread.
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { compiledSearch } from "../../../checker/compile/search/compiled-search.ts";
 import type { Search } from "../../../checker/explore/search.ts";
 import type { Model } from "../../../checker/model/model.ts";
@@ -111,6 +111,18 @@ test.each(engines)("a process that was suspended goes on: by the %s engine", asy
   };
   expect(await found(["guard 0", "invariant 7", "effect 5"])).toEqual(await found([]));
   expect(await found([])).toMatchObject({ ending: "exhausted", states: 100, generated: 181 });
+});
+
+test("a broken search may take longer to resume than a slice may", async () => {
+  const search = compiledSearch(modelOf(counting("nowhere")));
+  const resume = search.resume.bind(search);
+  vi.spyOn(search, "advance").mockReturnValueOnce("broken");
+  const resumed = vi.spyOn(search, "resume").mockImplementation(() => {
+    for (const until = performance.now() + 1.5 * PATIENCE; performance.now() < until; );
+    resume();
+  });
+  expect((await runSearch(search, {}, PATIENCE)).ending).toBe("exhausted");
+  expect(resumed).toHaveBeenCalledOnce();
 });
 
 test("random runs say so, too", async () => {

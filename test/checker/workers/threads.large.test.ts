@@ -6,6 +6,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check.ts";
 import type { CrewPace } from "../../../checker/compile/parallel/crew.ts";
 import { compiledSearch } from "../../../checker/compile/search/compiled-search.ts";
+import type { Search } from "../../../checker/explore/search.ts";
 import { modelOf } from "../../../checker/model/model-of.ts";
 import { ThreadCrew } from "../../../checker/workers/thread-crew.ts";
 import { whereaboutsOf } from "../../../checker/workers/whereabouts.ts";
@@ -75,6 +76,13 @@ class Awaited extends ThreadCrew {
   }
 }
 
+const advanced = (search: Search, milliseconds: number, limits: typeof UNLIMITED) => {
+  const came = search.advance(milliseconds, limits);
+  if (came !== "broken") return came;
+  search.resume();
+  return "more";
+};
+
 /** The search waits for the threads when it has just begun. */
 const searched = async (one: Instance<AnySpec>, threads: number, options: Options = {}) => {
   const { limits = UNLIMITED, properties } = options;
@@ -88,7 +96,7 @@ const searched = async (one: Instance<AnySpec>, threads: number, options: Option
     if (came === "more") came = search.advance(0, limits);
     if (search.threads?.alone?.why !== "unbuilt") await until(() => crew.rehearsed() !== undefined);
     while (came === "more") {
-      came = search.advance(1, limits);
+      came = advanced(search, 1, limits);
       await pause();
     }
   } catch (error) {
@@ -148,7 +156,7 @@ describe("threads that fail", () => {
     try {
       let came = "more";
       while (came === "more") {
-        came = search.advance(0, UNLIMITED);
+        came = advanced(search, 0, UNLIMITED);
         await until(() => crews.at(-1)!.isReady);
       }
       expect([came, search.states, search.threads]).toEqual(["exhausted", 5 ** 6, { threads: 2 }]);
