@@ -6,7 +6,7 @@ import type { Frames } from "../recall/frames.ts";
 import type { Meter } from "../recall/meter.ts";
 import { grownCapacity } from "../store/arena-source.ts";
 import { CompressedArena } from "../store/compressed-arena.ts";
-import { alignedIntegers, growingIntegers, integers, lengthened } from "../words/arrays.ts";
+import { growingIntegers, integers, lengthened } from "../words/arrays.ts";
 import type { Layout } from "../words/layout.ts";
 import type { Batches } from "./batch-source.ts";
 import { bindingsOf } from "./bindings.ts";
@@ -92,9 +92,8 @@ export const kernelOf = (
   equivariance?: Equivariance,
 ): Kernel => {
   const { bindings: named, framed } = bindingsOf(model, layout, listener, equivariance);
-  const space = (length: number) => alignedIntegers(length, table.isShared ?? false);
-  const arenaSpace = table.isShared ? growingIntegers : integers;
-  const bindings = { ...named, canonical: table.canonical, space, arenaSpace, lengthened, grownCapacity, CompressedArena };
+  const space = table.isShared ? growingIntegers : integers;
+  const bindings = { ...named, canonical: table.canonical, space, lengthened, grownCapacity, CompressedArena };
   return new Function(...Object.keys(bindings), kernelSource(model, layout, framed, table))(
     ...Object.values(bindings),
   ) as Kernel;

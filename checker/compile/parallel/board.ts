@@ -36,6 +36,8 @@ export const AT = {
   early: 15,
   storedEarly: 16,
   mostEarly: 17,
+  /** The length of a region before the index grew. That of the whole may not fit here. */
+  formerRegion: 18,
 } as const;
 
 /** Numbers of a row in `chunks`: where its candidates begin and end, where its new states are stored, and the window that surveyed it. */

@@ -12,7 +12,7 @@ interface Ways {
   readonly clear: (slot: string) => string;
   /** Finds the `slot` of the state that is stored at `index`, lies at `A[a..]`, and has the hash `h`. */
   readonly locate: string;
-  /** Puts what is stored into the index, which is empty: this thread's part. */
+  /** Does this thread's part in rebuilding the index, which had the length `former`. */
   readonly fill: string;
   /** Functions that only these statements call. */
   readonly declared?: string;
@@ -42,13 +42,8 @@ const inlined = (words: number): Ways => {
     locate: `
     let slot = ${home}, passed = 0;
     while (T[slot + ${last}] !== (A[a + ${last}] | 0x80000000)${words === 2 ? " || T[slot] !== A[a]" : ""}) slot = ${nextSource(words)};`,
-    // A part of the former index goes into regions that no other part does: into each that lies so many parts behind the last.
-    fill: `const parts = Math.max(1, ${REGIONS} * former.length / T.length), part = (former.length / parts) | 0;
-      for (let i = 0; i < parts; i++) {
-        if (Math.floor(i * threads / parts) !== thread) continue;
-        for (let region = i; region < ${REGIONS}; region += parts) takeRegion(region);
-        refill(former, i * part, (i + 1) * part);
-      }`,
+    fill: `const size = former / ${REGIONS};
+      for (let region = 0; region < ${REGIONS}; region++) if ((regions >>> region) & 1) split(region * size, (region + 1) * size, former);`,
   };
 };
 
@@ -73,7 +68,8 @@ const indexed = (words: number): Ways => {
     settle: (slot, index) => `T[${slot}] = (T[${slot}] & ~mask) | (${index} + 1);`,
     clear: (slot) => `T[${slot}] = 0;`,
     locate: `let slot = h & mask, passed = 0; while ((T[slot] & mask) !== index + 1) slot = ${next};`,
-    fill: `for (let region = 0; region < ${REGIONS}; region++) if ((regions >>> region) & 1) takeRegion(region);
+    fill: `const size = T.length / ${REGIONS};
+      for (let region = 0; region < ${REGIONS}; region++) if ((regions >>> region) & 1) T.fill(0, region * size, (region + 1) * size);
       makeRoom(H.length);
       for (let first = 0; first < count; first += H.length) {
         const states = Math.min(H.length, count - first);
@@ -106,7 +102,6 @@ export const claimSource = (words: number, { claim, declared = "" }: Ways): stri
   let own = new Int32Array(0), ownHashes = new Int32Array(0);
   ${declared}
   function same(X, x, Y, y) { for (let i = 0; i < ${words}; i++) if (X[x + i] !== Y[y + i]) return false; return true; }
-  function takeRegion(region) { const size = T.length / ${REGIONS}; takePages(region * size, (region + 1) * size); }
   function makeRoom(candidates) {
     if (own.length < candidates) { own = new Int32Array(2 * candidates); ownHashes = new Int32Array(2 * candidates); }
   }

@@ -50,7 +50,7 @@ export class Part {
     if (duty === "survey") this.#survey();
     else if (duty === "try") this.#try();
     else if (duty === "claim") this.#claim();
-    else if (duty === "fill") this.#window.fill();
+    else if (duty === "fill") this.#window.fill(control[AT.formerRegion] * REGIONS);
     else if (duty === "settle") this.#settle();
     this.#noteFlags();
   }

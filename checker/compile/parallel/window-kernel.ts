@@ -51,10 +51,10 @@ export interface WindowKernel {
   needsArena(stored: number): boolean;
   needsTable(stored: number): boolean;
   widerArena(stored: number): void;
-  /** Makes the index larger, and empty. */
+  /** Makes the index larger. It is of no use until it is filled. */
   widerTable(): void;
-  /** Puts all that is stored into the empty index: this thread's share of it. */
-  fill(): void;
+  /** Does this thread's share in rebuilding the index, which had this length before. */
+  fill(former: number): void;
   /** Takes all steps from a state and lets them go: a number that tells one way of taking them from another. */
   tried(state: number): number;
   /** The same, with its steps recorded. */

@@ -22,12 +22,10 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
   const ways = waysOf(layout, isIndexed);
   const perSlot = isInlined(layout, isIndexed) ? words : 1;
   return `
-  let CW = space(0), CH = space(0), CP = space(0), won = space(0), slots = space(0), wonBefore = space(0);
+  let CW = new Int32Array(0), CH = CW, CP = CW, won = CW, slots = CW, wonBefore = CW;
   let thread = 0, threads = 1, regions = 0;
   /** Where this thread's list of what it won begins, and how long it is. */
   let list = 0, claimed = 0;
-  /** The index that was before, while the one at hand is still to be filled. */
-  let former;
   /** Of a chunk's candidates, the slots of those that are new. */
   let settling = new Int32Array(1024);
   ${claimSource(words, ways)}
@@ -66,7 +64,6 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
   const window = {
     get memory() { return { arena: A, parents: P, table: T }; },
     adopt({ arena, parents, table }) {
-      former = table === T ? undefined : T;
       A = arena; P = parents; T = table;
       capacity = P.length;
       mask = T.length / ${perSlot} - 1;
@@ -161,11 +158,10 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     },
     needsArena(stored) { return stored > capacity; },
     needsTable(stored) { return stored > mostInTable; },
-    widerTable() { former ??= T; widen(); newTable(); },
+    widerTable: widen,
     widerArena(stored) { while (stored > capacity) growArena(); },
-    fill() {
+    fill(former) {
       ${ways.fill}
-      former = undefined;
     },
     tried(state) {
       head = state;

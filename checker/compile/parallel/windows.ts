@@ -6,6 +6,7 @@
 
 import type { Stepper } from "../search/stepper.ts";
 import { grownCapacity } from "../store/arena-source.ts";
+import { REGIONS } from "../store/table-source.ts";
 import { anotherModel } from "./another-model.ts";
 import { AT, type Board, CHUNK, type Duty, TRIED, wonIn } from "./board.ts";
 import { clearCounts, countsOf, uncounted } from "./counts.ts";
@@ -177,6 +178,7 @@ export class Windows {
     for (const expected of [stored, stored + candidates]) {
       const kept = this.#hasTable(expected, room) ? surveyed : early;
       control[AT.crowded] = 0;
+      control[AT.formerRegion] = this.#memory.table.length / REGIONS;
       if (this.#memory.table !== this.#window.memory.table) yield* this.#all("fill", kept);
       yield* this.#all("claim", kept);
       if (control[AT.crowded] === 0) return;

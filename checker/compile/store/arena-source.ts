@@ -20,7 +20,7 @@ export interface ArenaSource {
 
 export const plainArena = (words: number): ArenaSource => ({
   declared: `
-  let capacity = 1 << 10, A = arenaSpace(capacity * ${words}), P = arenaSpace(capacity);
+  let capacity = 1 << 10, A = space(capacity * ${words}), P = space(capacity);
   function load(index) { const o = index * ${words}; ${copySource(words, "W", "0", "A", "o")} }
   function loadBefore(index) { const o = index * ${words}; ${copySource(words, "BEFORE", "0", "A", "o")} }
   function parentOf(index) { return P[index]; }

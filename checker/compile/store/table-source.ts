@@ -19,6 +19,8 @@ const FULL_COMPRESSED = 0.85;
 
 /** Integers in the smallest pages that memory is given in. */
 const PAGE = 1024;
+/** Integers of the index that are moved together when it grows. They fit the cache. */
+const BLOCK = 4 * PAGE;
 
 /** Puts a successor among those to be inserted: the words given, or else those of the state at hand. */
 const stageSource = (words: number, isSymmetric: boolean): string => {
@@ -97,22 +99,39 @@ const inlinedSource = (words: number, arena: ArenaSource): string => {
   };
   return `
   ${insertSource(words, insertion, arena)}
-  function newTable() { T = space((mask + 1) * ${words}); }
-  function fillTable() {
-    const former = T;
-    newTable();
-    takePages(0, T.length);
-    refill(former, 0, former.length);
+  function fillTable(former) { split(0, former, former); }
+  /**
+   * Spreads a part of an index that had the former length over the one at hand, block by block. A state leaves the block of its
+   * home only when that is full, so blocks that are not can be moved one by one.
+   */
+  function split(from, to, former) {
+    let size = Math.min(${BLOCK}, to - from);
+    while (size < to - from && hasFullBlock(from, to, size)) size *= 2;
+    const block = new Int32Array(size);
+    for (let at = from; at < to; at += size) {
+      takeOut(T, at, block);
+      // A page that is read before it is written is given twice, which other threads have to be told.
+      for (let twin = at + former; twin < T.length; twin += former) for (let i = 0; i < size; i += ${PAGE}) T[twin + i] = 0;
+      refill(block, T, mask);
+    }
   }
-  /** Puts what lies between two slots of the index that was before into the one at hand: in order of hashes, and so side by side. */
-  function refill(former, from, to) {
-    for (let a = from; a < to; a += ${words}) {
-      const marked = former[a + ${last}];
+  function hasFullBlock(from, to, size) {
+    for (let at = from; at < to; at += size) {
+      let i = ${last};
+      while (i < size && T[at + i] !== 0) i += ${words};
+      if (i >= size) return true;
+    }
+    return false;
+  }
+  function takeOut(T, at, block) { for (let i = 0; i < block.length; i++) { block[i] = T[at + i]; T[at + i] = 0; } }
+  function refill(block, T, mask) {
+    for (let a = 0; a < block.length; a += ${words}) {
+      const marked = block[a + ${last}];
       if (marked === 0) continue;
-      ${hashSource(words, (i) => (Number(i) === last ? "(marked & 0x7fffffff)" : `former[a + ${i}]`))}
+      ${hashSource(words, (i) => (Number(i) === last ? "(marked & 0x7fffffff)" : `block[a + ${i}]`))}
       let slot = ${slotOf}, passed = 0;
       while (T[slot + ${last}] !== 0) slot = ${next};
-      ${words === 2 ? "T[slot] = former[a];" : ""} T[slot + ${last}] = marked;
+      ${words === 2 ? "T[slot] = block[a];" : ""} T[slot + ${last}] = marked;
     }
   }`;
 };
@@ -146,10 +165,8 @@ const indexedSource = (words: number, arena: ArenaSource): string => {
   };
   return `
   ${insertSource(words, insertion, arena)}
-  function newTable() { T = space(mask + 1); }
   function fillTable() {
-    newTable();
-    takePages(0, T.length);
+    T.fill(0);
     const hashes = new Int32Array(256);
     for (let first = 0; first < count; first += hashes.length) refill(T, hashes, first, Math.min(hashes.length, count - first));
   }
@@ -200,14 +217,14 @@ export const tableSource = (
   ${familiarSource(wordParameters(words), siftedFrom)}
   ${stageSource(words, isSymmetric)}
   ${inlined ? inlinedSource(words, arena) : indexedSource(words, arena)}
+  /** In place: an index that is replaced would take up memory until V8 collects it, which may be never. */
   function widen() {
     bits += bits < ${SMALL_BITS} ? 2 : 1;
     mask = (1 << bits) - 1;
     mostInTable = Math.floor(mask * ${full});
+    T = lengthened(T, (mask + 1) * ${inlined ? words : 1});
   }
-  function growTable() { widen(); fillTable(); }
-  /** Writes to each page of a new index once: a page that is read first is given twice, which other threads have to be told. */
-  function takePages(from, to) { for (let i = from; i < to; i += ${PAGE}) T[i] = 0; }
+  function growTable() { const former = T.length; widen(); fillTable(former); }
   function bytes(stored = count) { return arenaBytes() + (T.length + B.length + H.length + O.length + M.length) * 4 + familiarBytes(stored); }
   /** What the next growth would bring. One batch can fill the arena. */
   function bytesGrown() {

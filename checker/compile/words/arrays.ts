@@ -6,19 +6,11 @@ const MOST_BYTES = 2 ** 32;
 /** More integers than this are worth reserving room for, even for one thread: to copy them would hold them twice. */
 const MANY = 2 ** 16;
 
-/** The usual allocators put so many bytes before a large block, at the start of a page. */
-const HEADER = 16;
-const LINE = 64;
-
 /** Of one thread. */
 export const integers = (length: number): Int32Array => new Int32Array(length);
 
 /** Of several. */
 export const sharedIntegers = (length: number): Int32Array => new Int32Array(new SharedArrayBuffer(length * 4));
-
-/** They probably begin at a line of the cache. A program cannot see addresses, and a wrong guess costs only speed. */
-export const alignedIntegers = (length: number, isShared: boolean): Int32Array =>
-  new Int32Array(new (isShared ? SharedArrayBuffer : ArrayBuffer)(length * 4 + LINE), LINE - HEADER, length);
 
 /** To be lengthened in place. The buffer is a shared one, since V8 is slow to read any other that can grow. */
 export const growingIntegers = (length: number): Int32Array => new Int32Array(growing(length * 4), 0, length);
