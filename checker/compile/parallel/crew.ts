@@ -109,8 +109,8 @@ export const CREW_PACE: CrewPace = {
   leastWindow: 2_048,
   statesPerChunk: 256,
   firstWindow: 8_192,
-  shortWindow: 40,
-  longWindow: 130,
+  shortWindow: 150,
+  longWindow: 400,
   practiceMilliseconds: 100,
   mostCandidates: 2 ** 19,
 };

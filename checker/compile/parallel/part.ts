@@ -5,8 +5,12 @@ import { REGIONS } from "../store/table-source.ts";
 import { AT, type Board, CHUNK, type Duty, TRIED } from "./board.ts";
 import { clearCounts, countsOf } from "./counts.ts";
 import { rehearsed } from "./rehearsal.ts";
+import { Ring } from "./ring.ts";
 import type { Watch } from "./watch.ts";
 import type { WindowKernel } from "./window-kernel.ts";
+
+/** Chunks that a thread takes at once, at most. */
+const LONGEST_RUN = 128;
 
 /** The regions of the index that are a thread's, as bits. */
 const regionsOf = (thread: number, threads: number): number => {
@@ -22,9 +26,7 @@ export class Part {
   readonly #board: Board;
   readonly #thread: number;
   readonly #watch: Watch;
-  /** Where this thread's next candidate goes, and where its room ends. */
-  #next = 0;
-  #end = 0;
+  readonly #ring: Ring;
   /** The chunks that it has taken and not begun. */
   #chunk = 0;
   #runEnd = 0;
@@ -35,33 +37,40 @@ export class Part {
     this.#board = board;
     this.#thread = thread;
     this.#watch = watch;
-    const { threads } = board.extent;
+    const { threads, candidates } = board.extent;
+    this.#ring = new Ring(thread * candidates, candidates);
     this.#window.shares(board.candidates, { thread, threads, regions: regionsOf(thread, threads) });
   }
 
-  /** Does its share of what all do. */
-  do(duty: Duty): void {
+  /** Does its share of what all do. A survey pauses at that time, and gives false: `resume` goes on with it. */
+  do(duty: Duty, until = Number.POSITIVE_INFINITY): boolean {
+    this.#chunk = this.#runEnd = 0;
+    this.#ring.clear();
+    return this.resume(duty, until);
+  }
+
+  resume(duty: Duty, until: number): boolean {
     const { control, witnessed } = this.#board;
     this.#window.stand(control[AT.storedEarly], control[AT.from]);
     this.#stepper.listenTo(this.#watch.listener);
     // A witness that this thread saw in a chunk that was undone is looked for again.
     this.#window.sees(witnessed);
-    this.#chunk = this.#runEnd = 0;
-    if (duty === "survey") this.#survey();
-    else if (duty === "try") this.#try();
+    if (duty === "survey" && !this.#survey(until)) return false;
+    if (duty === "try") this.#try();
     else if (duty === "claim") this.#claim();
     else if (duty === "fill") this.#window.fill(control[AT.formerRegion] * REGIONS);
     else if (duty === "settle") this.#settle();
     this.#noteFlags();
+    return true;
   }
 
   /** Takes chunk after chunk, until none is left or one before it has turned out unusual. */
-  #taken(mostAtOnce = Number.POSITIVE_INFINITY): number {
+  #taken(): number {
     const { control, extent } = this.#board;
     if (this.#chunk === this.#runEnd) {
       // Neighbours have successors in common, which a thread's filter drops. Runs get shorter, so that all threads end together.
       const left = control[AT.kept] - Atomics.load(control, AT.cursor);
-      const run = Math.max(1, Math.min(mostAtOnce, Math.floor(left / (2 * extent.threads))));
+      const run = Math.max(1, Math.min(LONGEST_RUN, Math.floor(left / (2 * extent.threads))));
       this.#chunk = Atomics.add(control, AT.cursor, run);
       this.#runEnd = this.#chunk + run;
     }
@@ -81,35 +90,40 @@ export class Part {
       Atomics.compareExchange(control, AT.unusual, least, chunk);
   }
 
-  #survey(): void {
-    const { control, chunks, extent } = this.#board;
+  /** Whether it is through before that time. */
+  #survey(until: number): boolean {
+    const { control } = this.#board;
     this.#window.remembers(control[AT.window], control[AT.since]);
-    this.#next = this.#thread * extent.candidates;
-    this.#end = this.#next + extent.candidates;
-    for (let chunk = this.#nextToSurvey(); chunk >= 0; chunk = this.#nextToSurvey()) {
-      const from = control[AT.from] + chunk * extent.statesPerChunk;
-      const last = this.#lastOf(chunk);
-      const begin = this.#next;
-      const isUnusual = this.#watch.during(() => {
-        this.#next = this.#stepper.survey(from, last + 1, begin, this.#end);
-      }, last);
-      this.#moveCounts(chunk);
-      if (isUnusual || this.#next < 0) {
-        this.#next = begin;
-        this.#unusual(chunk);
-        return;
-      }
-      chunks[chunk * CHUNK.numbers + CHUNK.end] = this.#next;
-      chunks[chunk * CHUNK.numbers + CHUNK.begin] = begin;
-      Atomics.store(chunks, chunk * CHUNK.numbers + CHUNK.window, control[AT.window]);
-    }
+    do {
+      // The first thread stores between its runs, not within them: storing pushes the memos and the filter out of the cache.
+      const mayStore = this.#thread === 0 && this.#chunk === this.#runEnd && control[AT.mostEarly] > 0;
+      if (mayStore && this.#storedNext()) continue;
+      const chunk = this.#taken();
+      if (chunk < 0 || !this.#surveyed(chunk)) return true;
+    } while (performance.now() < until);
+    return false;
   }
 
-  /** The first thread surveys only when it has nothing to store, and takes one chunk at a time, since storing waits for it. */
-  #nextToSurvey(): number {
-    if (this.#thread > 0 || this.#board.control[AT.mostEarly] === 0) return this.#taken();
-    while (this.#storedNext());
-    return this.#taken(1);
+  /** False if the chunk is unusual. */
+  #surveyed(chunk: number): boolean {
+    const { control, chunks, extent } = this.#board;
+    const from = control[AT.from] + chunk * extent.statesPerChunk;
+    const last = this.#lastOf(chunk);
+    const [begin, limit] = this.#ring.free(Atomics.load(control, AT.early));
+    let end = -1;
+    const isUnusual = this.#watch.during(() => {
+      end = this.#stepper.survey(from, last + 1, begin, limit);
+    }, last);
+    this.#moveCounts(chunk);
+    if (isUnusual || end < 0) {
+      this.#unusual(chunk);
+      return false;
+    }
+    this.#ring.hold(chunk, begin, end);
+    chunks[chunk * CHUNK.numbers + CHUNK.end] = end;
+    chunks[chunk * CHUNK.numbers + CHUNK.begin] = begin;
+    Atomics.store(chunks, chunk * CHUNK.numbers + CHUNK.window, control[AT.window]);
+    return true;
   }
 
   /** Stores the next chunk if it is surveyed, and the other threads still have some to take. */
@@ -131,7 +145,7 @@ export class Part {
       control[AT.mostEarly] = 0;
       return false;
     }
-    control[AT.early]++;
+    Atomics.add(control, AT.early, 1);
     control[AT.storedEarly] = this.#stepper.kernel.count;
     return true;
   }

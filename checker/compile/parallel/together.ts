@@ -14,7 +14,7 @@ import { Windows } from "./windows.ts";
 
 /** States that all threads expand before they search together: what comes of it must be the same. */
 const REHEARSED = 64;
-const MOST_CHUNKS = 512;
+const MOST_CHUNKS = 2_048;
 const SHORT_SLICE = 10;
 
 type Stage = "unmade" | "made" | "joined" | "together" | "alone";

@@ -51,6 +51,8 @@ export interface WindowKernel {
   needsArena(stored: number): boolean;
   needsTable(stored: number): boolean;
   widerArena(stored: number): void;
+  /** The bytes that a larger index would add. */
+  tableGrowth(): number;
   /** Makes the index larger. It is of no use until it is filled. */
   widerTable(): void;
   /** Does this thread's share in rebuilding the index, which had this length before. */

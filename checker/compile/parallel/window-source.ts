@@ -41,14 +41,10 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     return at;
   }
   function collectBatch(X, parents, n, head, CW, CH, CP, at) {
-    for (let j = 0; j < n; j++, at++) {
-      const x = j * ${words}, c = at * ${words};
-      ${hashSource(words, (i) => `X[x + ${i}]`)}
-      ${copySource(words, "CW", "c", "X", "x")}
-      CH[at] = h;
-      CP[at] = head + parents[j];
-    }
-    return at;
+    CW.set(X.subarray(0, n * ${words}), at * ${words});
+    hashAll(X, 0, n, CH.subarray(at, at + n));
+    for (let j = 0; j < n; j++) CP[at + j] = head + parents[j];
+    return at + n;
   }
   /** Where in the lists lies what a thread has won in this chunk. */
   function wonFrom(chunk, t) { return (t * (won.length / threads) + wonBefore[chunk * threads + t]) | 0; }
@@ -103,7 +99,8 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
       try { return window.tried(state); } finally { recording = false; }
     },
     store(from, to, mostStored) {
-      if (count + to - from > Math.min(mostStored, capacity, mostInTable)) return false;
+      if (count + to - from > Math.min(mostStored, mostInTable)) return false;
+      window.widerArena(count + to - from);
       const before = count;
       for (let first = from; first < to; first += batch) {
         const n = Math.min(batch, to - first), hashes = CH.subarray(first, first + n);
@@ -158,6 +155,7 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     },
     needsArena(stored) { return stored > capacity; },
     needsTable(stored) { return stored > mostInTable; },
+    tableGrowth() { return (grownTable() - T.length) * 4; },
     widerTable: widen,
     widerArena(stored) { while (stored > capacity) growArena(); },
     fill(former) {

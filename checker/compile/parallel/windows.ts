@@ -119,12 +119,15 @@ export class Windows {
     yield* this.#all("settle", settled);
     this.#commit(this.#clear(Math.min(settled, control[AT.unusual]), settled), from, to);
     this.#resize(performance.now() - began, kernel.head - from, to - from);
+    Object.assign(control, { [AT.from]: kernel.head, [AT.stored]: kernel.count, [AT.storedEarly]: kernel.count });
+    yield* this.#grow(kernel.count, room);
   }
 
-  /** How many states there may be through chunks that are stored early. No table grows for them. */
+  /** How many states there may be through chunks that are stored early. The arena may grow once for them; the index does not. */
   #mostEarly(room: Room): number {
-    const most = Math.min(room.states, this.#window.memory.parents.length);
-    return this.#bytesFor(most) <= room.bytes() ? most : 0;
+    const capacity = this.#window.memory.parents.length;
+    const fitting = [grownCapacity(capacity), capacity].find((states) => this.#bytesFor(states) <= room.bytes());
+    return Math.min(room.states, fitting ?? 0);
   }
 
   /** Has all threads take the same steps: what comes of them must be the same. */
@@ -144,20 +147,21 @@ export class Windows {
     control[AT.cursor] = control[AT.early];
     this.#renew();
     this.#crew.give(duty);
-    this.#own(duty);
+    for (let isThrough = this.#own(duty, "do"); !isThrough; isThrough = this.#own(duty, "resume")) yield;
     while (!this.#crew.areThrough(this.#until)) yield;
   }
 
   /** The search may be asked, or ended, before the window is through: what it tells is as it was before. */
-  #own(duty: Duty): void {
+  #own(duty: Duty, how: "do" | "resume"): boolean {
     const { control } = this.#board;
     const { kernel } = this.#stepper;
-    uncounted(kernel, () => {
+    const isThrough = uncounted(kernel, () => {
       if (duty === "survey") clearCounts(kernel);
-      this.#part.do(duty);
+      return this.#part[how](duty, this.#until);
     });
     this.#window.stand(control[AT.stored], control[AT.from]);
     this.#restore();
+    return isThrough;
   }
 
   #renew(): void {
@@ -176,10 +180,8 @@ export class Windows {
     for (let row = early * CHUNK.numbers; row < surveyed * CHUNK.numbers; row += CHUNK.numbers)
       candidates += chunks[row + CHUNK.end] - chunks[row + CHUNK.begin];
     for (const expected of [stored, stored + candidates]) {
-      const kept = this.#hasTable(expected, room) ? surveyed : early;
+      const kept = (yield* this.#grow(expected, room)) ? surveyed : early;
       control[AT.crowded] = 0;
-      control[AT.formerRegion] = this.#memory.table.length / REGIONS;
-      if (this.#memory.table !== this.#window.memory.table) yield* this.#all("fill", kept);
       yield* this.#all("claim", kept);
       if (control[AT.crowded] === 0) return;
       this.#clear(early, kept);
@@ -187,13 +189,14 @@ export class Windows {
     control[AT.kept] = early;
   }
 
-  /** Makes the index large enough for so many states, unless it would take more room than there is. */
-  #hasTable(states: number, room: Room): boolean {
-    while (this.#window.needsTable(states)) {
-      if (this.#stepper.kernel.bytes(states) + this.#window.memory.table.length * 12 > room.bytes()) return false;
+  /** Makes the index large enough for so many states; false if that would take more room than there is. */
+  *#grow(states: number, room: Room): Generator<void, boolean> {
+    const former = this.#window.memory.table;
+    while (this.#window.needsTable(states) && this.#stepper.kernel.bytes(states) + this.#window.tableGrowth() <= room.bytes())
       this.#window.widerTable();
-    }
-    return true;
+    this.#board.control[AT.formerRegion] = former.length / REGIONS;
+    if (former !== this.#window.memory.table) yield* this.#all("fill", 0);
+    return !this.#window.needsTable(states);
   }
 
   /** Says where the new states of each chunk are stored. How many chunks fit. */

@@ -224,12 +224,13 @@ export const tableSource = (
     mostInTable = Math.floor(mask * ${full});
     T = lengthened(T, (mask + 1) * ${inlined ? words : 1});
   }
+  function grownTable() { return T.length * (bits < ${SMALL_BITS} ? 4 : 2); }
   function growTable() { const former = T.length; widen(); fillTable(former); }
   function bytes(stored = count) { return arenaBytes() + (T.length + B.length + H.length + O.length + M.length) * 4 + familiarBytes(stored); }
   /** What the next growth would bring. One batch can fill the arena. */
   function bytesGrown() {
     const arena = arenaBytes() * (count + batch > capacity ? grownCapacity(capacity) / capacity : 1);
-    const table = count + batch > mostInTable ? T.length * (bits < ${SMALL_BITS} ? 4 : 2) : T.length;
+    const table = count + batch > mostInTable ? grownTable() : T.length;
     return arena + (table + B.length + H.length + O.length + M.length) * 4 + familiarBytes(capacity);
   }
 `;
