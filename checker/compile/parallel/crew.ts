@@ -90,11 +90,11 @@ export interface CrewPace {
   readonly statesPerChunk: number;
   /** States of the first window, or fewer where they would take too long. */
   readonly firstWindow: number;
-  /** Windows take between so many milliseconds: much longer than threads need to find together, and not so long that one waits for them. */
+  /** Windows take between so many milliseconds: much longer than threads need to find together, and not so long that progress seems to stall. */
   readonly shortWindow: number;
   readonly longWindow: number;
   readonly practiceMilliseconds: number;
-  /** At most so many candidates of a window for each thread; fewer where states are wide. */
+  /** At most so many candidates of each thread wait to be stored; fewer where states are wide. */
   readonly mostCandidates: number;
 }
 export const CREW_PACE: CrewPace = {

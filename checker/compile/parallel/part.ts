@@ -9,7 +9,7 @@ import { Ring } from "./ring.ts";
 import type { Watch } from "./watch.ts";
 import type { WindowKernel } from "./window-kernel.ts";
 
-/** Chunks that a thread takes at once, at most. */
+/** Chunks that a thread takes at once, at most. What is surveyed behind a run cannot be stored before the run is. */
 const LONGEST_RUN = 128;
 
 /** The regions of the index that are a thread's, as bits. */

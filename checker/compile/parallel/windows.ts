@@ -119,6 +119,7 @@ export class Windows {
     yield* this.#all("settle", settled);
     this.#commit(this.#clear(Math.min(settled, control[AT.unusual]), settled), from, to);
     this.#resize(performance.now() - began, kernel.head - from, to - from);
+    // Now, so that the next window can store early.
     Object.assign(control, { [AT.from]: kernel.head, [AT.stored]: kernel.count, [AT.storedEarly]: kernel.count });
     yield* this.#grow(kernel.count, room);
   }
@@ -151,7 +152,7 @@ export class Windows {
     while (!this.#crew.areThrough(this.#until)) yield;
   }
 
-  /** The search may be asked, or ended, before the window is through: what it tells is as it was before. */
+  /** Whether its share is done. The search may be asked, or ended, before the window is through: what it tells is as it was before. */
   #own(duty: Duty, how: "do" | "resume"): boolean {
     const { control } = this.#board;
     const { kernel } = this.#stepper;

@@ -39,8 +39,8 @@ const until = async (isSo: () => boolean) => {
   while (!isSo()) await pause();
 };
 
-const crewOf = (one: Instance<AnySpec>, threads: number, { properties, patience }: Options) =>
-  new ThreadCrew(threads - 1, { where: whereaboutsOf(one)!, properties, symmetry: undefined }, EARLY, patience);
+const crewOf = (one: Instance<AnySpec>, threads: number, { properties, patience, pace = EARLY }: Options) =>
+  new ThreadCrew(threads - 1, { where: whereaboutsOf(one)!, properties, symmetry: undefined }, pace, patience);
 
 /** Tells when it is waited for, and who takes its place. */
 class Awaited extends ThreadCrew {
@@ -110,6 +110,7 @@ interface Options {
   readonly limits?: typeof UNLIMITED;
   readonly properties?: readonly string[];
   readonly patience?: number;
+  readonly pace?: CrewPace;
 }
 
 const agree = async (one: Instance<AnySpec>, threads: number, options: Options = {}) => {
@@ -123,6 +124,9 @@ describe("what is told", () => {
   test("of states wider than a word or two", () => agree(twoBallots, 2));
   // Its states lie in the index themselves, which becomes larger on the way.
   test.for([2, 3, 4])("of some properties alone, by %i", (threads) => agree(six, threads, { properties: ["consistent"] }));
+  test.for([300, 3_000])("of windows that use the room for %i candidates many times over", (mostCandidates) =>
+    agree(six, 2, { pace: { ...EARLY, firstWindow: 4_096, shortWindow: Number.POSITIVE_INFINITY, mostCandidates } }),
+  );
   test("of states up to symmetry", () => agree({ ...six, options: { ...six.options, symmetry: true } }, 2));
   test("of a counterexample", () => agree(grids.violated, 3));
   test("of a mutant", () => agree(commitsEarly, 2));
