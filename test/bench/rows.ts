@@ -34,6 +34,8 @@ const nineOthers = [
   "transaction-commit/3",
 ];
 
+const tenManagers = ["two-phase-commit", "--constants", '{"resourceManagers":10}', "--property", "consistent"];
+
 /** How many RMs the programs that are not ours search with, and so what they are compared with. */
 export const resourceManagers = 8;
 
@@ -89,6 +91,14 @@ export const rows: readonly Row[] = [
     promises: { of: [{ row: "two-phase-commit/8, all properties", least: 0.8 }] },
   },
   LONGER_C,
+  // Each worker warms up by itself, which only a long search hides.
+  { name: "10 managers, one invariant", engine: "compiled", args: tenManagers },
+  {
+    name: "10 managers, one invariant, two workers",
+    engine: "compiled",
+    args: [...tenManagers, "--workers", "2"],
+    promises: { of: [{ row: "10 managers, one invariant", least: 1.6, goal: 1.8 }] },
+  },
   ...["one invariant", "all properties"].flatMap((asked): Row[] => {
     const args = ["two-phase-commit/9", ...(asked === "one invariant" ? ["--property", "consistent"] : [])];
     const alone = `two-phase-commit/9, ${asked}`;
