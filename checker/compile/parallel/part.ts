@@ -6,11 +6,9 @@ import { AT, type Board, CHUNK, type Duty, TRIED } from "./board.ts";
 import { clearCounts, countsOf } from "./counts.ts";
 import { rehearsed } from "./rehearsal.ts";
 import { Ring } from "./ring.ts";
+import { Stride } from "./stride.ts";
 import type { Watch } from "./watch.ts";
 import type { WindowKernel } from "./window-kernel.ts";
-
-/** Chunks that a thread takes at once, at most. What is surveyed behind a run cannot be stored before the run is. */
-const LONGEST_RUN = 128;
 
 /** The regions of the index that are a thread's, as bits. */
 const regionsOf = (thread: number, threads: number): number => {
@@ -27,6 +25,7 @@ export class Part {
   readonly #thread: number;
   readonly #watch: Watch;
   readonly #ring: Ring;
+  readonly #stride = new Stride();
   /** The chunks that it has taken and not begun. */
   #chunk = 0;
   #runEnd = 0;
@@ -70,7 +69,7 @@ export class Part {
     if (this.#chunk === this.#runEnd) {
       // Neighbours have successors in common, which a thread's filter drops. Runs get shorter, so that all threads end together.
       const left = control[AT.kept] - Atomics.load(control, AT.cursor);
-      const run = Math.max(1, Math.min(LONGEST_RUN, Math.floor(left / (2 * extent.threads))));
+      const run = Math.max(1, Math.min(this.#stride.next(), Math.floor(left / (2 * extent.threads))));
       this.#chunk = Atomics.add(control, AT.cursor, run);
       this.#runEnd = this.#chunk + run;
     }
@@ -110,10 +109,12 @@ export class Part {
     const from = control[AT.from] + chunk * extent.statesPerChunk;
     const last = this.#lastOf(chunk);
     const [begin, limit] = this.#ring.free(Atomics.load(control, AT.early));
+    const began = performance.now();
     let end = -1;
     const isUnusual = this.#watch.during(() => {
       end = this.#stepper.survey(from, last + 1, begin, limit);
     }, last);
+    this.#stride.note(performance.now() - began);
     this.#moveCounts(chunk);
     if (isUnusual || end < 0) {
       this.#unusual(chunk);
@@ -126,12 +127,12 @@ export class Part {
     return true;
   }
 
-  /** Stores the next chunk if it is surveyed, and the other threads still have some to take. */
+  /** Stores the next chunk if it is surveyed, and the other threads still have some to take. Otherwise they can help to store. */
   #storedNext(): boolean {
     const { control, chunks } = this.#board;
     const chunk = control[AT.early];
     const row = chunk * CHUNK.numbers;
-    if (Atomics.load(control, AT.cursor) >= control[AT.kept]) return false;
+    if (Atomics.load(control, AT.cursor) >= Atomics.load(control, AT.unusual)) return false;
     if (Atomics.load(chunks, row + CHUNK.window) !== control[AT.window]) return false;
     let fits = false;
     const isUnusual = this.#watch.during(() => {

@@ -40,10 +40,15 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     }
     return at;
   }
+  /** In one loop: V8 copies into shared memory slowly, and the hash is computed while the writes wait for another core's cache. */
   function collectBatch(X, parents, n, head, CW, CH, CP, at) {
-    CW.set(X.subarray(0, n * ${words}), at * ${words});
-    hashAll(X, 0, n, CH.subarray(at, at + n));
-    for (let j = 0; j < n; j++) CP[at + j] = head + parents[j];
+    for (let j = 0; j < n; j++) {
+      const x = j * ${words}, c = (at + j) * ${words};
+      ${copySource(words, "CW", "c", "X", "x")}
+      ${hashSource(words, (i) => `X[x + ${i}]`)}
+      CH[at + j] = h;
+      CP[at + j] = head + parents[j];
+    }
     return at + n;
   }
   /** Where in the lists lies what a thread has won in this chunk. */
