@@ -71,6 +71,9 @@ export interface CrewPace {
   readonly fromMilliseconds: number;
   /** With so many waiting they are made at once: many more states follow, and the threads learn the spec while the search does. */
   readonly longQueue: number;
+  /** The same for a shorter queue that still grows after so many milliseconds: such a search mostly takes several times as long. */
+  readonly growingQueue: number;
+  readonly growingMilliseconds: number;
   /**
    * Milliseconds that the search loses by having them made, and for each that it took itself to warm up: until they are fast as
    * well, they compete with it for memory and for whoever optimises code.
@@ -101,6 +104,8 @@ export const CREW_PACE: CrewPace = {
   fromQueue: 8_192,
   fromMilliseconds: 2_000,
   longQueue: 300_000,
+  growingQueue: 100_000,
+  growingMilliseconds: 1_000,
   cost: 200,
   costOfWarmUp: 2,
   costOfLoader: 450,

@@ -21,11 +21,14 @@ export class Outlook {
     if (expanded * SMALLER > this.#before[1].expanded) this.#before = [this.#before[1], this.#now];
   }
 
+  get grows(): boolean {
+    const [before] = this.#before;
+    return this.#now.waiting - before.waiting > GROWS * (this.#now.expanded - before.expanded);
+  }
+
   /** States still to be expanded: so many, and probably more. */
   get toCome(): number {
     const { expanded, waiting } = this.#now;
-    const [before] = this.#before;
-    const grows = waiting - before.waiting > GROWS * (expanded - before.expanded);
-    return waiting + (grows ? expanded : 0);
+    return waiting + (this.grows ? expanded : 0);
   }
 }

@@ -79,9 +79,11 @@ export class Together {
   }
 
   #isWorthIt(waiting: number): boolean {
-    const { fromQueue, fromMilliseconds, longQueue, cost, costOfWarmUp, worthOfComing, worthOfSpent } = this.#crew.pace;
+    const { longQueue, growingQueue, growingMilliseconds, fromQueue, fromMilliseconds } = this.#crew.pace;
+    const { cost, costOfWarmUp, worthOfComing, worthOfSpent } = this.#crew.pace;
     const { spent, fast, rate } = this.#lately;
     if (waiting >= longQueue) return true;
+    if (waiting >= growingQueue && spent >= growingMilliseconds && this.#outlook.grows) return true;
     if (waiting < fromQueue || fast < fromMilliseconds) return false;
     const worth = worthOfComing * (rate > 0 ? this.#outlook.toCome / rate : 0) + worthOfSpent * spent;
     return cost + costOfWarmUp * this.#stepper.warmUp <= worth;

@@ -20,6 +20,8 @@ const EARLY: CrewPace = {
   fromQueue: 0,
   fromMilliseconds: 0,
   longQueue: Number.POSITIVE_INFINITY,
+  growingQueue: Number.POSITIVE_INFINITY,
+  growingMilliseconds: 0,
   cost: 0,
   costOfWarmUp: 0,
   costOfLoader: 0,

@@ -16,3 +16,16 @@ test.for([
   const search = compiledSearch(model, undefined, crew);
   expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual(["exhausted", 288, threads]);
 });
+
+test.for([
+  [20, 0, 2],
+  [200, 0, 1],
+  [20, 3_600_000, 1],
+])(
+  "one that takes others from a growing queue of %i states after %i ms has %i threads",
+  ([growingQueue, growingMilliseconds, threads]) => {
+    const pace = { ...AT_ONCE, fromMilliseconds: Number.POSITIVE_INFINITY, growingQueue, growingMilliseconds };
+    const search = compiledSearch(model, undefined, new OneThread(model, 2, pace));
+    expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual(["exhausted", 288, threads]);
+  },
+);
