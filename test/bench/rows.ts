@@ -92,13 +92,17 @@ export const rows: readonly Row[] = [
   },
   LONGER_C,
   // Each worker warms up by itself, which only a long search hides.
-  { name: "10 managers, one invariant", engine: "compiled", args: tenManagers },
-  {
-    name: "10 managers, one invariant, two workers",
-    engine: "compiled",
-    args: [...tenManagers, "--workers", "2"],
-    promises: { of: [{ row: "10 managers, one invariant", least: 1.6, goal: 1.8 }] },
-  },
+  ...Object.entries({ "10 managers, one invariant": tenManagers, "raft/3-2-2-2-crashes": ["raft/3-2-2-2-crashes"] }).flatMap(
+    ([name, args]): Row[] => [
+      { name, engine: "compiled", args },
+      {
+        name: `${name}, two workers`,
+        engine: "compiled",
+        args: [...args, "--workers", "2"],
+        promises: { of: [{ row: name, least: 1.6, goal: 1.8 }] },
+      },
+    ],
+  ),
   ...["one invariant", "all properties"].flatMap((asked): Row[] => {
     const args = ["two-phase-commit/9", ...(asked === "one invariant" ? ["--property", "consistent"] : [])];
     const alone = `two-phase-commit/9, ${asked}`;
