@@ -36,6 +36,16 @@ const nineOthers = [
 
 const tenManagers = ["two-phase-commit", "--constants", '{"resourceManagers":10}', "--property", "consistent"];
 
+const withTwoWorkers = (alone: Row): Row[] => [
+  alone,
+  {
+    name: `${alone.name}, two workers`,
+    engine: alone.engine,
+    args: [...alone.args, "--workers", "2"],
+    promises: { of: [{ row: alone.name, least: 1.6, goal: 1.8 }] },
+  },
+];
+
 /** How many RMs the programs that are not ours search with, and so what they are compared with. */
 export const resourceManagers = 8;
 
@@ -92,35 +102,15 @@ export const rows: readonly Row[] = [
   },
   LONGER_C,
   // Each worker warms up by itself, which only a long search hides.
-  ...Object.entries({ "10 managers, one invariant": tenManagers, "raft/3-2-2-2-crashes": ["raft/3-2-2-2-crashes"] }).flatMap(
-    ([name, args]): Row[] => [
-      { name, engine: "compiled", args },
-      {
-        name: `${name}, two workers`,
-        engine: "compiled",
-        args: [...args, "--workers", "2"],
-        promises: { of: [{ row: name, least: 1.6, goal: 1.8 }] },
-      },
-    ],
-  ),
-  ...["one invariant", "all properties"].flatMap((asked): Row[] => {
-    const args = ["two-phase-commit/9", ...(asked === "one invariant" ? ["--property", "consistent"] : [])];
-    const alone = `two-phase-commit/9, ${asked}`;
-    return [
-      {
-        name: alone,
-        engine: "compiled",
-        args,
-        ...(asked === "one invariant" && { promises: { of: [{ row: LONGER_C.name, least: 0.5 }] } }),
-      },
-      {
-        name: `${alone}, two workers`,
-        engine: "compiled",
-        args: [...args, "--workers", "2"],
-        promises: { of: [{ row: alone, least: 1.6, goal: 1.8 }] },
-      },
-    ];
+  ...withTwoWorkers({ name: "10 managers, one invariant", engine: "compiled", args: tenManagers }),
+  ...withTwoWorkers({ name: "raft/3-2-2-2-crashes", engine: "compiled", args: ["raft/3-2-2-2-crashes"] }),
+  ...withTwoWorkers({
+    name: "two-phase-commit/9, one invariant",
+    engine: "compiled",
+    args: ["two-phase-commit/9", "--property", "consistent"],
+    promises: { of: [{ row: LONGER_C.name, least: 0.5 }] },
   }),
+  ...withTwoWorkers({ name: "two-phase-commit/9, all properties", engine: "compiled", args: ["two-phase-commit/9"] }),
   {
     name: "raft, the same compressed",
     engine: "compiled",
