@@ -40,7 +40,7 @@ export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: W
     }
     return at;
   }
-  /** In one loop: V8 copies into shared memory slowly, and the hash is computed while the writes wait for another core's cache. */
+  /** Copies in the loop, since V8's own copy into shared memory is slow. */
   function collectBatch(X, parents, n, head, CW, CH, CP, at) {
     for (let j = 0; j < n; j++) {
       const x = j * ${words}, c = (at + j) * ${words};
