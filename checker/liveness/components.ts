@@ -14,10 +14,13 @@ export class Components {
   readonly #order: Int32Array;
   readonly #low: Int32Array;
   readonly #next: Float64Array;
+  readonly #mayStayIn: (state: number) => boolean;
   #discovered = 0;
 
-  constructor(graph: StateGraph) {
+  /** A component of one state is left out unless a run may stay in it. Most components of most graphs are single states. */
+  constructor(graph: StateGraph, mayStayIn: (state: number) => boolean) {
     this.#graph = graph;
+    this.#mayStayIn = mayStayIn;
     this.part = new Int32Array(graph.states);
     this.#order = new Int32Array(graph.states);
     this.#low = new Int32Array(graph.states);
@@ -56,15 +59,19 @@ export class Components {
         path.pop();
         const parent = path.at(-1);
         if (parent !== undefined) this.#low[parent] = Math.min(this.#low[parent], this.#low[state]);
-        if (this.#low[state] === this.#order[state]) found.push(this.#close(state, open));
+        if (this.#low[state] === this.#order[state]) this.#close(state, open, found);
       }
     }
   }
 
-  #close(root: number, open: number[]): Int32Array {
+  #close(root: number, open: number[], found: Int32Array[]): void {
+    if (open[open.length - 1] === root && !this.#mayStayIn(root)) {
+      this.#order[open.pop()!] = CLOSED;
+      return;
+    }
     const first = open.lastIndexOf(root);
     const component = Int32Array.from(open.splice(first));
     for (const state of component) this.#order[state] = CLOSED;
-    return component;
+    found.push(component);
   }
 }

@@ -18,7 +18,8 @@ export const fairComponents = (
   among: Int32Array,
   visited?: Uint8Array,
 ): FairComponent[] => {
-  const components = new Components(graph);
+  // No step leads from a state to itself, so staying in one is fair only if it enables no constraint.
+  const components = new Components(graph, (state) => !enabled.hasAny(state));
   const { part } = components;
   let parts = 0;
   const fair: FairComponent[] = [];

@@ -30,6 +30,11 @@ export class Enabled {
     }
   }
 
+  hasAny(state: number): boolean {
+    for (let word = state * this.#words; word < (state + 1) * this.#words; word++) if (this.#bits[word] !== 0) return true;
+    return false;
+  }
+
   has(state: number, constraint: number): boolean {
     return (this.#bits[state * this.#words + (constraint >>> 5)] & (1 << (constraint & 31))) !== 0;
   }

@@ -47,20 +47,22 @@ export class Ways {
     const { states, initial, offsets, targets } = graph;
     this.#graph = graph;
     this.#parent = new Int32Array(2 * states).fill(-2);
-    const queue: number[] = [];
-    const reached: number[] = [];
+    // Memory that is not written costs nothing.
+    const queue = new Int32Array(2 * states);
+    const reached = new Int32Array(states);
+    let [queued, staying] = [0, 0];
     const come = (place: number, parent: number) => {
       if (this.#parent[place] !== -2) return;
       this.#parent[place] = parent;
-      queue.push(place);
-      if (place >= states) reached.push(place - states);
+      queue[queued++] = place;
+      if (place >= states) reached[staying++] = place - states;
       else if (from?.[place] === 1 && stays[place] === 1) come(place + states, place);
     };
     for (const state of initial) {
       if (from !== undefined) come(state, -1);
       else if (stays[state] === 1) come(state + states, -1);
     }
-    for (let i = 0; i < queue.length; i++) {
+    for (let i = 0; i < queued; i++) {
       const place = queue[i];
       const state = place % states;
       for (let edge = offsets[state]; edge < offsets[state + 1]; edge++) {
@@ -68,7 +70,7 @@ export class Ways {
         else if (stays[targets[edge]] === 1) come(targets[edge] + states, place);
       }
     }
-    this.reached = Int32Array.from(reached);
+    this.reached = reached.subarray(0, staying);
   }
 
   /** The states on a shortest way to a reached one, from an initial state on. */

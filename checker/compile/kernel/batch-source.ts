@@ -1,4 +1,5 @@
 // The text of how the kernel stores what is expanded for it in batches.
+import type { SharedStep } from "../recall/shared-step.ts";
 
 /** Expands states at which there is nothing to report, counts their steps, and checks the properties of their successors. */
 export interface Batches {
@@ -7,6 +8,11 @@ export interface Batches {
    * must expand the next one itself. Filtered, it leaves out successors that it has met a little before.
    */
   expand(from: number, to: number, room: number, isFiltered: boolean): number;
+  /** The same of states that were expanded before, in a model with liveness: no filter, no properties, and a tag for each successor. */
+  expandAgain(from: number, to: number): number;
+  readonly tags: Int32Array;
+  /** By tag. It only grows, until another list takes its place. */
+  readonly steps: readonly SharedStep[];
   /** How many successors there are, their words, and their parents' places in the batch. */
   readonly returned: number;
   readonly successors: Int32Array;

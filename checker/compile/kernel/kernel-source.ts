@@ -185,7 +185,7 @@ export const kernelSource = (
       ${model.witnesses.map((_, i) => `seen${i} = witnessed[${i}];`).join(" ")}
     },
     frames: FRAMES,
-    load, loadBefore, parentOf, arena,
+    load, loadBefore, parentOf, arena, placesOf,
     words() { return W.slice(0, ${words}); },
     get count() { return count; },
     get head() { return batches === undefined ? head : head + batches.ahead; },

@@ -34,6 +34,8 @@ export interface Kernel {
   parentOf(index: number): number;
   /** The words of these stored states, one after another. They are not to be kept or changed. */
   arena(from?: number, to?: number): Int32Array;
+  /** Notes where so many states are stored, or -1. Only for a table that is indexed, and not while a state is half expanded. */
+  placesOf(states: Int32Array, many: number, places: Int32Array): void;
   /** The words of the state at hand. */
   words(): Int32Array;
   /** At most so many states are stored from now on; `isFull` once there was one more, and what it came from is then half expanded. */

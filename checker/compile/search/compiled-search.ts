@@ -20,11 +20,12 @@ import { cutBy, takenBy } from "./counted.ts";
 import { coverageOf } from "./coverage.ts";
 import { Findings } from "./findings.ts";
 import { areFoundAgain } from "./found-again.ts";
-import { graphOf, promisedBy } from "./graph-of.ts";
+import { graphOf } from "./graph-of.ts";
 import { type Halted, haltedAt } from "./halted.ts";
 import { listening } from "./listening.ts";
 import { type Mark, markOf, restore } from "./mark.ts";
 import { PACE, type Pace } from "./pace.ts";
+import { promisedBy } from "./promised-by.ts";
 import { Runs } from "./runs.ts";
 import { type Stepper, type StepperOf, usualStepper } from "./stepper.ts";
 
@@ -274,7 +275,7 @@ class CompiledSearch implements Search {
     return { ...coverageOf(this.#model, this.#stepper.layout, this.#kernel), mappingsNeverChanged };
   }
   graph(labelOf: LabelOf): Generator<GraphBuilder, GraphBuilder> {
-    return graphOf(this.#kernel, labelOf);
+    return graphOf(this.#stepper, labelOf);
   }
   promised(): readonly Promised[] {
     return promisedBy(this.#kernel, this.#stepper.view, this.#model.liveness, (state) => this.#runs.at(state));

@@ -61,6 +61,22 @@ export const insertSource = (words: number, { home, touch, find, enter }: Insert
     }
     return count;
   }
+  function findAll(B, first, n, H, T, A, mask, places) {
+    states: for (let j = 0; j < n; j++) {
+      const o = (first + j) * ${words}, h = H[j];
+      let slot = ${home}, passed = 0;
+      ${find((index) => `{ places[first + j] = ${index}; continue states; }`)}
+      places[first + j] = -1;
+    }
+  }
+  function placesOf(states, all, places) {
+    for (let first = 0; first < all; first += batch) {
+      const n = Math.min(batch, all - first);
+      hashAll(states, first, n, H);
+      touched ^= fetch(n, H, T, A, mask, count);
+      findAll(states, first, n, H, T, A, mask, places);
+    }
+  }
   /** There must be room for all of them. Their parents are counted from the head. */
   function insertBatch(states, parents, all) {
     for (let first = 0; first < all; first += batch) {

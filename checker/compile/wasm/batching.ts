@@ -1,4 +1,5 @@
 // When a search uses WebAssembly: from some thousand states on, and for as long as the memos mostly have the answer.
+import type { Batches } from "../kernel/batch-source.ts";
 import { CODED_AGAIN, WORTH_CODING } from "../search/pace.ts";
 import { Expander, type Host } from "./expander.ts";
 
@@ -28,6 +29,10 @@ export class Batching {
 
   get bytes(): number {
     return this.#expander?.bytes ?? 0;
+  }
+
+  get batches(): Batches | undefined {
+    return this.isOn ? this.#expander : undefined;
   }
 
   /** How many states were expanded in WebAssembly. */

@@ -5,6 +5,7 @@ import { forget } from "../faces/array-faces.ts";
 import type { Batches } from "../kernel/batch-source.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { countsOf } from "../parallel/counts.ts";
+import type { SharedStep } from "../recall/shared-step.ts";
 import type { TracedActions } from "../recall/traced-actions.ts";
 import type { Pace } from "../search/pace.ts";
 import type { Layout } from "../words/layout.ts";
@@ -42,6 +43,8 @@ export class Expander implements Batches {
   #isRunning = false;
   readonly successors: Int32Array;
   readonly parents: Int32Array;
+  readonly tags: Int32Array;
+  steps: readonly SharedStep[] = [];
   returned = 0;
   /** How many states it has expanded, how many it has left to JavaScript, and how often it asked about a recipe or a property. */
   readonly tally = { expanded: 0, left: 0, asked: 0 };
@@ -65,6 +68,7 @@ export class Expander implements Batches {
     this.#counts = countsOf(host.kernel);
     this.successors = instance.ints.subarray(plan.at.successors >> 2);
     this.parents = instance.ints.subarray(plan.at.parents >> 2);
+    this.tags = instance.ints.subarray(plan.at.tags >> 2);
     this.forgetRecent();
   }
 
@@ -92,6 +96,19 @@ export class Expander implements Batches {
   }
 
   expand(from: number, to: number, room: number, isFiltered: boolean): number {
+    return this.#expand(from, to, (states) =>
+      this.#instance.expand(states, Math.min(room, MOST_SUCCESSORS), Number(isFiltered)),
+    );
+  }
+
+  expandAgain(from: number, to: number): number {
+    return this.#expand(from, to, (states, memos) => {
+      this.steps = memos.steps;
+      return memos.unchecked(() => this.#instance.expand(states, MOST_SUCCESSORS, 0));
+    });
+  }
+
+  #expand(from: number, to: number, run: (states: number, memos: Memos) => number): number {
     const { ints } = this.#heap;
     const states = Math.min(MOST_STATES, to - from);
     let expanded = 0;
@@ -102,7 +119,7 @@ export class Expander implements Batches {
       const memos = this.#currentMemos();
       ints.set(this.#host.kernel.arena(from, from + states), this.#plan.at.states >> 2);
       this.#isRunning = true;
-      expanded = this.#instance.expand(states, Math.min(room, MOST_SUCCESSORS), Number(isFiltered));
+      expanded = run(states, memos);
       this.#isRunning = false;
       this.returned = ints[RETURNED >> 2];
       this.#moveCounts();

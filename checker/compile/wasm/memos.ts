@@ -2,6 +2,7 @@
 import type { Model } from "../../model/model.ts";
 import type { Questions } from "../kernel/questions.ts";
 import { type Question, STEP_WORD } from "../recall/question.ts";
+import type { SharedStep } from "../recall/shared-step.ts";
 import type { TracedActions } from "../recall/traced-actions.ts";
 import type { Pace } from "../search/pace.ts";
 import { BEFORE, CURRENT } from "../words/words.ts";
@@ -28,6 +29,8 @@ const ASKED_ON_TRIAL = 16_384;
 const STATES_PER_QUESTION = 2;
 /** A smaller table mostly lies in the cache. */
 const ROWS_FROM = 2 ** 22;
+
+const PROPERTIES = [LIST.steps, LIST.inside, LIST.outside, LIST.terminal];
 
 /** The module numbers the messages of an ordered network queue by queue. */
 const rankIn = (network: Plan["networks"][number], number: number): number => {
@@ -84,6 +87,22 @@ export class Memos {
   askInside(questions: readonly Question[]): void {
     this.#heap.write(LIST.inside, 0);
     this.#addGrouped(LIST.inside, this.#predicates("state"), questions);
+  }
+
+  /** The steps that the module knows, by their tags. */
+  get steps(): readonly SharedStep[] {
+    return this.#steps.byTag;
+  }
+
+  /** Runs the module with no property to look up. */
+  unchecked<T>(run: () => T): T {
+    const firsts = PROPERTIES.map((list) => this.#heap.ints[list >> 2]);
+    for (const list of PROPERTIES) this.#heap.write(list, 0);
+    try {
+      return run();
+    } finally {
+      for (const [i, list] of PROPERTIES.entries()) this.#heap.write(list, firsts[i]);
+    }
   }
 
   /** Answers for the key at hand. */

@@ -120,7 +120,7 @@ const findRecent = (plan: Plan): string =>
  * Takes `$step`, in the order of `done` in kernel/expand-source.ts. Every successor is written, and the next one overwrites it if it
  * is known. A branch could not be predicted, and would wait for the filter's memory.
  */
-const take = (plan: Plan, { actions, allow, within, steps }: Model): string => {
+const take = (plan: Plan, { actions, allow, within, steps, liveness }: Model): string => {
   const { at, lanes } = plan;
   const after = successor(plan);
   const written = (i: number) =>
@@ -135,12 +135,13 @@ const take = (plan: Plan, { actions, allow, within, steps }: Model): string => {
     ${set("counter", load("@step", STEP.counter))} ${raise(plan)}
     ${steps.length > 0 ? stepProperties(plan) : ""}
     ${storeLanes("@fresh", at.fresh, after)}
+    ${liveness.length > 0 ? `(i32.store offset=${at.freshTags} @fresh ${load("@step", STEP.tag)})` : ""}
     ${findRecent(plan)}
     ${set("fresh", `(i32.add @fresh (i32.mul (i32.eqz (i32.or ${isParent} ${isRecent})) #${8 * lanes}))`)})`;
 };
 
 /** Checks the successors that the filter let through, and returns those within the bounds. */
-const returnFresh = (plan: Plan, { actions, within }: Model): string => {
+const returnFresh = (plan: Plan, { actions, within, liveness }: Model): string => {
   const { at, lanes, words } = plan;
   const after = successor(plan);
   const properties = (name: "inside" | "outside") => eachMemo(list(name), recall(plan, after));
@@ -154,6 +155,7 @@ const returnFresh = (plan: Plan, { actions, within }: Model): string => {
       ${when("@isFiltered", `${findRecent(plan)} ${storeLanes("@recent", at.filter, after)}`)}
       ${storeLanes(`(i32.mul @returned #${4 * words})`, at.successors, after)}
       (i32.store offset=${at.parents} (i32.shl @returned #2) @state)
+      ${liveness.length > 0 ? `(i32.store offset=${at.tags} (i32.shl @returned #2) ${load("@next", at.freshTags)})` : ""}
       ${add("returned", 1)})
     ${add("next", 8 * lanes)}`,
   );

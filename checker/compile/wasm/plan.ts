@@ -77,6 +77,9 @@ type Region =
   | "fresh"
   | "successors"
   | "parents"
+  /** The tags of the steps that lead to `fresh` and to `successors`. Written only for a model with liveness. */
+  | "freshTags"
+  | "tags"
   | "filter"
   | "heap";
 
@@ -141,6 +144,8 @@ export const planOf = (model: Model, { root, words }: Layout, ways: TracedAction
     fresh: region(8 * lanes * positions),
     successors: region(4 * words * MOST_SUCCESSORS),
     parents: region(4 * MOST_SUCCESSORS),
+    freshTags: region(model.liveness.length > 0 ? 8 * lanes * positions : 0),
+    tags: region(model.liveness.length > 0 ? 4 * MOST_SUCCESSORS : 0),
     filter: region((8 * lanes) << filterBits),
     heap: region(0),
   };
