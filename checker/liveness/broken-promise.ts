@@ -5,9 +5,13 @@ import { type Promised, questionOf, Ways } from "./question.ts";
 import type { StateGraph } from "./state-graph.ts";
 
 /** A fair run that breaks the promise, with a shortest stem; undefined when every fair run keeps it. */
-export const brokenPromise = (graph: StateGraph, fairness: Fairness, promised: Promised): Lasso | undefined => {
+export const brokenPromise = (
+  graph: StateGraph,
+  fairness: Fairness,
+  promised: Promised,
+  enabled = new Enabled(graph, fairness),
+): Lasso | undefined => {
   const question = questionOf(promised);
-  const enabled = new Enabled(graph, fairness);
   const ways = new Ways(graph, question);
   const fair = fairComponents(graph, fairness, enabled, ways.reached, question.visited);
   if (fair.length === 0) return undefined;

@@ -3,6 +3,7 @@ import type { Finding, Search } from "../explore/search.ts";
 import type { Liveness, Model } from "../model/model.ts";
 import { toJson } from "../reference/json.ts";
 import { brokenPromise } from "./broken-promise.ts";
+import { Enabled } from "./fairness.ts";
 import { FineLabels } from "./fine-labels.ts";
 import { Labels } from "./labels.ts";
 import type { Cycle, Lasso } from "./lasso.ts";
@@ -32,13 +33,15 @@ export function* decideLiveness(model: Model, search: Search): Generator<Decidin
   const builder = yield* search.graph((action, args) => labels.of(action, args));
   const graph = builder.graph();
   const promised = search.promised();
+  const fairness = labels.fairness();
+  const enabled = new Enabled(graph, fairness);
   const findings: Finding[] = [];
   const broken: Promised[] = [];
   for (const [i, { name, choice }] of model.liveness.entries()) {
     // The first value for which a property is broken is enough.
     if (findings.some(({ property }) => property === name)) continue;
     yield { bytes: builder.bytes, findings };
-    const lasso = brokenPromise(graph, labels.fairness(), promised[i]);
+    const lasso = brokenPromise(graph, fairness, promised[i], enabled);
     if (lasso === undefined) continue;
     findings.push({ ...findingOf(search, name, lasso, labels), ...(choice === undefined ? {} : { choice: choiceOf(choice) }) });
     broken.push(promised[i]);

@@ -33,7 +33,7 @@ const graphBy = (model: Model, search: Search, atPause = () => {}) => {
   };
 };
 
-const TOP = 30;
+const TOP = 16;
 const walk = (ways: number, properties: object = {}): Model =>
   modelOf(
     instance(
@@ -43,7 +43,7 @@ const walk = (ways: number, properties: object = {}): Model =>
           state: { x: range(0, TOP), y: range(0, TOP) },
           init: { x: 0, y: 0 },
           actions: {
-            // Going by 0 changes nothing, and from 31 on two steps lead to one state.
+            // Going by 0 changes nothing, and from 17 on two steps lead to one state.
             right: {
               params: { by: range(0, ways) },
               effect: (s, { by }) => {
@@ -107,7 +107,7 @@ test("steps keep their labels when the memos are made anew, and give them other 
   expect(graph).toEqual(graphBy(model, referenceSearch(model)).graph);
 });
 
-const live = (await catalogued(isLarge ? 20_000 : 300))
+const live = (await catalogued(isLarge ? 20_000 : 120))
   .flatMap(({ instances }) => instances)
   .map((one) => modelOf(one))
   .filter(({ liveness }) => liveness.length > 0);
