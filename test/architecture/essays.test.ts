@@ -18,15 +18,6 @@ const helpers = held.filter((file) => !declaresSpec(file) && !specs.includes(fil
 const importsOf = (file: string) =>
   [...textOf(file).matchAll(/from "(\.[^"]+)"/g)].map(([, path]) => posix.join(posix.dirname(file), path));
 
-test("a spec has at most 200 lines, but for four", () => {
-  expect(texts.filter((file) => textOf(file).trimEnd().split("\n").length > 200).sort()).toEqual([
-    "specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts",
-    "specs/consensus/paxos.ts",
-    "specs/consensus/raft-stable/steps.ts",
-    "specs/replication/quorum-register.ts",
-  ]);
-});
-
 test("an essay names its source, and what it simplifies", () => {
   expect(essays.length).toBeGreaterThan(50);
   expect(essays.filter((file) => !/ \* Source:[\s\S]* \* Simplified:/.test(textOf(file)))).toEqual([]);

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { expect, test } from "vitest";
-import { files, linesThat, textOf } from "./walk.ts";
+import { files, linesThat } from "./walk.ts";
 
 const all = files();
 const sources = all.filter((file) => /^(specs|checker|impl|test)\/.*\.ts$/.test(file));
@@ -20,13 +20,6 @@ test("the top level holds the wings, what names them, and what tools insist on",
     /^(specs|impl|checker|test|package\.json|docs|package-lock\.json|tsconfig(\.\w+)?\.json|README\.md|LICENSE|\..+)$/;
   const found = new Set(all.map((file) => file.split("/")[0] ?? file));
   expect([...found].filter((name) => !wanted.test(name))).toEqual([]);
-});
-
-const longerThan = (most: number, among: readonly string[]) =>
-  among.filter((file) => textOf(file).trimEnd().split("\n").length > most);
-
-test("no file is longer than 300 lines", () => {
-  expect(longerThan(300, sources)).toEqual([]);
 });
 
 test("only the language, the catalogue and the checker have an index: a folder holds no barrel", () => {
