@@ -17,6 +17,12 @@ export const two = instance(
   { name: "2", expect: { states: 401, generated: 787, depth: 28 }, bounds },
 );
 
+/** Three processes, with clocks just high enough for one of them to enter. */
+export const threeShort = instance(
+  lamportMutex,
+  { processes: 3, maxClock: 4 },
+  { name: "3-short", bounds, expect: { states: 70_472, generated: 276_114, depth: 41 } },
+);
 /** As TLC counts MCLamportMutex.cfg: tlaplus/Examples, lamport_mutex/manifest.json. */
 export const three = instance(
   lamportMutex,

@@ -17,6 +17,11 @@ export const presumedCommit = instance(
   { name: "presumed-commit", symmetry: true, expect: { states: 3_325, generated: 19_646, depth: 18 } },
 );
 
+export const threeStores = instance(
+  twoPhaseCommitReplacement,
+  { stores: 3, presumed: "abort" },
+  { name: "three-stores", symmetry: true, expect: { states: 30_624, generated: 299_098, depth: 23 } },
+);
 export const fourStores = instance(
   twoPhaseCommitReplacement,
   { stores: 4, presumed: "abort" },

@@ -1,4 +1,4 @@
-// One liar among four nodes, two among seven, and one among three, which are too few.
+// One liar among four to six nodes, two among seven, and one among three, which are too few.
 import { instancesOf, mutant } from "../language/index.ts";
 import { byzantineBroadcast } from "./byzantine-broadcast.ts";
 
@@ -20,6 +20,24 @@ export const seven = instance(
   byzantineBroadcast,
   { nodes: 7, faulty: 2, lyingSender: true },
   { default: false, expect: { states: 53_997, generated: 403_311, depth: 16 } },
+);
+
+// With n = 3f + 1, the thresholds n - f, 2f + 1 and more than (n + f)/2 are the same number. Larger clusters tell them apart.
+export const five = instance(
+  byzantineBroadcast,
+  { nodes: 5, faulty: 1 },
+  { expect: { states: 916, generated: 5_969, depth: 13 } },
+);
+export const fiveLyingSender = instance(
+  byzantineBroadcast,
+  { nodes: 5, faulty: 1, lyingSender: true },
+  { expect: { states: 3_321, generated: 21_849, depth: 13 } },
+);
+/** Here all three differ: 5, 3 and 4. */
+export const sixLyingSender = instance(
+  byzantineBroadcast,
+  { nodes: 6, faulty: 1, lyingSender: true },
+  { expect: { states: 85_617, generated: 856_331, depth: 16 } },
 );
 
 /** With n = 3f, a node can deliver a value that another one never delivers, because it waits for messages that never come, */
@@ -73,4 +91,19 @@ export const neverReady = mutant(four, "no node ever gets ready", {
   actions: { getReady: { when: false }, deceivedGetReady: { when: false } },
   breaks: "everyoneDelivers",
   also: ["validity"],
+});
+
+const { keys: CorrectOfFive } = fiveLyingSender.spec.state.node;
+
+/** Among four nodes this changes nothing. Among five, two sets of three echoes may share only the liar. */
+export const fewEchoes = mutant(fiveLyingSender, "a node gets ready after 2f + 1 echoes", {
+  actions: {
+    deceivedGetReady: {
+      guard: (s, { n, value }) =>
+        s.node[n].ready.size === 0 && CorrectOfFive.count((other) => s.node[other].echoed.has(value)) + 1 >= 3,
+    },
+  },
+  breaks: "agreement",
+  after: 10,
+  also: ["totality"],
 });

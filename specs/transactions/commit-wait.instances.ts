@@ -17,6 +17,11 @@ export const three = instance(
   { transactions: 3, nodes: 2, uncertainty: 1, error: 1, time: 7 },
   { name: "3", expect: { states: 139_592, generated: 243_384, depth: 14 }, default: false },
 );
+export const threeNodes = instance(
+  commitWait,
+  { transactions: 2, nodes: 3, uncertainty: 1, error: 1, time: 7 },
+  { name: "three-nodes", expect: { states: 28_648, generated: 42_808, depth: 12 } },
+);
 
 /** The interval is too narrow: it does not always contain the true time. */
 export const narrow = instance(

@@ -21,6 +21,12 @@ export const probes = instance(
   { name: "probes", expect: { states: 260, generated: 459, depth: 14 } },
 );
 
+/** Each site sees one edge of the cycle, so a probe has to be passed on. */
+export const threeSites = instance(
+  deadlockDetection,
+  { ...CIRCLE, sites: ["x", "y", "z"], detection: "probes" },
+  { name: "three-sites", expect: { states: 260, generated: 459, depth: 14 } },
+);
 /** Nobody looks for deadlocks. */
 export const circle = instance(
   deadlockDetection,

@@ -12,6 +12,11 @@ export const two = instance(
   { name: "2", expect: { states: 433, generated: 961, depth: 15 } },
 );
 
+export const threeSites = instance(
+  distributedLocking,
+  { programs: ["r(x) w(y)", "r(y) w(z)", "r(z) w(x)"], sites: ["x", "y", "z"] },
+  { name: "three-sites", expect: { states: 10_139, generated: 32_428, depth: 22 } },
+);
 /** A coordinator crashes after the votes, and y stays locked for ever. */
 export const crashes = instance(
   distributedLocking,

@@ -19,6 +19,12 @@ export const causal = instance(
   { programs: ["w(x)", "r(x) w(y)", "r(x) r(y)"], at: [1, 1, 2] },
   { name: "causal", expect: { states: 591, generated: 899, depth: 10 } },
 );
+/** The third site can receive t2 before t1, on which t2 depends. */
+export const threeSites = instance(
+  parallelSnapshotStore,
+  { programs: ["w(x)", "r(x) w(y)", "r(x) r(y)"], at: [1, 2, 3] },
+  { name: "three-sites", expect: { states: 2_822, generated: 5_548, depth: 13 } },
+);
 
 const FORK = ["w(x)", "w(y)", "r(x) r(y)", "r(x) r(y)"];
 

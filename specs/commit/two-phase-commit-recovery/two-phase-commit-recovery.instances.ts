@@ -67,6 +67,12 @@ export const transferCrashes = instance(
   { default: false },
 );
 
+/** Three participants, two of which have only read. */
+export const threeTwoReaders = instance(
+  "3-two-readers",
+  { participants: 3, presumed: "abort", readers: 2, crashes: "coordinator" },
+  [145_813, 870_127, 26],
+);
 /** Three participants, one of which has only read. */
 export const threeReader = instance(
   "3-reader",

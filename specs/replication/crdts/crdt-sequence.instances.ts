@@ -1,6 +1,6 @@
 // Sequences that several edit, and the mistakes that the properties exclude.
-import { instancesOf } from "../../language/index.ts";
-import { crdtSequence } from "./crdt-sequence.ts";
+import { instancesOf, mutant } from "../../language/index.ts";
+import { crdtSequence, sequenceType } from "./crdt-sequence.ts";
 import { ignoresStates, losesLast, needNotArrive, replacesState, updatesInTurn } from "./state-based.mutants.ts";
 
 export { crdtSequence };
@@ -18,14 +18,65 @@ export const three = instance(
   { name: "three-replicas", expect: { states: 1_447, generated: 8_902, depth: 7 } },
 );
 
+/** The third edit can insert between two characters. */
+export const middle = instance(
+  crdtSequence,
+  { replicas: 2, updates: 3, middle: true },
+  { name: "middle", expect: { states: 5_753, generated: 36_301, depth: 7 } },
+);
+/** Two replicas can insert between the same two characters at once. */
+export const concurrentMiddle = instance(
+  crdtSequence,
+  { replicas: 2, updates: 4, middle: true },
+  { name: "concurrent-middle", default: false, expect: { states: 115_612, generated: 958_773, depth: 9 } },
+);
+
 export const larger = instance(
   crdtSequence,
   { replicas: 3, updates: 3 },
   { name: "larger", default: false, expect: { states: 61_265, generated: 559_954, depth: 10 } },
 );
 
-export const ignores = ignoresStates(three);
-export const replaces = replacesState(three);
+export const ignores = ignoresStates(three, ["validExecution"]);
+export const replaces = replacesState(three, ["validExecution"]);
 export const unfair = needNotArrive(three);
 export const inTurn = updatesInTurn(three);
 export const lastIsLost = losesLast(three);
+
+const { update } = sequenceType({ replicas: 2, updates: 3 });
+
+/** Returns a mutant in which a replica applies `wrong(edit)` in place of the user's edit. */
+const appliesOtherEdit = (
+  base: typeof two,
+  name: string,
+  after: number,
+  wrong: (edit: string) => Parameters<typeof update>[1] | undefined,
+) =>
+  mutant(base, name, {
+    actions: {
+      replicaUpdates: {
+        effect: (s, { r, does }) => {
+          const edit = wrong(does);
+          s.made++;
+          s.replica[r].count++;
+          s.history.update[s.made].does = does;
+          s.history.update[s.made].after.assign(s.replica[r].seen);
+          if (edit !== undefined) s.replica[r].state = update(s.replica[r].state, edit, { by: r, count: s.replica[r].count });
+          s.replica[r].seen.add(s.made);
+          s.messages.add({ type: "State", state: s.replica[r].state, seen: [...s.replica[r].seen] });
+        },
+      },
+    },
+    breaks: "validExecution",
+    after,
+  });
+
+export const alwaysAppends = appliesOtherEdit(two, "every insertion lands at the end", 2, (edit) =>
+  edit === "delete first" ? edit : "insert last",
+);
+export const neverDeletes = appliesOtherEdit(two, "a deletion deletes nothing", 2, (edit) =>
+  edit === "insert first" || edit === "insert last" ? edit : undefined,
+);
+export const middleIsFirst = appliesOtherEdit(middle, "an insertion in the middle lands at the beginning", 3, (edit) =>
+  edit === "delete first" || edit === "insert last" ? edit : "insert first",
+);

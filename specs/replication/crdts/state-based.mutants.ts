@@ -5,7 +5,7 @@ import type { Sizes, stateBased } from "./state-based.ts";
 type Base<E, U extends string> = Instance<ReturnType<typeof stateBased<E, U>>>;
 const updatesOf = ({ constants }: { readonly constants: unknown }) => (constants as Sizes).updates;
 
-export const ignoresStates = <E, U extends string>(base: Base<E, U>) =>
+export const ignoresStates = <E, U extends string>(base: Base<E, U>, also: readonly "validExecution"[] = []) =>
   mutant(base, "a replica ignores what the others send", {
     actions: {
       replicaMerges: {
@@ -16,10 +16,10 @@ export const ignoresStates = <E, U extends string>(base: Base<E, U>) =>
     },
     breaks: "showsWhatItHasSeen",
     after: 2,
-    also: ["sameUpdatesSameState"],
+    also: ["sameUpdatesSameState", ...also],
   });
 
-export const replacesState = <E, U extends string>(base: Base<E, U>) =>
+export const replacesState = <E, U extends string>(base: Base<E, U>, also: readonly "validExecution"[] = []) =>
   mutant(base, "a replica replaces its state by the one that arrives last", {
     actions: {
       replicaMerges: {
@@ -31,7 +31,7 @@ export const replacesState = <E, U extends string>(base: Base<E, U>) =>
     },
     breaks: "sameUpdatesSameState",
     after: 4,
-    also: ["showsWhatItHasSeen"],
+    also: ["showsWhatItHasSeen", ...also],
   });
 
 export const needNotArrive = <E, U extends string>(base: Base<E, U>) =>

@@ -15,6 +15,7 @@ import {
   listOf,
   mapOf,
   oneOf,
+  type Read,
   range,
   record,
   sentMessages,
@@ -37,6 +38,18 @@ export interface Dot {
   readonly count: number;
 }
 
+/** The state of a replica at some time, and the numbers of the updates that it included. */
+export interface Snapshot<E> {
+  readonly state: readonly E[];
+  readonly seen: readonly number[];
+}
+
+/** An update, with the snapshot of its replica right after it. */
+export interface AppliedUpdate<E, U> extends Snapshot<E> {
+  readonly number: number;
+  readonly does: U;
+}
+
 /** A type of data. Its state is a list of entries in an order that follows from them, so that equal states are equal lists. */
 export interface StateBased<E, U extends string> {
   readonly entry: ValueType<E>;
@@ -46,6 +59,8 @@ export interface StateBased<E, U extends string> {
   readonly merge: (one: readonly E[], other: readonly E[]) => E[];
   /** Whether the state shows what it has to after these updates. */
   readonly isRight: (state: readonly E[], seen: readonly Made<U>[]) => boolean;
+  /** A specification of the whole execution, for types where `seen` alone does not determine the right state. */
+  readonly isValidExecution?: (updates: readonly AppliedUpdate<E, U>[], replicas: readonly Snapshot<E>[]) => boolean;
 }
 
 export interface Sizes {
@@ -78,6 +93,26 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
     messages: sentMessages({ State: { state: State, seen: subsets(Update) } }, { atMost: constants.updates }),
     made: range(0, constants.updates),
     history: ghost({ update: mapOf(Update, record({ does: Does, after: setOf(Update) })) }),
+  };
+
+  /** Only a type that specifies its executions has this invariant. */
+  const executionInvariants = () => {
+    const { isValidExecution } = type;
+    const invariants = {
+      /** All updates, and the states that they led to, meet the specification of the data type. */
+      validExecution: (s: Read<typeof state>) => {
+        // Each update has sent one message, which holds the state right after it.
+        const updates = [...s.messages].map(({ state, seen }) => {
+          const number = Math.max(...seen);
+          return { number, does: s.history.update[number].does, state, seen };
+        });
+        return isValidExecution!(
+          updates.sort((a, b) => a.number - b.number),
+          Replica.values.map((r) => ({ state: s.replica[r].state, seen: [...s.replica[r].seen] })),
+        );
+      },
+    };
+    return (isValidExecution === undefined ? {} : invariants) as typeof invariants;
   };
 
   return spec({
@@ -149,6 +184,8 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
               isSame(s.replica[one].state, s.replica[other].state),
           ),
         ),
+
+      ...executionInvariants(),
     },
 
     // Each state that was sent arrives everywhere at last.

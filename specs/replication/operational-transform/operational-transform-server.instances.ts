@@ -21,7 +21,7 @@ export const twoLonger = instance(
 export const three = instance(
   operationalTransformServer,
   { sites: 3, length: 1, edits: 3 },
-  { name: "three-sites", expect: { states: 107_911, generated: 275_905, depth: 16 }, default: false },
+  { name: "three-sites", expect: { states: 107_911, generated: 275_905, depth: 16 } },
 );
 
 const { keys: Site } = two.spec.state.site;

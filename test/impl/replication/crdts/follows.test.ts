@@ -97,6 +97,7 @@ const text: Library<Sequence<string>> = {
   ...sequence,
   updates: {
     "insert first": (state, by) => sequence.insert(state, by, 0, "x"),
+    "insert middle": (state, by) => sequence.insert(state, by, Math.floor(sequence.value(state).length / 2), "x"),
     "insert last": (state, by) => sequence.insert(state, by, sequence.value(state).length, "x"),
     "delete first": (state) => sequence.remove(state, 0, Math.min(1, sequence.value(state).length)),
   },
@@ -123,7 +124,7 @@ describe("follows the spec, step by step", () => {
     expect(await verdictOf(instance(crdtRegister, sizes), register)).toEqual(conforming);
   });
   test("the sequence", async () => {
-    expect(await verdictOf(instance(crdtSequence, sizes), text)).toEqual(conforming);
+    expect(await verdictOf(instance(crdtSequence, { ...sizes, middle: true }), text)).toEqual(conforming);
   });
 
   test("not if a merge brings back what was deleted", async () => {
@@ -131,6 +132,6 @@ describe("follows the spec, step by step", () => {
       sequence
         .merge(one, other)
         .map((item) => [...one, ...other].find(({ id, value }) => `${id}` === `${item.id}` && value) ?? item);
-    expect((await verdictOf(instance(crdtSequence, sizes), { ...text, merge })).verdict).toBe("diverges");
+    expect((await verdictOf(instance(crdtSequence, { ...sizes, middle: true }), { ...text, merge })).verdict).toBe("diverges");
   });
 });
