@@ -120,6 +120,11 @@ export const mutants: CommandRow<MutantsFlags> = {
 Examples:
   quorate mutants
   quorate mutants two-phase-commit
+  quorate mutants --auto ./lock.ts
+  quorate mutants --auto paxos --at paxos.ts:110-125 --states 500000
+
+With --auto, a mutant is killed if it changes the verdict of an instance. Each search stops at 200000 states, unless
+--states gives another limit. A mutant that reaches a limit is undecided.
 
 Exit status:
   0  every mutant is killed as it says

@@ -45,7 +45,16 @@ export interface WorkerFlags extends CommonFlags {
   readonly memory?: number;
 }
 
+/** Lines of a source file, which is named by the end of its path. */
+export interface SourceRange {
+  readonly file: string;
+  readonly firstLine: number;
+  readonly lastLine: number;
+}
+
 export interface MutantsFlags extends SearchFlags {
+  readonly auto?: true;
+  readonly at?: readonly SourceRange[];
   readonly json?: true;
 }
 

@@ -14,10 +14,12 @@ import { searchOptions } from "./search-options.ts";
 
 /** Runs mutant after mutant, each with a row as soon as it is decided. */
 export const mutantsCommand = async (targets: readonly string[], flags: MutantsFlags): Promise<number> => {
+  if (flags.auto) return (await import("./auto-mutants-command.ts")).autoMutantsCommand(targets, flags);
+  if (flags.at !== undefined) throw new SpecError("--at selects among generated mutants. Add --auto.");
   const mutants = await findMutants(targets, usualPlaces(process.cwd()));
   if (mutants.length === 0)
     throw new SpecError(
-      `${targets.join(", ") || "the catalogue"} has no mutants; make one with mutant(instance, "its mistake", { ... })`,
+      `${targets.join(", ") || "the catalogue"} has no mutants; make one with mutant(instance, "its mistake", { ... }), or generate them with --auto`,
     );
   const paint = paintFor(process.stdout, process.env);
   const columns = columnsOf(mutants);

@@ -10,6 +10,7 @@ import type {
   ReplayFlags,
   SearchFlags,
   SimulateFlags,
+  SourceRange,
   TestRunner,
   WorkerFlags,
 } from "./flags.ts";
@@ -223,7 +224,20 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
   ...common,
 };
 
+const sourceRange = (text: string): SourceRange => {
+  const found = /^(.+?)(?::(\d+)(?:-(\d+))?)?$/.exec(text);
+  if (found === null) throw new InvalidArgumentError("Expected a file, with or without lines: lock.ts:20-35.");
+  const [, file, first, last = first] = found;
+  return { file, firstLine: Number(first ?? 1), lastLine: Number(last ?? Number.POSITIVE_INFINITY) };
+};
+
 export const mutantsOptions: OptionTable<MutantsFlags> = {
+  auto: { flags: "--auto", says: "generate mutants from the source of guards and effects, and list those that survive" },
+  at: {
+    flags: "--at <file:lines>",
+    says: "with --auto: mutate only this file, line or range, such as lock.ts:20-35; may be repeated",
+    parse: (text, before = []) => [...before, sourceRange(text)],
+  },
   json: { flags: "--json", says: "print one line of JSON for each mutant on stdout, with its run, and nothing else" },
   ...search,
   ...common,

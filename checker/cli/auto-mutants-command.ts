@@ -1,0 +1,129 @@
+// `quorate mutants --auto`: generates the mutants of each spec, and lists those that no instance notices.
+import { fileURLToPath } from "node:url";
+import { SpecError } from "../../specs/language/spec-error.ts";
+import type { Site } from "../mutation/instrument.ts";
+import { displayPath, InstrumentingLoader } from "../mutation/instrumenting-loader.ts";
+import type { AutoMutantResult, AutoMutantSummary } from "../mutation/results.ts";
+import { DEFAULT_MAX_STATES, planMutants, runMutant } from "../mutation/run-mutants.ts";
+import { autoMutantLines, autoSummaryLines } from "../report/auto-mutant-lines.ts";
+import { paintFor } from "../report/paint.ts";
+import { type Places, usualPlaces } from "./catalogue.ts";
+import { type AnyInstance, exportsOf } from "./exports.ts";
+import { findTargets } from "./find-targets.ts";
+import type { MutantsFlags, SourceRange } from "./flags.ts";
+import { interruptible } from "./interrupt.ts";
+import { searchOptions } from "./search-options.ts";
+import { type StatusLine, statusLine } from "./status-line.ts";
+
+interface Run {
+  readonly flags: MutantsFlags;
+  readonly loader: InstrumentingLoader;
+  readonly signal: AbortSignal;
+  readonly status: StatusLine;
+}
+
+export const autoMutantsCommand = async (targets: readonly string[], flags: MutantsFlags): Promise<number> => {
+  if ((flags.workers ?? 1) > 1)
+    throw new SpecError("--auto checks mutants in one thread. Leave out --workers, or run one command for each spec.");
+  const loader = new InstrumentingLoader();
+  const instances = await findTargets({ targets }, instrumentedPlaces(process.cwd(), loader));
+  const status = statusLine(process.stderr);
+  const { signal, release } = interruptible((line) => {
+    status.clear();
+    process.stderr.write(`${line}\n`);
+  });
+  const summaries: AutoMutantSummary[] = [];
+  try {
+    for (const spec of new Set(instances.map((instance) => instance.spec.name))) {
+      if (signal.aborted) break;
+      const ofSpec = instances.filter((instance) => instance.spec.name === spec);
+      summaries.push(await mutateSpec(spec, ofSpec, { flags, loader, signal, status }));
+    }
+  } finally {
+    release();
+    status.clear();
+  }
+  if (summaries.some(({ survived }) => survived > 0)) return 1;
+  if (signal.aborted || summaries.some(({ undecided, instances }) => undecided > 0 || instances.length === 0)) return 3;
+  if (summaries.every(({ mutants }) => mutants === 0))
+    throw new SpecError(
+      flags.at === undefined
+        ? "found nothing to mutate. Guards and effects must be in the project's own files or in the catalogue, not in another package."
+        : "--at selects no mutant. Name a file and lines with a guard, an effect or one of their helpers: --at lock.ts:20-35",
+    );
+  return 0;
+};
+
+/** Finds targets as every command does, but returns their instrumented copies. */
+const instrumentedPlaces = (cwd: string, loader: InstrumentingLoader): Places => {
+  const usual = usualPlaces(cwd);
+  return {
+    ...usual,
+    load: async (path) => {
+      // The usual loader goes first, so that a file that cannot be loaded gets the usual message.
+      await usual.load(path);
+      return exportsOf(await loader.load(path), path);
+    },
+    catalogue: async () =>
+      (await usual.catalogue()).map((entry) => ({
+        ...entry,
+        load: async () => loader.load(fileURLToPath(exportsOf(await entry.load()).module!)),
+      })),
+  };
+};
+
+const isWithin = (site: Site, { file, firstLine, lastLine }: SourceRange): boolean => {
+  const path = `/${site.file.replaceAll("\\", "/")}`;
+  return (
+    path.endsWith(`/${file.replaceAll("\\", "/").replace(/^(\.*\/)+/, "")}`) && firstLine <= site.line && site.line <= lastLine
+  );
+};
+
+const mutateSpec = async (spec: string, instances: readonly AnyInstance[], run: Run): Promise<AutoMutantSummary> => {
+  const { flags, loader, signal, status } = run;
+  const paint = paintFor(process.stdout, process.env);
+  const print = (json: object, lines: readonly string[]) => {
+    status.clear();
+    for (const line of flags.json ? [JSON.stringify(json)] : lines) process.stdout.write(`${line}\n`);
+  };
+
+  const options = { states: DEFAULT_MAX_STATES, ...searchOptions(flags), signal };
+  const plan = await planMutants(instances, loader, options);
+  const mutants = plan.mutants.filter(({ site }) => flags.at?.some((range) => isWithin(site, range)) ?? true);
+  const counts = { killed: 0, survived: 0, undecided: 0 };
+  for (const [index, mutant] of mutants.entries()) {
+    status.show((width) => `${spec}: mutant ${index + 1} of ${mutants.length}, ${counts.survived} survived`.slice(0, width));
+    const outcome = await runMutant(mutant, plan, loader.probes, options);
+    // Short checks never yield to the event loop, where Ctrl-C is handled.
+    await new Promise(setImmediate);
+    if (signal.aborted) break;
+    counts[outcome.outcome]++;
+    const { site, operator, replacement } = mutant;
+    const result: AutoMutantResult = {
+      schema: 1,
+      type: "mutant",
+      spec,
+      file: displayPath(site.file, process.cwd()),
+      line: site.line,
+      column: site.column,
+      operator,
+      original: site.text,
+      replacement,
+      ...outcome,
+    };
+    print(result, autoMutantLines(result, paint));
+  }
+
+  const summary: AutoMutantSummary = {
+    schema: 1,
+    type: "summary",
+    spec,
+    mutants: mutants.length,
+    ...counts,
+    maxStates: options.states,
+    instances: plan.baselines.map(({ instance }) => instance.target),
+    leftOut: plan.leftOut,
+  };
+  print(summary, autoSummaryLines(summary));
+  return summary;
+};

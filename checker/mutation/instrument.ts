@@ -1,0 +1,199 @@
+// Finds the expressions of a source file that can be mutated, and rewrites each so that it goes through a probe.
+import { pathToFileURL } from "node:url";
+import { parse } from "@babel/parser";
+import type { BinaryExpression, Node } from "@babel/types";
+import { BOUNDARY, type ComparisonOperator } from "./probes.ts";
+
+/** The name under which instrumented code reaches its `Probes`. */
+export const PROBES = "__quorateProbes";
+
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+interface Located extends Span {
+  /** The site's index, which its probe is called with. */
+  readonly id: number;
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  readonly text: string;
+  /** The innermost function around it. */
+  readonly owner: Span;
+}
+
+/** Where a condition stands: in `if` or `?:`, in a loop's head, beside `&&` or `||`, or as the result of a function. */
+export type Position = "branch" | "loop" | "&&" | "||" | "result";
+
+export interface ValueSite extends Located {
+  readonly kind: "value";
+  /** Without types, only a run can tell whether `(s) => f(s)` is a condition, a statement or neither. Then this is `unknown`. */
+  readonly role: "condition" | "statement" | "unknown";
+  readonly position: Position;
+  /** Set if the expression is itself a chain of `&&` or `||`. */
+  readonly chain: "&&" | "||" | undefined;
+}
+
+export interface ComparisonSite extends Located {
+  readonly kind: "comparison";
+  readonly left: string;
+  readonly operator: ComparisonOperator;
+  readonly right: string;
+}
+
+export type Site = ValueSite | ComparisonSite;
+
+/** What the parent of an expression uses it for. */
+type Use = Pick<ValueSite, "role" | "position">;
+
+const STATEMENTS = new Set(["AssignmentExpression", "UpdateExpression"]);
+const CALLS = new Set(["CallExpression", "OptionalCallExpression"]);
+const READS = new Set(["Identifier", "MemberExpression", "OptionalMemberExpression"]);
+const BOOLEAN_OPERATORS = new Set(["<", "<=", ">", ">=", "===", "!==", "==", "!=", "in", "instanceof"]);
+const FUNCTIONS = new Set([
+  "ArrowFunctionExpression",
+  "FunctionExpression",
+  "FunctionDeclaration",
+  "ObjectMethod",
+  "ClassMethod",
+  "ClassPrivateMethod",
+]);
+
+/** Returns the instrumented source, and appends its sites to `sites`. */
+export const instrument = (file: string, source: string, sites: Site[]): string => {
+  const { program } = parse(source, {
+    sourceType: "unambiguous",
+    plugins: /\.[cm]?ts$/.test(file) ? ["typescript", "decorators"] : [],
+    createParenthesizedExpressions: true,
+    attachComment: false,
+  });
+  const textOf = (node: Node) => source.slice(node.start!, node.end!);
+  const locate = (node: Node, owner: Span): Located => ({
+    id: sites.length,
+    file,
+    start: node.start!,
+    end: node.end!,
+    line: node.loc!.start.line,
+    column: node.loc!.start.column + 1,
+    text: textOf(node),
+    owner,
+  });
+
+  const rewrite = (node: Node, owner: Span | undefined, use: Use | undefined): string => {
+    // The code will run from another file, and must still find what lies beside this one.
+    if (node.type === "MetaProperty" && node.meta.name === "import") return importMeta(file);
+    const role = owner && use && roleOf(node, use);
+    if (!role) return rewriteOperands(node, owner, use);
+    const site = { ...locate(node, owner), kind: "value", role, position: use.position, chain: chainOf(node) } as const;
+    sites.push(site);
+    return ` ${PROBES}.value(${site.id}, ${PROBES}.skips(${site.id}) || (${rewriteOperands(node, owner, use)}))`;
+  };
+
+  const rewriteOperands = (node: Node, owner: Span | undefined, use: Use | undefined): string => {
+    if (owner !== undefined && isMovable(node)) {
+      const operator = node.operator as ComparisonOperator;
+      const site = locate(node, owner);
+      sites.push({ ...site, kind: "comparison", left: textOf(node.left), operator, right: textOf(node.right) });
+      const [left, right] = [node.left, node.right].map((operand) => rewrite(operand, owner, undefined));
+      return ` ${PROBES}.compare(${site.id}, ${left}, "${operator}", ${right})`;
+    }
+    const childOwner = FUNCTIONS.has(node.type) ? { start: node.start!, end: node.end! } : owner;
+    let text = "";
+    let copiedTo = node.start!;
+    for (const child of childrenOf(node)) {
+      // In `{ a }` and `import { a }`, two children cover the same text.
+      if (child.start! < copiedTo) continue;
+      text += source.slice(copiedTo, child.start!) + rewrite(child, childOwner, useOf(child, node, use));
+      copiedTo = child.end!;
+    }
+    return text + source.slice(copiedTo, node.end!);
+  };
+
+  return source.slice(0, program.start!) + rewrite(program, undefined, undefined);
+};
+
+/** The ids of the sites in the text of an instrumented function. */
+export const siteIdsIn = (code: string): number[] =>
+  [...code.matchAll(new RegExp(`${PROBES}\\.\\w+\\((\\d+(?:e\\d+)?)`, "g"))].map((found) => Number(found[1]));
+
+const importMeta = (file: string): string => ` ${PROBES}Meta(${JSON.stringify(pathToFileURL(file).href)})`;
+
+const isNode = (value: unknown): value is Node => typeof (value as Node | null)?.type === "string";
+
+/** In source order; of two that start together, the longer one comes first. */
+const childrenOf = (node: Node): Node[] =>
+  Object.values(node)
+    .flat()
+    .filter(isNode)
+    .sort((one, other) => one.start! - other.start! || other.end! - one.end!);
+
+const chainOf = (node: Node): "&&" | "||" | undefined =>
+  node.type === "LogicalExpression" && node.operator !== "??" ? node.operator : undefined;
+
+const useOf = (child: Node, parent: Node, parentUse: Use | undefined): Use | undefined => {
+  switch (parent.type) {
+    case "ExpressionStatement":
+      return { role: "statement", position: "result" };
+    case "IfStatement":
+      return child === parent.test ? { role: "condition", position: "branch" } : undefined;
+    case "ConditionalExpression":
+      return child === parent.test ? { role: "condition", position: "branch" } : parentUse;
+    case "WhileStatement":
+    case "DoWhileStatement":
+    case "ForStatement":
+      return child === parent.test ? { role: "condition", position: "loop" } : undefined;
+    case "ParenthesizedExpression":
+      return parentUse;
+    case "ReturnStatement":
+      return { role: "unknown", position: "result" };
+    case "ArrowFunctionExpression":
+      return child === parent.body ? { role: "unknown", position: "result" } : undefined;
+    case "VariableDeclarator":
+      return child === parent.init && isBoolean(child) ? { role: "condition", position: "result" } : undefined;
+    case "LogicalExpression": {
+      if (parent.operator === "??") return undefined;
+      if (parentUse?.role === "statement" && child === parent.right) return parentUse;
+      const isCondition = parentUse?.role === "condition" || parentUse?.role === "statement";
+      return { role: isCondition ? "condition" : "unknown", position: parent.operator };
+    }
+    default:
+      return undefined;
+  }
+};
+
+const isBoolean = (node: Node): boolean => {
+  if (node.type === "ParenthesizedExpression") return isBoolean(node.expression);
+  if (node.type === "LogicalExpression") return node.operator !== "??" && isBoolean(node.right);
+  if (node.type === "BinaryExpression") return BOOLEAN_OPERATORS.has(node.operator);
+  return node.type === "UnaryExpression" && node.operator === "!";
+};
+
+/** Undefined if the expression is not a site. */
+const roleOf = (node: Node, { role, position }: Use): ValueSite["role"] | undefined => {
+  if (node.type === "ParenthesizedExpression" || node.type === "ConditionalExpression") return undefined;
+  if (node.type === "BooleanLiteral") return undefined;
+  // `a && b && c` is one chain of three conditions, although the parser nests it.
+  if (chainOf(node) === position) return undefined;
+  if (role === "condition") return role;
+  const isUnaryStatement = node.type === "UnaryExpression" && (node.operator === "delete" || node.operator === "void");
+  if (STATEMENTS.has(node.type) || isUnaryStatement) return position === "result" ? "statement" : undefined;
+  if (role === "statement") return CALLS.has(node.type) && !isSuperCall(node) ? role : undefined;
+  if (isBoolean(node)) return "condition";
+  return CALLS.has(node.type) || READS.has(node.type) || chainOf(node) !== undefined ? "unknown" : undefined;
+};
+
+const isSuperCall = (node: Node): boolean => node.type === "CallExpression" && node.callee.type === "Super";
+
+/** An equality is moved only where the source shows that it compares numbers, because ids may be numbers too. */
+const isMovable = (node: Node): node is BinaryExpression => {
+  if (node.type !== "BinaryExpression") return false;
+  if (node.operator in BOUNDARY) return true;
+  return (node.operator === "===" || node.operator === "!==") && (isNumber(node.left) || isNumber(node.right));
+};
+
+const isNumber = (node: Node): boolean => {
+  if (node.type === "NumericLiteral") return true;
+  if (node.type === "UnaryExpression" || node.type === "BinaryExpression") return ["+", "-", "*"].includes(node.operator);
+  return node.type === "MemberExpression" && node.property.type === "Identifier" && /^(length|size)$/.test(node.property.name);
+};

@@ -1,0 +1,139 @@
+// The run-time half of an instrumented spec. Its code contains every mutant at once, and asks these probes which one is switched on.
+
+export type ComparisonOperator = "<" | "<=" | ">" | ">=" | "===" | "!==";
+
+/** What a mutant does to its expression. */
+export type Change = "true" | "false" | "negate" | "skip" | "boundary" | "plusOne" | "minusOne";
+
+/** One bit for each change, and two for the types that an expression had. */
+export const OBSERVED = {
+  true: 1,
+  false: 2,
+  negate: 4,
+  skip: 8,
+  boundary: 16,
+  plusOne: 32,
+  minusOne: 64,
+  notBoolean: 128,
+  notUndefined: 256,
+  numbers: 512,
+} as const;
+
+/** A mutant can turn a loop into an endless one. One call of a guard or effect may evaluate this many instrumented expressions. */
+export const MAX_EVALUATIONS = 1_000_000;
+
+/** The same comparison with the case of equal operands decided the other way. */
+export const BOUNDARY: Partial<Record<ComparisonOperator, ComparisonOperator>> = { "<": "<=", "<=": "<", ">": ">=", ">=": ">" };
+
+const compare = (leftOperand: unknown, operator: ComparisonOperator, rightOperand: unknown): boolean => {
+  // The casts are for the compiler only. Strings and other values are compared as in the original code.
+  const left = leftOperand as number;
+  const right = rightOperand as number;
+  switch (operator) {
+    case "<":
+      return left < right;
+    case "<=":
+      return left <= right;
+    case ">":
+      return left > right;
+    case ">=":
+      return left >= right;
+    case "===":
+      return left === right;
+    case "!==":
+      return left !== right;
+  }
+};
+
+const compareChanged = (change: Change, left: unknown, operator: ComparisonOperator, right: unknown): boolean => {
+  if (change === "boundary") return compare(left, BOUNDARY[operator] ?? operator, right);
+  if (typeof right !== "number") return compare(left, operator, right);
+  return compare(left, operator, change === "plusOne" ? right + 1 : right - 1);
+};
+
+/** For each site that was evaluated: the bits of `OBSERVED`. The bit of a change is set if it would have made a difference. */
+export type Observations = Map<number, number>;
+
+export class Probes {
+  /** True if the current mutant exceeded `MAX_EVALUATIONS`. */
+  looped = false;
+  #site = -1;
+  #change: Change = "skip";
+  #observations: Observations | undefined;
+  /** Properties and bounds may share helpers with actions. They must see the original code, or a mutant would change its own test. */
+  #inAction = false;
+  #evaluations = 0;
+
+  /** Runs the original code from now on, and records what it does in the returned map. */
+  observe(): Observations {
+    this.#site = -1;
+    this.#observations = new Map();
+    return this.#observations;
+  }
+
+  /** Switches one mutant on, and all others off. */
+  activate(site: number, change: Change): void {
+    this.#site = site;
+    this.#change = change;
+    this.#observations = undefined;
+    this.looped = false;
+  }
+
+  /** Wraps a guard or effect, so that mutants apply while it runs. */
+  wrap(original: (...args: unknown[]) => unknown): (...args: unknown[]) => unknown {
+    const wrapped = (...args: unknown[]) => {
+      this.#inAction = true;
+      this.#evaluations = 0;
+      try {
+        return original(...args);
+      } finally {
+        this.#inAction = false;
+      }
+    };
+    return Object.assign(wrapped, original);
+  }
+
+  /** An expression `e` becomes `value(site, skips(site) || (e))`. This says whether `e` is left unevaluated. */
+  skips(site: number): boolean {
+    if (!this.#inAction) return false;
+    this.#countEvaluation();
+    this.#record(site, OBSERVED.skip | OBSERVED.negate);
+    return site === this.#site && this.#change !== "negate";
+  }
+
+  value(site: number, value: unknown): unknown {
+    if (!this.#inAction) return value;
+    if (this.#observations !== undefined) {
+      const differs = value ? OBSERVED.false : OBSERVED.true;
+      const notBoolean = typeof value === "boolean" ? 0 : OBSERVED.notBoolean;
+      this.#record(site, differs | notBoolean | (value === undefined ? 0 : OBSERVED.notUndefined));
+    }
+    if (site !== this.#site) return value;
+    if (this.#change === "negate") return !value;
+    return this.#change === "skip" ? undefined : this.#change === "true";
+  }
+
+  compare(site: number, left: unknown, operator: ComparisonOperator, right: unknown): boolean {
+    const result = compare(left, operator, right);
+    if (!this.#inAction) return result;
+    this.#countEvaluation();
+    if (this.#observations !== undefined) {
+      let bits = typeof right === "number" ? OBSERVED.numbers : 0;
+      for (const change of ["boundary", "plusOne", "minusOne"] as const) {
+        if (compareChanged(change, left, operator, right) !== result) bits |= OBSERVED[change];
+      }
+      this.#record(site, bits);
+    }
+    return site === this.#site ? compareChanged(this.#change, left, operator, right) : result;
+  }
+
+  #record(site: number, bits: number): void {
+    this.#observations?.set(site, (this.#observations.get(site) ?? 0) | bits);
+  }
+
+  #countEvaluation(): void {
+    if (this.#site === -1 || ++this.#evaluations <= MAX_EVALUATIONS) return;
+    this.looped = true;
+    throw new Error(`a guard or effect did not return after ${MAX_EVALUATIONS} evaluations`);
+  }
+}

@@ -1,0 +1,179 @@
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { built } from "../../build.setup.ts";
+import { called } from "./called.ts";
+import { folder } from "./folder.ts";
+
+const cwd = folder();
+const IMPORT = `import { boolean, instance, range, spec } from "${built("specs/language/index.ts")}";`;
+
+const write = (name: string, text: string) => {
+  mkdirSync(join(cwd, name, ".."), { recursive: true });
+  writeFileSync(join(cwd, name), text);
+};
+write("package.json", '{"type":"module"}');
+
+const jsonLines = (text: string) =>
+  text
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+
+const auto = async (...args: string[]) => {
+  const { status, stdout, stderr } = await called(cwd, "mutants", "--auto", "--json", ...args);
+  expect(stderr).toBe("");
+  const lines = jsonLines(stdout);
+  return { status, mutants: lines.filter(({ type }) => type === "mutant"), summary: lines.at(-1) };
+};
+
+/** A spec with one counter, from the text of its one action. */
+const counter = (
+  action: string,
+  { before = "", members = "", instances = "export const one = instance(counter, {});" } = {},
+) => `${IMPORT}
+${before}
+const counter = (constants: any) => spec({
+  name: "counter",
+  state: { n: range(0, 50) },
+  init: { n: 0 },
+  actions: { step: ${action} },
+  terminal: () => true,
+  ${members}
+});
+${instances}`;
+
+describe("a spec with a helper in another file", () => {
+  const HELPERS = `export const hasRoom = (level: number, size: number): boolean => level < size;
+export function drain(s: { level: number; open: boolean }): void {
+  if (s.level > 9) s.open = true
+  s.level = 0
+}
+export const unused = (a: number) => a > 1;
+`;
+  const TANK = `${IMPORT}
+import { drain, hasRoom } from "./helpers.ts";
+const tank = ({ size }: { size: number }) => spec({
+  name: "tank",
+  state: { level: range(0, 9), open: boolean },
+  init: { level: 0, open: false },
+  actions: {
+    open: { guard: (s) => !s.open || (s.level === 7), effect: (s) => void (s.open = true) },
+    fill: { guard: (s) => s.open && hasRoom(s.level, size), effect: (s) => { s.level++; } },
+    drain: { guard: { full: (s) => s.level >= size }, effect: (s) => drain(s) },
+  },
+  invariants: { fits: (s) => hasRoom(s.level, size + 1) },
+  witnesses: { filled: (s) => s.level > 0 },
+});
+export const large = instance(tank, { size: 3 });
+export const small = instance(tank, { size: 1 });
+`;
+  let run: Awaited<ReturnType<typeof auto>>;
+  beforeAll(async () => {
+    write("helpers.ts", HELPERS);
+    write("tank.ts", TANK.replaceAll("\n", "\r\n"));
+    run = await auto("./tank.ts");
+  });
+  const find = (original: string, replacement: string) =>
+    run.mutants.find((mutant) => mutant.original === original && mutant.replacement === replacement);
+
+  test("mutates the helpers of actions, and neither properties nor unused functions", () => {
+    const lines = new Set(run.mutants.map(({ file, line }) => `${file}:${line}`));
+    expect([...lines]).toEqual(["helpers.ts:1", "helpers.ts:3", "helpers.ts:4", "tank.ts:8", "tank.ts:9", "tank.ts:10"]);
+  });
+
+  test("a property sees the original of a helper that it shares with a guard, and the smallest instance goes first", () => {
+    expect(find("level < size", "level <= size")).toMatchObject({ outcome: "killed", property: "fits", target: "tank/1" });
+  });
+
+  test("a deadlock and a lost witness kill", () => {
+    expect(find("s.level >= size", "s.level > size")).toMatchObject({ outcome: "killed", verdict: "deadlocked" });
+    expect(find("s.level++", "undefined")).toMatchObject({ outcome: "killed", verdict: "unwitnessed", property: "filled" });
+  });
+
+  test("a changed count does not kill, and survivors have a kind", () => {
+    expect(find("s.open", "true")).toMatchObject({ outcome: "survived", kind: "more" });
+    expect(find("s.level > 9", "false")).toMatchObject({ outcome: "survived", kind: "same-counts" });
+    expect(find("s.open = true", "undefined")).toMatchObject({ outcome: "survived", kind: "never-run" });
+    expect(run.status).toBe(1);
+    expect(run.summary).toMatchObject({ mutants: run.mutants.length, undecided: 0, instances: ["tank/1", "tank/3"] });
+  });
+
+  test("each outcome is that of editing the source as printed, and checking it", async () => {
+    // A property would see an edit of the helper that it shares, so that one is tested above.
+    const mutants = run.mutants.filter(({ file, line }) => file !== "helpers.ts" || line !== 1);
+    const killed = [];
+    for (const [index, { file, line, column, original, replacement }] of mutants.entries()) {
+      for (const name of ["helpers.ts", "tank.ts"]) {
+        const lines = readFileSync(join(cwd, name), "utf8").split("\n");
+        if (name === file) {
+          const [head, tail] = [lines[line - 1].slice(0, column - 1), lines[line - 1].slice(column - 1)];
+          expect(tail.startsWith(original)).toBe(true);
+          lines[line - 1] = head + replacement + tail.slice(original.length);
+        }
+        write(`edited/${index}/${name}`, lines.join("\n"));
+      }
+      killed.push((await called(cwd, "check", `./edited/${index}/tank.ts`)).status !== 0);
+    }
+    expect(mutants.map(({ outcome }) => outcome === "killed")).toEqual(killed);
+    expect(new Set(killed).size).toBe(2);
+  });
+
+  test("--at selects lines", async () => {
+    const { mutants, status } = await auto("./tank.ts", "--at", "./helpers.ts:1-2");
+    expect(mutants).toEqual(run.mutants.filter(({ file, line }) => file === "helpers.ts" && line === 1));
+    expect(status).toBe(mutants.some(({ outcome }) => outcome === "survived") ? 1 : 0);
+  });
+});
+
+test("a mutant that reaches a limit is undecided, and an instance that does is left out", async () => {
+  const instances = "export const a = instance(counter, { max: 3 }), b = instance(counter, { max: 40 });";
+  const action = "{ guard: (s) => s.n !== constants.max,\n effect: (s) => { s.n = (s.n + 1) % 50; } }";
+  write("limit.ts", counter(action, { instances, members: "witnesses: { moved: (s) => s.n > 0 }" }));
+  const { status, mutants, summary } = await auto("./limit.ts", "--states", "10");
+  expect(mutants[0]).toMatchObject({ replacement: "true", outcome: "undecided", message: "reached the states limit" });
+  expect(summary).toMatchObject({ killed: 2, survived: 0, undecided: 1, instances: ["counter/3"], leftOut: ["counter/40"] });
+  expect(status).toBe(3);
+  expect(await auto("./limit.ts", "--states", "2")).toMatchObject({ status: 3, summary: { mutants: 0, instances: [] } });
+});
+
+test("an endless loop is undecided, and an error kills", async () => {
+  write("loop.ts", counter("{ guard: (s) => s.n < 50,\n effect: (s) => { let i = 0; while (i < 1) i++; s.n += i; } }"));
+  const { mutants } = await auto("./loop.ts", "--at", "loop.ts");
+  expect(mutants.find(({ original }) => original === "i++")).toMatchObject({
+    outcome: "undecided",
+    message: expect.stringContaining("a loop did not end"),
+  });
+  expect(mutants[0]).toMatchObject({ replacement: "true", outcome: "killed", verdict: "error" });
+});
+
+test("an expected violation that disappears kills, in a CommonJS package with import.meta", async () => {
+  const instances = 'export const one = instance(counter, {}, { expect: { verdict: "violated" } });';
+  const before = 'if (!import.meta.url.endsWith("/common/expected.ts")) throw new Error(import.meta.url);';
+  write("common/package.json", '{"type":"commonjs"}');
+  write(
+    "common/expected.ts",
+    counter("{ effect: (s) => { s.n = 1; } }", { before, instances, members: "invariants: { zero: (s) => s.n === 0 }" }),
+  );
+  expect(await auto("./common/expected.ts")).toMatchObject({
+    status: 0,
+    mutants: [{ outcome: "killed", verdict: "verified" }],
+  });
+});
+
+test("a protocol of the catalogue is mutated", async () => {
+  const { mutants, summary } = await auto("consensus");
+  expect(summary.killed).toBeGreaterThan(0);
+  expect(mutants[0].file).toMatch(/^specs\/consensus\/consensus\.[jt]s$|dist\/specs\/consensus\/consensus\.js$/);
+});
+
+test.each([
+  [["--auto", "./failing.ts"], 'counter/only has the verdict "violated" without any mutant'],
+  [["--auto", "./missing.ts"], "no such file"],
+  [["--auto", "consensus", "--at", "nowhere.ts"], "--at selects no mutant"],
+  [["--auto", "consensus", "--workers", "2"], "Leave out --workers"],
+  [["consensus", "--at", "consensus.ts"], "Add --auto"],
+])("mutants %j is an error", async (args, message) => {
+  write("failing.ts", counter("{ effect: (s) => { s.n = 1; } }", { members: "invariants: { zero: (s) => s.n === 0 }" }));
+  expect(await called(cwd, "mutants", ...args)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
+});
