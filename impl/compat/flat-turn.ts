@@ -1,9 +1,12 @@
 // The quorum store and two-phase commit export cores with a flat state. `exports` in package.json gives the modules of `impl/compat/`
 // the paths that programs import.
 import { itself } from "../kit/copied.ts";
+import { MAX_FRAGMENT_SIZE } from "../kit/fragments.ts";
+import { splitRecord } from "../kit/large-records.ts";
 import { type Memory, noRequests } from "../kit/memory.ts";
 import { type AnyHandlers, Runner } from "../kit/runner.ts";
 import type { Tagged } from "../kit/schema.ts";
+import { sizeOf } from "../kit/size-of.ts";
 import type { Effect, Input, Lsn, Protocol } from "../runtime/core.ts";
 
 type Flat = Readonly<Pick<Memory<unknown>, "config" | "self" | "lsn" | "durable" | "discarded">>;
@@ -61,7 +64,9 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
 
   /** Each call is an effect of its own. */
   override log(given: Iterable<Tagged>): void {
-    const records = [...given];
+    const records = [...given].flatMap((record) =>
+      sizeOf(record) > MAX_FRAGMENT_SIZE ? splitRecord(record, MAX_FRAGMENT_SIZE) : record,
+    );
     if (records.length > 0) this.effects.push({ kind: "append", lsn: this.lsn + 1, records });
     this.lsn += records.length;
   }

@@ -3,6 +3,7 @@ import { current, isDraft, produce } from "immer";
 import type { z } from "zod";
 import type { Core, Durable, NodeId, Protocol as RuntimeProtocol, Step } from "../runtime/core.ts";
 import { copied, itself, thawed } from "./copied.ts";
+import { joinRecords } from "./large-records.ts";
 import { type Memory, noRequests } from "./memory.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
 import { type AnyHandlers, Runner } from "./runner.ts";
@@ -31,6 +32,8 @@ export interface CoreOptions {
   readonly slackBytes?: number;
   /** Other inputs may come before a timer that expires `SOON`, as in a server. */
   readonly gathers?: boolean;
+  /** A larger record is written in fragments. The default is about 16 MiB. */
+  readonly maxRecordSize?: number;
 }
 
 /** A pure core: it never changes the state that it is given. For the explorer and the simulator. */
@@ -105,7 +108,7 @@ export const recovered = <S>(
   { lsn, records }: Pick<Durable<RuntimeProtocol>, "lsn" | "records">,
 ): Memory<S> => {
   const state = handlers.initial(config, self);
-  for (const record of records) handlers.apply[record.type](state, handlers.shares ? record : thawed(record));
+  for (const record of joinRecords(records)) handlers.apply[record.type](state, handlers.shares ? record : thawed(record));
   const discarded = lsn - records.length;
   return {
     config,

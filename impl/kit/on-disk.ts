@@ -3,6 +3,7 @@ import type { NodeId } from "../runtime/core.ts";
 import { configOf } from "./config-of.ts";
 import { thawed } from "./copied.ts";
 import type { Words } from "./core-of.ts";
+import { joinRecords } from "./large-records.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
 import type { Schema } from "./schema.ts";
 
@@ -13,7 +14,7 @@ export const onDisk = <W extends Schema, S>(protocol: Protocol<W, S>, given: obj
     const all = Object.keys(nodes);
     config ??= configOf(protocol, { nodes: all, ...given });
     const state = protocol.initial({ ...config, nodes: all }, node);
-    for (const record of nodes[node].disk.records) protocol.apply[record.type](state, thawed(record));
+    for (const record of joinRecords(nodes[node].disk.records)) protocol.apply[record.type](state, thawed(record));
     return state;
   };
 };

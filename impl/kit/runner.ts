@@ -1,6 +1,8 @@
 // Runs a protocol's handlers on one input. What must hold for every protocol is said here, once: a record changes the state as it is
 // appended, whatever is sent or answered names the record that has to be on disk first, and a request is served once.
 import type { Effect, Input, Lsn, NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
+import { MAX_FRAGMENT_SIZE } from "./fragments.ts";
+import { splitRecord } from "./large-records.ts";
 import { answered, known, type Memory, served } from "./memory.ts";
 import { type Pages, type Parts, type RequestId, SOON, type When } from "./protocol.ts";
 import type { Tagged } from "./schema.ts";
@@ -47,6 +49,7 @@ export class Runner<S> {
   readonly #slack: number;
   readonly #slackBytes: number;
   readonly #gathers: boolean;
+  readonly #maxRecordSize: number;
   /** Timers that expire at the end of this step, by name. */
   #soon: Set<string> | undefined;
   readonly effects: Effect<RuntimeProtocol>[] = [];
@@ -57,8 +60,9 @@ export class Runner<S> {
     handlers: AnyHandlers<S>,
     memory: Memory<S>,
     copy: <T>(value: T) => T,
-    { slack = SLACK, slackBytes = 0, gathers = false } = {},
+    { slack = SLACK, slackBytes = 0, gathers = false, maxRecordSize = MAX_FRAGMENT_SIZE } = {},
   ) {
+    this.#maxRecordSize = maxRecordSize;
     this.#gathers = gathers;
     this.#handlers = handlers;
     this.#memory = memory;
@@ -199,13 +203,19 @@ export class Runner<S> {
   protected log(records: Iterable<Tagged>): void {
     for (const record of records) {
       const copy = this.#copy(record);
-      const lsn = ++this.#memory.lsn;
-      if (this.#memory.bytes) this.#memory.bytes.log += sizeOf(copy);
-      const last = this.effects.at(-1);
-      // Records that follow one another are one write.
-      if (last?.kind === "append") (last.records as Tagged[]).push(copy);
-      else this.effects.push({ kind: "append", lsn, records: [copy] });
+      const size = sizeOf(copy);
+      if (this.#memory.bytes) this.#memory.bytes.log += size;
+      if (size <= this.#maxRecordSize) this.#write(copy);
+      else for (const fragment of splitRecord(copy, this.#maxRecordSize)) this.#write(fragment);
     }
+  }
+
+  #write(record: Tagged): void {
+    const lsn = ++this.#memory.lsn;
+    const last = this.effects.at(-1);
+    // Records that follow one another are one write.
+    if (last?.kind === "append") (last.records as Tagged[]).push(record);
+    else this.effects.push({ kind: "append", lsn, records: [record] });
   }
 
   #finish(): void {

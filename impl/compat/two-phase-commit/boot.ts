@@ -3,6 +3,7 @@ import type { CommitConfig } from "../../commit/two-phase-commit/config.ts";
 import type { CommitRecord } from "../../commit/two-phase-commit/messages.ts";
 import { rulesOf, type SiteNode } from "../../commit/two-phase-commit/node.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
+import { joinRecords } from "../../kit/large-records.ts";
 import type { Durable, NodeId } from "../../runtime/core.ts";
 
 /** Before its records are replayed. @throws RangeError when the node is none of those that it is configured with. */
@@ -19,7 +20,8 @@ export const blank = (
 });
 
 export const boot = (turn: SiteNode, records: readonly CommitRecord[]): void => {
-  for (const record of rulesOf(turn).recalled(records)) commit.apply[record.type](turn.state, record as never);
+  for (const record of rulesOf(turn).recalled([...joinRecords(records)]))
+    commit.apply[record.type](turn.state, record as never);
   commit.start?.(turn as never);
 };
 

@@ -1,5 +1,6 @@
 // A node that lacks entries which are gone gets the state instead, in pieces: each is on disk before the next is sent.
 import { dictionary } from "../../kit/fields.ts";
+import { appendSlice, type LongJson, lengthOfLong, parseLong, sliceLong, stringifyLong } from "../../kit/long-json.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
 import { entriesFrom, indexBefore, termAt } from "./log.ts";
@@ -9,13 +10,7 @@ import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "
 /** What the state machine is now stands for all entries that it has applied. */
 const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftState): Snapshot => {
   const { members } = configurationAt(log.configurations, index);
-  return { index, term: termAt(log, index), members, text: JSON.stringify([machine, withoutRings(answered)]) };
-};
-
-/** The next characters of a text, and never half a surrogate pair: that would be no text. */
-const pieceAt = (text: string, at: number, length: number): string => {
-  const piece = text.slice(at, at + length);
-  return at + length < text.length && /[\ud800-\udbff]$/.test(piece) ? piece.slice(0, -1) : piece;
+  return { index, term: termAt(log, index), members, ...stringifyLong([machine, withoutRings(answered)]) };
 };
 
 // The leader.
@@ -24,11 +19,11 @@ export const sendPiece = (node: RaftNode, id: string, peer: Peer): void => {
   const { state, config } = node;
   if (peer.isBusy) return;
   if (state.snapshot === null || state.snapshot.index < state.log.base.index) state.snapshot = snapshotOf(state);
-  const { index, term: lastTerm, members, text } = state.snapshot;
+  const { index, term: lastTerm, members } = state.snapshot;
   const { currentTerm: term, round } = state;
   // Whoever does not answer is not sent the same over and over.
-  const piece = peer.silence > 1 ? "" : pieceAt(text, peer.at, config.piece);
-  const isLast = peer.at + piece.length === text.length;
+  const piece = peer.silence > 1 ? "" : sliceLong(state.snapshot, peer.at, config.piece);
+  const isLast = peer.at + piece.length === lengthOfLong(state.snapshot);
   const about = { term, round, index, lastTerm, members };
   node.send(id, { type: "InstallSnapshotRequest", ...about, at: peer.at, text: piece, isLast }, early);
   peer.isBusy = true;
@@ -64,13 +59,13 @@ interface Piece {
 
 /** How many characters of this snapshot are there. */
 export const receivedOf = ({ received }: RaftState, { term, index }: Pick<Piece, "term" | "index">): number =>
-  received?.term === term && received.index === index ? received.text.length : 0;
+  received?.term === term && received.index === index ? lengthOfLong(received) : 0;
 
 /** A log may begin amid the pieces of a snapshot, if a later one is complete: they count for nothing. */
 export const receive = (state: RaftState, piece: Piece): void => {
   const { term, index, at, text } = piece;
   if (at === 0) state.received = { term, index, text };
-  else if (state.received !== null && at === receivedOf(state, piece)) state.received.text += text;
+  else if (state.received !== null && at === receivedOf(state, piece)) appendSlice(state.received, text);
   else state.received = null;
 };
 
@@ -80,7 +75,7 @@ export const install = (
   { index, term, members }: Pick<Snapshot, "index" | "term" | "members">,
 ): void => {
   if (state.received === null) return;
-  const [held, answered] = JSON.parse(state.received.text) as [unknown, RaftState["answered"]];
+  const [held, answered] = parseLong(state.received) as [unknown, RaftState["answered"]];
   state.received = null;
   replace(state, { index, term, machine: likewise(machine.initial(), held), answered }, { index, members });
 };
@@ -126,15 +121,18 @@ interface Installed {
 
 /** Records that say the same as the state machine, and what has come of another's snapshot. */
 export function* recordsOf(state: RaftState): Iterable<(Piece & { readonly type: "Piece" }) | Installed> {
-  const { index, term, members, text } = snapshotOf(state);
-  yield* piecesOf({ term: 0, index, text });
+  const snapshot = snapshotOf(state);
+  const { index, term, members } = snapshot;
+  yield* piecesOf({ ...snapshot, term: 0 });
   yield { type: "Installed", index, term, members };
   if (state.received !== null) yield* piecesOf(state.received);
 }
 
-function* piecesOf({ term, index, text }: Omit<Piece, "at">): Iterable<Piece & { readonly type: "Piece" }> {
-  for (let at = 0; at < text.length; ) {
-    const piece = pieceAt(text, at, LONGEST);
+function* piecesOf(snapshot: Pick<Piece, "term" | "index"> & LongJson): Iterable<Piece & { readonly type: "Piece" }> {
+  const { term, index } = snapshot;
+  const length = lengthOfLong(snapshot);
+  for (let at = 0; at < length; ) {
+    const piece = sliceLong(snapshot, at, LONGEST);
     yield { type: "Piece", term, index, at, text: piece };
     at += piece.length;
   }

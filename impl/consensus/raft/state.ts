@@ -1,5 +1,6 @@
 // What a node of Raft knows.
 
+import type { LongJson } from "../../kit/long-json.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import type { ByRequest } from "./by-request.ts";
@@ -57,11 +58,10 @@ export interface ReadIndex extends Taken {
 }
 
 /** The state machine after all entries up to `index`, as text. */
-export interface Snapshot {
+export interface Snapshot extends Readonly<LongJson> {
   readonly index: number;
   readonly term: number;
   readonly members: readonly Member[];
-  readonly text: string;
 }
 
 /** The leader has stopped taking commands, so that another can take over. */
@@ -78,7 +78,7 @@ export interface RaftState {
   votedFor: string | null;
   log: Log;
   /** What has come of a snapshot. */
-  received: { readonly term: number; readonly index: number; text: string } | null;
+  received: ({ readonly term: number; readonly index: number } & LongJson) | null;
   // Lost in a crash.
   role: "follower" | "preCandidate" | "candidate" | "leader";
   leader: string | null;

@@ -2,6 +2,7 @@
 
 import { applied, nameOf } from "../../consensus/raft/answers.ts";
 import { beforeConflict, dropUpTo, type Entry, entriesFrom, entryAt, lastIndex, termAt } from "../../consensus/raft/log.ts";
+import { type LongJson, stringifyLong } from "../../kit/long-json.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
@@ -43,14 +44,14 @@ const sendState = (node: Replica, id: string): void => {
   const { state } = node;
   const peer = state.peers[id];
   if (peer.busy > 0) return;
-  const { at, text } = stateOf(state);
-  node.send(id, { type: "Install", epoch: state.epoch, at, text });
+  const { at, ...json } = stateOf(state);
+  node.send(id, { type: "Install", epoch: state.epoch, at, ...json });
   Object.assign(peer, { sent: at.index, busy: PATIENCE });
 };
 
 export const stateOf = ({ log, committed, machine, answered }: LeaderFollowerState) => ({
   at: { index: committed, epoch: termAt(log, committed) },
-  text: JSON.stringify([machine, answered]),
+  ...stringifyLong([machine, answered]),
 });
 
 /** A follower that lacks something answers that its log differs. */
@@ -122,15 +123,15 @@ const agree = (node: Replica, previous: Place, entries: readonly Entry[]): numbe
   return undefined;
 };
 
-export const install = (node: Replica, message: { epoch: number; at: Place; text: string }, from: string): void => {
-  const { epoch, at, text } = message;
+export const install = (node: Replica, message: { epoch: number; at: Place } & LongJson, from: string): void => {
+  const { epoch, at, text, more } = message;
   if (!hear(node, epoch, from)) return;
   const { state } = node;
   const { base } = state.log;
   // It may come late, when the log is further already.
   const isNew = at.index <= base.index ? at.epoch > base.term : at.epoch !== termAt(state.log, at.index);
   if (!isNew) return node.send(from, { type: "Differs", epoch, index: state.committed });
-  node.append({ type: "Installed", at, text });
+  node.append({ type: "Installed", at, text, ...(more && { more }) });
   state.agreed = at.index;
   node.send(from, { type: "Stored", epoch, index: at.index });
 };

@@ -20,6 +20,7 @@ import { nameOf } from "../../consensus/raft/answers.ts";
 import { entriesFrom, lastIndex, putAfter, termAt } from "../../consensus/raft/log.ts";
 import { likewise } from "../../consensus/raft/snapshots.ts";
 import { dictionary } from "../../kit/fields.ts";
+import { parseLong } from "../../kit/long-json.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, StateMachine } from "../../kit/replicated.ts";
 import type { Schema, Variants } from "../../kit/schema.ts";
@@ -61,8 +62,8 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
           Object.assign(state, { epoch, leads, ...forgotten() });
         },
         Entries: ({ log }, { after, entries }) => putAfter(log, after, entries),
-        Installed: (state, { at, text }) => {
-          const [held, answered] = JSON.parse(text) as [unknown, LeaderFollowerState["answered"]];
+        Installed: (state, { at, ...json }) => {
+          const [held, answered] = parseLong(json) as [unknown, LeaderFollowerState["answered"]];
           // Entries after it stay, if they follow from it: after a crash a checkpoint may end here.
           const follows = termAt(state.log, at.index) === at.epoch;
           const entries = follows ? entriesFrom(state.log, at.index + 1) : [];

@@ -64,7 +64,7 @@ export const wordsOf = (machine: AnyStateMachine) => {
       /** It is not. At best it is up to `index`; at -1 the follower has applied what the leader does not have. */
       Differs: { epoch, index: z.int().min(-1) },
       /** The state after all entries up to `at`. */
-      Install: { epoch, at: place, text: z.string() },
+      Install: { epoch, at: place, text: z.string(), more: z.array(z.string()).optional() },
       // Who leads.
       Claim: { epoch },
       Claimed: { epoch, last: place },
@@ -79,7 +79,7 @@ export const wordsOf = (machine: AnyStateMachine) => {
       Epoch: { epoch, leads: z.boolean() },
       /** They follow the entry `after`. Whatever did so before is gone. */
       Entries: { after: index, entries },
-      Installed: { at: place, text: z.string() },
+      Installed: { at: place, text: z.string(), more: z.array(z.string()).optional() },
     },
     commands: Object.fromEntries(
       Object.entries(commands).map(([type, fields]) => [

@@ -1,0 +1,202 @@
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
+import { raft } from "../../../../impl/consensus/raft/raft.ts";
+import { zab } from "../../../../impl/consensus/zab/zab.ts";
+import { configOf } from "../../../../impl/kit/config-of.ts";
+import { constant } from "../../../../impl/kit/copied.ts";
+import { type CoreOptions, coreOf, liveCoreOf } from "../../../../impl/kit/core-of.ts";
+import { z } from "../../../../impl/kit/fields.ts";
+import { joinFragments, MAX_FRAGMENT_SIZE, splitValue } from "../../../../impl/kit/fragments.ts";
+import { joinRecords, splitRecord } from "../../../../impl/kit/large-records.ts";
+import {
+  appendSlice,
+  lengthOfLong,
+  parseLong,
+  sliceLong,
+  stringifyInFragments,
+  type stringifyLong,
+} from "../../../../impl/kit/long-json.ts";
+import type { Protocol } from "../../../../impl/kit/protocol.ts";
+import { replicated } from "../../../../impl/kit/replicated.ts";
+import type { Schema, Tagged } from "../../../../impl/kit/schema.ts";
+import { sizeOf } from "../../../../impl/kit/size-of.ts";
+import { start } from "../../../../impl/kit/start.ts";
+import { keyValue } from "../../../../impl/replication/key-value.ts";
+import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
+import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/record-codec.ts";
+import { temporaryFolder } from "../../temporary-folder.ts";
+
+// Snapshots take the form for states that exceed a string, whatever their size.
+vi.mock("../../../../impl/kit/long-json.ts", async (original) => {
+  const real = await original<typeof import("../../../../impl/kit/long-json.ts")>();
+  return { ...real, stringifyLong: (value: unknown) => real.stringifyInFragments(value, 100) };
+});
+
+const anyJson = fc.jsonValue({ stringUnit: "binary" });
+const maxSize = fc.integer({ min: 1, max: 80 });
+
+describe("fragments", () => {
+  test("join to the value that was split, with its fields in order", () =>
+    fc.assert(
+      fc.property(anyJson, maxSize, (value, max) => {
+        const fragments = constant([...splitValue(value, max)]);
+        expect(JSON.stringify(joinFragments(fragments))).toBe(JSON.stringify(value));
+      }),
+    ));
+
+  test("are bounded and can be encoded, whichever part of the value is large", () => {
+    const keys = Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`key ${i}`, i]));
+    const value = { text: `a${"😀".repeat(500)}`, nested: [[Array(300).fill("item")], keys], constructor: keys };
+    const fragments = [...splitValue(value, 100)];
+    expect(Math.max(...fragments.map((fragment) => sizeOf(fragment.value)))).toBeLessThanOrEqual(102);
+    expect(JSON.stringify(joinFragments(fragments.map(encodeRecord).flatMap(decodeRecords) as never))).toBe(
+      JSON.stringify(value),
+    );
+  });
+
+  test("keep a field named __proto__ as data", () => {
+    const text = `{"a":"${"x".repeat(30)}","__proto__":{"b":"${"y".repeat(30)}"}}`;
+    expect(JSON.stringify(parseLong(stringifyInFragments(JSON.parse(text), 10)))).toBe(text);
+  });
+
+  test("do not hide from the log what is not plain data", () => {
+    const record = { type: "State", bytes: new Uint8Array(100) };
+    expect(() => splitRecord(record, 20).map(encodeRecord)).toThrow("is a Uint8Array");
+  });
+
+  test("count only as a complete run", () => {
+    const record = { type: "State", items: Array(20).fill("item") };
+    const run = splitRecord(record, 30);
+    const other = { type: "Other" };
+    for (let cut = 1; cut < run.length; cut++) {
+      expect([...joinRecords([...run.slice(0, cut), other, ...run])]).toEqual([other, record]);
+      expect([...joinRecords([...run.slice(0, cut), ...run])]).toEqual([record]);
+      expect([...joinRecords([...run.slice(cut), ...run, other])]).toEqual([record, other]);
+    }
+  });
+});
+
+test("long JSON arrives whole in slices of any length", () =>
+  fc.assert(
+    fc.property(anyJson, maxSize, fc.integer({ min: 2, max: 30 }), (value, max, length) => {
+      const sent = stringifyInFragments(value, max);
+      const received = { text: "" };
+      while (lengthOfLong(received) < lengthOfLong(sent))
+        appendSlice(received, sliceLong(sent, lengthOfLong(received), length));
+      expect(JSON.stringify(parseLong(received))).toBe(JSON.stringify(value));
+    }),
+  ));
+
+test("JSON that fits into a string stays plain, for nodes of earlier releases", async () => {
+  const real = await vi.importActual<{ stringifyLong: typeof stringifyLong }>("../../../../impl/kit/long-json.ts");
+  expect(real.stringifyLong([{ a: "\n" }])).toEqual({ text: '[{"a":"\\n"}]' });
+});
+
+const list = replicated({
+  name: "list",
+  commands: { push: { item: z.string() } },
+  results: { pushed: { length: z.number(), characters: z.number() } },
+  initial: () => ({ items: [] as string[] }),
+  apply: {
+    push: ({ items }, { item }) => ({
+      type: "pushed",
+      length: items.push(item),
+      characters: items.reduce((sum, one) => sum + one.length, 0),
+    }),
+  },
+});
+
+type AnyProtocol = Protocol<Schema, unknown>;
+
+/** Boots a single node on a log, whose writes are durable at once. The log keeps the records that may be discarded. */
+const boot = (protocol: AnyProtocol, options: CoreOptions, found: readonly Tagged[], makeCore = liveCoreOf) => {
+  const core = makeCore(protocol, options);
+  const node = { log: [...found], discarded: 0, push: (_item: string): unknown => undefined };
+  const timers = new Set<string>();
+  let memory: ReturnType<typeof core.boot>["state"];
+  let result: unknown;
+  const settle = ({ state, effects }: ReturnType<typeof core.boot>): void => {
+    memory = state;
+    for (const effect of effects) {
+      if (effect.kind === "append") node.log.push(...(effect.records.map(encodeRecord).flatMap(decodeRecords) as Tagged[]));
+      if (effect.kind === "reply") result = effect.result;
+      if (effect.kind === "discard") node.discarded = effect.upTo;
+      if (effect.kind === "setTimer") timers.add(effect.timer);
+      if (effect.kind === "cancelTimer") timers.delete(effect.timer);
+    }
+    if (state.durable < state.lsn) settle(core.step(state, { kind: "durable", lsn: state.lsn }));
+  };
+  let seq = 0;
+  node.push = (item) => {
+    result = undefined;
+    const command = { type: "push", item } as never;
+    settle(core.step(memory, { kind: "request", session: `after ${found.length}`, seq: ++seq, command }));
+    for (let round = 0; result === undefined && round < 5; round++)
+      for (const timer of [...timers]) if (timers.delete(timer)) settle(core.step(memory, { kind: "timer", timer }));
+    return result;
+  };
+  const config = configOf(protocol, { nodes: ["a"] });
+  settle(core.boot(config, "a", { lsn: found.length, records: structuredClone(found) as never }));
+  return node;
+};
+
+describe.for([raft(list), multiPaxos(list), zab(list), leaderFollower(list)] as unknown as AnyProtocol[])(
+  "$name",
+  (protocol) => {
+    const options = { slack: 4, maxRecordSize: 200 };
+
+    test.for([liveCoreOf, coreOf])(
+      "writes bounded records, and loses nothing if a restart is cut off anywhere (%#)",
+      (makeCore) => {
+        const first = boot(protocol, { maxRecordSize: 200 }, [], makeCore);
+        for (let i = 0; i < 12; i++) first.push("x".repeat(50));
+        // The restart finds a long log, and writes a checkpoint.
+        const { log, discarded } = boot(protocol, options, first.log, makeCore);
+        expect(discarded).toBeGreaterThan(0);
+        expect(Math.max(...log.map(sizeOf))).toBeLessThan(330);
+        const expected = { type: "pushed", length: 13, characters: 601 };
+        for (let end = first.log.length; end <= log.length; end++)
+          expect(boot(protocol, options, log.slice(0, end), makeCore).push("y")).toEqual(expected);
+      },
+    );
+
+    test("starts from any suffix of the records that a checkpoint replaces", () => {
+      const node = boot(protocol, options, []);
+      for (let i = 0; i < 20; i++) node.push("x".repeat(300));
+      expect(node.discarded).toBeGreaterThan(0);
+      expect(Math.max(...node.log.map(sizeOf))).toBeLessThan(330);
+      for (let from = Math.max(0, node.discarded - 40); from <= node.discarded; from++)
+        expect(boot(protocol, options, node.log.slice(from)).push("y")).toEqual({
+          type: "pushed",
+          length: 21,
+          characters: 6_001,
+        });
+    });
+  },
+);
+
+test("by default, Raft splits a long tail of its log when it restarts", () => {
+  const protocol = raft(list) as unknown as AnyProtocol;
+  const first = boot(protocol, {}, []);
+  for (let i = 0; i < 18; i++) first.push("x".repeat(2 ** 20));
+  const second = boot(protocol, { slack: 4 }, first.log);
+  expect(second.discarded).toBeGreaterThan(0);
+  expect(Math.max(...second.log.map(sizeOf))).toBeLessThan(MAX_FRAGMENT_SIZE + 200);
+});
+
+test.for([
+  ["raft", raft(keyValue)],
+  ["leader-follower", leaderFollower(keyValue)],
+] as const)("%s opens a stored log with fragments and a snapshot of several lines", async ([name, protocol]) => {
+  const data = temporaryFolder();
+  cpSync(join(import.meta.dirname, "stored", name), data, { recursive: true });
+  const node = await start(protocol as unknown as AnyProtocol, { data });
+  onTestFinished(node.close);
+  for (let key = 0; key < 12; key++)
+    expect(await node.node.request({ type: "get", key: `key ${key}` } as never)).toMatchObject({
+      value: `${key} ${"é😀".repeat(20)}`,
+    });
+});
