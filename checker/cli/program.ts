@@ -1,5 +1,6 @@
 import { Console } from "node:console";
 import { Command, CommanderError } from "commander";
+import { redactSecrets } from "../../impl/runtime/redact.ts";
 import { type CommandRow, check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
 import { complain } from "./complain.ts";
 import { conform, history } from "./log-commands.ts";
@@ -29,6 +30,7 @@ export const run = async (argv: readonly string[]): Promise<number> => {
     .description("Check distributed protocols exhaustively, and run their reference implementations.")
     .version(version())
     .showHelpAfterError("(see --help)")
+    .configureOutput({ outputError: (text, write) => write(redactSecrets(text)) })
     .exitOverride();
   const done = (result: number) => {
     status = result;

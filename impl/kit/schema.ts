@@ -1,5 +1,6 @@
 // What a protocol's implementation declares of its words, and the types that follow from it.
 import { z } from "zod";
+import { redactSecrets } from "../runtime/redact.ts";
 
 export type FieldTypes = Readonly<Record<string, z.ZodType>>;
 /** Variants of a union, told apart by `type`: `{ Prepare: { key, ballot }, … }`. */
@@ -69,6 +70,9 @@ export const compiledUnionOf = (variants: Variants): z.ZodType<Tagged> => z.comp
 /** Faults that are told, and characters of a value that are shown. */
 const [FAULTS, SHOWN] = [10, 40];
 
+/** Enough to find the end of a password that starts among the characters that are shown. */
+const MAX_REDACTED_LENGTH = 1_000;
+
 /** What is wrong with a value, in a line: `lease: Too small: expected number to be >=1 (got 0)`. */
 export const faultsIn = ({ issues }: z.ZodError, given?: unknown): string => {
   const textOf = ({ path, message }: z.core.$ZodIssue): string => {
@@ -84,5 +88,6 @@ export const faultsIn = ({ issues }: z.ZodError, given?: unknown): string => {
 const shown = (value: unknown): string => {
   if (Array.isArray(value)) return `a list of ${value.length}`;
   if (typeof value !== "string") return value === Object(value) ? "an object" : String(value);
-  return value.length > SHOWN ? `${JSON.stringify(value.slice(0, SHOWN))}…, ${value.length} characters` : JSON.stringify(value);
+  const start = JSON.stringify(redactSecrets(value.slice(0, MAX_REDACTED_LENGTH)).slice(0, SHOWN));
+  return value.length > SHOWN ? `${start}…, ${value.length} characters` : start;
 };

@@ -1,6 +1,6 @@
 // Who belongs to a cluster, and where each node listens, as an operator writes it.
 import type { NodeId } from "../../../impl/runtime/core.ts";
-import { type Address, addressOf, addressText } from "../../../impl/runtime/tcp/address.ts";
+import { type Address, addressOf, addressText, quoteAddress } from "../../../impl/runtime/tcp/address.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { RunFlags } from "./node-options.ts";
@@ -38,9 +38,7 @@ const peersIn = (text: string): Map<NodeId, Address> => {
   for (const peer of text.split(",")) {
     const [, id, at] = /^\s*([^=]*)=(.*?)\s*$/.exec(peer) ?? [];
     if (id === undefined)
-      throw new SpecError(
-        `--peers: ${JSON.stringify(peer)} is not a node; expected a list of id=host:port, for example ${LIST}`,
-      );
+      throw new SpecError(`--peers: ${quoteAddress(peer)} is not a node; expected a list of id=host:port, for example ${LIST}`);
     const name = nameIn("--peers", id);
     const address = addressIn(`--peers: ${name}`, at);
     if (address.port === 0)
@@ -60,7 +58,7 @@ const peersIn = (text: string): Map<NodeId, Address> => {
 const nameIn = (where: string, text: string): NodeId => {
   if (/^[A-Za-z0-9][\w.-]{0,63}$/.test(text)) return text;
   throw new SpecError(
-    `${where}: ${JSON.stringify(text)} is not a node name; expected 1 to 64 letters, digits, dots, dashes and underscores, ` +
+    `${where}: ${quoteAddress(text)} is not a node name; expected 1 to 64 letters, digits, dots, dashes and underscores, ` +
       "beginning with a letter or a digit",
   );
 };

@@ -18,30 +18,44 @@ export interface Security {
   readonly ca: string;
 }
 
-/** Throws a RangeError that names the file which cannot be used. `names` are what the caller calls the three. */
+/**
+ * Throws a RangeError that names the file which cannot be used. `names` are what the caller calls the three. The error never repeats
+ * PEM text, not even that of a certificate: it may have been swapped with the key, or contain it.
+ */
 export const securityOf = (
   given: TlsOptions,
   names: TlsOptions = { cert: "tls.cert", key: "tls.key", ca: "tls.ca" },
 ): Security => {
   const read = (part: keyof TlsOptions): string => {
     const text = given[part];
-    if (text.includes("-----BEGIN")) return text;
+    if (isPem(text)) return text;
     try {
       return readFileSync(text, "utf8");
     } catch (error) {
-      throw new RangeError(`${names[part]}: cannot read ${text}: ${(error as Error).message}`);
+      // The system's message repeats the name, which may be a key in another encoding.
+      const { code } = error as NodeJS.ErrnoException;
+      if (looksLikePath(text)) throw new RangeError(`${names[part]}: cannot read ${text}: ${code}`);
+      throw new RangeError(
+        `${names[part]}: the value is neither PEM text nor a readable file (${code}). It is not shown, because it may be a key.`,
+      );
     }
   };
+  const describe = (part: keyof TlsOptions): string => (isPem(given[part]) ? "(PEM text)" : given[part]);
   const security = { cert: read("cert"), key: read("key"), ca: read("ca") };
-  requireUsable(`${names.ca}: ${given.ca} has no certificate in PEM`, { ca: security.ca });
-  requireUsable(`${names.cert}: ${given.cert} has no certificate in PEM`, { cert: security.cert });
-  requireUsable(`${names.key}: ${given.key} is not the key of the certificate ${given.cert}`, security);
+  requireUsable(`${names.ca}: ${describe("ca")} has no certificate in PEM`, { ca: security.ca });
+  requireUsable(`${names.cert}: ${describe("cert")} has no certificate in PEM`, { cert: security.cert });
+  requireUsable(`${names.key}: ${describe("key")} is not the key of the certificate ${describe("cert")}`, security);
   return security;
 };
 
+const isPem = (text: string): boolean => text.includes("-----BEGIN");
+
+/** One line that ends in a file extension, which base64, hexadecimal and JSON never do. */
+const looksLikePath = (text: string): boolean => typeof text === "string" && /^.{0,255}\.\w{1,5}$/.test(text);
+
 const requireUsable = (what: string, parts: Partial<Security>): void => {
   try {
-    if (Object.values(parts).some((text) => !text.includes("-----BEGIN"))) throw new Error("there is no PEM block");
+    if (Object.values(parts).some((text) => !isPem(text))) throw new Error("there is no PEM block");
     createSecureContext(parts);
   } catch (error) {
     throw new RangeError(`${what}: ${(error as Error).message}`);
@@ -67,9 +81,10 @@ export const serverFor = ({ accept, distrust, failed }: Accepts, security: Secur
     if (socket.authorized && !socket.isSessionReused()) accept(socket);
     else distrust(socket, distrustText(socket.authorizationError));
   });
-  server.on("tlsClientError", (error, { remoteAddress = "?", remotePort = "?" }) =>
-    failed(`${remoteAddress}:${remotePort}`, socketTrouble(error)),
-  );
+  server.on("tlsClientError", (error, socket) => {
+    failed(`${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`, socketTrouble(error));
+    socket.destroy();
+  });
   return server;
 };
 
