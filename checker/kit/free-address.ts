@@ -10,7 +10,7 @@ const [LEAST, MOST] = [10_000, 32_000];
 export const freeAddress = async (): Promise<Address> => {
   for (;;) {
     const port = randomInt(LEAST, MOST);
-    const server = createServer();
+    const server = createServer((socket) => socket.destroy());
     const isFree = await new Promise<boolean>((resolve) => {
       server.once("error", () => resolve(false));
       server.listen({ host, port }, () => resolve(true));

@@ -35,7 +35,7 @@ export const startRedis = async (node: KeyValueNode, { listen = 0, ...options }:
 
   const take = async (socket: Socket): Promise<void> => {
     socket.on("error", () => undefined);
-    if (sockets.size >= limits.clients) return void socket.end("-ERR max number of clients reached\r\n");
+    if (sockets.size >= limits.clients) return refuse(socket);
     const session = newSession(++last, `${socket.remoteAddress}:${socket.remotePort}`);
     sockets.add(socket);
     server.sessions.add(session);
@@ -49,6 +49,8 @@ export const startRedis = async (node: KeyValueNode, { listen = 0, ...options }:
   const listener = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true }, (socket) => void take(socket));
   listener.listen({ host: place.host, port: place.port });
   await once(listener, "listening");
+  // A connection that cannot be accepted does not concern the others.
+  listener.on("error", () => undefined);
   const bound = listener.address();
   if (typeof bound === "object" && bound !== null) address = { host: place.host, port: bound.port };
   return {
@@ -60,4 +62,14 @@ export const startRedis = async (node: KeyValueNode, { listen = 0, ...options }:
       await closed;
     },
   };
+};
+
+/** Time that a refused client has to read the error and close its side. */
+const REFUSAL_LINGER_MS = 500;
+
+const refuse = (socket: Socket): void => {
+  const timer = setTimeout(() => socket.destroy(), REFUSAL_LINGER_MS);
+  socket.on("close", () => clearTimeout(timer));
+  // Unread input would keep the client's close from being seen.
+  socket.resume().end("-ERR max number of clients reached\r\n");
 };

@@ -22,6 +22,9 @@ interface Answer {
   readonly body: string;
 }
 
+/** Closes the connection of a client that neither asks nor reads. */
+const IDLE_TIMEOUT_MS = 60_000;
+
 /** Listens on loopback alone. */
 export const serveWalks = async (instances: readonly AnyInstance[], port: number, cwd: string): Promise<Server> => {
   const server = createServer((request, response) => {
@@ -33,6 +36,7 @@ export const serveWalks = async (instances: readonly AnyInstance[], port: number
     });
     response.end(request.method === "HEAD" ? undefined : body);
   });
+  server.setTimeout(IDLE_TIMEOUT_MS);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.listen(port, "127.0.0.1", resolve);

@@ -8,6 +8,9 @@ export interface Metrics {
   close(): Promise<void>;
 }
 
+/** Closes the connection of a client that neither asks nor reads. */
+const IDLE_TIMEOUT_MS = 60_000;
+
 /** Port 0 lets the system choose. Rejects when it cannot listen. */
 export const serveMetrics = async (node: { status(): Promise<NodeStatus> }, port: number): Promise<Metrics> => {
   const { registry, update } = gauges();
@@ -24,10 +27,13 @@ export const serveMetrics = async (node: { status(): Promise<NodeStatus> }, port
         (error: unknown) => response.writeHead(500).end(`${error instanceof Error ? error.message : String(error)}\n`),
       );
   });
+  server.setTimeout(IDLE_TIMEOUT_MS);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.listen({ host: "127.0.0.1", port, exclusive: true }, resolve);
   });
+  // A connection that cannot be accepted is no reason for the node to stop.
+  server.on("error", () => undefined);
   const bound = server.address() as { readonly port: number };
   const close = (): Promise<void> =>
     new Promise((resolve) => {

@@ -3,6 +3,7 @@ import type { NodeId } from "../core.ts";
 import { type Address, addressText } from "./address.ts";
 import { type Connection, connectionOver } from "./connection.ts";
 import { type Frame, frameOf } from "./frame.ts";
+import { limitHandshakes } from "./handshakes.ts";
 import { asksStatus, type Hello, helloIn, helloPayload, type NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
@@ -92,7 +93,11 @@ export const acceptor = async (
   };
 
   const tell = async (connection: Connection): Promise<void> => {
-    connection.write(frameOf("reply", packed(await accepting.status())));
+    try {
+      connection.write(frameOf("reply", packed(await accepting.status())));
+    } catch (error) {
+      failed(connection.remote, `the status could not be sent: ${error instanceof Error ? error.message : String(error)}`);
+    }
     connection.close("told how the node is");
   };
 
@@ -148,6 +153,7 @@ export const acceptor = async (
     connection.refuse({ code: "untrusted", why });
   };
   const server = serverFor({ accept, distrust, failed }, security);
+  const handshakes = security && limitHandshakes(server, limits, failed);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     // Workers of node:cluster would else share one port, and each node is to have its own.
@@ -193,6 +199,7 @@ export const acceptor = async (
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
+        handshakes?.abortAll();
         for (const connection of all) connection.close("this node stops");
       }),
   };
