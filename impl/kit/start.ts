@@ -64,7 +64,12 @@ export const start = async <W extends Schema, S>(
   // Where members can change, the log says who they are.
   const settings = protocol.members ? {} : sameNodes(Object.keys(place.peers));
   const all = nodeOptions(protocol, { ...place, config: options.config ?? {} });
-  const node = await withSettings(place.data, settings, () => startNode(all));
+  const node = await withSettings(
+    place.data,
+    settings,
+    () => startNode(all),
+    (started) => started.stop(),
+  );
   const calls = callsOf(protocol, (command) => node.request(command as never, options.timeoutMs));
   return { ...calls, close: node.stop, node };
 };

@@ -1,7 +1,8 @@
 // What an array asks of the files that are its disks. Tests put others under it, which fail and lose what was not synced.
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { realFiles } from "../runtime/wal/real-files.ts";
+import { requireSupportedPlatform } from "../runtime/platform.ts";
+import { realFiles, writeFully } from "../runtime/wal/real-files.ts";
 
 export interface Disk {
   read(offset: number, length: number): Promise<Uint8Array>;
@@ -20,6 +21,7 @@ export interface Disks {
 
 export const fileDisks: Disks = {
   create: async (path) => {
+    requireSupportedPlatform("RAID over files");
     const handle = await open(path, "w+");
     await realFiles.syncFolder(dirname(path));
     return diskOf(handle);
@@ -45,10 +47,7 @@ const diskOf = (handle: FileHandle): Disk => ({
     }
     return bytes;
   },
-  write: async (bytes, offset) => {
-    for (let done = 0; done < bytes.length; )
-      done += (await handle.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
-  },
+  write: (bytes, offset) => writeFully(handle, bytes, offset),
   sync: () => handle.datasync(),
   close: () => handle.close(),
 });

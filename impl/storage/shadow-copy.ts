@@ -2,6 +2,7 @@
 import { realpathSync } from "node:fs";
 import { chmod, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
+import { requireSupportedPlatform } from "../runtime/platform.ts";
 import type { Files } from "../runtime/wal/files.ts";
 import { realFiles } from "../runtime/wal/real-files.ts";
 import { replaceFile as replaceIn, UNFINISHED } from "../runtime/wal/replace-file.ts";
@@ -14,6 +15,7 @@ const saving = new Map<string, Promise<void>>();
  * its old content or the new one, and so it looks to readers. One process at a time may replace a file.
  */
 export const replaceFile = async (path: string, content: string | Uint8Array): Promise<void> => {
+  requireSupportedPlatform("replaceFile");
   const target = whereItLeads(path);
   const save = (saving.get(target) ?? Promise.resolve())
     .catch(() => {})

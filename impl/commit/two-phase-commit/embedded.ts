@@ -69,7 +69,13 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     ...place,
     config,
   }) as unknown as NodeOptions<Served>;
-  const started = (all: NodeOptions<Served>) => withSettings(place.data, commitSettings(config), () => startNode(all));
+  const started = (all: NodeOptions<Served>) =>
+    withSettings(
+      place.data,
+      commitSettings(config),
+      () => startNode(all),
+      (node) => node.stop(),
+    );
   if (manager === undefined) {
     const node = await started(usual);
     return { ...callsOf((command) => node.request(command, timeoutMs), node.stop), node: shown(node, flat) };

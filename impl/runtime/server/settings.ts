@@ -52,11 +52,21 @@ export const keep = (data: string, settings: Settings): void => {
   renameSync(`${file}.new`, file);
 };
 
-/** Starts a node with the settings that it had before. */
-export const withSettings = async <N>(data: string, settings: Settings, start: () => Promise<N>): Promise<N> => {
+/** Starts a node with the settings that it had before. If they cannot be written, `stop` ends the node again. */
+export const withSettings = async <N>(
+  data: string,
+  settings: Settings,
+  start: () => Promise<N>,
+  stop?: (node: N) => Promise<void>,
+): Promise<N> => {
   requireSame(data, settings);
   const node = await start();
-  keep(data, settings);
+  try {
+    keep(data, settings);
+  } catch (error) {
+    await stop?.(node);
+    throw error;
+  }
   return node;
 };
 

@@ -1,7 +1,8 @@
-import { type FileHandle, open } from "node:fs/promises";
+import { type FileHandle, lstat, open } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { LogError } from "./log-error.ts";
+import { mayStillRun } from "./process-start.ts";
 
 /** A socket that a process listens on until it ends. */
 export interface Listener {
@@ -43,12 +44,27 @@ export const isListening = (path: string): Promise<boolean> =>
       resolve(true);
     });
     socket.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "ECONNREFUSED" || error.code === "ENOENT") resolve(false);
+      if (error.code === "ENOENT") resolve(false);
+      else if (error.code === "ECONNREFUSED") resolve(process.platform !== "linux" && ownerMayRun(path));
       // Too many connect at once.
       else if (error.code === "EAGAIN") resolve(true);
       else reject(error);
     });
   });
+
+/**
+ * On macOS, a socket whose backlog is full refuses a connection just as a dead one does, so a paused holder would look dead after
+ * enough attempts. The socket's name starts with the id of its process, which can be asked for instead.
+ */
+const ownerMayRun = async (path: string): Promise<boolean> => {
+  try {
+    const { mtimeMs } = await lstat(path);
+    return await mayStillRun(Number.parseInt(basename(path), 10), mtimeMs);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
+    throw error;
+  }
+};
 
 /** On Linux, a folder that is open has a short path, however long its own is. */
 const handleIfLong = async (folder: string, name: string): Promise<FileHandle | undefined> => {
@@ -66,7 +82,8 @@ const handleIfLong = async (folder: string, name: string): Promise<FileHandle | 
 const listening = (server: Server, path: string): Promise<void> =>
   new Promise((resolve, reject) => {
     server.once("error", reject);
-    server.listen(path, () => {
+    // Otherwise the primary of node:cluster would listen for its worker, with its own /proc/self and its own lifetime.
+    server.listen({ path, exclusive: true }, () => {
       server.off("error", reject).on("error", () => {});
       resolve();
     });

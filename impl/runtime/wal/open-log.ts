@@ -1,4 +1,5 @@
 import type { Durable, Lsn, Protocol } from "../core.ts";
+import { requireSupportedPlatform } from "../platform.ts";
 import { type Listing, listDirectory, requireOurs } from "./directory.ts";
 import type { Files } from "./files.ts";
 import { type Identity, type Owner, readIdentity, requireOwner } from "./identity.ts";
@@ -46,12 +47,13 @@ export interface Ground {
 
 export const realGround: Ground = { files: realFiles, lock: lockDirectory };
 
-/** Opens the log in a directory of its own. Throws `LogError`; nothing is then left open. */
+/** Opens the log in a directory of its own. Throws `LogError`, or an Error on an unsupported platform; nothing is then left open. */
 export const openLog = async <P extends Protocol>(
   directory: string,
   options: LogOptions,
   ground: Ground = realGround,
 ): Promise<OpenedLog<P>> => {
+  if (ground === realGround) requireSupportedPlatform("A node");
   try {
     return await open(directory, options, ground);
   } catch (error) {
