@@ -23,6 +23,11 @@ export const three = instance(
   { sites: 3, length: 1, edits: 3 },
   { name: "three-sites", expect: { states: 107_911, generated: 275_905, depth: 16 } },
 );
+export const larger = instance(
+  operationalTransformServer,
+  { sites: 3, length: 2, edits: 3 },
+  { name: "larger", default: false, expect: { states: 361_227, generated: 940_393, depth: 16 } },
+);
 
 const { keys: Site } = two.spec.state.site;
 
