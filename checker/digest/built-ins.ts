@@ -1,0 +1,49 @@
+// The built-in objects that a spec may use and still have a digest: those that do not read files, clocks or other outside state.
+import assert from "node:assert";
+import { inspect, isDeepStrictEqual } from "node:util";
+
+const GLOBALS = `Object Function Array String Number Boolean BigInt Symbol Math JSON Reflect Proxy RegExp Map Set WeakMap WeakSet
+  Int8Array Uint8Array Int16Array Uint16Array Int32Array Uint32Array Float32Array Float64Array BigInt64Array BigUint64Array
+  Error TypeError RangeError SyntaxError ReferenceError isNaN isFinite parseInt parseFloat encodeURIComponent decodeURIComponent`;
+
+export const isNative = (value: unknown): boolean =>
+  typeof value === "function" && /\{\s*\[native code\]\s*\}$/.test(Function.prototype.toString.call(value));
+
+export interface BuiltIns {
+  /** A stable name for each built-in object and function. */
+  readonly names: ReadonlyMap<unknown, string>;
+  /** What the program has added to built-in objects or replaced in them, such as `Array.prototype.sum`. */
+  readonly patches: Readonly<Record<string, unknown>>;
+}
+
+export const listBuiltIns = (): BuiltIns => {
+  const names = new Map<unknown, string>();
+  const patches: Record<string, unknown> = {};
+  const generator = Object.getPrototypeOf(function* () {});
+  const holders: [string, object][] = [
+    ["GeneratorFunction.prototype", generator],
+    ["Generator.prototype", generator.prototype],
+  ];
+  for (const name of GLOBALS.split(/\s+/)) {
+    const value = Reflect.get(globalThis, name);
+    holders.push([name, value]);
+    if (value.prototype !== undefined) holders.push([`${name}.prototype`, value.prototype]);
+  }
+  for (const [name, holder] of holders) names.set(holder, name);
+  for (const [name, holder] of holders) {
+    for (const key of Reflect.ownKeys(holder)) {
+      const { value, enumerable } = Object.getOwnPropertyDescriptor(holder, key)!;
+      const member = `${name}.${String(key)}`;
+      if (names.has(value)) continue;
+      if (isNative(value)) names.set(value, member);
+      // Loaders and test runners set the hooks of Error for their stack traces.
+      else if (holder !== Error && (enumerable || typeof value === "function")) patches[member] = value;
+    }
+  }
+  const ofNode = { console, structuredClone, inspect, isDeepStrictEqual, assert, strictAssert: assert.strict };
+  for (const [name, value] of Object.entries(ofNode)) names.set(value, name);
+  for (const [name, value] of Object.entries(assert)) if (!names.has(value)) names.set(value, `assert.${name}`);
+  // Code that is made at run time can reach anything.
+  names.delete(Function);
+  return { names, patches };
+};
