@@ -46,13 +46,13 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
   const { search } = engine;
   let kept: KeptSearch | undefined;
   try {
-    kept = await keptSearch(search, instance, options);
+    kept = await keptSearch(search, model, options);
     // Not spread: an error's stack, which is not for printing, would be lost.
     return Object.assign(
       await decided(model, engine, options, kept),
       workersOf(engine, options),
       engine.reduction ? { partialOrder: engine.reduction() } : {},
-      checkpointOf(kept),
+      kept ? { checkpoint: kept.report() } : {},
       profileOf(search, options),
     );
   } catch (error) {
@@ -63,11 +63,11 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
   }
 };
 
-const keptSearch = async (search: Search, instance: AnyInstance, { checkpoint }: CheckOptions) => {
+const keptSearch = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
   if (checkpoint === undefined) return undefined;
   const { KeptSearch } = await import("./checkpoint/kept-search.ts");
-  const { mutant } = mutantOf(instance);
-  return new KeptSearch(search, checkpoint, mutant === undefined ? instance.target : `${instance.target} ${mutant}`);
+  const { mutant } = mutantOf(model.instance);
+  return new KeptSearch(search, model, checkpoint, mutant === undefined ? model.target : `${model.target} ${mutant}`);
 };
 
 const MOST_PROFILED = 5;
@@ -86,12 +86,6 @@ const profileOf = (search: Search, { profile }: CheckOptions): Pick<Result, "pro
   };
 };
 
-const checkpointOf = (kept: KeptSearch | undefined): Pick<Result, "checkpoint"> => {
-  if (kept === undefined) return {};
-  const { from, failure } = kept;
-  return { checkpoint: { ...(from === undefined ? {} : { from }), ...(failure === undefined ? {} : { failure }) } };
-};
-
 const decided = async (model: Model, engine: Engine, options: CheckOptions, kept?: KeptSearch): Promise<Result> => {
   const { search, ofProof = { seconds: 0, memory: 0 } } = engine;
   const left = {
@@ -100,8 +94,7 @@ const decided = async (model: Model, engine: Engine, options: CheckOptions, kept
     ...(options.memory !== undefined && { memory: options.memory - ofProof.memory }),
   };
   const { ending: searched, seconds } = await runSearch(search, left, PATIENCE, () => kept?.attend());
-  // Where it threw, what is known may be half changed: the last checkpoint stands.
-  kept?.end(typeof searched !== "object");
+  kept?.end(searched);
   const live = searched === "exhausted" ? await runLiveness(model, search, seconds, left) : UNDECIDED;
   const ending = searched === "exhausted" ? live.ending : searched;
   return judged(model, search, { ending, live, seconds: ofProof.seconds + seconds + live.seconds, searched }, options);

@@ -129,6 +129,22 @@ export interface Reduction {
   readonly unused?: string;
 }
 
+/** How a search used its checkpoint folder. */
+export interface CheckpointReport {
+  /** The number of stored states that the search resumed from. */
+  readonly from?: number;
+  /** How many of them come from a checkpoint of format 1, which cannot show whether helpers or constants were edited since. */
+  readonly uncheckedStates?: number;
+  /** Why the search started from the beginning, although there was a checkpoint. */
+  readonly restarted?: string;
+  /** After a restart that did not get as far: the number of states in the earlier checkpoint, which is still in the folder. */
+  readonly staleStates?: number;
+  /** Why no later search can resume from this one. */
+  readonly notResumable?: string;
+  /** Why the last checkpoint could not be written. */
+  readonly failure?: string;
+}
+
 export interface Result {
   readonly schema: 1;
   readonly verdict: Verdict;
@@ -160,8 +176,8 @@ export interface Result {
     /** False if it reads too much to be remembered, and was run in every state. */
     readonly remembered: boolean;
   }[];
-  /** If checkpoints were asked for: the number of states that the search went on from, and why the last one could not be written. */
-  readonly checkpoint?: { readonly from?: number; readonly failure?: string };
+  /** Present if checkpoints were asked for. */
+  readonly checkpoint?: CheckpointReport;
   readonly states: number;
   readonly generated: number;
   readonly depth: number;

@@ -8,6 +8,7 @@ import { deserialize, serialize } from "node:v8";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { fingerprintOf } from "../compile/parallel/fingerprint.ts";
 import { layoutOf } from "../compile/words/layout.ts";
+import { compareWithStamp, type SpecStamp, stampSpec } from "../digest/spec-stamp.ts";
 import type { Model } from "../model/model.ts";
 import { modelOf } from "../model/model-of.ts";
 import { sourcesOf } from "../report/source-text.ts";
@@ -23,6 +24,8 @@ export interface Plan {
   /** Words in a state. */
   readonly width: number;
   readonly digest: string;
+  /** Covers what the text of the files does not: packages, import aliases and environment variables. */
+  readonly stamp: SpecStamp | undefined;
 }
 
 /** Of the model's outline, and of the text of its module and of the engine, with what these import by relative paths. */
@@ -42,17 +45,25 @@ export const planOf = (model: Model, { properties, symmetry }: CheckOptions): Pl
   if (!canBeSent(where))
     throw new SpecError(`${model.target} has a function among its constants, which cannot be sent to workers.`);
   const path = relative(process.cwd(), fileURLToPath(where.module));
-  return { where, path, properties, symmetry, width: layoutOf(model.variables).words, digest: digestOf(model, where.module) };
+  const stamp = stampSpec(model);
+  const width = layoutOf(model.variables).words;
+  return { where, path, properties, symmetry, width, digest: digestOf(model, where.module), stamp };
 };
 
 /** The model of a plan, from this machine's files. Throws if these are not the coordinator's. */
-export const modelBy = async ({ where, path, properties, symmetry, digest }: Plan): Promise<Model> => {
+export const modelBy = async ({ where, path, properties, symmetry, digest, stamp }: Plan): Promise<Model> => {
   const module = existsSync(path) ? pathToFileURL(resolve(path)).href : where.module;
   const model = modelOf(await instanceAt({ ...where, module }), properties, symmetry);
-  if (digestOf(model, module) === digest) return model;
-  throw new Error(
-    `its ${path}, a file that this imports, or its Quorate differs from the coordinator's. Give every machine the same files.`,
-  );
+  const difference = compareWithStamp(model, stamp);
+  if (digestOf(model, module) !== digest)
+    throw new Error(
+      `its ${path}, a file that this imports, or its Quorate differs from the coordinator's. Give every machine the same files.`,
+    );
+  if (difference !== undefined)
+    throw new Error(
+      `its spec differs from the coordinator's: ${difference}. Give every machine the same packages and environment variables.`,
+    );
+  return model;
 };
 
 /** Not as JSON, which would change constants such as Infinity. */

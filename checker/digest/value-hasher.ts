@@ -107,7 +107,8 @@ export class ValueHasher {
   }
 
   #readHidden(value: object): [string, unknown][] {
-    if (++this.#inspected > MAX_INSPECTED) throw new UnhashableError(`more than ${MAX_INSPECTED} functions and class instances`);
+    if (++this.#inspected > MAX_INSPECTED)
+      throw new UnhashableError(`more than ${MAX_INSPECTED} functions and class instances`);
     return this.#inspector.readHidden(value);
   }
 }

@@ -91,8 +91,10 @@ export interface Search {
   readonly growth?: number | undefined;
   /** Between two slices: what another process needs to go on from here, once there is something. */
   checkpoint?(): Checkpoint | undefined;
-  /** Before the first slice: goes on from there; or says what differs if the checkpoint is of another search, and this one is spoilt. */
-  goOnFrom?(checkpoint: Checkpoint): string | undefined;
+  /** Names a difference that shows the checkpoint to be of another search. Finding none does not prove the spec unchanged. */
+  differenceFrom?(checkpoint: Checkpoint): string | undefined;
+  /** Before the first slice: resumes from a checkpoint of the same search. */
+  goOnFrom?(checkpoint: Checkpoint): void;
   /** What the actions and properties took in this thread, where that is known. */
   costs?(): readonly Cost[];
   width?(): { readonly bytes: number; readonly variables: Readonly<Record<string, number>> };

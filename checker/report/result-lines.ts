@@ -28,6 +28,7 @@ export const resultLines = (result: Result, around: Surroundings): string[] => {
           ...otherRows(result),
           ...decidedRows(result),
           reductionRow(result),
+          ...checkpointRows(result),
           ["besides", result.message],
           ...recordRows(result),
         ],
@@ -90,7 +91,7 @@ const propertyRows = (result: Result): Row[] => [
   ["sampled", sampledText(result)],
   reductionRow(result),
   ["workers", workersText(result)],
-  ["checkpoint", checkpointText(result)],
+  ...checkpointRows(result),
   ...profileRows(result),
   ["state", widthText(result)],
 ];
@@ -115,13 +116,18 @@ const widthText = ({ width }: Result): string => {
   return `${width.bytes} bytes, which every step copies and hashes: ${listed(each, 5)}`;
 };
 
-const checkpointText = ({ checkpoint }: Result): string => {
-  const { from, failure } = checkpoint ?? {};
-  const parts = [
-    ...(from === undefined ? [] : [`went on from ${from} states`]),
-    ...(failure === undefined ? [] : [`the last one could not be written: ${failure}`]),
+const checkpointRows = ({ checkpoint = {} }: Result): Row[] => {
+  const { from, uncheckedStates, restarted, staleStates, notResumable, failure } = checkpoint;
+  const lines = [
+    from && `went on from ${from} states`,
+    uncheckedStates &&
+      `${uncheckedStates} states come from format 1, which could not be checked for edits to helpers, constants, imported files, types, terminal, from, implies, when or refinements. If any were edited, delete the folder and check again`,
+    restarted && `not used, and the search started again: ${restarted}`,
+    staleStates && `its ${staleStates} states stay until a search gets as far. Delete the folder to drop them now`,
+    notResumable && `cannot be resumed, because ${notResumable}. Compute that value outside the spec's functions`,
+    failure && `the last one could not be written: ${failure}`,
   ];
-  return parts.join("; ");
+  return lines.map((line) => ["checkpoint", line || ""]);
 };
 
 const ALONE = {

@@ -38,11 +38,12 @@ export const engineFor = async (model: Model, options: CheckOptions): Promise<En
   return { search: await searchBy(engine, model, crew) };
 };
 
-const crewFor = async ({ instance }: Model, { properties, symmetry }: CheckOptions, workers: number): Promise<Crew | Alone> => {
+const crewFor = async (model: Model, { properties, symmetry }: CheckOptions, workers: number): Promise<Crew | Alone> => {
   const { canBeSent, whereaboutsOf } = await import("../workers/whereabouts.ts");
-  const where = whereaboutsOf(instance);
+  const where = whereaboutsOf(model.instance);
   if (where === undefined) return { why: "unaddressed" };
   if (!canBeSent(where)) return { why: "uncloneable" };
   const { ThreadCrew } = await import("../workers/thread-crew.ts");
-  return new ThreadCrew(workers - 1, { where, properties, symmetry });
+  const { stampSpec } = await import("../digest/spec-stamp.ts");
+  return new ThreadCrew(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });
 };

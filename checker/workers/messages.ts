@@ -1,5 +1,6 @@
 // What a search and its workers say to each other, beside what lies on the board.
 import type { Invitation } from "../compile/parallel/crew.ts";
+import type { SpecStamp } from "../digest/spec-stamp.ts";
 import type { SentMemory } from "./sent-memory.ts";
 import type { Whereabouts } from "./whereabouts.ts";
 
@@ -8,6 +9,7 @@ export interface Task {
   readonly where: Whereabouts;
   readonly properties: readonly string[] | undefined;
   readonly symmetry: boolean | undefined;
+  readonly stamp?: SpecStamp | undefined;
   readonly thread: number;
   /** Milliseconds that a duty may take. */
   readonly patience: number;

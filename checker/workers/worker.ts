@@ -5,6 +5,7 @@ import type { Invitation, Mishap } from "../compile/parallel/crew.ts";
 import { Member, serve } from "../compile/parallel/serve.ts";
 import type { Memory } from "../compile/parallel/window-kernel.ts";
 import { PACE } from "../compile/search/pace.ts";
+import { compareWithStamp } from "../digest/spec-stamp.ts";
 import { modelOf } from "../model/model-of.ts";
 import { NeverCameBack, patiently, Suspended } from "../run/patience.ts";
 import type { FromWorker, Task, Told, ToWorker } from "./messages.ts";
@@ -15,9 +16,12 @@ const { task, port } = workerData as { readonly task: Task; readonly port: Messa
 const say = (message: FromWorker) => port.postMessage(message);
 const textOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
-const build = async ({ where, properties, symmetry }: Task): Promise<Member | undefined> => {
+const build = async ({ where, properties, symmetry, stamp }: Task): Promise<Member | undefined> => {
   try {
-    return new Member(modelOf(await instanceAt(where), properties, symmetry), PACE);
+    const model = modelOf(await instanceAt(where), properties, symmetry);
+    const difference = compareWithStamp(model, stamp);
+    if (difference !== undefined) throw new Error(`a worker imported the spec again, and ${difference}`);
+    return new Member(model, PACE);
   } catch (error) {
     say({ kind: "unbuilt", message: textOf(error) });
     return undefined;

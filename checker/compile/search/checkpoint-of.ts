@@ -3,7 +3,7 @@ import type { Checkpoint } from "../../explore/checkpoint.ts";
 import { CURRENT } from "../words/words.ts";
 import type { Findings, SavedFindings } from "./findings.ts";
 import { type Mark, recount } from "./mark.ts";
-import { differing, sourcesOf } from "./sources.ts";
+import { sourcesOf } from "./sources.ts";
 import type { Stepper } from "./stepper.ts";
 
 export interface Heard {
@@ -53,14 +53,12 @@ export const checkpointOf = (
   };
 };
 
-/** Takes a checkpoint over. Without a mark it is of another search, which differs in what is told. */
+/** Loads the states, counts and findings of a checkpoint. */
 export const goneOnFrom = (
   checkpoint: Checkpoint,
-  { kernel, layout, model }: Stepper,
+  { kernel }: Stepper,
   { findings, witnessed }: Heard,
-): { readonly mark?: Mark; readonly other?: string; readonly sampled?: readonly string[] } => {
-  const other = differing(checkpoint.of, sourcesOf(model, layout));
-  if (other !== undefined) return { other };
+): Pick<Progress, "mark" | "sampled"> => {
   const progress = checkpoint.progress as Progress;
   const { mark } = progress;
   kernel.adopt(statesIn(checkpoint), mark.count, mark.head);

@@ -27,6 +27,7 @@ import { type Mark, markOf, restore } from "./mark.ts";
 import { PACE, type Pace } from "./pace.ts";
 import { promisedBy } from "./promised-by.ts";
 import { Runs } from "./runs.ts";
+import { differing, sourcesOf } from "./sources.ts";
 import { type Stepper, type StepperOf, usualStepper } from "./stepper.ts";
 
 class CompiledSearch implements Search {
@@ -114,14 +115,19 @@ class CompiledSearch implements Search {
     return { findings: this.#findings, witnessed: this.#witnessed };
   }
 
-  goOnFrom(checkpoint: Checkpoint): string | undefined {
-    const { other, mark, sampled = [] } = goneOnFrom(checkpoint, this.#stepper, this.#heard);
-    if (mark === undefined) return other;
-    if (!areFoundAgain(checkpoint, new CompiledSearch(this.#declared, this.#pace, undefined))) return "what its actions do";
+  differenceFrom(checkpoint: Checkpoint): string | undefined {
+    const part = differing(checkpoint.of, sourcesOf(this.#model, this.#stepper.layout));
+    if (part !== undefined) return part;
+    return areFoundAgain(checkpoint, new CompiledSearch(this.#declared, this.#pace, undefined))
+      ? undefined
+      : "what its actions do";
+  }
+
+  goOnFrom(checkpoint: Checkpoint): void {
+    const { mark, sampled } = goneOnFrom(checkpoint, this.#stepper, this.#heard);
     this.#sampled = sampled;
     this.#place(mark);
     this.#noteMark();
-    return undefined;
   }
 
   advance(milliseconds: number, limits: { readonly states: number; readonly bytes: number }): ReturnType<Search["advance"]> {

@@ -28,12 +28,15 @@ const inPieces = (one: Instance<AnySpec>, threads: number) => {
     const search = begun();
     const kept = new CheckpointFolder(folder, "pieces");
     const checkpoint = kept.read();
-    if (checkpoint !== undefined) expect(search.goOnFrom!(checkpoint)).toBeUndefined();
+    if (checkpoint !== undefined) {
+      expect(search.differenceFrom!(checkpoint)).toBeUndefined();
+      search.goOnFrom!(checkpoint);
+    }
     let came = "more";
     const { states } = search;
     while (came === "more" && (search.states < 2 * states || search.states < 50)) came = search.advance(0, UNLIMITED);
     if (came !== "more") return { pieces, told: summaryOf(model, search, came) };
-    kept.write(search.checkpoint!()!);
+    kept.write(search.checkpoint!()!, { uncheckedStates: 0 });
     // Written, and then the process was killed: these states do not count.
     search.advance(0, UNLIMITED);
     const longer = search.checkpoint!()!;
