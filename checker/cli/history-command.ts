@@ -1,28 +1,54 @@
-import { judge } from "../history/check-history.ts";
+import { DEFAULT_SECONDS, type HistoryProgress, judge } from "../history/check-history.ts";
+import type { HistoryResult } from "../history/history-result.ts";
 import { historyLines } from "../history/history-text.ts";
+import { printable } from "../history/printable.ts";
 import { readHistory } from "../history/read-history.ts";
 import { paintFor } from "../report/paint.ts";
+import { complain, errorText } from "./complain.ts";
 import type { HistoryFlags } from "./log-options.ts";
 
-/** Decides what recorded histories keep. */
-export const historyCommand = async (
-  files: readonly string[],
-  { model, consistency, initial, json }: HistoryFlags,
-): Promise<number> => {
+const EXIT_STATUS = { holds: 0, violated: 1, incomplete: 3 } as const;
+const PROGRESS_INTERVAL_SECONDS = 5;
+
+/** Checks each file. An error in one is reported, and the others are still checked. */
+export const historyCommand = async (files: readonly string[], flags: HistoryFlags): Promise<number> => {
   const statuses: number[] = [];
   for (const file of files) {
-    const { operations, place } = await readHistory(file, process.cwd());
-    const options = {
-      ...(model === undefined ? {} : { model }),
-      ...(consistency === undefined ? {} : { consistency }),
-      ...(initial === undefined ? {} : { initial: initial.value }),
-    };
-    const result = judge(operations, options, place);
-    const lines = json
-      ? [JSON.stringify({ file, ...result })]
-      : historyLines(result, file, paintFor(process.stdout, process.env));
-    process.stdout.write(`${lines.join("\n")}\n`);
-    statuses.push({ holds: 0, violated: 1, incomplete: 3 }[result.verdict]);
+    try {
+      const result = await checkFile(file, flags);
+      const lines = flags.json
+        ? [JSON.stringify({ file, ...result })]
+        : historyLines(result, file, paintFor(process.stdout, process.env));
+      process.stdout.write(`${lines.join("\n")}\n`);
+      statuses.push(EXIT_STATUS[result.verdict]);
+    } catch (error) {
+      const message = errorText(error, flags.stack === true);
+      statuses.push(complain(message.includes(file === "-" ? "stdin" : file) ? message : `${file}: ${message}`));
+    }
   }
-  return [1, 3].find((status) => statuses.includes(status)) ?? 0;
+  return [2, 1, 3].find((status) => statuses.includes(status)) ?? 0;
+};
+
+const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResult<string>> => {
+  const { model, consistency, initial, keys, time = DEFAULT_SECONDS } = flags;
+  const { operations, place, notes } = await readHistory(file, process.cwd(), keys);
+  const options = {
+    ...(model === undefined ? {} : { model }),
+    ...(consistency === undefined ? {} : { consistency }),
+    ...(initial === undefined ? {} : { initial: initial.value }),
+    seconds: time,
+    onProgress: createProgressPrinter(file, time),
+  };
+  const result = judge(operations, options, place);
+  return notes.length === 0 ? result : { ...result, notes: [...notes, ...(result.notes ?? [])] };
+};
+
+const createProgressPrinter = (file: string, limitSeconds: number): ((progress: HistoryProgress) => void) => {
+  let nextSeconds = 0;
+  return ({ consistency, steps, seconds }) => {
+    if (seconds < nextSeconds) return;
+    nextSeconds = (Math.floor(seconds / PROGRESS_INTERVAL_SECONDS) + 1) * PROGRESS_INTERVAL_SECONDS;
+    const progress = `${steps.toLocaleString("en")} steps in ${Math.floor(seconds)} s of ${limitSeconds} s (--time)`;
+    process.stderr.write(`${printable(file)}: checking ${consistency}, ${progress}\n`);
+  };
 };

@@ -5,7 +5,7 @@ import { type ConformFlags, conformOptions, type HistoryFlags, historyOptions } 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",
   says: "decide whether what clients saw of a store keeps its promise: linearizability, isolation levels and others",
-  more: `A file holds one event a line, as JSON, or a history of Jepsen's, as EDN. "-" is the standard input.
+  more: `A file holds events as JSON, or is Jepsen's history.edn, history.txt or jepsen.log. "-" is the standard input.
   {"process":1,"type":"invoke","f":"write","key":"x","value":1}
   {"process":1,"type":"ok","f":"write","key":"x","value":1}
 The type of what came back is ok (it happened), fail (it did not) or info (nobody knows).
@@ -16,9 +16,9 @@ Examples:
   quorate history run.ndjson --consistency sequential --consistency read-your-writes --json
 
 Exit status, the first that applies to any file:
-  2  an error in the file or the call
+  2  an error in the call, or in a file; the other files are still checked
   1  a promise is broken: the operations that show it are drawn
-  3  incomplete: the search for an order was given up
+  3  incomplete: a search ran out of time, or no operation succeeded
   0  every promise holds`,
   options: historyOptions,
   load: async () => (await import("./history-command.ts")).historyCommand,

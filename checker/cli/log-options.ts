@@ -2,15 +2,19 @@
 import { InvalidArgumentError } from "commander";
 import { type Consistency, ISOLATION_LEVELS, SESSION_GUARANTEES } from "../history/consistency.ts";
 import { MODEL_NAMES, type Model } from "../history/models.ts";
+import type { KeyStyle } from "../history/read-history.ts";
+import { protectBigIntegers } from "../history/values.ts";
 import type { Json } from "../result.ts";
 import type { CommonFlags } from "./flags.ts";
-import { checkOptions, common, type OptionTable, whole } from "./options.ts";
+import { checkOptions, common, type OptionTable, positive, whole } from "./options.ts";
 
 export interface HistoryFlags extends CommonFlags {
   readonly model?: Model;
   readonly consistency?: readonly Consistency[];
   /** In an object, since it may be null. */
   readonly initial?: { readonly value: Json };
+  readonly keys?: KeyStyle;
+  readonly time?: number;
   readonly json?: true;
 }
 
@@ -35,7 +39,7 @@ const oneOf = <T extends string>(names: readonly T[], text: string): T => {
 
 const jsonValue = (text: string): { readonly value: Json } => {
   try {
-    return { value: JSON.parse(text) as Json };
+    return { value: JSON.parse(protectBigIntegers(text)) as Json };
   } catch {
     throw new InvalidArgumentError(`Expected a value as JSON, for example 0 or '"text"'.`);
   }
@@ -54,8 +58,18 @@ export const historyOptions: OptionTable<HistoryFlags> = {
   },
   initial: {
     flags: "--initial <json>",
-    says: "the value of a register that nobody has written (default: null)",
+    says: "the value of a register, counter or string that nobody has written, or a bank's balances (default for registers: null)",
     parse: jsonValue,
+  },
+  keys: {
+    flags: "--keys <style>",
+    says: "field, or pairs: each value is [key, value], as in Jepsen's tests of independent keys (default: detected)",
+    parse: (text) => oneOf(["field", "pairs"], text),
+  },
+  time: {
+    flags: "--time <s>",
+    says: "stop the searches of each file after this many seconds (default: 60)",
+    parse: positive("a number of seconds above 0"),
   },
   json: { flags: "--json", says: "print one line of JSON for each file, with the fields of HistoryResult" },
   ...common,

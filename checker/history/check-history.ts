@@ -2,139 +2,128 @@
 import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import { registersOf } from "./accesses.ts";
+import { Budget } from "./budget.ts";
+import { type Checker, createChecker, type Finding } from "./checkers.ts";
 import { Collector } from "./collect-operations.ts";
-import { type Consistency, consistencyOf, type Isolation, refuseUndecidable, type SessionGuarantee } from "./consistency.ts";
+import { type Consistency, refuseUndecidable } from "./consistency.ts";
+import type { CustomModel } from "./custom-model.ts";
 import { historyEvent } from "./history-event.ts";
 import type { HistoryResult, HistoryVerdict, Violation } from "./history-result.ts";
-import { linearizableConflict } from "./linearizable.ts";
-import { isTransactional, type Model, modelOfHistory, refuseForeign, refuseOddSets } from "./models.ts";
+import type { Model } from "./models.ts";
 import type { HistoryEvent, Operation } from "./operation.ts";
-import { queueConflict } from "./queue.ts";
-import { collectionConflict } from "./sequential-collections.ts";
-import { sequentialConflict } from "./sequential-registers.ts";
-import { sessionConflict } from "./session-guarantees.ts";
-import { setConflict } from "./set.ts";
-import { isolationOf } from "./transactions/isolation.ts";
-import type { Conflict } from "./zones.ts";
+import { normalizeValue } from "./values.ts";
+
+export interface HistoryProgress {
+  /** The level that is being checked. */
+  readonly consistency: Consistency;
+  /** Steps of all searches so far. */
+  readonly steps: number;
+  readonly seconds: number;
+}
 
 export interface HistoryOptions {
   /** What the store is; by default, what its operations speak of. */
   readonly model?: Model;
   /** What it is held to; by default the strongest that can be decided. */
   readonly consistency?: Consistency | readonly Consistency[];
-  /** The value of a register before anybody writes; null unless said otherwise. */
+  /** The value before anybody writes. The default depends on the model, and is null for registers. */
   readonly initial?: Json;
+  /** Searches stop after this many seconds in total, and the result is then `incomplete`. The default is 60. */
+  readonly seconds?: number;
+  /** Called about once a second during a search. */
+  readonly onProgress?: (progress: HistoryProgress) => void;
 }
 
-const OPTIONS = membersOf<HistoryOptions>({ model: true, consistency: true, initial: true });
+export interface CustomHistoryOptions<State> extends Omit<HistoryOptions, "model" | "initial"> {
+  readonly model: CustomModel<State>;
+}
 
-type Place = (line: number) => string;
-type Answer = Conflict | "unknown" | undefined;
-type Judge = (consistency: Consistency) => Omit<Violation, "consistency"> | "unknown" | undefined;
+type AnyOptions<State> = Omit<HistoryOptions, "model"> & { readonly model?: Model | CustomModel<State> };
+
+const OPTIONS = membersOf<HistoryOptions>({ model: true, consistency: true, initial: true, seconds: true, onProgress: true });
+
+export const DEFAULT_SECONDS = 60;
+/** The effort for a weaker level that nobody asked for, on top of a few steps for each operation. */
+const MAX_EXTRA_STEPS = 50_000;
 
 /**
  * Decides whether a recorded history keeps what the store promises. Events are given in the order in which they happened.
  * @throws SpecError where an event or an option is wrong.
  */
-export const checkHistory = (events: Iterable<HistoryEvent>, options: HistoryOptions = {}): HistoryResult => {
+export function checkHistory<State>(
+  events: Iterable<HistoryEvent>,
+  options: CustomHistoryOptions<State>,
+): HistoryResult<string>;
+export function checkHistory(events: Iterable<HistoryEvent>, options?: HistoryOptions): HistoryResult;
+export function checkHistory<State>(events: Iterable<HistoryEvent>, options: AnyOptions<State> = {}): HistoryResult<string> {
   refuseUnknown("the options of checkHistory", options, OPTIONS);
   const place = (number: number) => `event ${number}`;
   const collector = new Collector(place);
   let number = 0;
   for (const event of events) collector.add(historyEvent(event, place(++number)), number);
   return judge(collector.operations(), options, place);
-};
+}
 
 /** The same of operations; `place` names a line in errors. */
-export const judge = (operations: readonly Operation[], options: HistoryOptions, place: Place): HistoryResult => {
+export const judge = <State>(
+  operations: readonly Operation[],
+  options: AnyOptions<State>,
+  place: (line: number) => string,
+): HistoryResult<string> => {
   const began = performance.now();
+  const elapsedSeconds = () => (performance.now() - began) / 1000;
+  const { seconds = DEFAULT_SECONDS, onProgress } = options;
+  if (typeof seconds !== "number" || !(seconds > 0)) throw new SpecError(`seconds must be a number above 0, not ${seconds}`);
   if (operations.length === 0) throw new SpecError("the history is empty. A store that nobody asks keeps every promise.");
-  const model = options.model ?? modelOfHistory(operations, place);
-  refuseForeign(operations, model, place);
-  if (model === "set") refuseOddSets(operations, place);
-  const asked = [options.consistency ?? consistencyOf(model)[0]].flat();
-  refuseUndecidable(asked, model);
-  const decide = judgeOf(operations, model, options.initial ?? null, place);
+
+  const requested = options.consistency === undefined ? undefined : [options.consistency].flat();
+  const initial = options.initial === undefined ? undefined : normalizeValue(options.initial, "initial");
+  const checker = createChecker(operations, { model: options.model, initial, requested }, place);
+  const asked = requested ?? checker.levels.slice(0, 1);
+  refuseUndecidable(asked, checker.levels, checker.model);
+
+  let current = asked[0];
+  let nextReportSeconds = 1;
+  const budget = Budget.ofSeconds(seconds, (steps) => {
+    if (!onProgress || elapsedSeconds() < nextReportSeconds) return;
+    nextReportSeconds = Math.floor(elapsedSeconds()) + 1;
+    onProgress({ consistency: current, steps, seconds: elapsedSeconds() });
+  });
+
+  const hasSuccess = operations.some(({ outcome }) => outcome === "ok");
   const verdicts: { [name in Consistency]?: HistoryVerdict } = {};
   const violations: Violation[] = [];
-  for (const consistency of asked) {
-    const found = decide(consistency);
-    verdicts[consistency] = verdictOf(found);
-    if (found !== undefined && found !== "unknown") violations.push({ consistency, ...found });
-  }
-  const verdict = worstOf(Object.values(verdicts));
-  if (options.consistency === undefined && verdict === "violated") Object.assign(verdicts, weaker(model, decide));
+  const decide = (consistency: Consistency, share: Budget): Finding => {
+    current = consistency;
+    const finding = hasSuccess ? checker.check(consistency, share) : "unknown";
+    verdicts[consistency] = finding === undefined ? "holds" : finding === "unknown" ? "incomplete" : "violated";
+    return finding;
+  };
+  asked.forEach((consistency, i) => {
+    const finding = decide(consistency, budget.share(asked.length - i));
+    if (typeof finding === "object") violations.push({ consistency, ...finding });
+  });
+  const verdict = (["violated", "incomplete"] as const).find((bad) => Object.values(verdicts).includes(bad)) ?? "holds";
+  if (requested === undefined && verdict === "violated")
+    for (const level of listWeakerLevels(checker)) decide(level, budget.limitSteps(MAX_EXTRA_STEPS + 20 * operations.length));
+
+  const notes = [...checker.notes];
+  if (!hasSuccess) notes.push("No operation succeeded, so the history says nothing about the store.");
+  else if (verdict === "incomplete")
+    notes.push("Some order may explain these operations, but none was found within the limits.");
   return {
     schema: 1,
     verdict,
-    model,
+    model: checker.model,
     operations: operations.length,
     unknown: operations.filter(({ outcome }) => outcome === "info").length,
     consistency: verdicts,
     violations,
-    seconds: (performance.now() - began) / 1000,
+    ...(notes.length > 0 ? { notes } : {}),
+    seconds: elapsedSeconds(),
   };
 };
 
-/** Where the strongest promise is broken by a store that nobody held to another, it is good to know what it keeps. */
-const weaker = (model: Model, decide: Judge): { [name in Consistency]?: HistoryVerdict } =>
-  Object.fromEntries(
-    consistencyOf(model)
-      .slice(1)
-      .filter((name) => isTransactional(model) || name === "sequential")
-      .map((name) => [name, verdictOf(decide(name))]),
-  );
-
-const verdictOf = (found: ReturnType<Judge>): HistoryVerdict =>
-  found === undefined ? "holds" : found === "unknown" ? "incomplete" : "violated";
-
-const worstOf = (verdicts: readonly HistoryVerdict[]): HistoryVerdict =>
-  (["violated", "incomplete"] as const).find((verdict) => verdicts.includes(verdict)) ?? "holds";
-
-const judgeOf = (operations: readonly Operation[], model: Model, initial: Json, place: Place): Judge => {
-  if (isTransactional(model)) {
-    const decide = isolationOf(operations, model, place);
-    return (level) => decide(level as Isolation);
-  }
-  if (model === "queue" || model === "set") return ofCollections(operations, model, place);
-  const registers = registersOf(operations, initial, place);
-  return (consistency) => {
-    if (consistency === "sequential") return sequentialConflict(registers);
-    if (consistency !== "linearizable") return sessionConflict(registers, consistency as SessionGuarantee, place);
-    return firstOf(registers, (register) => withKey(register.key, linearizableConflict(register)));
-  };
-};
-
-/** Queues and sets of different keys are different ones. That each is sequentially consistent does not say that all together are. */
-const ofCollections = (operations: readonly Operation[], model: "queue" | "set", place: Place): Judge => {
-  const byKey = new Map<string, Operation[]>();
-  for (const operation of operations) {
-    const key = JSON.stringify(operation.key ?? null);
-    const own = byKey.get(key);
-    if (own) own.push(operation);
-    else byKey.set(key, [operation]);
-  }
-  const linear = (own: readonly Operation[]): Answer => (model === "queue" ? queueConflict(own, place) : setConflict(own));
-  return (consistency) =>
-    firstOf([...byKey.values()], (own) => {
-      const found = linear(own);
-      if (found === undefined || consistency === "linearizable") return withKey(own[0].key, found);
-      const conflict = collectionConflict(own, model, found === "unknown" ? [] : found.operations);
-      return withKey(own[0].key, conflict ?? (byKey.size > 1 ? "unknown" : undefined));
-    });
-};
-
-const withKey = (key: Json | undefined, found: Answer) =>
-  found === undefined || found === "unknown" || key === undefined ? found : { ...found, key };
-
-/** A certain mistake, or else whether something could not be decided. */
-const firstOf = <T, A extends object>(all: readonly T[], ask: (one: T) => A | "unknown" | undefined) => {
-  let answer: "unknown" | undefined;
-  for (const one of all) {
-    const found = ask(one);
-    if (typeof found === "object") return found;
-    answer ??= found;
-  }
-  return answer;
-};
+/** When the strongest level is violated and no level was named, it is good to know which ones hold. */
+const listWeakerLevels = ({ levels }: Checker): readonly Consistency[] =>
+  levels.includes("sequential") ? ["sequential"] : levels.slice(1);

@@ -1,13 +1,16 @@
 // Events put together to operations: an invocation, and what came back to the same process.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import type { HistoryEvent, Operation, Outcome } from "./operation.ts";
+import type { RecordedEvent } from "./history-event.ts";
+import { type Operation, type Outcome, textOf } from "./operation.ts";
 
 interface Open {
+  id: number;
   readonly process: string;
   readonly f: string;
-  readonly key?: Json;
+  key?: Json;
   value: Json;
+  input?: Json;
   outcome: Outcome;
   start: number;
   end: number;
@@ -19,6 +22,8 @@ export class Collector {
   private readonly all: Open[] = [];
   private readonly pending = new Map<string, Open>();
   private readonly place: (line: number) => string;
+  /** The times of whole operations. Nanoseconds since 1970 are too large for a number. */
+  private readonly moments: { readonly open: Open; readonly at: number | bigint; readonly isEnd: boolean }[] = [];
   private events = 0;
   private areWhole: boolean | undefined;
 
@@ -27,7 +32,7 @@ export class Collector {
     this.place = place;
   }
 
-  add(event: HistoryEvent, line: number): void {
+  add(event: RecordedEvent, line: number): void {
     const isWhole = event.start !== undefined;
     this.areWhole ??= isWhole;
     if (this.areWhole !== isWhole)
@@ -40,12 +45,16 @@ export class Collector {
   /** All operations, in the order of their invocations. */
   operations(): Operation[] {
     if (this.areWhole) this.order();
-    return this.all
-      .sort((one, other) => one.start - other.start)
-      .map(({ key, ...open }, id) => ({ id, ...open, ...(key === undefined ? {} : { key }) }));
+    this.all.sort((one, other) => one.start - other.start);
+    for (let id = 0; id < this.all.length; id++) this.all[id].id = id;
+    return this.all;
   }
 
-  private invoke(event: HistoryEvent, line: number): void {
+  isPending(process: string): boolean {
+    return this.pending.has(process);
+  }
+
+  private invoke(event: RecordedEvent, line: number): void {
     const process = String(event.process);
     const before = this.pending.get(process);
     if (before)
@@ -53,44 +62,49 @@ export class Collector {
         line,
         `process ${process} invokes ${event.f} while its ${before.f} of line ${before.lines[0]} is pending. Clients that work at the same time need different names.`,
       );
-    const open = { ...described(event), outcome: "info" as Outcome, start: this.events++, end: Infinity, lines: [line] };
+    const open = createOpen(event, "info", this.events++, line);
     this.pending.set(process, open);
     this.all.push(open);
   }
 
-  private complete(event: HistoryEvent, line: number): void {
+  private complete(event: RecordedEvent, line: number): void {
     const process = String(event.process);
     const open = this.pending.get(process);
     if (!open) throw this.wrong(line, `process ${process} has no pending operation that could be "${event.type}"`);
     if (open.f !== event.f)
       throw this.wrong(line, `process ${process} completes ${event.f}, but line ${open.lines[0]} invoked ${open.f}`);
+    if (event.key !== undefined && event.key !== null) {
+      if (open.key !== undefined && open.key !== null && textOf(open.key) !== textOf(event.key))
+        throw this.wrong(line, `the key is ${textOf(event.key)}, but line ${open.lines[0]} invoked it on ${textOf(open.key)}`);
+      open.key = event.key;
+    }
     this.pending.delete(process);
     open.lines.push(line);
     open.outcome = event.type as Outcome;
     const at = this.events++;
     // What is not known to have happened by now can still happen.
     if (open.outcome !== "info") open.end = at;
-    if (open.outcome === "ok" && event.value !== undefined) open.value = event.value;
+    if (open.outcome !== "ok" || event.value === undefined) return;
+    if (open.value !== event.value && textOf(open.value) !== textOf(event.value)) open.input = open.value;
+    open.value = event.value;
   }
 
-  private whole(event: HistoryEvent, line: number): void {
-    const { start = 0, end } = event;
-    if (typeof end === "number" && end < start) throw this.wrong(line, `the end ${end} is before the start ${start}`);
-    const outcome =
-      event.type === undefined || event.type === "invoke" ? (typeof end === "number" ? "ok" : "info") : event.type;
-    const isOpen = outcome === "info" || typeof end !== "number";
-    if (outcome === "ok" && isOpen) throw this.wrong(line, "the operation is ok and has no end");
-    this.all.push({ ...described(event), outcome, start, end: isOpen ? Infinity : (end as number), lines: [line] });
+  private whole(event: RecordedEvent, line: number): void {
+    const { start = 0, type } = event;
+    const end = event.end ?? undefined;
+    if (end !== undefined && end < start) throw this.wrong(line, `the end ${end} is before the start ${start}`);
+    const outcome = type === undefined || type === "invoke" ? (end === undefined ? "info" : "ok") : type;
+    if (outcome === "ok" && end === undefined) throw this.wrong(line, "the operation is ok and has no end");
+    const open = createOpen(event, outcome, 0, line);
+    this.all.push(open);
+    this.moments.push({ open, at: start, isEnd: false });
+    if (outcome !== "info" && end !== undefined && end !== Infinity) this.moments.push({ open, at: end, isEnd: true });
   }
 
   /** Times become places. What begins at the very time at which another ends overlaps it. */
   private order(): void {
-    const moments = this.all.flatMap((open) => [
-      { open, at: open.start, isEnd: false },
-      ...(open.end === Infinity ? [] : [{ open, at: open.end, isEnd: true }]),
-    ]);
-    moments.sort((one, other) => one.at - other.at || Number(one.isEnd) - Number(other.isEnd));
-    moments.forEach(({ open, isEnd }, place) => {
+    this.moments.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : Number(a.isEnd) - Number(b.isEnd)));
+    this.moments.forEach(({ open, isEnd }, place) => {
       if (isEnd) open.end = place;
       else open.start = place;
     });
@@ -101,9 +115,8 @@ export class Collector {
   }
 }
 
-const described = ({ process, f, key, value = null }: HistoryEvent) => ({
-  process: String(process),
-  f,
-  value,
-  ...(key === undefined ? {} : { key }),
-});
+const createOpen = ({ process, f, key, value = null }: RecordedEvent, outcome: Outcome, start: number, line: number): Open => {
+  const open: Open = { id: 0, process: String(process), f, value, outcome, start, end: Infinity, lines: [line] };
+  if (key !== undefined) open.key = key;
+  return open;
+};

@@ -1,7 +1,7 @@
 // What a store can be held to, strongest first, and for which models it can be decided.
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { isTransactional, type Model } from "./models.ts";
+import { isRegister, isTransactional, type Model } from "./models.ts";
 
 export const SESSION_GUARANTEES = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"] as const;
 export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
@@ -19,17 +19,18 @@ export type Isolation = (typeof ISOLATION_LEVELS)[number];
 
 export type Consistency = "linearizable" | "sequential" | SessionGuarantee | Isolation;
 
-/** What can be asked of a history of this model. Session guarantees speak of versions, which a queue does not have. */
+export const OBJECT_CONSISTENCY: readonly Consistency[] = ["linearizable", "sequential"];
+
+/** What can be asked of a history of this model. Session guarantees speak of versions, which only registers have. */
 export const consistencyOf = (model: Model): readonly Consistency[] => {
+  if (model === "multi-register") return ["strict-serializable", "serializable"];
   if (isTransactional(model)) return ISOLATION_LEVELS;
-  return model === "queue" || model === "set"
-    ? ["linearizable", "sequential"]
-    : ["linearizable", "sequential", ...SESSION_GUARANTEES];
+  return isRegister(model) ? [...OBJECT_CONSISTENCY, ...SESSION_GUARANTEES] : OBJECT_CONSISTENCY;
 };
 
 /** @throws SpecError where a name is unknown, or says nothing of this model. */
-export const refuseUndecidable = (wanted: readonly Consistency[], model: Model): void => {
-  const known = consistencyOf(model);
+export const refuseUndecidable = (wanted: readonly Consistency[], known: readonly Consistency[], model: string): void => {
+  if (wanted.length === 0) throw new SpecError("the list of consistency levels is empty. Name a level, or omit the option.");
   const other = wanted.find((name) => !known.includes(name));
   if (other !== undefined)
     throw new SpecError(

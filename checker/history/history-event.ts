@@ -2,12 +2,19 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { HistoryEvent } from "./operation.ts";
+import { normalizeValue, readBigInteger } from "./values.ts";
+
+/** An event that has been validated. Its key and value are normalized. */
+export interface RecordedEvent extends Omit<HistoryEvent, "start" | "end"> {
+  readonly start?: number | bigint;
+  readonly end?: number | bigint | null;
+}
 
 const FIELDS = ["process", "type", "f", "key", "value", "start", "end", "time", "index", "error", "extra"];
 const TYPES = ["invoke", "ok", "fail", "info"];
 
 /** @throws SpecError that says what is wrong with it. */
-export const historyEvent = (given: unknown, place: string): HistoryEvent => {
+export const historyEvent = (given: unknown, place: string): RecordedEvent => {
   const wrong = (message: string) => new SpecError(`${place}: ${message}`);
   if (typeof given !== "object" || given === null || Array.isArray(given))
     throw wrong(`expected an object such as {"process":1,"type":"invoke","f":"read"}, and found ${shortened(given)}`);
@@ -16,22 +23,34 @@ export const historyEvent = (given: unknown, place: string): HistoryEvent => {
       throw wrong(`unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`);
   }
   const event = given as Record<string, unknown>;
-  if (typeof event.process !== "string" && typeof event.process !== "number")
+  const process = readBigInteger(event.process)?.toString() ?? event.process;
+  if (typeof process !== "string" && typeof process !== "number")
     throw wrong(`process is ${said(event.process)}. It names the client, by a text or a number.`);
   if (typeof event.f !== "string") throw wrong(`f is ${said(event.f)}. It says what was done, such as "read".`);
   if (event.type === undefined && event.start === undefined)
     throw wrong("type is missing. It is one of invoke, ok, fail, info; a whole operation has a start and an end instead.");
   if (event.type !== undefined && !TYPES.includes(event.type as string))
     throw wrong(`type is ${said(event.type)}. It is one of ${TYPES.join(", ")}.`);
-  if (event.start !== undefined && typeof event.start !== "number") throw wrong(`start is ${said(event.start)}, not a number`);
-  if (event.end !== undefined && event.end !== null && typeof event.end !== "number")
-    throw wrong(`end is ${said(event.end)}, and neither a number nor null`);
-  return given as HistoryEvent;
+  const recorded = { process, type: event.type, f: event.f } as Record<string, unknown>;
+  if (event.key !== undefined) recorded.key = normalizeValue(event.key, place);
+  if (event.value !== undefined) recorded.value = normalizeValue(event.value, place);
+  if (event.start !== undefined) {
+    recorded.start = readTime(event.start);
+    if (recorded.start === undefined) throw wrong(`start is ${said(event.start)}, not a number`);
+  }
+  if (event.end !== undefined && event.end !== null) {
+    recorded.end = readTime(event.end);
+    if (recorded.end === undefined) throw wrong(`end is ${said(event.end)}, and neither a number nor null`);
+  }
+  return recorded as unknown as RecordedEvent;
 };
+
+const readTime = (time: unknown): number | bigint | undefined =>
+  typeof time === "bigint" || (typeof time === "number" && !Number.isNaN(time)) ? time : readBigInteger(time);
 
 const said = (value: unknown): string => (value === undefined ? "missing" : shortened(value));
 
 const shortened = (value: unknown): string => {
-  const text = JSON.stringify(value) ?? String(value);
+  const text = typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;
 };

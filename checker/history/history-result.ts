@@ -4,7 +4,7 @@ import type { Consistency } from "./consistency.ts";
 import type { Model } from "./models.ts";
 import type { Operation } from "./operation.ts";
 
-/** `incomplete`: the search for an order was given up, which is never a pass. */
+/** `incomplete`: a search ran out of time, or no operation succeeded. It is never a pass. */
 export type HistoryVerdict = "holds" | "violated" | "incomplete";
 
 /** One transaction comes before another, because of a key: it wrote a version that the other overwrote (ww) or read (wr), or read one
@@ -28,15 +28,17 @@ export interface Violation {
   readonly dependencies?: readonly DependencyOf[];
 }
 
-export interface HistoryResult {
+export interface HistoryResult<ModelName extends string = Model> {
   readonly schema: 1;
   /** Of all that was asked for: the worst. */
   readonly verdict: HistoryVerdict;
-  readonly model: Model;
+  readonly model: ModelName;
   readonly operations: number;
   /** Operations whose outcome nobody knows. */
   readonly unknown: number;
   readonly consistency: { readonly [name in Consistency]?: HistoryVerdict };
   readonly violations: readonly Violation[];
+  /** Why the result is incomplete, and what was assumed about the history. */
+  readonly notes?: readonly string[];
   readonly seconds: number;
 }

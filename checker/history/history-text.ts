@@ -1,18 +1,19 @@
 import { type Paint, plain } from "../report/paint.ts";
 import type { HistoryResult, Violation } from "./history-result.ts";
-import { textOf } from "./operation.ts";
 import { printable } from "./printable.ts";
+import { showValue } from "./values.ts";
 import { dependencyLines, windowLines } from "./window-lines.ts";
 
 /** What came of `checkHistory`, for a reader: the operations that break the promise, drawn over time, and a last line that greps. */
-export const historyText = (result: HistoryResult, name = "history"): string => historyLines(result, name, plain).join("\n");
+export const historyText = (result: HistoryResult<string>, name = "history"): string =>
+  historyLines(result, name, plain).join("\n");
 
-export const historyLines = (result: HistoryResult, name: string, paint: Paint): string[] => {
-  const { verdict, model, operations, unknown, consistency, violations, seconds } = result;
+export const historyLines = (result: HistoryResult<string>, name: string, paint: Paint): string[] => {
+  const { verdict, model, operations, unknown, consistency, violations, notes = [], seconds } = result;
   const says = { holds: paint.good, violated: paint.bad, incomplete: paint.unsure }[verdict];
   return [
     ...violations.flatMap((violation) => violationLines(violation, paint)),
-    ...(verdict === "incomplete" ? ["Some order may explain these operations, but none was found within the limits."] : []),
+    ...notes.map(printable),
     [
       says(verdict),
       printable(name),
@@ -29,7 +30,7 @@ const violationLines = (violation: Violation, paint: Paint): string[] => {
   const { consistency, anomaly, why, key, operations, dependencies } = violation;
   // The dependencies below say why.
   const what = dependencies ? (anomaly ?? "a cycle of dependencies") : anomaly === undefined ? why : `${anomaly}: ${why}`;
-  const about = key === undefined ? "" : ` (key ${printable(textOf(key))})`;
+  const about = key === undefined ? "" : ` (key ${printable(showValue(key))})`;
   return [
     `${paint.bad("×")} ${consistency}: ${printable(what)}${about}`,
     ...windowLines(operations).map((line) => `    ${line}`),

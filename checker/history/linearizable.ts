@@ -1,25 +1,25 @@
 // Linearizability of registers: each key by itself, by the quickest way that is exact for it.
 import { type Access, areUnique, observed, type Register } from "./accesses.ts";
-import type { Operation } from "./operation.ts";
+import type { Budget } from "./budget.ts";
+import type { Answer, Operation } from "./operation.ts";
 import { type Found, searchOrder } from "./register-search.ts";
-import { type Conflict, zoneConflict } from "./zones.ts";
+import { findStaleRead } from "./stale-reads.ts";
+import { zoneConflict } from "./zones.ts";
 
-/** Why a key is not linearizable; `unknown` where the search was given up. */
-export type Answer = Conflict | "unknown" | undefined;
+/** The effort for making a counterexample smaller. */
+const MAX_SHRINK_STEPS = 100_000;
 
-/** So many places are looked at for one key before the search is given up: some seconds. */
-const PLACES = 300_000;
-
-export const linearizableConflict = (register: Register, places = PLACES): Answer => {
+export const linearizableConflict = (register: Register, budget: Budget): Answer => {
   const all = register.accesses;
   if (areUnique(register)) {
     const conflict = zoneConflict(observed(all));
     return conflict && (zoneConflict(observed(firstPart(all, shortest(all)))) ?? conflict);
   }
-  const budget = { places };
+  const stale = findStaleRead(all);
+  if (stale) return stale;
   const found = searchOrder(observed(all), budget);
   if (found.kind !== "none") return found.kind === "unknown" ? "unknown" : undefined;
-  const needed = shrunk(firstPart(all, found.stuck.of.end), { places: Math.min(places, 100_000) }).map(({ of }) => of);
+  const needed = shrunk(firstPart(all, found.stuck.of.end), budget.limitSteps(MAX_SHRINK_STEPS)).map(({ of }) => of);
   if (needed.length <= MOST_NEEDED) return { why: "no order of these operations explains their results", operations: needed };
   return {
     why: "no order of the operations up to here explains their results; these are the last of them",
@@ -62,7 +62,7 @@ const shortest = (accesses: readonly Access[]): number => {
  * Leaves out what the contradiction does not need. A history stays linearizable without a read, and without everything that is about
  * one value, so that nothing is blamed that was right.
  */
-const shrunk = (accesses: readonly Access[], budget: { places: number }): readonly Access[] => {
+const shrunk = (accesses: readonly Access[], budget: Budget): readonly Access[] => {
   const isWrong = (left: readonly Access[]): boolean => {
     const found: Found = left.some(({ of }) => of.outcome === "ok") ? searchOrder(left, budget) : { kind: "order" };
     return found.kind === "none";
@@ -73,13 +73,14 @@ const shrunk = (accesses: readonly Access[], budget: { places: number }): readon
   );
   let left = accesses;
   for (const value of values) {
+    if (budget.isExhausted) return left;
     if (compared.has(value)) continue;
     const fewer = left.filter(({ reads, writes }) => reads !== value && writes !== value);
     if (fewer.length < left.length && isWrong(fewer)) left = fewer;
   }
   const reads = left.filter(({ writes }) => writes === undefined);
   for (let size = reads.length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let i = 0; i < reads.length; i += size) {
+    for (let i = 0; i < reads.length && !budget.isExhausted; i += size) {
       const some = new Set(reads.slice(i, i + size));
       const fewer = left.filter((access) => !some.has(access));
       if (fewer.length < left.length && isWrong(fewer)) left = fewer;

@@ -1,6 +1,8 @@
-// What the store is held to be, and which operations it then has.
+// The built-in models: which operations each has, which one a history is about, and which values its operations need.
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import type { Json } from "../result.ts";
+import { isBalances, isTransfer } from "./bank.ts";
 import { type Operation, textOf } from "./operation.ts";
 
 /** Each model with its operations. */
@@ -10,59 +12,162 @@ const MODELS = {
   "compare-and-set": ["read", "write", "cas"],
   queue: ["enqueue", "dequeue", "drain"],
   set: ["add", "remove", "contains", "read"],
+  mutex: ["acquire", "release"],
+  counter: ["add", "read"],
+  bank: ["transfer", "read"],
+  "string-append": ["get", "put", "append", "read", "write"],
   "list-append": ["txn"],
   "rw-register": ["txn"],
+  "multi-register": ["txn"],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 export type Model = keyof typeof MODELS;
 export const MODEL_NAMES = Object.keys(MODELS) as readonly Model[];
 
-export const isTransactional = (model: Model): boolean => model === "list-append" || model === "rw-register";
+type Locate = (line: number) => string;
 
-/** The model that the operations speak of. */
-export const modelOfHistory = (operations: readonly Operation[], place: (line: number) => string): Model => {
+const operationsOf = (model: Model): readonly string[] => MODELS[model];
+
+export const isTransactional = (model: Model): boolean => operationsOf(model).includes("txn");
+export const isRegister = (model: Model): boolean => ["register", "key-value", "compare-and-set"].includes(model);
+
+const STEP_NAMES: readonly Json[] = ["r", "w", "read", "write", "append"];
+const isStep = (step: Json): boolean => Array.isArray(step) && step.length === 3 && STEP_NAMES.includes(step[0]);
+
+/** Whether a value looks like `[["append", 5, 1], ["r", 6, null]]`. */
+export const isTransaction = (value: Json | undefined): boolean =>
+  Array.isArray(value) && value.length > 0 && value.every(isStep);
+
+/** Operations that carry the result in their value. The others carry their argument. */
+const READS = ["read", "get", "dequeue", "drain", "contains"];
+
+/** Undoes two habits of recorders: naming transactions after what they do, and acknowledging a write with null. */
+export const normalizeOperations = (operations: readonly Operation[], model: Model | undefined): readonly Operation[] => {
+  const areTransactions =
+    (model === undefined || isTransactional(model)) &&
+    operations.some(({ value }) => isTransaction(value)) &&
+    operations.every(({ f, value }) => f === "txn" || (Array.isArray(value) && value.every(isStep)));
+  return operations.map((operation) => {
+    const { f, value, input = null } = operation;
+    if (areTransactions) return f === "txn" ? operation : { ...operation, f: "txn" };
+    return value === null && input !== null && f !== "txn" && !READS.includes(f) ? { ...operation, value: input } : operation;
+  });
+};
+
+/** @throws SpecError if no model fits the operations. */
+export const inferModel = (operations: readonly Operation[], locate: Locate): Model => {
   const used = new Set(operations.map(({ f }) => f));
   if (used.has("txn")) {
-    const isOfList = (step: unknown) => Array.isArray(step) && (step[0] === "append" || Array.isArray(step[2]));
-    return operations.some(({ value }) => Array.isArray(value) && value.some(isOfList)) ? "list-append" : "rw-register";
+    const hasStep = (test: (step: readonly Json[]) => boolean) =>
+      operations.some(({ value }) => Array.isArray(value) && value.some((step) => Array.isArray(step) && test(step)));
+    if (hasStep(([name]) => name === "w" || name === "write") && !hasStep(([name]) => name === "append")) return "rw-register";
+    return hasStep(([name, , value]) => name === "append" || Array.isArray(value)) ? "list-append" : "rw-register";
   }
-  const fits = (["register", "compare-and-set", "set", "queue", "key-value"] as const).find((model) =>
-    [...used].every((f) => (MODELS[model] as readonly string[]).includes(f)),
-  );
-  if (fits) return fits;
-  const names = [...new Set(Object.values(MODELS).flat())] as readonly string[];
+  const candidates = ["register", "compare-and-set", "set", "queue", "key-value", "mutex", "bank", "string-append"] as const;
+  const model = candidates.find((candidate) => [...used].every((f) => operationsOf(candidate).includes(f)));
+  if (model === "set" && !used.has("remove") && !used.has("contains")) {
+    const read = operations.find(({ f, outcome, value }) => f === "read" && outcome === "ok" && value !== null);
+    return typeof read?.value === "number" ? "counter" : "set";
+  }
+  if (model && isRegister(model)) refuseOtherWorkload(operations, locate);
+  if (model) return model;
+  const names = [...new Set(MODEL_NAMES.flatMap(operationsOf))];
   const stranger = operations.find(({ f }) => !names.includes(f));
   if (stranger)
     throw new SpecError(
-      `${place(stranger.lines[0])}: unknown operation "${stranger.f}"; ${suggestion(stranger.f, names, "operations")}`,
+      `${locate(stranger.lines[0])}: unknown operation "${stranger.f}"; ${suggestion(stranger.f, names, "operations")}`,
     );
-  throw new SpecError(`no model has all of the operations ${[...used].join(", ")}. ${known()}`);
+  const known = MODEL_NAMES.map((name) => `${name}: ${MODELS[name].join(", ")}`).join("; ");
+  throw new SpecError(`no model has all of the operations ${[...used].join(", ")}. ${known}`);
 };
 
-/** @throws SpecError for an operation that the model does not have, or whose value it cannot have. */
-export const refuseForeign = (operations: readonly Operation[], model: Model, place: (line: number) => string): void => {
-  if (!Object.hasOwn(MODELS, model))
-    throw new SpecError(`unknown model "${model}"; ${suggestion(model, MODEL_NAMES, "models")}`);
-  const names: readonly string[] = MODELS[model];
-  const foreign = operations.find(({ f }) => !names.includes(f));
-  if (foreign)
+/** Many workloads call their operations read and write, so the values must look like those of a register, too. */
+const refuseOtherWorkload = (operations: readonly Operation[], locate: Locate): void => {
+  const isComposite = (value: Json | undefined) => typeof value === "object" && value !== null;
+  const reads = operations.filter(({ f }) => READS.includes(f));
+  const writes = operations.filter(({ f }) => !READS.includes(f));
+  const answered = reads.filter(({ outcome }) => outcome === "ok");
+  const written = new Set(
+    writes.flatMap(({ f, value }) => (f === "cas" && Array.isArray(value) ? value : [value])).map(shapeOf),
+  );
+  const suspects: readonly (readonly [Operation | undefined, string])[] = [
+    [reads.find(({ input }) => isComposite(input)), "this read is invoked with arguments"],
+    [
+      answered.every(({ value }) => !written.has(shapeOf(value)) || value === null)
+        ? answered.find(({ value }) => isComposite(value))
+        : undefined,
+      "reads return lists or maps, which nothing writes",
+    ],
+    [
+      operations.every(({ value }) => value === null) ? writes.find(({ f }) => f !== "delete") : undefined,
+      "no operation has a value",
+    ],
+  ];
+  for (const [operation, reason] of suspects) {
+    if (!operation) continue;
     throw new SpecError(
-      `${place(foreign.lines[0])}: a ${model} has no operation "${foreign.f}"; ${suggestion(foreign.f, names, "operations")}`,
+      `${locate(operation.lines[0])}: this does not look like the history of a register: ${reason}. Name the model with --model, or pass your own to checkHistory.`,
     );
-};
-
-/** What a set is asked comes back as a list, or with the element that was asked for. */
-export const refuseOddSets = (operations: readonly Operation[], place: (line: number) => string): void => {
-  for (const { f, value, outcome, lines } of operations) {
-    const isPair = Array.isArray(value) && value.length === 2 && typeof value[1] === "boolean";
-    const wanted =
-      f === "contains" && !isPair && outcome === "ok"
-        ? "[element, true or false]"
-        : f === "read" && !Array.isArray(value) && outcome === "ok"
-          ? "the list of all elements"
-          : undefined;
-    if (wanted) throw new SpecError(`${place(lines.at(-1) ?? 0)}: ${f} of a set gave ${textOf(value)}. Give ${wanted}.`);
   }
 };
 
-const known = (): string => MODEL_NAMES.map((model) => `${model}: ${MODELS[model].join(", ")}`).join("; ");
+const shapeOf = (value: Json): string => (Array.isArray(value) ? "list" : value === null ? "null" : typeof value);
+
+interface ValueRule {
+  readonly expected: string;
+  readonly accepts: (value: Json) => boolean;
+}
+
+const LIST: ValueRule = { expected: "the list of all elements", accepts: Array.isArray };
+const STRING: ValueRule = { expected: "a string", accepts: (value) => typeof value === "string" };
+const INTEGER: ValueRule = { expected: "an integer below 2^53", accepts: Number.isSafeInteger };
+const BALANCES: ValueRule = { expected: 'integer balances by account, such as {"a":5,"b":0}', accepts: isBalances };
+const orNull = ({ expected, accepts }: ValueRule): ValueRule => ({
+  expected,
+  accepts: (value) => value === null || accepts(value),
+});
+
+/** By model and operation. */
+const VALUE_RULES: { readonly [model in Model]?: Readonly<Record<string, ValueRule>> } = {
+  set: {
+    read: LIST,
+    contains: {
+      expected: "[element, true or false]",
+      accepts: (value) => Array.isArray(value) && value.length === 2 && typeof value[1] === "boolean",
+    },
+  },
+  queue: {
+    enqueue: { expected: "a value other than null, which stands for an empty queue", accepts: (value) => value !== null },
+    drain: {
+      expected: "the list of the dequeued values",
+      accepts: (value) => value === null || (Array.isArray(value) && !value.includes(null)),
+    },
+  },
+  counter: { add: INTEGER, read: orNull(INTEGER) },
+  bank: { read: BALANCES, transfer: { expected: '{"from":…,"to":…,"amount":…}', accepts: isTransfer } },
+  "string-append": { get: orNull(STRING), read: orNull(STRING), put: STRING, write: STRING, append: STRING },
+};
+
+const INITIAL_RULES: { readonly [model in Model]?: ValueRule } = { counter: INTEGER, bank: BALANCES, "string-append": STRING };
+
+/** @throws SpecError for an operation that the model does not have, or a value that it cannot have. */
+export const validateOperations = (operations: readonly Operation[], model: Model, initial: Json, locate: Locate): void => {
+  const names = operationsOf(model);
+  for (const { f, value, outcome, lines } of operations) {
+    if (!names.includes(f))
+      throw new SpecError(`${locate(lines[0])}: a ${model} has no operation "${f}"; ${suggestion(f, names, "operations")}`);
+    const rule = VALUE_RULES[model]?.[f];
+    const matters = outcome === "ok" || (outcome === "info" && !READS.includes(f));
+    if (rule && matters && !rule.accepts(value))
+      throw new SpecError(`${locate(lines.at(-1) ?? 0)}: ${f} of a ${model} gave ${textOf(value)}. Give ${rule.expected}.`);
+  }
+  const rule = INITIAL_RULES[model];
+  if (rule && initial !== null && !rule.accepts(initial))
+    throw new SpecError(`the initial value of a ${model} cannot be ${textOf(initial)}. Give ${rule.expected}.`);
+};
+
+/** @throws SpecError if there is no such model. */
+export const validateModelName = (model: string): void => {
+  if (!Object.hasOwn(MODELS, model))
+    throw new SpecError(`unknown model "${model}"; ${suggestion(model, MODEL_NAMES, "models")}`);
+};

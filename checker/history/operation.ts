@@ -13,6 +13,8 @@ export interface Operation {
   readonly key?: Json;
   /** The arguments, or the result where one came back. */
   readonly value: Json;
+  /** The value of the invocation, where a different result has replaced it. */
+  readonly input?: Json;
   readonly outcome: Outcome;
   /** When it was invoked and when it came back, as places in the order of all events; infinite if it never did. */
   readonly start: number;
@@ -33,6 +35,30 @@ export interface HistoryEvent {
   readonly end?: number | null;
 }
 
-/** A value as text that is the same only for the same value. */
+/** Operations that cannot all be explained, and why. */
+export interface Conflict {
+  readonly why: string;
+  readonly key?: Json;
+  readonly operations: readonly Operation[];
+}
+
+/** A violation, "unknown" if a search was stopped, or undefined if the property holds. */
+export type Answer = Conflict | "unknown" | undefined;
+
+export const withKey = (key: Json | undefined, answer: Answer): Answer =>
+  typeof answer === "object" && key !== undefined ? { ...answer, key } : answer;
+
+export const groupByKey = (operations: readonly Operation[]): Operation[][] => {
+  const groups = new Map<string, Operation[]>();
+  for (const operation of operations) {
+    const key = textOf(operation.key);
+    const group = groups.get(key);
+    if (group) group.push(operation);
+    else groups.set(key, [operation]);
+  }
+  return [...groups.values()];
+};
+
+/** Text that is equal only for equal values, provided that they have been through `normalizeValue`. */
 export const textOf = (value: Json | undefined): string =>
   typeof value === "number" && Number.isFinite(value) ? String(value) : JSON.stringify(value ?? null);

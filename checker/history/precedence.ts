@@ -6,6 +6,7 @@
  *         of Checking Transactional Consistency", OOPSLA 2019, for following it along sessions.
  */
 import type { Access } from "./accesses.ts";
+import type { Budget } from "./budget.ts";
 
 /** The access of one client, in its order; an operation of unknown outcome stands alone after what its client did before. */
 export interface Node extends Access {
@@ -24,8 +25,8 @@ interface Version {
 
 export class Precedence {
   readonly nodes: readonly Node[];
-  readonly after: number[][];
-  readonly degree: Int32Array;
+  readonly successors: number[][];
+  readonly inDegree: Int32Array;
   private readonly sessions: number;
   /** How many accesses of each session come before a node, itself included. */
   private readonly clock: Int32Array;
@@ -36,14 +37,14 @@ export class Precedence {
   constructor(nodes: readonly Node[], sessions: number, edges: readonly (readonly [number, number])[]) {
     this.nodes = nodes;
     this.sessions = sessions;
-    this.after = nodes.map(() => []);
-    this.degree = new Int32Array(nodes.length);
+    this.successors = nodes.map(() => []);
+    this.inDegree = new Int32Array(nodes.length);
     this.clock = new Int32Array(nodes.length * sessions);
     for (const [from, to] of edges) this.link(from, to);
   }
 
-  /** Adds all that follows from values that were written once. @returns false where it contradicts itself. */
-  saturate(): boolean {
+  /** Adds all that follows from values that were written once. @returns false where it contradicts itself. Stops early when the budget ends. */
+  saturate(budget: Budget): boolean {
     this.nodes.forEach((node, at) => this.index(node, at));
     this.nodes.forEach(({ about, reads }, at) => {
       const source = reads === undefined ? undefined : this.version(about, reads).write;
@@ -53,15 +54,15 @@ export class Precedence {
       if (!this.order()) return false;
       const before = this.links;
       for (let at = 0; at < this.nodes.length; at++) if (!this.follow(at)) return false;
-      if (this.links === before) return true;
+      if (this.links === before || !budget.spend(this.nodes.length)) return true;
     }
   }
 
   private links = 0;
 
   private link(from: number, to: number): void {
-    this.after[from].push(to);
-    this.degree[to]++;
+    this.successors[from].push(to);
+    this.inDegree[to]++;
     this.links++;
   }
 
@@ -87,7 +88,7 @@ export class Precedence {
   /** Counts along the edges. @returns false where they go round. */
   private order(): boolean {
     const { sessions, clock, nodes } = this;
-    const degree = this.degree.slice();
+    const degree = this.inDegree.slice();
     clock.fill(0);
     const ready = [...nodes.keys()].filter((at) => degree[at] === 0);
     let done = 0;
@@ -96,7 +97,7 @@ export class Precedence {
       done++;
       const own = at * sessions;
       clock[own + nodes[at].session] = nodes[at].position + 1;
-      for (const to of this.after[at]) {
+      for (const to of this.successors[at]) {
         const other = to * sessions;
         for (let i = 0; i < sessions; i++) if (clock[own + i] > clock[other + i]) clock[other + i] = clock[own + i];
         if (--degree[to] === 0) ready.push(to);

@@ -1,13 +1,12 @@
 /**
- * Linearizability of a first-in, first-out queue, by the mistakes that it can make: it needs no search.
+ * Linearizability of a first-in, first-out queue, by the mistakes that it can make. It needs no search, but leaves some histories
+ * with repeated values or unknown dequeues undecided.
  *
  * Source: Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", CONCUR 2013: a complete history whose values
  *         are enqueued once is linearizable unless it has one of four patterns. An unknown dequeue may have taken any lost value.
  */
-import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import { type Operation, textOf } from "./operation.ts";
-import type { Conflict } from "./zones.ts";
+import { type Answer, type Conflict, type Operation, textOf } from "./operation.ts";
 
 interface Item {
   readonly enqueued: Operation;
@@ -17,22 +16,18 @@ interface Item {
   readonly until: number;
 }
 
-export const queueConflict = (
-  operations: readonly Operation[],
-  place: (line: number) => string = (line) => `line ${line}`,
-): Conflict | "unknown" | undefined => {
+/** Takes enqueues and dequeues; drains must have been split into dequeues. */
+export const queueConflict = (operations: readonly Operation[]): Answer => {
   const enqueued = new Map<string, Operation>();
   for (const operation of operations) {
     if (operation.f !== "enqueue" || operation.outcome === "fail") continue;
     const value = textOf(operation.value);
-    const before = enqueued.get(value);
-    if (before)
-      throw new SpecError(
-        `${place(operation.lines[0])}: ${value} was enqueued in line ${before.lines[0]}, too. The values of a queue must differ, so that each can be followed.`,
-      );
+    if (enqueued.has(value)) return "unknown";
     enqueued.set(value, operation);
   }
-  const dequeues = operations.flatMap((operation) => resultsOf(operation).map((value) => ({ operation, value })));
+  const dequeues = operations
+    .filter(({ f, outcome }) => f === "dequeue" && outcome === "ok")
+    .map((operation) => ({ operation, value: textOf(operation.value) }));
   const taken = new Map<string, Operation>();
   for (const { operation, value } of dequeues) {
     if (value === "null") continue;
@@ -52,7 +47,7 @@ export const queueConflict = (
   const unknown = operations.filter(({ f, outcome }) => f === "dequeue" && outcome === "info");
   const empty = dequeues.filter(({ value }) => value === "null").map(({ operation }) => operation);
   const found = overtaken(items, unknown) ?? neverEmpty(items, lost.length > 0 ? unknown : [], empty);
-  return found === "unknown" ? withUnknown(operations, lost, unknown, place) : found;
+  return found === "unknown" ? withUnknown(operations, lost, unknown) : found;
 };
 
 /** Whether all is well if each unknown dequeue took the value that was lost next. It may have taken another. */
@@ -60,21 +55,14 @@ const withUnknown = (
   operations: readonly Operation[],
   lost: readonly Item[],
   unknown: readonly Operation[],
-  place: (line: number) => string,
 ): "unknown" | undefined => {
   const values = lost.toSorted((one, other) => one.from - other.from);
   const takers = unknown.toSorted((one, other) => one.start - other.start);
   const took = new Map(takers.flatMap((taker, i) => (values[i] ? [[taker, values[i].enqueued.value]] : [])));
   const supposed = operations
-    .filter((each) => took.has(each) || !unknown.includes(each))
+    .filter((each) => took.has(each) || each.f !== "dequeue" || each.outcome !== "info")
     .map((each): Operation => (took.has(each) ? { ...each, outcome: "ok", value: took.get(each) as Json } : each));
-  return queueConflict(supposed, place) === undefined ? undefined : "unknown";
-};
-
-/** What came out; a drain is as many dequeues. */
-const resultsOf = ({ f, outcome, value }: Operation): string[] => {
-  if (outcome !== "ok" || f === "enqueue") return [];
-  return f === "drain" && Array.isArray(value) ? value.map(textOf) : [textOf(value)];
+  return queueConflict(supposed) === undefined ? undefined : "unknown";
 };
 
 /** A value was dequeued, while one that was enqueued before it was still there, or is there for ever. */

@@ -1,56 +1,154 @@
-// A history from a file: lines of JSON, or EDN as Jepsen writes it. What the text begins with tells which.
-
+// Reads a history from a file: JSON, EDN, or Jepsen's text. The beginning of the file tells which.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { jsonOf, type Line, linesOf } from "../logs/read-lines.ts";
 import { Collector } from "./collect-operations.ts";
 import { historyEvent } from "./history-event.ts";
-import { jepsenEvents } from "./jepsen.ts";
+import {
+  isBareLine,
+  isExportedOperation,
+  type JepsenOperation,
+  parseEdnOperation,
+  parseTextOperation,
+  toEvent,
+} from "./jepsen.ts";
+import { looksLikeKeyPairs, readsNameKeys, splitKeyPairs } from "./key-pairs.ts";
 import type { Operation } from "./operation.ts";
+import { abbreviate } from "./printable.ts";
+import { RecordSplitter } from "./record-splitter.ts";
+import { normalizeValue, protectBigIntegers } from "./values.ts";
 
 export interface RecordedHistory {
   readonly operations: readonly Operation[];
   /** Names a line in errors. */
   readonly place: (line: number) => string;
+  /** What was assumed about the file. */
+  readonly notes: readonly string[];
 }
 
-/** Beyond this, a history is refused as soon as it is known to be longer. */
-const MOST_EVENTS = 2_000_000;
+/** Where operations have their keys: in a field of their own, or in values that are `[key, value]` pairs. */
+export type KeyStyle = "field" | "pairs";
 
-export const readHistory = async (file: string, cwd: string): Promise<RecordedHistory> => {
+/** Beyond this, a history is refused as soon as it is known to be longer. */
+const MAX_EVENTS = 2_000_000;
+/** The number of lines, other than blank ones and comments, that tell the format. */
+const HEAD_LINES = 3;
+
+export const readHistory = async (file: string, cwd: string, keys?: KeyStyle): Promise<RecordedHistory> => {
   const name = file === "-" ? "stdin" : file;
-  const place = (line: number) => `${name}:${line}`;
-  const collector = new Collector(place);
-  const edn: string[] = [];
-  let isJson: boolean | undefined;
-  let events = 0;
+  const events = new EventReader(name);
+  const head: Line[] = [];
+  let parser: Parser | undefined;
+  let significant = 0;
   for await (const lines of linesOf(file, cwd)) {
     for (const line of lines) {
-      if (isJson === undefined && line.text.trim() !== "") isJson = looksLikeJson(line, name);
-      if (!isJson) edn.push(line.text);
-      else if (line.text.trim() !== "") collector.add(historyEvent(jsonOf(line, name), place(line.number)), line.number);
-      if (isJson !== undefined && ++events > MOST_EVENTS)
-        throw new SpecError(
-          `${name} has more than ${MOST_EVENTS} events. Give a part of the run, or record fewer keys: each key is judged by itself.`,
-        );
+      if (parser) parser.add(line);
+      else head.push(line);
+      if (!parser && isSignificant(line) && ++significant === HEAD_LINES) parser = startParser(head, events);
     }
   }
-  if (isJson === false) for (const { line, event } of jepsenEvents(edn, name)) collector.add(event, line);
-  const operations = collector.operations();
+  (parser ?? startParser(head, events)).end();
+  const { place } = events;
+  const operations = events.collector.operations();
   if (operations.length === 0) throw new SpecError(`${name} holds no operations of clients`);
-  return { operations, place };
+  const mayGuess = keys === undefined && operations.every(({ key }) => key === undefined || key === null);
+  const isCertain = keys === "pairs" || (mayGuess && readsNameKeys(operations));
+  if (!isCertain && !(mayGuess && events.isFromJepsen && looksLikeKeyPairs(operations)))
+    return { operations, place, notes: [] };
+  const notes = isCertain ? [] : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
+  return { operations: splitKeyPairs(operations, place), place, notes };
 };
 
-const looksLikeJson = ({ text, number }: Line, file: string): boolean => {
-  if (/^\s*\{\s*("|\}\s*$)/.test(text)) return true;
-  if (/^\s*([[({;]|#)/.test(text)) {
-    if (/^\s*\[\s*(\{\s*")?/.exec(text)?.[1])
-      throw new SpecError(
-        `${file}:${number}: this is one JSON array. Write one event a line: jq -c '.[]' FILE > events.ndjson`,
-      );
+interface Parser {
+  add(line: Line): void;
+  end(): void;
+}
+
+const isSignificant = ({ text }: Line): boolean => !/^[\s,]*(;|$)/.test(text);
+
+const startParser = (head: readonly Line[], events: EventReader): Parser => {
+  const parser = chooseParser(head.filter(isSignificant), events);
+  for (const line of head) parser.add(line);
+  return parser;
+};
+
+const chooseParser = (head: readonly Line[], events: EventReader): Parser => {
+  const start = head.map(({ text }) => text.slice(0, 1000)).join("\n");
+  if (isJsonObject(head[0]?.text ?? ""))
+    return { add: (line) => line.text.trim() !== "" && events.addJson(line), end: () => {} };
+  if (/^\s*(\[\s*)?\{\s*["}]/.test(start)) return new RecordSplitter(events.file, (record) => events.addJson(record));
+  if (/^[\s,]*([[(][\s,]*)?([#{;\])]|$)/.test(start))
+    return new RecordSplitter(events.file, (record) => events.addJepsen(parseEdnOperation(record, events.file), record.number));
+  return createTextParser(head[0], events);
+};
+
+const isJsonObject = (text: string): boolean => {
+  try {
+    return /^\s*\{/.test(text) && typeof JSON.parse(text) === "object";
+  } catch {
     return false;
   }
-  const shown = text.length > 60 ? `${text.slice(0, 57)}...` : text;
-  throw new SpecError(
-    `${file}:${number}: expected an event such as {"process":1,"type":"invoke","f":"read"}, or Jepsen's EDN: ${shown}`,
-  );
 };
+
+/** A log has many other lines between its operations. In history.txt, every line must be one. */
+const createTextParser = (first: Line, events: EventReader): Parser => {
+  const isLog = !isBareLine(first.text);
+  return {
+    add: (line) => {
+      const operation = parseTextOperation(line, events.file);
+      if (!operation && !isLog && isSignificant(line))
+        throw new SpecError(
+          `${events.place(line.number)}: expected an operation such as "0 :invoke :read nil": ${abbreviate(line.text)}`,
+        );
+      events.addJepsen(operation, line.number);
+    },
+    end: () => {
+      if (events.isFromJepsen) return;
+      throw new SpecError(
+        `${events.place(first.number)}: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a history or log of Jepsen's: ${abbreviate(first.text)}`,
+      );
+    },
+  };
+};
+
+class EventReader {
+  readonly file: string;
+  readonly place = (line: number): string => `${this.file}:${line}`;
+  readonly collector = new Collector(this.place);
+  isFromJepsen = false;
+  private count = 0;
+
+  constructor(file: string) {
+    this.file = file;
+  }
+
+  addJson(line: Line): void {
+    let record = jsonOf(line, this.file);
+    if (/\d{16}/.test(line.text)) record = JSON.parse(protectBigIntegers(line.text));
+    const location = this.place(line.number);
+    if (isExportedOperation(record)) {
+      this.addJepsen(normalizeValue(record, location) as JepsenOperation, line.number);
+      return;
+    }
+    this.countEvent();
+    const event = historyEvent(record, location);
+    const isFault = event.process === "nemesis" && event.type === "info" && event.start === undefined;
+    if (!isFault || this.collector.isPending("nemesis")) this.collector.add(event, line.number);
+  }
+
+  /** Leaves out the nemesis, and messages of other named processes that are no operations: an info without an invocation. */
+  addJepsen(operation: JepsenOperation | undefined, line: number): void {
+    if (!operation) return;
+    this.countEvent();
+    this.isFromJepsen = true;
+    const { process, type } = operation;
+    if (process === "nemesis" || (typeof process === "string" && type === "info" && !this.collector.isPending(process))) return;
+    this.collector.add(toEvent(operation, this.place(line)), line);
+  }
+
+  private countEvent(): void {
+    if (++this.count > MAX_EVENTS)
+      throw new SpecError(
+        `${this.file} has more than ${MAX_EVENTS} events. Give a part of the run, or record fewer keys: each key is judged by itself.`,
+      );
+  }
+}

@@ -6,6 +6,8 @@
  *         what is remembered.
  */
 import type { Access } from "./accesses.ts";
+import type { Budget } from "./budget.ts";
+import { countBelow } from "./sorted.ts";
 
 export type Found =
   | { readonly kind: "order" }
@@ -21,15 +23,27 @@ interface Place {
   /** All certain operations up to here have, and of the later ones those that are listed. */
   readonly from: number;
   readonly beyond: readonly number[];
-  /** Operations without a known outcome that have. */
+  /** Operations of unknown outcome that have, in ascending order. */
   readonly used: readonly number[];
+  /** The last step was one of those. Overwriting its value with another of those would be pointless. */
+  readonly isAfterUnknown: boolean;
 }
 
-export const searchOrder = (accesses: readonly Access[], budget: { places: number }): Found => {
+/** The steps of unknown outcome from a place, which are listed only once the certain ones have failed. */
+interface Postponed {
+  readonly postponed: Place;
+}
+
+/** The cache is emptied at about this size. That costs time, but does not change the result. */
+const MAX_CACHE_BYTES = 256 * 2 ** 20;
+const BYTES_PER_PLACE = 300;
+
+export const searchOrder = (accesses: readonly Access[], budget: Budget): Found => {
   const certain = accesses.filter(({ of }) => of.outcome === "ok");
-  const open = accesses.filter(({ of }) => of.outcome !== "ok");
+  const unknown = new UnknownWrites(accesses.filter(({ of }) => of.outcome !== "ok"));
   const seen = new Map<string, Place[]>();
-  const stack: Place[] = [{ value: 0, since: -1, from: 0, beyond: [], used: [] }];
+  const stack: (Place | Postponed)[] = [{ value: 0, since: -1, from: 0, beyond: [], used: [], isAfterUnknown: false }];
+  let cacheBytes = 0;
   let stuck = certain[0];
 
   /** Certain operations that can take effect next: none that is left has ended before they begin. */
@@ -44,38 +58,47 @@ export const searchOrder = (accesses: readonly Access[], budget: { places: numbe
     return { next: next.filter((i) => certain[i].of.start < limit.of.end), limit };
   };
 
-  while (stack.length > 0) {
-    const place = stack.pop() as Place;
+  const pushUnknownSteps = (place: Place): void => {
+    const { next, limit } = nextOf(place);
+    const available = unknown.listAvailable(place.used, limit.of.end);
+    const expectedByCertain = new Set(next.map((i) => certain[i].reads));
+    const expectedByUnknown = new Set(available.map(({ reads }) => reads));
+    const steps = available.filter(
+      ({ reads, writes }) => writes !== place.value && (reads === undefined ? !place.isAfterUnknown : reads === place.value),
+    );
+    // A step is useful only if the very next operation expects its value. Direct ways are pushed last, and so tried first.
+    const indirect = steps.filter(({ writes }) => !expectedByCertain.has(writes) && expectedByUnknown.has(writes));
+    const direct = steps.filter(({ writes }) => expectedByCertain.has(writes));
+    direct.sort((a, b) => Number(b.reads === undefined) - Number(a.reads === undefined));
+    for (const { id, reads, writes } of [...indirect, ...direct]) {
+      const since = reads === undefined ? limit.of.end : place.since;
+      stack.push({ ...place, value: writes, since, used: insertSorted(place.used, id), isAfterUnknown: true });
+    }
+  };
+
+  for (let place = stack.pop(); place !== undefined; place = stack.pop()) {
+    if (!budget.spend()) return { kind: "unknown" };
+    if ("postponed" in place) {
+      pushUnknownSteps(place.postponed);
+      continue;
+    }
     if (place.from === certain.length) return { kind: "order" };
     if (isKnown(seen, place)) continue;
-    if (--budget.places < 0) return { kind: "unknown" };
+    cacheBytes += BYTES_PER_PLACE + (place.isAfterUnknown ? 8 * place.used.length : 0);
+    if (cacheBytes > MAX_CACHE_BYTES) {
+      seen.clear();
+      cacheBytes = 0;
+    }
     const { next, limit } = nextOf(place);
     if (limit.of.end > stuck.of.end) stuck = limit;
-    const { value, used } = place;
+    const { value } = place;
     // A read that finds its value changes nothing, and is best done at once.
     const read = next.find((i) => certain[i].writes === undefined && certain[i].reads === value);
     if (read !== undefined) {
       stack.push(without(place, read, value));
       continue;
     }
-    const isWanted = (written: number) => next.some((i) => certain[i].reads === written);
-    const mayFollow = open.flatMap((access, i) => {
-      const { reads, writes = 0, of } = access;
-      if (of.start > limit.of.end || used.includes(i) || (reads !== undefined && reads !== value)) return [];
-      // Nobody needs to assume it unless what it writes is found by the very next operation.
-      const isUseful = isWanted(writes) || open.some((other, k) => k !== i && other.reads === writes && !used.includes(k));
-      const isFirst = !open.some((o, k) => k < i && !used.includes(k) && o.writes === writes && o.reads === reads);
-      if (!isUseful || !isFirst || writes === value) return [];
-      return [
-        {
-          ...place,
-          value: writes,
-          since: reads === undefined ? limit.of.end : place.since,
-          used: [...used, i].sort(ascending),
-        },
-      ];
-    });
-    stack.push(...mayFollow);
+    if (!unknown.isEmpty) stack.push({ postponed: place });
     // The value has to change here. Whoever compares it comes before whoever only writes, since that costs nothing; then what the
     // operation that ends first has to find; then what ends first.
     const writers = next.filter((i) => certain[i].writes !== undefined && (certain[i].reads ?? value) === value);
@@ -88,19 +111,73 @@ export const searchOrder = (accesses: readonly Access[], budget: { places: numbe
       stack.push({ ...without(place, i, certain[i].writes as number), since });
     }
     // What has to come now, and could have come unseen, leaves the value to those who still want it.
-    if (limit.reads === undefined && limit.of.start < place.since) stack.push(without(place, certain.indexOf(limit), value));
+    if (limit.reads === undefined && limit.of.start < place.since)
+      stack.push(without(place, certain.indexOf(limit, place.from), value));
   }
   return { kind: "none", stuck };
 };
 
-const ascending = (one: number, other: number) => one - other;
-
-const without = (place: Place, done: number, value: number): Place => {
-  const beyond = new Set([...place.beyond, done]);
-  let { from } = place;
-  while (beyond.delete(from)) from++;
-  return { ...place, value, from, beyond: [...beyond].sort(ascending) };
+const without = ({ since, from, beyond, used }: Place, done: number, value: number): Place => {
+  const all = insertSorted(beyond, done);
+  let skipped = 0;
+  while (all[skipped] === from + skipped) skipped++;
+  return { value, since, from: from + skipped, beyond: all.slice(skipped), used, isAfterUnknown: false };
 };
+
+const insertSorted = (sorted: readonly number[], value: number): number[] =>
+  sorted.toSpliced(countBelow(sorted, value), 0, value);
+
+const isSubset = (part: readonly number[], whole: readonly number[]): boolean => {
+  if (part === whole) return true;
+  if (part.length > whole.length) return false;
+  let i = 0;
+  for (const member of whole) {
+    if (member === part[i]) i++;
+    else if (member > part[i]) return false;
+  }
+  return i === part.length;
+};
+
+interface UnknownWrite {
+  readonly id: number;
+  readonly start: number;
+  readonly reads: number | undefined;
+  readonly writes: number;
+}
+
+/** Equal writes of unknown outcome are interchangeable, so they are used in the order of their starts, and have consecutive ids. */
+class UnknownWrites {
+  private readonly kinds: UnknownWrite[][];
+
+  constructor(accesses: readonly Access[]) {
+    const kinds = new Map<string, Access[]>();
+    for (const access of accesses) {
+      const name = `${access.reads} ${access.writes}`;
+      const kind = kinds.get(name);
+      if (kind) kind.push(access);
+      else kinds.set(name, [access]);
+    }
+    let id = 0;
+    this.kinds = [...kinds.values()].map((kind) =>
+      kind.map(({ of, reads, writes = 0 }) => ({ id: id++, start: of.start, reads, writes })),
+    );
+  }
+
+  get isEmpty(): boolean {
+    return this.kinds.length === 0;
+  }
+
+  /** The first unused write of each kind, if it had started by `time`. */
+  listAvailable(used: readonly number[], time: number): UnknownWrite[] {
+    const available: UnknownWrite[] = [];
+    for (const kind of this.kinds) {
+      if (kind[0].start > time) break;
+      const next = kind[countBelow(used, kind[0].id + kind.length) - countBelow(used, kind[0].id)];
+      if (next && next.start <= time) available.push(next);
+    }
+    return available;
+  }
+}
 
 /** Whether the search has been here, with no less that could have come unseen, and having assumed no more of what is not known. */
 const isKnown = (seen: Map<string, Place[]>, place: Place): boolean => {
@@ -108,7 +185,7 @@ const isKnown = (seen: Map<string, Place[]>, place: Place): boolean => {
   const key = `${value},${from},${beyond.join()}`;
   const before = seen.get(key);
   if (!before) seen.set(key, [place]);
-  else if (before.some((other) => other.since >= since && other.used.every((i) => used.includes(i)))) return true;
+  else if (before.some((other) => other.since >= since && isSubset(other.used, used))) return true;
   else before.push(place);
   return false;
 };

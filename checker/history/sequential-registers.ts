@@ -1,10 +1,12 @@
 // Sequential consistency of registers: of all together, since it does not follow from that of each.
 import { type Access, areUnique, observed, type Register } from "./accesses.ts";
-import { findOrder, type Machine, type Question } from "./order-search.ts";
+import type { Budget } from "./budget.ts";
+import type { Answer } from "./operation.ts";
+import { findOrder, type Machine } from "./order-search.ts";
+import { buildOrder } from "./partial-orders.ts";
 import { type Node, Precedence } from "./precedence.ts";
-import { following, sessionsOf } from "./sessions.ts";
+import { sessionsOf } from "./sessions.ts";
 import { shrink } from "./shrink.ts";
-import type { Conflict } from "./zones.ts";
 
 /** An access, and which register it is to. */
 interface Placed extends Access {
@@ -14,12 +16,16 @@ interface Placed extends Access {
 /** What is remembered of the clients' progress grows with the operations times the clients. */
 const MOST_PLACES = 100_000_000;
 
-export const sequentialConflict = (registers: readonly Register[], budget = 200_000): Conflict | "unknown" | undefined => {
+export const sequentialConflict = (registers: readonly Register[], budget: Budget): Answer => {
   const isUnique = registers.every(areUnique);
   const all = registers.flatMap(({ accesses }, about) => observed(accesses).map((access): Placed => ({ ...access, about })));
   const found = orderOf(all, isUnique, budget);
   if (found !== "none") return found === "unknown" ? found : undefined;
-  const isWrong = (groups: readonly (readonly Placed[])[]) => orderOf(groups.flat(), isUnique, 2_000) === "none";
+  const isWrong = (groups: readonly (readonly Placed[])[]) => {
+    if (budget.isExhausted) return false;
+    const left = groups.flat();
+    return orderOf(left, isUnique, budget.limitSteps(2_000 + 20 * left.length)) === "none";
+  };
   const groups = groupsOf(all);
   const fewer = isWrong(groups) ? shrink(groups, isWrong).flat() : all;
   const reads = fewer.filter(({ writes }) => writes === undefined);
@@ -49,27 +55,25 @@ const groupsOf = (accesses: readonly Placed[]): Placed[][] => {
   return [...groups.values()];
 };
 
-const orderOf = (given: readonly Placed[], isUnique: boolean, budget: number): "order" | "none" | "unknown" => {
+const orderOf = (given: readonly Placed[], isUnique: boolean, budget: Budget): "order" | "none" | "unknown" => {
   // Each client's accesses must stand in its order, and a group of them may come in any.
   const accesses = given.toSorted((one, other) => one.of.start - other.of.start);
   const operations = accesses.map(({ of }) => of);
   const { session, position, count, edges } = sessionsOf(operations);
-  let order: Pick<Question, "after" | "degree"> = following(accesses.length, edges);
-  if (isUnique) {
-    if (accesses.length * count > MOST_PLACES) return "unknown";
+  let order = buildOrder(accesses.length, edges);
+  if (isUnique && accesses.length * count <= MOST_PLACES) {
     const nodes = accesses.map((access, at): Node => ({ ...access, session: session[at], position: position[at] }));
     const precedence = new Precedence(nodes, count, edges);
-    if (!precedence.saturate()) return "none";
+    if (!precedence.saturate(budget)) return "none";
     order = precedence;
   }
-  const question = {
-    size: accesses.length,
-    after: order.after,
-    degree: order.degree,
-    isOptional: (at: number) => operations[at].outcome !== "ok",
-    rank: (at: number) => Math.min(operations[at].end, operations[at].start + accesses.length),
+  // An operation that others depend on has been observed, so it took effect.
+  const optionalKind = (at: number): string | undefined => {
+    const { of, about, reads, writes } = accesses[at];
+    return of.outcome === "ok" || order.successors[at].length > 0 ? undefined : `${about} ${reads} ${writes}`;
   };
-  return findOrder(question, machineOf(accesses, isUnique), budget + 2 * accesses.length);
+  const rank = (at: number) => Math.min(operations[at].end, operations[at].start + accesses.length);
+  return findOrder({ size: accesses.length, order, optionalKind, rank }, machineOf(accesses, isUnique), budget).kind;
 };
 
 const machineOf = (accesses: readonly Placed[], isUnique: boolean): Machine => {
@@ -82,8 +86,8 @@ const machineOf = (accesses: readonly Placed[], isUnique: boolean): Machine => {
   };
   for (const { about, reads } of accesses) if (reads !== undefined) count(about, reads, 1);
   return {
-    isPassive: (at) => accesses[at].writes === undefined,
-    do: (at) => {
+    isReadOnly: (at) => accesses[at].writes === undefined,
+    apply: (at) => {
       const { about, reads, writes } = accesses[at];
       const value = values.get(about) ?? 0;
       if (reads !== undefined && reads !== value) return undefined;
@@ -96,7 +100,7 @@ const machineOf = (accesses: readonly Placed[], isUnique: boolean): Machine => {
         values.set(about, value);
       };
     },
-    state: () =>
+    stateKey: () =>
       [...values]
         .filter(([, value]) => value !== 0)
         .sort(([one], [other]) => one - other)

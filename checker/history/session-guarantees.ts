@@ -5,11 +5,10 @@
  * Source: Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994.
  */
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { areUnique, type Register } from "./accesses.ts";
+import { areUnique, observed, type Register } from "./accesses.ts";
 import type { SessionGuarantee } from "./consistency.ts";
 import { anyOf, componentsOf, type Edge, Graph, shortestWalk } from "./graph.ts";
-import { type Operation, textOf } from "./operation.ts";
-import type { Conflict } from "./zones.ts";
+import { type Conflict, type Operation, textOf } from "./operation.ts";
 
 /** Why one version comes before another: it is the initial one, or a client wrote or read them in this order. */
 const KIND = { initial: 1, wroteWrote: 2, wroteRead: 4, readRead: 8, readWrote: 16 } as const;
@@ -46,7 +45,7 @@ export const sessionConflict = (
   for (const register of registers) {
     if (!areUnique(register)) throw repeated(register, place);
     const conflict = conflictOf(register, guarantee);
-    if (conflict) return conflict;
+    if (conflict) return register.key === undefined ? conflict : { ...conflict, key: register.key };
   }
   return undefined;
 };
@@ -70,6 +69,11 @@ const repeated = ({ key, accesses, values }: Register, place: (line: number) => 
 
 const conflictOf = ({ accesses, values }: Register, guarantee: SessionGuarantee): Conflict | undefined => {
   const { all, own, why } = RULES[guarantee];
+  const written = new Set([0, ...accesses.map(({ writes }) => writes)]);
+  // A compare-and-set of unknown outcome took effect if its value was seen, so it found what it expected.
+  const effective = new Set(observed(accesses).map(({ of }) => of));
+  const unwritten = accesses.find(({ of, reads }) => reads !== undefined && effective.has(of) && !written.has(reads));
+  if (unwritten) return { why: "nobody wrote what was read", operations: [unwritten.of] };
   const graph = new Graph(values.length);
   /** The operations that an edge is about. */
   const telling: (readonly [Operation, Operation])[] = [];
@@ -89,6 +93,8 @@ const conflictOf = ({ accesses, values }: Register, guarantee: SessionGuarantee)
       client.read = { version: reads, by: of };
     }
     if (writes === undefined) continue;
+    if (guarantee === "writes-follow-reads" && client.read?.version === writes)
+      return { why: "a client read a version before it wrote it", operations: [...new Set([client.read.by, of])] };
     writers.set(writes, of);
     graph.add(0, writes, KIND.initial, telling.push([of, of]) - 1);
     add(KIND.wroteWrote, client.wrote, writes, of);

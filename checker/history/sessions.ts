@@ -34,14 +34,3 @@ export const sessionsOf = (operations: readonly Operation[]): Sessions => {
   }
   return { session, position, count, edges };
 };
-
-/** What comes after each operation, and before each how many. */
-export const following = (size: number, edges: readonly (readonly [number, number])[]) => {
-  const after: number[][] = Array.from({ length: size }, () => []);
-  const degree = new Int32Array(size);
-  for (const [from, to] of edges) {
-    after[from].push(to);
-    degree[to]++;
-  }
-  return { after, degree };
-};

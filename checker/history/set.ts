@@ -1,47 +1,89 @@
-// Linearizability of a set. Where the set only grows, and is read as a whole, each read says which elements were there, and the
-// reads must be nested. Where elements are asked for one by one, each is a register that holds whether it is there.
+// The set model. If the set only grows and is read as a whole, the reads must be nested, which fixes the order. If elements are only
+// asked for one by one, each is a register. Other histories need the general search.
 import type { Json } from "../result.ts";
 import { registersOf } from "./accesses.ts";
+import { type Budget, findViolation } from "./budget.ts";
 import { linearizableConflict } from "./linearizable.ts";
-import { type Operation, textOf } from "./operation.ts";
-import type { Conflict } from "./zones.ts";
+import type { ObjectModel } from "./object-checker.ts";
+import { type Answer, type Conflict, type Operation, textOf } from "./operation.ts";
+import type { Machine } from "./order-search.ts";
 
-export const setConflict = (operations: readonly Operation[]): Conflict | "unknown" | undefined => {
-  const placed = placesOf(operations);
-  if (placed) return "why" in placed ? placed : inTime(placed);
-  if (!operations.some(({ f, outcome }) => f === "read" && outcome === "ok")) return byElement(operations);
-  // Each element by itself is a weaker question, so that only a mistake is certain.
-  return byElement(operations.flatMap((one) => (one.f === "read" ? asked(one, operations) : [one]))) ?? "unknown";
+/** Splitting each read into one question for each element is skipped above this many questions. */
+const MAX_SPLIT_READS = 1_000_000;
+
+const isRead = ({ f }: Operation): boolean => f === "read" || f === "contains";
+const withoutUnknownReads = (operations: readonly Operation[]): Operation[] =>
+  operations.filter((operation) => operation.outcome === "ok" || !isRead(operation));
+
+export const setModel: ObjectModel = {
+  prepare: withoutUnknownReads,
+  createMachine: (operations) => createSetMachine(operations),
+  checkLinearizable: (recorded, budget) => {
+    const operations = withoutUnknownReads(recorded);
+    const placed = placesOf(operations);
+    if (placed) return "why" in placed ? placed : inTime(placed);
+    if (!operations.some(({ f }) => f === "read")) return checkEachElement(operations, budget);
+    // A read shows all elements at one moment, which the elements alone do not check. So only a violation is certain.
+    const split = splitReads(operations);
+    return (split && checkEachElement(split, budget.limitSteps(20 * split.length))) ?? "unknown";
+  },
+  checkSequential: (operations) => {
+    const placed = placesOf(withoutUnknownReads(operations));
+    if (!placed) return "unknown";
+    return "why" in placed ? placed : inSessions(placed);
+  },
 };
 
-/** A read of the whole as a question for each element that anybody speaks of. One that did not come back says nothing. */
-const asked = (read: Operation, operations: readonly Operation[]): Operation[] => {
-  if (read.outcome !== "ok") return [];
-  const there = new Set((read.value as readonly Json[]).map(textOf));
-  const elements = new Map(
-    operations
-      .filter(({ f }) => f !== "read")
-      .map(({ value, f }) => [textOf(f === "contains" ? element(value) : value), value]),
+const elementOf = ({ f, value }: Operation): Json => (f === "contains" ? (value as readonly Json[])[0] : value);
+
+const createSetMachine = (operations: readonly Operation[]): Machine => {
+  const members = new Set<string>();
+  const elements = operations.map((operation) =>
+    operation.f === "read" ? [...elementsOf(operation)] : [textOf(elementOf(operation))],
   );
-  return [...elements].map(([text, value]) => ({ ...read, f: "contains", value: [value, there.has(text)] }));
+  const put = (element: string, isMember: boolean) => (isMember ? members.add(element) : members.delete(element));
+  return {
+    isReadOnly: (i) => isRead(operations[i]),
+    stateKey: () => [...members].sort().join(),
+    apply: (i) => {
+      const { f, value } = operations[i];
+      const [element] = elements[i];
+      const wasMember = members.has(element);
+      if (f === "contains") return wasMember === (value as readonly Json[])[1] ? () => {} : undefined;
+      if (f === "read")
+        return elements[i].length === members.size && elements[i].every((each) => members.has(each)) ? () => {} : undefined;
+      put(element, f === "add");
+      return () => put(element, wasMember);
+    },
+  };
 };
 
-const element = (value: Json): Json => (Array.isArray(value) ? value[0] : value);
+/** Replaces each read of the whole set with a `contains` for every element in the history. */
+const splitReads = (operations: readonly Operation[]): Operation[] | undefined => {
+  const mentioned = operations.flatMap((each) => (each.f === "read" ? (each.value as readonly Json[]) : [elementOf(each)]));
+  const elements = [...new Map(mentioned.map((element) => [textOf(element), element]))];
+  if (elements.length * operations.filter(({ f }) => f === "read").length > MAX_SPLIT_READS) return undefined;
+  return operations.flatMap((operation): Operation[] => {
+    if (operation.f !== "read") return [operation];
+    const members = elementsOf(operation);
+    return elements.map(([text, element]) => ({ ...operation, f: "contains", value: [element, members.has(text)] }));
+  });
+};
 
-const byElement = (operations: readonly Operation[]): Conflict | "unknown" | undefined => {
+const checkEachElement = (operations: readonly Operation[], budget: Budget): Answer => {
   const accesses = operations.map((operation): Operation => {
     const { f, value } = operation;
-    if (f !== "contains") return { ...operation, key: value, f: "write", value: f === "add" };
-    if (operation.outcome !== "ok") return { ...operation, f: "read" };
-    return { ...operation, key: element(value), f: "read", value: (value as readonly Json[])[1] };
+    const key = elementOf(operation);
+    return f === "contains"
+      ? { ...operation, key, f: "read", value: (value as readonly Json[])[1] }
+      : { ...operation, key, f: "write", value: f === "add" };
   });
-  let answer: Conflict | "unknown" | undefined;
-  for (const register of registersOf(accesses, false)) {
-    const found = linearizableConflict(register);
-    if (found !== undefined && found !== "unknown") return found;
-    answer ??= found;
-  }
-  return answer;
+  return findViolation(registersOf(accesses, false), budget, (register, share) => {
+    const answer = linearizableConflict(register, share);
+    if (typeof answer !== "object") return answer;
+    const why = `no order of the operations explains whether ${textOf(register.key)} is in the set`;
+    return { why, operations: answer.operations };
+  });
 };
 
 /** Where each operation stands in any order that explains the reads. */
@@ -51,7 +93,7 @@ type Places = ReadonlyMap<Operation, number>;
  * Of a set that only grows, and is read as a whole: a read has the place of its size, an element that just before the smallest read
  * that shows it, and what was never seen comes last. Nothing of other sets.
  */
-export const placesOf = (operations: readonly Operation[]): Places | Conflict | undefined => {
+const placesOf = (operations: readonly Operation[]): Places | Conflict | undefined => {
   const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   const adds = operations.filter(({ f, outcome }) => f === "add" && outcome !== "fail");
   const added = new Map(adds.map((add) => [textOf(add.value), add]));
@@ -59,7 +101,7 @@ export const placesOf = (operations: readonly Operation[]): Places | Conflict | 
   if (!isGrowing || reads.length === 0 || added.size < adds.length) return undefined;
   const place = new Map<Operation, number>();
   let [before, shown, at] = [undefined as Operation | undefined, new Set<string>(), 0];
-  const sizes = new Map(reads.map((read) => [read, new Set(read.value as readonly Json[]).size]));
+  const sizes = new Map(reads.map((read) => [read, elementsOf(read).size]));
   for (const read of reads.sort((one, other) => (sizes.get(one) as number) - (sizes.get(other) as number))) {
     const elements = elementsOf(read);
     const missing = [...shown].find((text) => !elements.has(text));
@@ -93,7 +135,7 @@ const inTime = (place: Places): Conflict | undefined => {
 };
 
 /** The same where each client's own order alone counts. */
-export const inSessions = (place: Places): Conflict | undefined => {
+const inSessions = (place: Places): Conflict | undefined => {
   const latest = new Map<string, Operation>();
   for (const operation of [...place.keys()].sort((one, other) => one.start - other.start)) {
     const last = latest.get(operation.process);

@@ -1,8 +1,9 @@
 // Operations drawn over time: a line each, from its invocation to its response.
 import type { Json } from "../result.ts";
 import type { DependencyOf, Violation } from "./history-result.ts";
-import { type Operation, textOf } from "./operation.ts";
+import type { Operation } from "./operation.ts";
 import { printable } from "./printable.ts";
+import { showValue } from "./values.ts";
 
 const MOST_SHOWN = 30;
 const WIDEST = 60;
@@ -44,7 +45,7 @@ export const callText = ({ f, key, value, outcome }: Operation): string => {
 };
 
 const valueOf = (f: string, value: Json, outcome: Operation["outcome"]): string => {
-  if (f === "delete") return "";
+  if (f === "delete" || ((f === "acquire" || f === "release") && value === null)) return "";
   if (f === "cas" && Array.isArray(value)) return ` ${wordOf(value[0])} → ${wordOf(value[1])}`;
   if (!["read", "get", "dequeue", "drain", "contains"].includes(f)) return ` ${wordOf(value)}`;
   if (f === "contains" && Array.isArray(value)) return ` ${wordOf(value[0])} → ${wordOf(value[1])}`;
@@ -74,6 +75,6 @@ const dependencyText = ({ from, to, kind, key }: DependencyOf, nameOf: (id: numb
 
 /** Plain words without quotes. */
 const wordOf = (value: Json): string =>
-  typeof value === "string" && /^[\p{L}\p{N}_.:/-]+$/u.test(value) ? value : textOf(value);
+  typeof value === "string" && /^[\p{L}\p{N}_.:/-]+$/u.test(value) ? value : showValue(value);
 
 const shortened = (text: string): string => (text.length > WIDEST ? `${text.slice(0, WIDEST - 1)}…` : text);

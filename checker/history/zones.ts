@@ -6,13 +6,7 @@
  *         compare-and-set joins the group of the value that it expects to that of the value that it writes.
  */
 import type { Access } from "./accesses.ts";
-import type { Operation } from "./operation.ts";
-
-/** Operations that cannot all be explained, and why. */
-export interface Conflict {
-  readonly why: string;
-  readonly operations: readonly Operation[];
-}
+import type { Conflict, Operation } from "./operation.ts";
 
 /** A value: who wrote it, who read it, and who replaced it by comparing. */
 interface Group {

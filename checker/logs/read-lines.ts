@@ -47,7 +47,7 @@ const encodingOf = ([first, second]: Buffer): string => {
 };
 
 /** What to do with a file that is one array. */
-export const isOneArray = (file: string, line: number): SpecError =>
+const isOneArray = (file: string, line: number): SpecError =>
   new SpecError(`${file}:${line}: this is one JSON array. Write one event a line: jq -c '.[]' FILE > events.ndjson`);
 
 /** The value of a line of JSON. */

@@ -61,3 +61,25 @@ test("a mistake in the call is status 2, and says what is allowed", async () => 
     stderr: expect.stringContaining("cannot read"),
   });
 });
+
+test("a bad file does not end the run, and decides the status", async () => {
+  const broken = join(folder, "broken.ndjson");
+  writeFileSync(broken, '{"process":1,"start":0,"end":1,"f":"acquire"}\n{"process":1,"start":2,"end":3,"f":"dequeue"}\n');
+  expect(await called(folder, "history", broken, file("good.ndjson", 1), file("bad.ndjson", 2))).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(/^holds .*good.ndjson[\s\S]*\nviolated .*bad.ndjson/),
+    stderr: expect.stringMatching(/broken.ndjson: no model has all of the operations/),
+  });
+});
+
+test("--time stops a search, which reports its progress meanwhile", async () => {
+  // No subset of these even amounts is odd, and the search has to try them all.
+  const adds = Array.from({ length: 40 }, (_, i) => ({ process: i, f: "add", value: 2 ** (i + 1), start: 0, end: 9 }));
+  const events = [...adds, { process: "reader", f: "read", value: 2 ** 40 + 1, start: 1, end: 2 }];
+  writeFileSync(join(folder, "hard.json"), JSON.stringify(events));
+  expect(await called(folder, "history", join(folder, "hard.json"), "--time", "1.2")).toMatchObject({
+    status: 3,
+    stdout: expect.stringMatching(/\nincomplete .*model=counter/),
+    stderr: expect.stringMatching(/hard.json: checking linearizable, [\d,]+ steps in \d+ s of 1.2 s/),
+  });
+});

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { registersOf } from "../../../checker/history/accesses.ts";
+import { Budget } from "../../../checker/history/budget.ts";
 import { linearizableConflict } from "../../../checker/history/linearizable.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
 import { checkHistory } from "../../../checker/index.ts";
@@ -43,7 +44,7 @@ test.each([
     const [register] = registersOf(history, null);
     if (!register) continue;
     const expected = isLinearizable(history);
-    expect(linearizableConflict(register) === undefined, `seed ${seed}`).toBe(expected);
+    expect(linearizableConflict(register, Budget.unlimited()) === undefined, `seed ${seed}`).toBe(expected);
     answers[Number(expected)]++;
   }
   expect(Math.min(...answers)).toBeGreaterThan(30);
@@ -51,9 +52,10 @@ test.each([
 
 test("of many operations that are all needed, the last are shown", () => {
   const turns = Array.from({ length: 30 }, (_, i) => ["cas", [i % 2, (i + 1) % 2]] as const);
-  const done = [["write", 2] as const, ["cas", [2, 0]] as const, ...turns, ["read", 2] as const];
-  const history = done.map(([f, value], i) => ({ process: 1, f, value, start: 2 * i, end: 2 * i + 1 }));
+  const done = [["write", 0] as const, ...turns, ["cas", [0, 1]] as const, ["cas", [0, 1]] as const];
+  // The last two overlap, so that only a search finds that they cannot both succeed.
+  const history = done.map(([f, value], i) => ({ process: i, f, value, start: 2 * i, end: i > 30 ? 100 + i : 2 * i + 1 }));
   const { violations } = checkHistory(history);
   expect(violations[0].why).toContain("these are the last of them");
-  expect(violations[0].operations.map(({ id }) => id)).toEqual([32, 31, 30, 29, 28, 27]);
+  expect(violations[0].operations.map(({ id }) => id)).toEqual([31, 32, 30, 29, 28, 27, 26]);
 });

@@ -12,6 +12,11 @@ const NAMES = {
   "compare-and-set": ["read", "write", "cas"],
   queue: ["enqueue", "dequeue", "drain"],
   set: ["add", "remove", "contains", "read"],
+  mutex: ["acquire", "release"],
+  counter: ["add", "read"],
+  bank: ["transfer", "read"],
+  "string-append": ["get", "put", "append"],
+  "multi-register": ["txn"],
   "list-append": ["txn"],
   "rw-register": ["txn"],
 } as const satisfies Record<HistoryModel, readonly string[]>;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { registersOf } from "../../../checker/history/accesses.ts";
+import { Budget } from "../../../checker/history/budget.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
 import { sequentialConflict } from "../../../checker/history/sequential-registers.ts";
 import { sessionConflict } from "../../../checker/history/session-guarantees.ts";
@@ -55,11 +56,14 @@ test.each([
   for (let seed = 0; seed < Number(process.env.SEEDS ?? 300); seed++) {
     const history = random(seed, kind);
     const expected = sequentiallyConsistent(asSpec(history), registers);
-    const found = sequentialConflict(registersOf(history, 0));
+    const found = sequentialConflict(registersOf(history, 0), Budget.unlimited());
     expect(found, `seed ${seed}`).not.toBe("unknown");
     expect(found === undefined, `seed ${seed}`).toBe(expected);
     // Operations are looked at in groups, too, in which they stand in any order.
-    expect(sequentialConflict(registersOf(history.toReversed(), 0)) === undefined, `seed ${seed}, reversed`).toBe(expected);
+    expect(
+      sequentialConflict(registersOf(history.toReversed(), 0), Budget.unlimited()) === undefined,
+      `seed ${seed}, reversed`,
+    ).toBe(expected);
     answers[Number(expected)]++;
     // What is shown is wrong by itself.
     if (typeof found === "object")

@@ -1,0 +1,146 @@
+// Chooses the model of a history, and the algorithms that decide its consistency levels.
+import { SpecError } from "../../specs/language/spec-error.ts";
+import type { Json } from "../result.ts";
+import { registersOf } from "./accesses.ts";
+import { createBankModel } from "./bank.ts";
+import { type Budget, findViolation } from "./budget.ts";
+import { type Consistency, consistencyOf, type Isolation, OBJECT_CONSISTENCY, type SessionGuarantee } from "./consistency.ts";
+import { createCounterModel } from "./counter.ts";
+import { adaptCustomModel, type CustomModel } from "./custom-model.ts";
+import type { Violation } from "./history-result.ts";
+import { linearizableConflict } from "./linearizable.ts";
+import { inferModel, type Model, normalizeOperations, validateModelName, validateOperations } from "./models.ts";
+import { checkMultiRegister, hasRepeatedWrites, inferInitialValue } from "./multi-register.ts";
+import { mutexModel } from "./mutex.ts";
+import { checkLinearizable, checkSequential, type ObjectModel } from "./object-checker.ts";
+import { type Operation, withKey } from "./operation.ts";
+import { queueModel } from "./queue-model.ts";
+import { sequentialConflict } from "./sequential-registers.ts";
+import { sessionConflict } from "./session-guarantees.ts";
+import { setModel } from "./set.ts";
+import { createStringAppendModel } from "./string-append.ts";
+import { isolationOf } from "./transactions/isolation.ts";
+
+/** A violation, "unknown" if it could not be decided, or undefined if the level holds. */
+export type Finding = Omit<Violation, "consistency"> | "unknown" | undefined;
+
+type Check = (consistency: Consistency, budget: Budget) => Finding;
+type Locate = (line: number) => string;
+
+export interface Checker {
+  readonly model: string;
+  /** The levels that it can decide, strongest first. */
+  readonly levels: readonly Consistency[];
+  /** What it assumes about the history. */
+  readonly notes: readonly string[];
+  readonly check: Check;
+}
+
+interface Request<State> {
+  readonly model: Model | CustomModel<State> | undefined;
+  readonly initial: Json | undefined;
+  readonly requested: readonly Consistency[] | undefined;
+}
+
+/** @throws SpecError if the operations do not fit the model. */
+export const createChecker = <State>(recorded: readonly Operation[], request: Request<State>, locate: Locate): Checker => {
+  const given = request.model ?? undefined;
+  if (typeof given === "object") {
+    if (request.initial !== undefined)
+      throw new SpecError("a custom model has its own initial state. Remove the option initial.");
+    const check = checkObjects(recorded, adaptCustomModel(given));
+    return { model: given.name ?? "custom", levels: OBJECT_CONSISTENCY, notes: [], check };
+  }
+  if (given !== undefined) validateModelName(given);
+  const operations = normalizeOperations(recorded, given);
+  let model = given ?? inferModel(operations, locate);
+  let initial = request.initial ?? null;
+  validateOperations(operations, model, initial, locate);
+  if (given === undefined && model === "rw-register" && needsMultiRegister(operations, request, locate))
+    model = "multi-register";
+  const notes: string[] = [];
+  if (model === "multi-register" && request.initial === undefined) {
+    initial = inferInitialValue(operations, locate);
+    if (initial !== null) notes.push("No read returned null, so the registers are taken to start at 0. --initial sets this.");
+  }
+  return { model, levels: consistencyOf(model), notes, check: createCheck(operations, model, initial, locate) };
+};
+
+/** The dependencies of rw-register need values that are written once, and registers that start as null. */
+const needsMultiRegister = <State>(operations: readonly Operation[], request: Request<State>, locate: Locate): boolean =>
+  (request.requested ?? []).every((level) => consistencyOf("multi-register").includes(level)) &&
+  ((request.initial ?? null) !== null || hasRepeatedWrites(operations, locate));
+
+const createCheck = (operations: readonly Operation[], model: Model, initial: Json, locate: Locate): Check => {
+  switch (model) {
+    case "register":
+    case "compare-and-set":
+    case "key-value":
+      return checkRegisters(operations, initial, locate);
+    case "queue":
+      return checkObjects(operations, queueModel);
+    case "set":
+      return checkObjects(operations, setModel);
+    case "mutex":
+      return checkObjects(operations, mutexModel);
+    case "counter":
+      return checkObjects(operations, createCounterModel((initial as number | null) ?? 0));
+    case "bank":
+      return checkObjects(operations, createBankModel(initial));
+    case "string-append":
+      return checkObjects(operations, createStringAppendModel((initial as string | null) ?? ""));
+    case "multi-register":
+      return (level, budget) => checkMultiRegister(operations, initial, level === "strict-serializable", locate, budget);
+    case "list-append":
+    case "rw-register": {
+      const decide = isolationOf(operations, model, locate);
+      return (level) => decide(level as Isolation);
+    }
+  }
+};
+
+const checkObjects = (operations: readonly Operation[], model: ObjectModel): Check =>
+  checkOrders(
+    operations,
+    (budget) => checkLinearizable(operations, model, budget),
+    (budget) => checkSequential(operations, model, budget),
+  );
+
+const checkRegisters = (operations: readonly Operation[], initial: Json, locate: Locate): Check => {
+  const registers = registersOf(operations, initial, locate);
+  const check = checkOrders(
+    operations,
+    (budget) => findViolation(registers, budget, (each, share) => withKey(each.key, linearizableConflict(each, share))),
+    (budget) => sequentialConflict(registers, budget),
+  );
+  return (level, budget) =>
+    OBJECT_CONSISTENCY.includes(level) ? check(level, budget) : sessionConflict(registers, level as SessionGuarantee, locate);
+};
+
+/** Linearizability implies sequential consistency, and has far fewer orders to search, so it is tried first. */
+const checkOrders = (
+  operations: readonly Operation[],
+  linearizable: (budget: Budget) => Finding,
+  sequential: (budget: Budget) => Finding,
+): Check => {
+  let first: { readonly finding: Finding } | undefined;
+  return (level, budget) => {
+    if (level === "linearizable") {
+      first = { finding: linearizable(budget) };
+      return first.finding;
+    }
+    if (!areClientsSequential(operations)) return sequential(budget);
+    first ??= { finding: linearizable(budget.share(4)) };
+    return first.finding === undefined ? undefined : sequential(budget);
+  };
+};
+
+/** Whole operations of one client can overlap. Real time then does not fix the client's own order. */
+const areClientsSequential = (operations: readonly Operation[]): boolean => {
+  const lastEnds = new Map<string, number>();
+  return operations.every(({ process, outcome, start, end }) => {
+    const isAfterLast = start > (lastEnds.get(process) ?? -1);
+    if (outcome === "ok") lastEnds.set(process, end);
+    return isAfterLast;
+  });
+};

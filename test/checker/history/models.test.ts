@@ -1,0 +1,97 @@
+import { expect, test } from "vitest";
+import { Budget, findViolation } from "../../../checker/history/budget.ts";
+import { type CustomModel, checkHistory, type HistoryEvent, type Json } from "../../../checker/index.ts";
+import { randomOf } from "./random-history.ts";
+
+const inTurn = (...operations: (readonly [f: string, value?: Json])[]): HistoryEvent[] =>
+  operations.map(([f, value = null], i) => ({ process: 0, f, value, start: 2 * i, end: 2 * i + 1 }));
+
+const transfer = ["transfer", { from: 0, to: 1, amount: 3 }] as const;
+const rewrite = ["txn", [["write", "x", 1]]] as const;
+
+test.each([
+  ["mutex", "holds", inTurn(["acquire"], ["release"], ["acquire"])],
+  ["mutex", "violated", inTurn(["acquire"], ["acquire"])],
+  ["counter", "holds", inTurn(["add", 2], ["add", 2], ["read", 4])],
+  ["counter", "violated", inTurn(["add", 2], ["add", 2], ["read", 2])],
+  ["set", "holds", inTurn(["add", 2], ["add", 2], ["read", [2]])],
+  ["bank", "holds", inTurn(["read", [5, 5]], transfer, ["read", { 0: 2, 1: 8 }])],
+  ["bank", "violated", inTurn(["read", [5, 5]], transfer, ["read", [2, 5]])],
+  ["bank", "violated", inTurn(["read", [2, 5]], transfer, ["read", [-1, 8]])],
+  ["string-append", "holds", inTurn(["get", ""], ["append", "a"], ["append", "b"], ["get", "ab"])],
+  ["string-append", "violated", inTurn(["append", "a"], ["append", "b"], ["get", "ba"])],
+  ["queue", "violated", inTurn(["enqueue", 1], ["enqueue", 2], ["drain", [1]])],
+  ["queue", "violated", inTurn(["enqueue", 1], ["enqueue", 2], ["drain", [2, 1]])],
+  ["multi-register", "holds", inTurn(["txn", [["read", "x", 0]]], rewrite, rewrite)],
+  ["multi-register", "violated", inTurn(rewrite, rewrite, ["txn", [["read", "x", 0]]])],
+])("a history of a %s is recognized: %s", (model, verdict, history) => {
+  expect(checkHistory(history)).toMatchObject({ model, verdict });
+});
+
+test.each(["fail", "info"] as const)("a history in which every outcome is %s is incomplete", (type) => {
+  const result = checkHistory([{ process: 0, f: "write", value: 1, type, start: 0, end: 1 }]);
+  expect(result).toMatchObject({ verdict: "incomplete", notes: [expect.stringContaining("No operation succeeded")] });
+});
+
+test("values that JSON would merge stay apart, or are refused", () => {
+  const verdictOf = (written: unknown, read: unknown) =>
+    checkHistory(inTurn(["write", written as Json], ["read", read as Json])).verdict;
+  expect(verdictOf(new Set([1, 2]), new Set([2, 1]))).toBe("holds");
+  expect(verdictOf(new Set([1]), new Set([2]))).toBe("violated");
+  expect(verdictOf(new Map([[1, 2]]), new Map([[1, 3]]))).toBe("violated");
+  expect(verdictOf(2n ** 53n, 2n ** 53n + 1n)).toBe("violated");
+  expect(() => verdictOf(1, Number.NaN)).toThrow("event 2: NaN is not a JSON value");
+  expect(() => verdictOf(1, Promise.resolve(1))).toThrow("event 2: a value is a promise");
+});
+
+const stack: CustomModel<readonly Json[]> = {
+  name: "stack",
+  initial: [],
+  step: (state, { f, input, output }) =>
+    f === "push" ? [true, [...state, input]] : [output === undefined || output === (state.at(-1) ?? null), state.slice(0, -1)],
+};
+
+test("a custom model decides the verdict", () => {
+  const popping = (value: number) => checkHistory(inTurn(["push", 1], ["push", 2], ["pop", value]), { model: stack });
+  expect(popping(2)).toMatchObject({ verdict: "holds", model: "stack" });
+  expect(popping(1)).toMatchObject({ verdict: "violated", violations: [{ operations: [{ id: 0 }, { id: 1 }, { id: 2 }] }] });
+});
+
+test.each([
+  ["must return [isLegal, nextState]", { step: async () => [true, []] }],
+  ["must return [isLegal, nextState]", { step: () => false }],
+  ["modified its state", { initial: [], step: (state: Json[]) => [state.push(1) > 0, state] }],
+  ["its step changes the state", { isReadOnly: () => true }],
+  ["holds a Date. Give the model a stateKey", { initial: new Date(0) }],
+  ['unknown member "init"', { init: [] }],
+])("a mistake in a custom model is an error: %s", (message, mistake) => {
+  const model = { ...stack, ...mistake } as unknown as typeof stack;
+  expect(() => checkHistory(inTurn(["push", 1]), { model })).toThrow(message);
+});
+
+test("a part that cannot be decided does not hide a violation in another", () => {
+  const found = findViolation(["endless", "wrong"], Budget.unlimited().limitSteps(1_000_000), (part, budget) => {
+    if (part === "wrong") return budget.spend() ? { part } : "unknown";
+    while (budget.spend());
+    return "unknown";
+  });
+  expect(found).toEqual({ part: "wrong" });
+});
+
+test("many transfers of unknown outcome are not tried in every combination", () => {
+  const random = randomOf(1);
+  const lost = Array.from({ length: 40 }, (_, i) => ({
+    process: `lost${i}`,
+    f: "transfer",
+    value: { from: random(4), to: 4, amount: 2 ** i },
+    start: 0,
+  }));
+  // The transfer that ends first took effect last, so the first guess is a dead end.
+  const history: HistoryEvent[] = [
+    ...lost,
+    { process: 1, f: "transfer", value: { from: 5, to: 6, amount: 1 }, start: 1, end: 5 },
+    { process: 2, f: "transfer", value: { from: 5, to: 6, amount: 2 }, start: 1, end: 6 },
+    { process: 3, f: "read", value: { 5: 7, 6: 2 }, start: 1, end: 7 },
+  ];
+  expect(checkHistory(history, { initial: { 5: 9 } }).verdict).toBe("holds");
+});
