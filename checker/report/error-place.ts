@@ -32,7 +32,8 @@ export const thrownAt = (stack: string | undefined, cwd: string): string | undef
 /** The author's file from which a function of the language was called. */
 export const callerIn = (stack: string | undefined): string | undefined => frameOf(stack)?.path;
 
-const FRAME = /^\s+at (?:.*\()?((?:file:\/\/|[/\\]|[A-Za-z]:\\|node:)[^()]*?):(\d+):\d+\)?$/gm;
+/** A line of a stack trace. Its path may contain parentheses, as `C:\Program Files (x86)` does. */
+const FRAME = /^\s+at (?!.*\(eval at )(?:.*? \()??((?:file:\/\/|[/\\]|[A-Za-z]:\\|node:).*?):(\d+):\d+\)?$/gm;
 
 /** The innermost call of a recipe. */
 const frameOf = (stack = ""): { readonly path: string; readonly line: string } | undefined => {

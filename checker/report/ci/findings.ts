@@ -1,5 +1,6 @@
 // What a CI service is told of a result: everything that is not as recorded, with its place in the source.
-import { isAbsolute } from "node:path";
+import { isAbsolute, relative } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { DECLARED } from "../../../specs/language/spec.ts";
 import type { PropertyResult, Result, Trace } from "../../result.ts";
@@ -40,7 +41,7 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
   const module = moduleOf(instance);
   const source = sourceFinder(module, spec.name, root);
   const action = sourceFinder(module, spec.name, root, ["actions"]);
-  const specAt = declaredAt(spec, root);
+  const specAt = declaredAt(spec, root) ?? startOfModule(module, root);
 
   const finding = (rule: string, type: Finding["type"], message: string, at = specAt, trace?: Trace): Finding => ({
     ...{ target, rule, type, message },
@@ -82,6 +83,13 @@ const brokenText = (name: string, { kind, verdict, depth }: PropertyResult): str
 const placeOf = (at: string | undefined): Place | undefined => {
   const [, file, line] = /^(.+):(\d+)$/.exec(at ?? "") ?? [];
   return file === undefined || isAbsolute(file) ? undefined : { file: file.replaceAll("\\", "/"), line: Number(line) };
+};
+
+/** The first line of the instance's module, for a spec that is declared outside the repository. */
+const startOfModule = (module: string | undefined, root: string): Place | undefined => {
+  if (module === undefined) return undefined;
+  const file = relative(root, module.startsWith("file:") ? fileURLToPath(module) : module);
+  return /^\.\.[/\\]/.test(file) ? undefined : placeOf(`${file}:1`);
 };
 
 /** Where `spec` was called. A clone of the repository may have that function twice, as source and as built. */

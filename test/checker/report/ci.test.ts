@@ -124,3 +124,13 @@ test("the documents are valid by their schemas", async () => {
   expect((await validated(junitReport([...reports, strange]))).errors).toEqual([]);
   expect((await validated("<testsuites><other/></testsuites>")).valid).toBe(false);
 });
+
+test("every SARIF result has a location, and braces in messages are doubled", () => {
+  const { at: _, ...unplaced } = { ...odd, message: "seen is {0}", steps: [{ text: "add({1})" }] };
+  const [result] = JSON.parse(sarifReport([unplaced], "1.2.3")).runs[0].results;
+  const location = { physicalLocation: { artifactLocation: { uri: "package.json" }, region: { startLine: 1 } } };
+  expect(result).toMatchObject({ message: { text: "odd/1,2: seen is {{0}}" }, locations: [location] });
+  expect(result.codeFlows[0].threadFlows[0].locations).toEqual([
+    { location: { message: { text: "add({{1}})" }, ...location } },
+  ]);
+});

@@ -46,3 +46,13 @@ test("the text of a result that was copied has no places, and a call that is wro
   expect(resultText({ ...(await check(writes)) })).not.toMatch(/^ {4}at /m);
   expect(resultText(await check(writes, { properties: ["go"] }), writes)).not.toMatch(/^ {4}at /m);
 });
+
+test.each([
+  ["at effect (/app/(specs)/a.ts:3:9)", "(specs)/a.ts:3"],
+  ["at /app/old (2)/a.ts:3:9", "old (2)/a.ts:3"],
+  ["at effect (file:///app/old%20(2)/a.ts?v=1:3:9)", "old (2)/a.ts:3"],
+  ["at eval (eval at run (/app/a.ts:1:2), <anonymous>:3:9)", undefined],
+])("parentheses in the frame %s", async (frame, place) => {
+  const { thrownAt } = await import("../../../checker/report/error-place.ts");
+  expect(thrownAt(`Error\n    ${frame}`, "/app")).toBe(place);
+});
