@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { modelOf } from "../model/model-of.ts";
+import { actionText } from "../report/value-text.ts";
 import type { Trace } from "../result.ts";
 import { runOfItf } from "../trace/itf-run.ts";
 import type { Places } from "./catalogue.ts";
@@ -38,7 +39,7 @@ export const openRun = async (file: string, target: string | undefined, places: 
   const refusals: SpecError[] = [];
   for (const instance of instances) {
     try {
-      return { trace: runOfItf(itf, modelOf(instance, undefined, false)), instance };
+      return { trace: runOfItf(itf, modelOf(instance, undefined, false), actionText), instance };
     } catch (error) {
       if (!(error instanceof SpecError)) throw error;
       refusals.push(error);

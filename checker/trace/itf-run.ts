@@ -1,123 +1,120 @@
-// A run that another checker found, in the Informal Trace Format of Apalache and Quint. It has states alone: the steps between
-// them are found again.
+// Imports a run in the Informal Trace Format of Apalache and Quint. The format has only states, so the steps between them are
+// found again.
 import { SpecError } from "../../specs/language/spec-error.ts";
+import type { Choice } from "../explore/choices.ts";
 import type { Model } from "../model/model.ts";
-import { isScalar, type ScalarSchema, type Schema } from "../model/schema.ts";
 import { build } from "../reference/build.ts";
-import { toJson } from "../reference/json.ts";
-import { stateFromJson, stateToJson } from "../reference/state-json.ts";
+import { argumentsToJson, stateFromJson, stateToJson } from "../reference/state-json.ts";
 import type { Json, Trace } from "../result.ts";
+import { confirmLasso } from "./confirm-lasso.ts";
+import { decodeItfValue, type ItfObject, isItfObject } from "./itf-values.ts";
+import { Differs } from "./replay-steps.ts";
+import type { Run } from "./retrace.ts";
+import { headOf } from "./trace-of.ts";
 import { Walker } from "./walker.ts";
 
-type Loose = { readonly [name: string]: unknown };
-
 export interface Itf {
-  readonly "#meta"?: Loose;
-  readonly states: readonly Loose[];
+  readonly "#meta"?: ItfObject;
+  readonly states: readonly ItfObject[];
+  /** Index of the state to which an infinite run returns. */
+  readonly loop?: unknown;
 }
 
-const isObject = (value: unknown): value is Loose => typeof value === "object" && value !== null && !Array.isArray(value);
+/** Writes a step as the export does in a state's `#meta.action`. */
+type FormatStep = (action: string, args: { readonly [name: string]: Json }) => string;
 
 export const isItf = (value: unknown): value is Itf =>
-  isObject(value) && Array.isArray(value.vars) && Array.isArray(value.states) && value.states.every(isObject);
+  isItfObject(value) && Array.isArray(value.vars) && Array.isArray(value.states) && value.states.every(isItfObject);
 
-/** The run as the spec takes it. @throws SpecError where it takes no such step. */
-export const runOfItf = ({ states }: Itf, model: Model): Trace => {
+/** The run as the spec takes it. @throws SpecError if the spec has no such run. */
+export const runOfItf = (itf: Itf, model: Model, formatStep: FormatStep = (action) => action): Trace => {
+  const { states } = itf;
   const { variables, target, initials, spec } = model;
   if (states.length === 0) throw new SpecError("the run has no states.");
-  const textAt = (at: number): string => {
-    const missing = variables.find(({ name }) => !Object.hasOwn(states[at], name));
-    if (missing !== undefined) throw new SpecError(`state ${at} has no ${missing.name}, which is a variable of ${target}.`);
-    const json = Object.fromEntries(variables.map(({ name, schema }) => [name, jsonOf(states[at][name], schema)]));
-    return JSON.stringify(stateToJson(variables, stateFromJson(variables, json)));
-  };
-  const first = textAt(0);
+  const loop = readLoop(itf);
+  const keys = states.map((state, index) => stateKey(state, index, model));
   const from = initials.findIndex(
-    (initial) => JSON.stringify(stateToJson(variables, build(variables, initial, `${spec.name}: init`))) === first,
+    (initial) => JSON.stringify(stateToJson(variables, build(variables, initial, `${spec.name}: init`))) === keys[0],
   );
   if (from < 0) throw new SpecError(`state 0 is no initial state of ${target}.`);
+
   const walker = new Walker(model, from);
-  let now = first;
-  for (let at = 1; at < states.length; at++) {
-    const next = textAt(at);
-    const ways = walker.choices().possible.filter(({ after }) => JSON.stringify(stateToJson(variables, after)) === next);
-    const way = ways.find(({ action }) => isNamed(states[at], action.name)) ?? ways[0];
+  const advance = (before: number, next: number): void => {
+    const ways = walker.choices().possible.filter(({ after }) => JSON.stringify(stateToJson(variables, after)) === keys[next]);
+    const way = pickStep(ways, states[next], formatStep);
+    if (way !== undefined) walker.choose(way);
     // In TLA+ a step may change nothing.
-    if (way === undefined && next === now) continue;
-    if (way === undefined) throw new SpecError(`no step of ${target} leads from state ${at - 1} to state ${at}.`);
-    walker.choose(way);
-    now = next;
+    else if (keys[next] !== keys[before])
+      throw new SpecError(`no step of ${target} leads from state ${before} to state ${next}.`);
+  };
+  // Stuttering steps are skipped, so the loop may start at a lower index than in the file.
+  let loopStep = 0;
+  for (let index = 1; index < states.length; index++) {
+    advance(index - 1, index);
+    if (index === loop) loopStep = walker.run.steps.length;
   }
-  return walker.trace();
+  if (loop === undefined) return walker.trace();
+  // A file either repeats the first state of the loop at its end or leaves the step back to it implicit.
+  if (keys.at(-1) !== keys[loop]) advance(states.length - 1, loop);
+  return buildLasso(itf, model, walker, loopStep);
 };
 
-/** Quint says which action was taken, and so does this checker. */
-const isNamed = ({ "#meta": meta, "mbt::actionTaken": taken }: Loose, action: string): boolean => {
-  const said = isObject(meta) ? meta.action : undefined;
-  return taken === action || (typeof said === "string" && said.split("(")[0] === action);
+const readLoop = ({ loop, states }: Itf): number | undefined => {
+  if (loop === undefined || loop === null) return undefined;
+  const index = decodeItfValue(loop, undefined, "loop");
+  if (typeof index === "number" && Object.hasOwn(states, index)) return index;
+  throw new SpecError(`loop is ${JSON.stringify(loop)}, but it must be the index of a state, from 0 to ${states.length - 1}.`);
 };
 
-const jsonOf = (value: unknown, schema: Schema | undefined): Json => {
-  if (schema === undefined) return plain(value) as Json;
-  if (isScalar(schema)) return scalarOf(value, schema);
-  switch (schema.kind) {
-    case "tuple":
-      return membersOf(value).map((each, i) => jsonOf(each, schema.items[i]));
-    case "list":
-    case "set":
-      return membersOf(value).map((each) => jsonOf(each, schema.of));
-    case "network":
-      return membersOf(value).map((each) => messageOf(each, schema.shapes));
-    case "variants":
-      return messageOf(value, schema.shapes);
-    case "record":
-    case "ghost":
-      return fieldsOf(value, (name) => schema.fields[name]);
-    case "map":
-      return fieldsOf(value, () => schema.values);
+/** The state as canonical JSON text. */
+const stateKey = (state: ItfObject, index: number, { variables, target }: Model): string => {
+  const json = variables.map(({ name, schema }) => {
+    // Quint prefixes the variables of an instantiated module: `main::lock::pc`.
+    const names = Object.hasOwn(state, name)
+      ? [name]
+      : Object.keys(state).filter((key) => key.endsWith(`::${name}`) && !key.startsWith("mbt::"));
+    if (names.length === 0) throw new SpecError(`state ${index} has no ${name}, which is a variable of ${target}.`);
+    if (names.length > 1)
+      throw new SpecError(
+        `state ${index}: the variable ${name} could be ${names.join(" or ")}. Rename the right one to ${name}.`,
+      );
+    return [name, decodeItfValue(state[names[0]], schema, name)];
+  });
+  return JSON.stringify(stateToJson(variables, stateFromJson(variables, Object.fromEntries(json))));
+};
+
+/** Several steps may lead to one state, and fairness depends on which was taken. Quint and Quorate both record it. */
+const pickStep = (ways: readonly Choice[], state: ItfObject, formatStep: FormatStep): Choice | undefined => {
+  const { "#meta": meta, "mbt::actionTaken": taken } = state;
+  const recorded = taken ?? (isItfObject(meta) ? meta.action : undefined);
+  if (typeof recorded !== "string") return ways[0];
+  const name = recorded.split("(")[0].split("::").at(-1);
+  return (
+    ways.find(({ action, args }) => formatStep(action.name, argumentsToJson(action, args)) === recorded) ??
+    ways.find(({ action }) => action.name === name) ??
+    ways[0]
+  );
+};
+
+/** An infinite run, as a counterexample to a liveness property if it is one. */
+const buildLasso = (itf: Itf, model: Model, walker: Walker, loop: number): Trace => {
+  const finite = walker.trace();
+  const candidates = [...new Set(model.liveness.map(({ name }) => name))].map(
+    (property): Trace => ({ ...headOf(model), verdict: "violated", kind: "liveness", property, steps: finite.steps, loop }),
+  );
+  // A violation that the file claims is kept even if it is gone, so that a replay refutes it.
+  const lasso =
+    candidates.find(({ property }) => itf["#meta"]?.status === `violated: ${property}`) ??
+    candidates.find((candidate) => isCounterexample(model, walker.run, candidate));
+  return lasso ?? (finite.verdict === "incomplete" ? { ...finite, loop } : finite);
+};
+
+const isCounterexample = (model: Model, run: Run, trace: Trace): boolean => {
+  try {
+    confirmLasso(model, run, trace);
+    return true;
+  } catch (error) {
+    if (error instanceof Differs) return false;
+    throw error;
   }
-};
-
-const scalarOf = (value: unknown, schema: ScalarSchema): Json => {
-  const { kind, of, values } = schema;
-  const isNone = value === "null" || (isObject(value) && value.tag === "None");
-  if (isNone && values.includes(null)) return null;
-  if (kind === "optional" && of !== undefined) return jsonOf(isObject(value) && value.tag === "Some" ? value.value : value, of);
-  if (kind !== "subsets") return plain(value) as Json;
-  const members = membersOf(value).map((each) => JSON.stringify(plain(each)));
-  const all = values.map((one) => toJson(schema, one) as readonly Json[]);
-  const found = all.find((one) => one.length === members.length && one.every((each) => members.includes(JSON.stringify(each))));
-  return found ?? (members.map((each) => JSON.parse(each)) as Json);
-};
-
-/** Numbers are texts there; and Apalache's own values carry their type: `rm1_OF_RM`. */
-const plain = (value: unknown): unknown => {
-  if (isObject(value) && typeof value["#bigint"] === "string") return Number(value["#bigint"]);
-  return typeof value === "string" ? value.replace(/_OF_[A-Z][A-Z0-9_]*$/, "") : value;
-};
-
-/** Of a set, a sequence, a tuple, or of a bag: a function from its members to their numbers. */
-const membersOf = (value: unknown): readonly unknown[] => {
-  if (Array.isArray(value)) return value;
-  if (!isObject(value)) return [];
-  const { "#set": set, "#tup": tuple, "#map": bag } = value;
-  if (Array.isArray(bag)) return bag.flatMap(([member, copies]) => Array<unknown>(Number(plain(copies)) || 0).fill(member));
-  return Array.isArray(set) ? set : Array.isArray(tuple) ? tuple : [];
-};
-
-const entriesOf = (value: unknown): readonly (readonly [string, unknown])[] => {
-  if (!isObject(value)) return [];
-  return Array.isArray(value["#map"]) ? value["#map"].map(([key, held]) => [String(plain(key)), held]) : Object.entries(value);
-};
-
-const fieldsOf = (value: unknown, schemaOf: (name: string) => Schema | undefined): Json =>
-  Object.fromEntries(entriesOf(value).map(([name, held]) => [name, jsonOf(held, schemaOf(name))]));
-
-/** A record with its type among the fields, as Lamport writes messages, or a variant of Apalache: a tag with a value. */
-const messageOf = (value: unknown, shapes: Readonly<Record<string, Readonly<Record<string, Schema>>>>): Json => {
-  const isVariant = isObject(value) && typeof value.tag === "string" && "value" in value;
-  const fields = entriesOf(isVariant ? value.value : value);
-  const type = String(isVariant ? value.tag : plain(Object.fromEntries(fields).type));
-  const rest = fields.filter(([name]) => name !== "type").map(([name, held]) => [name, jsonOf(held, shapes[type]?.[name])]);
-  return { type, ...Object.fromEntries(rest) };
 };

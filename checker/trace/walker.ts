@@ -97,10 +97,10 @@ export class Walker {
   }
 
   trace(): Trace {
-    return { ...headOf(this.model), ...this.#end(), steps: stepsOf(this.model, this.#run) };
+    return { ...headOf(this.model), ...this.#end(), steps: stepsOf(this.model, this.run) };
   }
 
-  get #run(): Run {
+  get run(): Run {
     return { initial: this.initial, steps: this.#taken };
   }
 
@@ -126,7 +126,7 @@ export class Walker {
       return { verdict: "violated", kind, property, ...(why === undefined ? {} : { why }) };
     }
     const isStuck = model.deadlock && this.#judge.outside(state) === undefined;
-    if (isStuck && endsAsSaid(model, this.#judge, this.#run, { kind: "deadlock" }))
+    if (isStuck && endsAsSaid(model, this.#judge, this.run, { kind: "deadlock" }))
       return { verdict: "deadlocked", kind: "deadlock", property: DEADLOCK, why: stuck(model, state) };
     return { verdict: "incomplete" };
   }
