@@ -33,10 +33,16 @@ const wellFormed = (trace: Trace, file: string): Trace => {
 
 const textOf = (file: string, cwd: string): string => {
   try {
-    return readFileSync(resolve(cwd, file), "utf8");
+    return decode(readFileSync(resolve(cwd, file)));
   } catch (cause) {
     throw new SpecError(`cannot read ${file}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
   }
+};
+
+/** Decodes UTF-8, or UTF-16 with a byte order mark, which is what `>` writes in Windows PowerShell. */
+const decode = (bytes: Buffer): string => {
+  const mark = bytes.subarray(0, 2).toString("hex");
+  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
 };
 
 interface Loose {
@@ -45,12 +51,12 @@ interface Loose {
 
 const valuesIn = (text: string): (Loose | undefined)[] => {
   const whole = parsed(text);
-  return whole !== undefined ? [whole] : text.split("\n").map(parsed);
+  return whole !== undefined ? [whole] : text.split(/\r\n?|\n/).map(parsed);
 };
 
 const parsed = (text: string): Loose | undefined => {
   try {
-    return JSON.parse(text) ?? undefined;
+    return JSON.parse(text.trim()) ?? undefined;
   } catch {
     return undefined;
   }

@@ -14,10 +14,12 @@ export async function* readLog(file: string, cwd: string, translate: Translate =
   for await (const lines of linesOf(file, cwd)) {
     const events: Logged[] = [];
     for (const line of lines) {
-      const { text, number } = line;
+      // Logs that were concatenated may have a byte order mark at the start of any line.
+      const text = line.text.replace(/^\uFEFF/, "");
+      const { number } = line;
       if (text.trim() === "") continue;
       isEmpty = false;
-      for (const event of translate(jsonOf(line, name), `${name}:${number}`))
+      for (const event of translate(jsonOf({ ...line, text }, name), `${name}:${number}`))
         events.push({ event, file: name, line: number, text });
     }
     yield events;
