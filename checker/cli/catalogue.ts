@@ -15,10 +15,13 @@ export interface Places {
   readonly load: (path: string) => Promise<Exports>;
   /** The files of specs that are meant where no target is given; the catalogue is, where there are none. */
   readonly own?: () => Promise<readonly string[]>;
+  /** Shows a note that is not part of the result. */
+  readonly notify?: (message: string) => void;
 }
 
 export const usualPlaces = (cwd: string): Places => ({
   cwd,
+  notify: (message) => process.stderr.write(`${message}\n`),
   catalogue: async () => (await import("../../specs/index.ts")).catalogue,
   load: async (path) => {
     const [{ loadModule }, { exportsOf }] = await Promise.all([import("./load-module.ts"), import("./exports.ts")]);

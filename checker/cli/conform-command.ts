@@ -44,7 +44,9 @@ const etcdCommand = async (target: string, files: readonly string[], cwd: string
   });
   for await (const _ of first);
   const { bounds } = survey;
-  const [instance] = await findTargets({ targets: [target], constants: bounds.constants }, usualPlaces(cwd));
+  // These constants come from the trace, so a note about --constants would mislead.
+  const places = { ...usualPlaces(cwd), notify: () => {} };
+  const [instance] = await findTargets({ targets: [target], constants: bounds.constants }, places);
   const reader = new EtcdReader(bounds);
   const result = await followLog(
     instance,

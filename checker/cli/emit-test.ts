@@ -1,14 +1,16 @@
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { modelOf } from "../model/model-of.ts";
 import { type Imported, testFile } from "../report/formats/test-file.ts";
 import type { Trace } from "../result.ts";
 import { routeAlong } from "../trace/route.ts";
+import { findExportedInstances } from "../workers/exported-instances.ts";
 import { importModule } from "../workers/import-module.ts";
-import { type AnyInstance, exportsOf } from "./exports.ts";
+import type { AnyInstance } from "./exports.ts";
 import type { TestRunner } from "./flags.ts";
+import { importSpecifier } from "./paths.ts";
 
 /** A run as a test file for the folder in which the command runs. */
 export const emittedTest = async (trace: Trace, instance: AnyInstance, runner: TestRunner, cwd: string): Promise<string> => {
@@ -25,14 +27,18 @@ const importOf = async (instance: AnyInstance, initial: number, cwd: string): Pr
   const { target, address } = instance;
   const { mutant } = instance as { readonly mutant?: string };
   if (address !== undefined) {
-    const { instances, mutants } = exportsOf(await importModule(address.module));
-    const found = [...instances, ...mutants].find(
-      ([, other]) =>
+    const found = findExportedInstances(await importModule(address.module)).find(
+      ({ instance: other }) =>
         other.target === target &&
         (other as { readonly mutant?: string }).mutant === mutant &&
         JSON.stringify(other.constants) === JSON.stringify(instance.constants),
     );
-    if (found !== undefined) return { name: found[0], initial, from: specifierOf(address.module, cwd) };
+    if (found !== undefined) {
+      const { exportName, expression } = found;
+      const identifier = exportName === "default" ? "exported" : exportName;
+      const name = exportName === "default" ? `default as ${identifier}` : identifier;
+      return { name, expression: expression(identifier), initial, from: specifierOf(address.module, cwd) };
+    }
   }
   throw new SpecError(`--emit-test: no module exports ${target}. Export the instance, so that a test can import it.`);
 };
@@ -41,8 +47,7 @@ const importOf = async (instance: AnyInstance, initial: number, cwd: string): Pr
 const specifierOf = (module: string, cwd: string): string => {
   const catalogue = new URL("../../specs/", import.meta.url).href;
   if (module.startsWith(catalogue)) return `quorate/specs/${module.slice(catalogue.length).replace(/\.[jt]s$/, "")}`;
-  const near = relative(cwd, fileURLToPath(module)).replaceAll("\\", "/");
-  return near.startsWith("..") ? near : `./${near}`;
+  return importSpecifier(cwd, fileURLToPath(module));
 };
 
 const usesVitest = (folder: string): boolean => {

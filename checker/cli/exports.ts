@@ -1,5 +1,8 @@
 import { pathToFileURL } from "node:url";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
+import { findExportedInstances } from "../workers/exported-instances.ts";
+
+export { isSpec } from "../workers/exported-instances.ts";
 
 export type AnyInstance = Instance<AnySpec>;
 export type AnyMutant = Mutant<AnySpec>;
@@ -13,6 +16,8 @@ export interface Exports {
   readonly mutants: ReadonlyMap<string, AnyMutant>;
   /** Some of these are specs; which of them, only a call can tell. */
   readonly functions: ReadonlyMap<string, SpecFunction>;
+  /** Every name under which an instance or mutant is exported. The maps above have only the shortest name of each. */
+  readonly names: ReadonlyMap<string, AnyInstance>;
 }
 
 /**
@@ -24,16 +29,22 @@ export const exportsOf = (module: Readonly<Record<string, unknown>>, file?: stri
   const mutants = new Map<string, AnyMutant>();
   const functions = new Map<string, SpecFunction>();
   const href = file === undefined ? undefined : pathToFileURL(file).href;
-  const seen = new Set<unknown>();
+  const names = new Map<string, AnyInstance>();
+  const seen = new Map<AnyInstance, AnyInstance>();
+  for (const { name, instance } of findExportedInstances(module)) {
+    const located = seen.get(instance) ?? addressed(instance, href);
+    names.set(name, located);
+    if (seen.has(instance)) continue;
+    seen.set(instance, located);
+    if (isMutant(located)) mutants.set(name, located);
+    else instances.set(name, located);
+  }
   for (const [name, value] of Object.entries(module)) {
-    if (seen.has(value)) continue;
-    seen.add(value);
-    if (isMutant(value)) mutants.set(name, addressed(value, href));
-    else if (isInstance(value)) instances.set(name, addressed(value, href));
-    else if (typeof value === "function") functions.set(name, value as SpecFunction);
+    if (typeof value === "function" && ![...functions.values()].includes(value as SpecFunction))
+      functions.set(name, value as SpecFunction);
   }
   const known = [...instances.values()].find(({ address }) => address !== undefined);
-  return { module: href ?? known?.address?.module, instances: sorted(instances), mutants: sorted(mutants), functions };
+  return { module: href ?? known?.address?.module, instances: sorted(instances), mutants: sorted(mutants), functions, names };
 };
 
 /** By target, numbers as numbers: a module's namespace has lost the order in which its exports are written. */
@@ -47,13 +58,12 @@ const addressed = <I extends AnyInstance>(instance: I, module: string | undefine
   return own === undefined || own.startsWith(`${module}?`) ? { ...instance, address: { module } } : instance;
 };
 
-const isInstance = (value: unknown): value is AnyInstance =>
-  typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";
+export const isMutant = (instance: AnyInstance): instance is AnyMutant =>
+  typeof (instance as Partial<AnyMutant>).mutant === "string";
 
-const isMutant = (value: unknown): value is AnyMutant =>
-  isInstance(value) && typeof (value as { mutant?: unknown }).mutant === "string";
-
-export const isSpec = (value: unknown): value is AnySpec => {
-  const { name, state, actions, properties } = (value ?? {}) as Record<string, unknown>;
-  return typeof name === "string" && typeof state === "object" && typeof actions === "object" && Array.isArray(properties);
-};
+/** The instances and mutants inside the exported array or object of this name. */
+export const membersOfExport = ({ names }: Exports, container: string): AnyInstance[] => [
+  ...new Set(
+    [...names].filter(([name]) => name.startsWith(`${container}[`) || name.startsWith(`${container}.`)).map(([, one]) => one),
+  ),
+];

@@ -1,7 +1,7 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Places } from "./catalogue.ts";
-import type { AnyInstance, AnyMutant } from "./exports.ts";
+import { type AnyInstance, type AnyMutant, isMutant, membersOfExport } from "./exports.ts";
 import { instantiated } from "./instantiate.ts";
 import { goesBy, type Place, placesOf } from "./place.ts";
 import { quoted } from "./quoted.ts";
@@ -25,9 +25,14 @@ export const findTargets = async ({ targets, constants, mutant }: Wanted, places
   }
   const found = await placesOf(targets, places);
   if (mutant !== undefined) return mutantsNamed(mutant, found);
-  return [
-    ...new Set(found.flatMap((place) => (constants === undefined ? instancesAt(place) : [instantiated(place, constants)]))),
-  ];
+  if (constants !== undefined) return found.map((place) => instantiated(place, constants, places.notify));
+  const instances = [...new Set(found.flatMap(instancesAt))];
+  if (instances.length === 0) {
+    throw new SpecError(
+      `there is no default instance in ${found.map(({ text }) => text).join(", ")}. Name a file to take all of its instances`,
+    );
+  }
+  return instances;
 };
 
 /** The mutants of the targets: of a module all, of an instance those that were made from it. */
@@ -37,7 +42,7 @@ export const findMutants = async (targets: readonly string[], places: Places): P
 
 const instancesAt = (place: Place): AnyInstance[] => {
   const { text, exports, name, everything } = place;
-  if (name !== undefined) return [instanceNamed(place, name)];
+  if (name !== undefined) return instancesNamed(place, name);
   const all = [...exports.instances.values()];
   const taken = everything ? all : all.filter((instance) => instance.options.default !== false);
   if (taken.length > 0) return eachByItsName(place, taken);
@@ -59,12 +64,16 @@ const eachByItsName = ({ text, exports }: Place, taken: readonly AnyInstance[]):
   );
 };
 
-const instanceNamed = (place: Place, name: string): AnyInstance => {
+/** One instance, or all that are in the exported array or object of this name. */
+const instancesNamed = (place: Place, name: string): AnyInstance[] => {
   const { text, exports } = place;
   const found = [...exports.instances].find(([exported, instance]) => goesBy(name, exported, instance));
   // A mutant is meant only by whoever writes down the very export.
-  const instance = found?.[1] ?? exports.mutants.get(name);
-  if (instance !== undefined) return instance;
+  const instance = found?.[1] ?? exports.names.get(name);
+  if (instance !== undefined) return [instance];
+  const members = membersOfExport(exports, name);
+  const instances = members.filter((member) => !isMutant(member));
+  if (members.length > 0) return instances.length > 0 ? eachByItsName(place, instances) : members;
   if (exports.functions.has(name))
     throw new SpecError(`${text}#${name} is a spec function and needs constants: --constants '{...}'`);
   const known = place.everything
@@ -78,8 +87,10 @@ const mutantsAt = (place: Place): AnyMutant[] => {
   if (name === undefined) return [...exports.mutants.values()];
   const named = [...exports.mutants].filter(([exported, mutant]) => goesBy(name, exported, mutant)).map(([, mutant]) => mutant);
   if (named.length > 0) return named;
-  const { target } = instanceNamed(place, name);
-  return [...exports.mutants.values()].filter((mutant) => mutant.target === target);
+  const bases = instancesNamed(place, name);
+  const contained = [...bases, ...membersOfExport(exports, name)];
+  const targets = bases.filter((base) => !isMutant(base)).map(({ target }) => target);
+  return [...exports.mutants.values()].filter((mutant) => targets.includes(mutant.target) || contained.includes(mutant));
 };
 
 /** By their mistake, or else by the name under which they are exported. */

@@ -8,8 +8,9 @@ import { goesBy, type Place } from "./place.ts";
 /**
  * The spec at a place with other constants. Named with an instance, it keeps that instance's bounds, and never what is
  * recorded of it: that was counted with its own constants. Named as a protocol, it gets the `bounds` that its instances share.
+ * The constants replace all of the target's own, and `notify` is told which of those are left out.
  */
-export const instantiated = (place: Place, constants: unknown): AnyInstance => {
+export const instantiated = (place: Place, constants: unknown, notify?: (message: string) => void): AnyInstance => {
   const { exports, name } = place;
   const like =
     name === undefined
@@ -22,6 +23,13 @@ export const instantiated = (place: Place, constants: unknown): AnyInstance => {
   if (only === undefined) refuseStrangers(place, constants, spec);
   else refuseMisspelt(place, constants, specOf);
   const ofSpec = [...exports.instances.values()].filter((instance) => only === undefined && instance.spec.name === spec.name);
+  const replaced = like === undefined ? ofSpec.filter(({ options }) => place.everything || options.default !== false) : [like];
+  const dropped = describeDroppedConstants(replaced, constants);
+  if (dropped.length > 0) {
+    notify?.(
+      `note: --constants replaces all constants of ${like?.target ?? place.text}. Dropped: ${dropped.join(", ")}. Add them to --constants to keep them.`,
+    );
+  }
   const options: AnyInstance["options"] = like === undefined ? sharedBounds(ofSpec) : declaredOptions(like);
   const { name: _itsOwn, expect: _ofItsConstants, ...bounds } = options;
   return instancesOf(like?.address?.module ?? exports.module)(
@@ -29,6 +37,18 @@ export const instantiated = (place: Place, constants: unknown): AnyInstance => {
     constants as object,
     bounds,
   );
+};
+
+/** The constants that the instances set and `given` does not, as `name=value`, or as `name` if the instances disagree. */
+const describeDroppedConstants = (instances: readonly AnyInstance[], given: unknown): string[] => {
+  const all = instances.map(({ constants }) => (constants ?? {}) as Record<string, unknown>);
+  const names = new Set(all.flatMap((constants) => Object.keys(constants).filter((name) => constants[name] !== undefined)));
+  return [...names]
+    .filter((name) => !Object.hasOwn(given ?? {}, name))
+    .map((name) => {
+      const values = new Set(all.map((constants) => JSON.stringify(constants[name])));
+      return values.size === 1 ? `${name}=${[...values][0]}` : name;
+    });
 };
 
 /** The one function of the module that makes a spec of these constants; of several, the one whose spec has the name. */

@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 const OTHERS = new Set(["node_modules", "dist", "build", "coverage"]);
 const MODULE = /(?<!\.d|\.test)\.[cm]?[jt]s$/;
 const EXPORTS_INSTANCE = /^export\b.*\binstance\s*\(/m;
+const IMPORTS_INSTANCE = /^import\s*\{[^}]*\binstance(sOf)?\b/m;
 
 /** The files in a folder, and in those below it, that export instances; sorted by path. */
 export const specFilesIn = (folder: string): string[] =>
@@ -17,7 +18,11 @@ export const specFilesIn = (folder: string): string[] =>
     });
 
 export const isSpecFile = (path: string): boolean =>
-  MODULE.test(path) && existsSync(path) && EXPORTS_INSTANCE.test(readFileSync(path, "utf8"));
+  MODULE.test(path) && existsSync(path) && mayExportInstances(readFileSync(path, "utf8").trimStart());
+
+/** An exported array or object may get its instances anywhere in the file, so a call and an export need not share a line. */
+const mayExportInstances = (text: string): boolean =>
+  EXPORTS_INSTANCE.test(text) || (IMPORTS_INSTANCE.test(text) && /\binstance\s*\(/.test(text) && /^export\b/m.test(text));
 
 /** Those of the project that a folder belongs to; none in a clone of Quorate, whose specs are the catalogue, or outside of all projects. */
 export const ownSpecFiles = (folder: string): string[] => {

@@ -1,11 +1,12 @@
 import { existsSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { match } from "ts-pattern";
 import { nearest } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { CatalogueEntry, Places } from "./catalogue.ts";
 import { type AnyInstance, type Exports, exportsOf } from "./exports.ts";
 import { specFilesIn } from "./own-specs.ts";
+import { portablePath } from "./paths.ts";
 import { type Target, target } from "./target.ts";
 
 /** Where a target was found: a module's exports, and the one of them that is meant, if one is. */
@@ -35,7 +36,7 @@ const wholeCatalogue = async (places: Places): Promise<Place[]> =>
 const foundIn = (files: readonly string[], places: Places): Promise<Place[]> =>
   Promise.all(
     files.map(async (path) => {
-      const text = relative(places.cwd, path);
+      const text = portablePath(places.cwd, path);
       return { text, exports: await places.load(path), name: undefined, everything: false, isFound: true };
     }),
   );
@@ -53,7 +54,7 @@ const placesAt = async (wanted: Target, places: Places): Promise<Place[]> => {
 const placeOf = (wanted: Exclude<Target, { kind: "folder" | "catalogue" }>, places: Places): Promise<Place> =>
   match(wanted)
     .with({ kind: "file" }, async ({ path, name }) => {
-      const near = relative(places.cwd, path) || path;
+      const near = portablePath(places.cwd, path) || path;
       return { text: near, exports: await places.load(path), name, everything: true };
     })
     .with({ kind: "protocol" }, async ({ text, protocol, instance }) => {

@@ -1,14 +1,15 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Trace } from "../result.ts";
+import { portablePath } from "./paths.ts";
 
 /** Where counterexamples are kept, below the working directory. */
 const FOLDER = ".quorate";
 
 /** Saves a trace and gives the command that replays it; where nothing can be written, another way to the same end. */
 export const saveTrace = (trace: Trace, cwd: string, name = traceName(trace)): string => {
-  const file = join(FOLDER, `${name}.trace.json`);
+  const file = `${FOLDER}/${name}.trace.json`;
   try {
     mkdirSync(join(cwd, FOLDER), { recursive: true });
     // The folder keeps itself out of the user's repository.
@@ -22,7 +23,7 @@ export const saveTrace = (trace: Trace, cwd: string, name = traceName(trace)): s
 };
 
 const pathOf = ({ module }: Trace, folder: string): Pick<Trace, "path"> =>
-  module?.startsWith("file:") ? { path: relative(folder, fileURLToPath(module)).replaceAll("\\", "/") } : {};
+  module?.startsWith("file:") ? { path: portablePath(folder, fileURLToPath(module)) } : {};
 
 /** Letters of every alphabet stay as they are; what a shell or a file system could take for something else does not. */
 export const traceName = ({ target, mutant, property, verdict }: Trace): string => {

@@ -1,4 +1,4 @@
-import { isAbsolute, resolve } from "node:path";
+import nodePath, { type PlatformPath } from "node:path";
 
 /** What a target on the command line names. */
 export type Target =
@@ -9,12 +9,13 @@ export type Target =
 
 /**
  * `protocol`, `protocol/instance`, `path/to/spec.ts` or `path/to/spec.ts#export`; a path is told by
- * a module's extension, or by its beginning or end where it is a folder's: `./specs`, `specs/`.
+ * a module's extension, or by its beginning or end where it is a folder's: `./specs`, `specs/`. On Windows, a backslash or a drive also marks a path.
  */
-export const target = (text: string, cwd: string): Target => {
+export const target = (text: string, cwd: string, path: PlatformPath = nodePath): Target => {
   const file = /^(.+\.[cm]?[jt]s)(?:#(.*))?$/.exec(text);
-  if (file) return { kind: "file", text, path: resolve(cwd, file[1]), name: file[2] || undefined };
-  if (/^\.{0,2}\/|^\.{1,2}$|\/$/.test(text) || isAbsolute(text)) return { kind: "folder", text, path: resolve(cwd, text) };
+  if (file) return { kind: "file", text, path: path.resolve(cwd, file[1]), name: file[2] || undefined };
+  const isWindowsPath = path.sep === "\\" && /\\|^[A-Za-z]:/.test(text);
+  if (/^\.{0,2}\/|^\.{1,2}$|\/$/.test(text) || isWindowsPath) return { kind: "folder", text, path: path.resolve(cwd, text) };
   if (text === "catalogue") return { kind: "catalogue", text };
   const slash = text.indexOf("/");
   if (slash < 0) return { kind: "protocol", text, protocol: text, instance: undefined };

@@ -5,8 +5,9 @@ import { type AnySpec, instancesOf } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Trace } from "../result.ts";
 import type { Places } from "./catalogue.ts";
-import { type AnyInstance, type Exports, exportsOf, isSpec } from "./exports.ts";
+import { type AnyInstance, type Exports, exportsOf, isMutant, isSpec } from "./exports.ts";
 import { findTargets } from "./find-targets.ts";
+import { portablePath } from "./paths.ts";
 import { placesOf } from "./place.ts";
 import { quoted } from "./quoted.ts";
 import { target } from "./target.ts";
@@ -20,14 +21,19 @@ interface Given {
 /** The instance that a trace is of: where it is said to stand, in the module that the trace names, or in the catalogue. */
 export const tracedInstance = async (trace: Trace, given: Given, places: Places): Promise<AnyInstance> => {
   const text = given.target;
-  if (text !== undefined && isExport(text, places)) return (await findTargets({ targets: [text] }, places))[0];
+  if (text !== undefined && isExport(text, places)) {
+    // The export may be an array or object of several instances.
+    const found = await findTargets({ targets: [text] }, places);
+    const mutantOf = (instance: AnyInstance) => (isMutant(instance) ? instance.mutant : undefined);
+    return found.find((instance) => instance.target === trace.target && mutantOf(instance) === trace.mutant) ?? found[0];
+  }
   for await (const exports of text === undefined ? modulesFor(trace, given, places) : named(text, places)) {
     const found = exported(trace, exports) ?? remade(trace, exports);
     if (found !== undefined) return found;
   }
   const mutant = trace.mutant === undefined ? "" : ` with the mistake "${trace.mutant}"`;
   throw new SpecError(
-    `cannot find ${trace.target}${mutant} ${text === undefined ? whereIn(trace, given, places) : `in ${text}`}. Say where it is now: quorate replay ${quoted(relative(places.cwd, given.file))} path/to/spec.ts#export`,
+    `cannot find ${trace.target}${mutant} ${text === undefined ? whereIn(trace, given, places) : `in ${text}`}. Say where it is now: quorate replay ${quoted(portablePath(places.cwd, given.file))} path/to/spec.ts#export`,
   );
 };
 

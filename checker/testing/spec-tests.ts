@@ -4,6 +4,7 @@ import { check } from "../check.ts";
 import { DEADLOCK, propertiesOf } from "../model/properties.ts";
 import { progressLine } from "../report/progress-line.ts";
 import type { Progress, Result } from "../result.ts";
+import { listInstances } from "../workers/exported-instances.ts";
 import { assertHolds, assertKilled, assertRecorded } from "./assertions.ts";
 
 export interface SpecTestOptions {
@@ -35,7 +36,7 @@ export const specTests = (module: object, options: SpecTestOptions = {}): Readon
     throw new SpecError(`testSpecs: each is ${JSON.stringify(each)}; it must be "instance" or "property"`);
   if (!(seconds > 0 && seconds <= LONGEST))
     throw new SpecError(`testSpecs: seconds is ${seconds}; it must be above 0, and at most ${LONGEST}`);
-  const exported = [...new Set(Object.values(module))].filter(isInstance).sort(byTarget);
+  const exported = listInstances(module).sort(byTarget);
   const instances = exported.filter((one) => !isMutant(one) && (all || one.options.default !== false));
   const mutants = exported.filter(isMutant);
   if (instances.length + mutants.length === 0)
@@ -121,10 +122,6 @@ const propertyTests = (
     },
   }));
 };
-
-// Only their data tells: a spec may have been made with another copy of the language.
-const isInstance = (value: unknown): value is AnyInstance =>
-  typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";
 
 const isMutant = (value: AnyInstance): value is AnyMutant => typeof (value as Partial<AnyMutant>).mutant === "string";
 

@@ -1,3 +1,5 @@
+import { isInstance } from "./exported-instances.ts";
+
 export type Module = Record<string, unknown>;
 type Import = (url: string) => Promise<Module>;
 
@@ -30,5 +32,6 @@ const exportsOf = (module: Module): Module => {
   const names = Object.keys(module).filter((name) => name !== "module.exports");
   const isWrapped =
     names.length === 1 && names[0] === "default" && typeof module.default === "object" && module.default !== null;
-  return isWrapped ? (module.default as Module) : module;
+  const isOwnDefault = Array.isArray(module.default) || isInstance(module.default);
+  return isWrapped && !isOwnDefault ? (module.default as Module) : module;
 };

@@ -1,6 +1,7 @@
 // How a worker finds an instance again: in its module, by what it is called and made of.
 import { type AnySpec, type Instance, instancesOf, type Mutant } from "../../specs/language/index.ts";
 import { declaredOptions, sharedBounds } from "../model/declared-options.ts";
+import { listInstances } from "./exported-instances.ts";
 import { importModule, type Module } from "./import-module.ts";
 
 type AnyInstance = Instance<AnySpec> & Partial<Pick<Mutant<AnySpec>, "mutant">>;
@@ -70,15 +71,13 @@ const asText = (value: unknown) =>
 
 /** Where several are alike, who knows which was meant? */
 const exported = (where: Whereabouts, module: Module): AnyInstance | undefined => {
-  const alike = Object.values(module)
-    .filter(isInstance)
-    .filter(
-      (instance) =>
-        instance.target === where.target &&
-        instance.mutant === where.mutant &&
-        asText(instance.constants) === asText(where.constants) &&
-        asText(boundsOf(instance)) === where.boundsText,
-    );
+  const alike = listInstances(module).filter(
+    (instance: AnyInstance) =>
+      instance.target === where.target &&
+      instance.mutant === where.mutant &&
+      asText(instance.constants) === asText(where.constants) &&
+      asText(boundsOf(instance)) === where.boundsText,
+  );
   return new Set(alike).size === 1 ? alike[0] : undefined;
 };
 
@@ -86,11 +85,7 @@ const exported = (where: Whereabouts, module: Module): AnyInstance | undefined =
 const remade = ({ module: at, target, mutant, constants, bounds, boundsText }: Whereabouts, module: Module) => {
   if (mutant !== undefined) return undefined;
   const [spec, name] = [target.slice(0, target.indexOf("/")), target.slice(target.indexOf("/") + 1)];
-  const shared = sharedBounds(
-    Object.values(module)
-      .filter(isInstance)
-      .filter((instance) => instance.spec.name === spec),
-  );
+  const shared = sharedBounds(listInstances(module).filter((instance) => instance.spec.name === spec));
   for (const specOf of Object.values(module)) {
     if (typeof specOf !== "function") continue;
     try {
@@ -106,6 +101,3 @@ const remade = ({ module: at, target, mutant, constants, bounds, boundsText }: W
   }
   return undefined;
 };
-
-const isInstance = (value: unknown): value is AnyInstance =>
-  typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";

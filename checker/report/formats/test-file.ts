@@ -3,7 +3,10 @@ import type { Json, Trace } from "../../result.ts";
 export interface Imported {
   /** Which initial state the run begins in. */
   readonly initial: number;
+  /** What stands between the braces of the import. */
   readonly name: string;
+  /** Evaluates to the instance, which may be inside the imported value. */
+  readonly expression: string;
   readonly from: string;
 }
 
@@ -22,7 +25,7 @@ export const testFile = (trace: Trace, instance: Imported, runner: "vitest" | "n
     `import { ${instance.name} } from ${text(instance.from)};`,
     "",
     `test(${text(`${target}: ${property} ${says} this run`)}, () => {`,
-    `  ${assertion}(${instance.name}, {`,
+    `  ${assertion}(${instance.expression}, {`,
     `    property: ${text(property)},`,
     ...(instance.initial === 0 ? [] : [`    initial: ${instance.initial},`]),
     "    steps: [",

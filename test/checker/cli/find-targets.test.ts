@@ -177,3 +177,15 @@ test("an instance of a file that gives no address of its own gets the file's", a
     { address: { module: "file:///house/x/lamp.ts" } },
   ]);
 });
+
+test.each([
+  ["x.ts#bright", { lamps: 3 }, ["of lamp/2-bright. Dropped: bright=true. "]],
+  ["x.ts", { lamps: 3 }, ["of x.ts. Dropped: bright. "]],
+  ["x.ts#bright", { lamps: 3, bright: false }, []],
+  ["x.ts#two", { lamps: 3 }, []],
+])("--constants on %s with %j names what it drops", async (target, constants, expected) => {
+  const notes: string[] = [];
+  const load = async () => exportsOf({ lamp, two, bright: instance(lamp, { lamps: 2, bright: true }) });
+  await findTargets({ targets: [target], constants }, { ...places, load, notify: (note) => notes.push(note) });
+  expect(notes).toEqual(expected.map((text) => expect.stringContaining(text)));
+});

@@ -43,7 +43,7 @@ test.each([
 test("a saved run becomes a test file", async () => {
   const [trace] = (await check(commitsUnasked, { properties: ["consistent"] })).violations;
   expect(
-    testFile(trace, { name: "commitsUnasked", from: "./commit.ts", initial: 0 }, "vitest", true),
+    testFile(trace, { name: "commitsUnasked", expression: "commitsUnasked", from: "./commit.ts", initial: 0 }, "vitest", true),
   ).toBe(`import { assertBreaks } from "quorate";
 import { test } from "vitest";
 import { commitsUnasked } from "./commit.ts";

@@ -1,0 +1,83 @@
+// Finds the instances and mutants that a module exports, directly or inside arrays, objects, maps and sets.
+import type { AnySpec, Instance } from "../../specs/language/index.ts";
+
+export interface ExportedInstance {
+  readonly instance: Instance<AnySpec>;
+  /** The name in a target such as `file.ts#name`: `small`, `sizes[1]` or `byName.small`. */
+  readonly name: string;
+  /** The export that is or contains the instance. */
+  readonly exportName: string;
+  /** Returns JavaScript that evaluates to the instance, given the identifier under which the export is imported. */
+  readonly expression: (identifier: string) => string;
+}
+
+type Entry = Omit<ExportedInstance, "instance"> & { readonly value: unknown };
+
+// These check the shape, not the class, because a spec may have been built with another copy of the language.
+export const isInstance = (value: unknown): value is Instance<AnySpec> =>
+  isObject(value) && (value as { kind?: unknown }).kind === "instance";
+
+export const isSpec = (value: unknown): value is AnySpec => {
+  const { name, state, actions, properties } = (value ?? {}) as Record<string, unknown>;
+  return typeof name === "string" && typeof state === "object" && typeof actions === "object" && Array.isArray(properties);
+};
+
+/**
+ * Lists every way in which a module exports an instance or mutant. The search is breadth first, so the first entry for an
+ * instance has its shortest name.
+ */
+export const findExportedInstances = (module: object): ExportedInstance[] => {
+  const found: ExportedInstance[] = [];
+  const visited = new Set<unknown>([module]);
+  const queue: Entry[] = Object.entries(module).map(([name, value]) => ({
+    value,
+    name,
+    exportName: name,
+    expression: (identifier) => identifier,
+  }));
+  for (const entry of queue) {
+    const { value, ...location } = entry;
+    if (!isObject(value) || visited.has(value)) continue;
+    if (isInstance(value) && isSpec(value.spec)) {
+      found.push({ instance: value, ...location });
+      continue;
+    }
+    visited.add(value);
+    // An instance inside a spec is what the spec refines, and not a target.
+    if (!isSpec(value)) for (const child of listChildren(value, entry)) queue.push(child);
+  }
+  return found;
+};
+
+/** The distinct instances and mutants that a module exports. */
+export const listInstances = (module: object): Instance<AnySpec>[] => [
+  ...new Set(findExportedInstances(module).map(({ instance }) => instance)),
+];
+
+function* listChildren(container: object, { name, exportName, expression }: Entry): Iterable<Entry> {
+  const tag = Object.prototype.toString.call(container);
+  if (tag === "[object Map]" || tag === "[object Set]") {
+    for (const [index, [key, value]] of [...(container as Map<unknown, unknown>).entries()].entries()) {
+      if (!isObject(value)) continue;
+      const suffix = formatAccessor(isObject(key) ? index : String(key));
+      yield { value, name: name + suffix, exportName, expression: (root) => `[...${expression(root)}.values()][${index}]` };
+    }
+    return;
+  }
+  if (ArrayBuffer.isView(container)) return;
+  // Loaders implement re-exported modules with getters. Any other getter is the user's code and is not run.
+  const isModule = tag === "[object Module]" || "__esModule" in container;
+  for (const key of Object.keys(container)) {
+    const value = isModule ? Reflect.get(container, key) : Object.getOwnPropertyDescriptor(container, key)?.value;
+    if (!isObject(value)) continue;
+    const suffix = formatAccessor(key);
+    yield { value, name: name + suffix, exportName, expression: (root) => expression(root) + suffix };
+  }
+}
+
+const formatAccessor = (key: string | number): string => {
+  if (/^(0|[1-9]\d*)$/.test(String(key))) return `[${key}]`;
+  return /^[A-Za-z_$][\w$]*$/.test(String(key)) ? `.${key}` : `[${JSON.stringify(key)}]`;
+};
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;

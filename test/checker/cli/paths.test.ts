@@ -1,0 +1,30 @@
+import { posix, win32 } from "node:path";
+import { expect, test } from "vitest";
+import { importSpecifier, portablePath } from "../../../checker/cli/paths.ts";
+import { target } from "../../../checker/cli/target.ts";
+
+test.each([
+  [".\\specs", { kind: "folder", path: "C:\\app\\specs" }],
+  ["specs\\", { kind: "folder", path: "C:\\app\\specs" }],
+  ["specs\\locks", { kind: "folder", path: "C:\\app\\specs\\locks" }],
+  ["..\\other", { kind: "folder", path: "C:\\other" }],
+  ["./specs", { kind: "folder", path: "C:\\app\\specs" }],
+  ["D:/specs", { kind: "folder", path: "D:\\specs" }],
+  ["\\\\server\\share\\specs", { kind: "folder", path: "\\\\server\\share\\specs" }],
+  [".\\specs\\lock.ts#two", { kind: "file", path: "C:\\app\\specs\\lock.ts", name: "two" }],
+  ["raft/3", { kind: "protocol", protocol: "raft", instance: "3" }],
+])("on Windows the target %s", (text, expected) => expect(target(text, "C:\\app", win32)).toMatchObject(expected));
+
+test("elsewhere a backslash is part of a name", () => {
+  expect(target("a\\b", "/app", posix).kind).toBe("protocol");
+  expect(target("/specs", "/app", posix)).toMatchObject({ kind: "folder", path: "/specs" });
+  expect(portablePath("/app", "/app/a\\b.ts", posix)).toBe("a\\b.ts");
+});
+
+test.each([
+  ["C:\\app\\specs\\lock.ts", "./specs/lock.ts"],
+  ["C:\\lock.ts", "../lock.ts"],
+  ["C:\\app\\..lock.ts", "./..lock.ts"],
+  ["D:\\my specs\\lock.ts", "file:///D:/my%20specs/lock.ts"],
+  ["\\\\server\\share\\lock.ts", "file://server/share/lock.ts"],
+])("on Windows a test imports %s", (file, expected) => expect(importSpecifier("C:\\app", file, win32)).toBe(expected));
