@@ -26,7 +26,7 @@ import { type Checked, sideBySide } from "./side-by-side.ts";
 export const checkCommand = async (
   targets: readonly string[],
   flags: CheckFlags,
-  chosen: (instances: AnyInstance[]) => AnyInstance[] = (all) => all,
+  chosen: (instances: AnyInstance[]) => Promise<AnyInstance[]> = async (all) => all,
 ): Promise<number> => {
   const cwd = process.cwd();
   if (flags.watch) return (await import("./watch/watch-command.ts")).watchCommand(targets, flags, cwd);
@@ -39,7 +39,7 @@ export const checkCommand = async (
     );
   const out = isDocument(flags.reporter) || format !== "text" ? process.stderr : process.stdout;
   const wanted = { targets, ...(constants === undefined ? {} : { constants }), ...(mutant === undefined ? {} : { mutant }) };
-  const instances = chosen(await findTargets(wanted, usualPlaces(cwd)));
+  const instances = await chosen(await findTargets(wanted, usualPlaces(cwd)));
   if (instances.length === 0) return 0;
   for (const { spec } of instances) refuseUnknownHidden(spec, hide);
   const results: Result[] = [];

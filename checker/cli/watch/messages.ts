@@ -11,4 +11,6 @@ export interface Job {
 /** The files of which the targets are made. */
 export interface Found {
   readonly files: readonly string[];
+  /** False if a target could not be loaded, so that nothing was checked. */
+  readonly isLoaded: boolean;
 }

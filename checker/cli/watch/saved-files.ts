@@ -1,5 +1,5 @@
-// Tells of files that were saved. Folders are watched, since many editors replace a file when they save it.
-import { type FSWatcher, readFileSync, watch } from "node:fs";
+// Tells of files that were saved or deleted. Folders are watched, since many editors replace a file when they save it.
+import { existsSync, type FSWatcher, readFileSync, statSync, watch } from "node:fs";
 import { dirname, join } from "node:path";
 
 /** Milliseconds in which several events are one save. */
@@ -23,15 +23,18 @@ export class SavedFiles {
     return this.#texts.size;
   }
 
-  add(files: readonly string[]): void {
+  /** A new file that has changed since `loadedAtMs` counts as saved, because it was not watched when that happened. */
+  add(files: readonly string[], loadedAtMs = Number.POSITIVE_INFINITY): void {
     for (const file of files) {
-      if (!this.#texts.has(file)) this.#texts.set(file, textOf(file));
       this.addFolder(dirname(file));
+      if (this.#texts.has(file)) continue;
+      this.#texts.set(file, textOf(file));
+      if ((statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0) > loadedAtMs) this.#report(file);
     }
   }
 
   addFolder(folder: string): void {
-    if (this.#folders.has(folder)) return;
+    if (this.#folders.has(folder) || !existsSync(folder)) return;
     const watcher = watch(folder, (_, name) => {
       if (name !== null) this.#seen(join(folder, name));
     });
@@ -49,8 +52,12 @@ export class SavedFiles {
     if (!this.#texts.has(file) && !this.#isWanted(file)) return;
     const text = textOf(file);
     // An editor may write what was there, and a save is several events.
-    if (text === undefined || text === this.#texts.get(file)) return;
+    if (text === this.#texts.get(file)) return;
     this.#texts.set(file, text);
+    this.#report(file);
+  }
+
+  #report(file: string): void {
     this.#saved.add(file);
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {

@@ -1,16 +1,20 @@
 // `quorate check --watch`: checks, and then again whatever a saved file is part of. Each check has a process of its own, which was
 // begun beforehand.
 import { type ChildProcess, fork } from "node:child_process";
-import { relative } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { sourcesOf } from "../../report/source-text.ts";
 import type { CheckFlags } from "../flags.ts";
-import { isSpecFile, ownSpecFiles, specFilesIn } from "../own-specs.ts";
+import { isSpecFile } from "../own-specs.ts";
 import { target } from "../target.ts";
 import type { Found, Job } from "./messages.ts";
+import { listNamedFiles } from "./named-files.ts";
 import { SavedFiles } from "./saved-files.ts";
 
 const ENTRY = fileURLToPath(new URL(`./watched-check.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url));
+
+/** These files decide what an import resolves to. */
+const isConfigFile = (path: string): boolean => /^(package|tsconfig.*)\.json$/.test(basename(path));
 
 export const watchCommand = async (targets: readonly string[], flags: CheckFlags, cwd: string): Promise<number> => {
   const say = (line: string) => process.stderr.write(`${line}\n`);
@@ -19,14 +23,18 @@ export const watchCommand = async (targets: readonly string[], flags: CheckFlags
   let left: ReadonlySet<string> | "everything" = "everything";
   let running: ChildProcess | undefined;
   let next = begin();
+  let isOutdated = false;
+  let hasFailedToLoad = false;
 
   const isFolder = targets.length === 0 || targets.some((text) => target(text, cwd).kind === "folder");
   const saved = new SavedFiles(
-    (path) => isFolder && isSpecFile(path),
+    // After a failure, a new file may be the one that an import was missing.
+    (path) => isConfigFile(path) || (hasFailedToLoad && /\.([cm]?[jt]sx?)$/.test(path)) || (isFolder && isSpecFile(path)),
     (files) => {
       say(`\n${files.map((file) => relative(cwd, file)).join(", ")} saved`);
-      if (left !== "everything") left = new Set([...left, ...files]);
+      left = left === "everything" || files.some(isConfigFile) ? "everything" : new Set([...left, ...files]);
       // What is being checked is outdated.
+      isOutdated = true;
       if (running === undefined) check();
       else running.kill("SIGKILL");
     },
@@ -35,17 +43,21 @@ export const watchCommand = async (targets: readonly string[], flags: CheckFlags
   const check = () => {
     const child = next;
     running = child;
+    isOutdated = false;
     let isLoaded = false;
-    child.on("message", ({ files }: Found) => {
-      isLoaded = true;
-      saved.add(files);
+    const startedAtMs = Date.now();
+    child.on("message", (found: Found) => {
+      isLoaded = found.isLoaded;
+      saved.add(found.files, startedAtMs);
     });
-    child.once("exit", (_, signal) => {
+    // Unlike "exit", "close" comes after the last message.
+    child.once("close", (_, signal) => {
       running = undefined;
       next = begin();
-      if (signal === "SIGKILL") return check();
+      if (signal === "SIGKILL" || isOutdated) return check();
       // Where a module did not load, nothing was checked.
-      if (isLoaded) left = new Set();
+      left = isLoaded ? new Set() : "everything";
+      hasFailedToLoad = !isLoaded;
       say(`watching ${saved.size} ${saved.size === 1 ? "file" : "files"}; Ctrl-C ends it`);
     });
     const { watch: _, ...given } = flags;
@@ -53,24 +65,22 @@ export const watchCommand = async (targets: readonly string[], flags: CheckFlags
   };
 
   // What is named is watched even where it does not load.
-  for (const file of filesNamed(targets, cwd)) saved.add(sourcesOf(file).map(({ path }) => path));
+  saved.add(listNamedFiles(targets, cwd));
+  saved.addFolder(cwd);
+  saved.addFolder(findProjectFolder(cwd) ?? cwd);
   check();
   await new Promise<void>((end) => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => end());
   });
   saved.close();
   for (const child of [running, next]) {
-    child?.removeAllListeners("exit");
+    child?.removeAllListeners("close");
     child?.kill("SIGKILL");
   }
   return 0;
 };
 
-const filesNamed = (targets: readonly string[], cwd: string): readonly string[] => {
-  if (targets.length === 0) return ownSpecFiles(cwd);
-  return targets.flatMap((text) => {
-    const named = target(text, cwd);
-    if (named.kind === "file") return [named.path];
-    return named.kind === "folder" ? specFilesIn(named.path) : [];
-  });
+const findProjectFolder = (folder: string): string | undefined => {
+  if (existsSync(join(folder, "package.json"))) return folder;
+  return dirname(folder) === folder ? undefined : findProjectFolder(dirname(folder));
 };

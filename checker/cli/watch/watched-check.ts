@@ -4,28 +4,43 @@ import "tsx/cjs/api";
 import "tsx/esm/api";
 import "../../compile/search/compiled-search.ts";
 import { moduleOf } from "../../report/around.ts";
-import { sourcesOf } from "../../report/source-text.ts";
+import { usualPlaces } from "../catalogue.ts";
 import { checkCommand } from "../check-command.ts";
 import { complain } from "../complain.ts";
 import type { AnyInstance } from "../exports.ts";
 import type { Found, Job } from "./messages.ts";
+import { ModuleGraph } from "./module-graph.ts";
+import { listNamedFiles } from "./named-files.ts";
 
-const MOST_FILES = 400;
-
-const filesOf = (instance: AnyInstance): readonly string[] => {
-  const module = moduleOf(instance);
-  return module === undefined ? [] : sourcesOf(module, MOST_FILES).map(({ path }) => path);
-};
+const graph = new ModuleGraph();
 
 const flushed = (stream: NodeJS.WriteStream) => new Promise<void>((resolve) => stream.write("", () => resolve()));
 
 process.once("message", async ({ targets, flags, changed }: Job) => {
-  const touched = (instances: readonly AnyInstance[]): AnyInstance[] => {
-    const files = new Map(instances.map((instance) => [instance, filesOf(instance)]));
-    process.send?.({ files: [...new Set([...files.values()].flat())] } satisfies Found);
-    return instances.filter((instance) => changed === undefined || files.get(instance)!.some((file) => changed.includes(file)));
+  const cwd = process.cwd();
+  const named = listNamedFiles(targets, cwd);
+  const modules = new Set(named);
+  let isLoaded = false;
+  const sendFiles = () =>
+    new Promise((resolve) => process.send?.({ files: graph.listFiles([...modules]), isLoaded } satisfies Found, resolve));
+  const isAffected = (module: string | undefined) =>
+    module !== undefined && graph.listFiles([module]).some((file) => changed?.includes(file));
+
+  const selectAffected = async (instances: AnyInstance[]): Promise<AnyInstance[]> => {
+    for (const module of instances.map(moduleOf)) if (module !== undefined) modules.add(module);
+    isLoaded = true;
+    await sendFiles();
+    if (changed === undefined || flags.constants !== undefined) return instances;
+    // The file that exports an instance may not be the one that its address names.
+    const affected = await Promise.all(named.filter(isAffected).map(usualPlaces(cwd).load));
+    const specs = new Set(affected.flatMap(({ names }) => [...names.values()].map(({ spec }) => spec)));
+    return instances.filter((instance) => specs.has(instance.spec) || isAffected(moduleOf(instance)));
   };
-  const status = await checkCommand(targets, flags, touched).catch((error: unknown) => complain(error, flags.stack === true));
+  const status = await checkCommand(targets, flags, selectAffected).catch((error: unknown) =>
+    complain(error, flags.stack === true),
+  );
+  // A file that failed to load must be watched too.
+  await sendFiles();
   await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
   process.exit(status);
 });

@@ -1,29 +1,18 @@
+import type { ChildProcess } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { builtCommand } from "../../build.setup.ts";
+import { built, builtCommand } from "../../build.setup.ts";
 import { start, top } from "./quorate.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "quorate-watch-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-test("what a saved file is part of is checked again, and nothing else", async () => {
-  mkdirSync(join(cwd, "node_modules"));
-  symlinkSync(join(dirname(builtCommand), "../../.."), join(cwd, "node_modules/quorate"));
-  writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
-  copyFileSync(join(top, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
-  const text = readFileSync(join(cwd, "lamp.ts"), "utf8").replace(/from ".*"/, 'from "quorate"');
-  writeFileSync(join(cwd, "lamp.ts"), text);
-  writeFileSync(
-    join(cwd, "other.ts"),
-    'import { instance } from "quorate";\nimport { lamp } from "./lamp.ts";\nexport const six = instance(lamp, { most: 2 }, { outOfReach: ["bright"] });\n',
-  );
-  writeFileSync(join(cwd, "lamp.ts"), text.replace("const lamp =", "export const lamp ="));
-
-  const { child, ended } = start(cwd, "check", "./lamp.ts#three", "./other.ts", "--watch");
+/** Returns a function that waits for a pattern and gives the output since the last call. */
+const listen = (child: ChildProcess) => {
   let said = "";
-  const until = (pattern: RegExp) =>
+  return (pattern: RegExp) =>
     new Promise<string>((resolve) => {
       const look = () => {
         const at = said.search(pattern);
@@ -41,6 +30,23 @@ test("what a saved file is part of is checked again, and nothing else", async ()
       child.stdout!.on("data", hear);
       child.stderr!.on("data", hear);
     });
+};
+
+test("what a saved file is part of is checked again, and nothing else", async () => {
+  mkdirSync(join(cwd, "node_modules"));
+  symlinkSync(join(dirname(builtCommand), "../../.."), join(cwd, "node_modules/quorate"));
+  writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
+  copyFileSync(join(top, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
+  const text = readFileSync(join(cwd, "lamp.ts"), "utf8").replace(/from ".*"/, 'from "quorate"');
+  writeFileSync(join(cwd, "lamp.ts"), text);
+  writeFileSync(
+    join(cwd, "other.ts"),
+    'import { instance } from "quorate";\nimport { lamp } from "./lamp.ts";\nexport const six = instance(lamp, { most: 2 }, { outOfReach: ["bright"] });\n',
+  );
+  writeFileSync(join(cwd, "lamp.ts"), text.replace("const lamp =", "export const lamp ="));
+
+  const { child, ended } = start(cwd, "check", "./lamp.ts#three", "./other.ts", "--watch");
+  const until = listen(child);
   const READY = /^watching 2 files; Ctrl-C ends it$/m;
   expect(await until(READY)).toMatch(/^verified lamp\/3 [\s\S]*^verified lamp\/2 /m);
 
@@ -58,3 +64,48 @@ test("what a saved file is part of is checked again, and nothing else", async ()
   child.kill("SIGINT");
   expect((await ended).status).toBe(0);
 }, 120_000);
+
+test.each(["module", "commonjs"])(
+  "imports are followed as the loader resolves them, in a package of type %s",
+  async (type) => {
+    const project = join(cwd, type);
+    mkdirSync(join(project, "lib"), { recursive: true });
+    const write = (file: string, text: string) => writeFileSync(join(project, file), text);
+    const mapFloorTo = (file: string) =>
+      write("tsconfig.json", JSON.stringify({ compilerOptions: { paths: { "@floor": [file] } } }));
+    write("package.json", JSON.stringify({ type, imports: { "#limit": "./lib/limit.ts" } }));
+    mapFloorTo("./lib/floor.ts");
+    write("lib/limit.ts", "export const limit = 100;");
+    write("lib/floor.ts", "export const floor = 0;");
+    write("lib/high-floor.ts", "export const floor = 1;");
+    write(
+      "gauge.ts",
+      `import { instance, range, spec } from "${built("specs/language/index.ts")}";
+    import { limit } from "#limit";
+    import { floor } from "@floor";
+    export const one = instance(() => spec({
+      name: "gauge", state: { x: range(0, 9) }, init: { x: 0 },
+      actions: { turn: { effect: (s) => { s.x = (s.x + 1) % 10; } } },
+      invariants: { low: (s) => s.x < limit, high: (s) => s.x >= floor },
+    }), {});`,
+    );
+    const { child, ended } = start(project, "check", "./gauge.ts", "--watch");
+    const until = listen(child);
+    const after = (change: () => void) => {
+      change();
+      return until(/^watching \d+ files?;/m);
+    };
+    expect(await after(() => {})).toMatch(/^verified [\s\S]*^watching 3 files/m);
+    expect(await after(() => write("lib/limit.ts", "export const limit = 5;"))).toMatch(/^violated /m);
+    // A new import is missing at first, then broken, and then right.
+    expect(await after(() => write("lib/limit.ts", 'export { limit } from "./new.ts";'))).toContain("cannot load");
+    expect(await after(() => write("lib/new.ts", "export const {"))).toContain("cannot load");
+    expect(await after(() => write("lib/new.ts", "export const limit = 100;"))).toMatch(/^verified /m);
+    expect(await after(() => write("lib/floor.ts", "export const floor = -1;"))).toMatch(/^verified /m);
+    expect(await after(() => mapFloorTo("./lib/high-floor.ts"))).toMatch(/^violated /m);
+    expect(await after(() => rmSync(join(project, "lib/new.ts")))).toContain("cannot load");
+    child.kill("SIGINT");
+    expect((await ended).status).toBe(0);
+  },
+  240_000,
+);

@@ -1,0 +1,18 @@
+// Hooks for Node's module loader that report every import. They run in the loader's thread.
+import type { InitializeHook, ResolveHook } from "node:module";
+import type { MessagePort } from "node:worker_threads";
+
+/** The URL of the importing module and that of the imported one. */
+export type ImportEdge = readonly [importer: string, imported: string];
+
+let port: MessagePort;
+
+export const initialize: InitializeHook<MessagePort> = (given) => {
+  port = given;
+};
+
+export const resolve: ResolveHook = async (specifier, context, nextResolve) => {
+  const resolved = await nextResolve(specifier, context);
+  if (context.parentURL !== undefined) port.postMessage([context.parentURL, resolved.url] satisfies ImportEdge);
+  return resolved;
+};
