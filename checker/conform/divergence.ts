@@ -69,7 +69,8 @@ export interface Candidate {
  * `no-action-enabled`: no hinted action can have these arguments, or no action is enabled. `guard-false`: the guards of all hinted
  * actions are false. `post-mismatch`: a hinted action can be taken, but leads to another state. `needs-more-hidden`: one more hidden
  * step would be enough. `invariant-violated`: the spec can follow, but breaks its own invariant. `threw`: the implementation threw
- * while it listed its steps. `inconclusive`: there were more candidates than allowed.
+ * while it listed its steps. `inconclusive`: there were more candidates than allowed. `nothing-observed`: no step named an action or
+ * showed any state.
  */
 export type DivergenceClass =
   | "initial-mismatch"
@@ -80,7 +81,8 @@ export type DivergenceClass =
   | "needs-more-hidden"
   | "invariant-violated"
   | "threw"
-  | "inconclusive";
+  | "inconclusive"
+  | "nothing-observed";
 
 export interface Divergence {
   readonly schema: 1;

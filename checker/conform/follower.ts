@@ -4,6 +4,7 @@ import type { Divergence } from "./divergence.ts";
 import { explain, type SeenStep } from "./explain.ts";
 import type { Seen } from "./seen.ts";
 import { Tally } from "./tally.ts";
+import { fieldsSeen } from "./texts.ts";
 import type { Advance, Candidates, Tracker } from "./tracker.ts";
 
 /** Whether the run so far is one of the spec. What diverged once stays so. */
@@ -41,6 +42,23 @@ export class Follower {
 
   get candidates(): Candidates["states"] {
     return this.now?.states ?? [];
+  }
+
+  /** The outcome if the run ends here. A run of which nothing was observed does not pass. */
+  get finalOutcome(): Outcome {
+    if (this.outcome !== CONFORMS || this.tally.hasObservation) return this.outcome;
+    const divergence: Divergence = {
+      schema: 1,
+      target: this.tracker.model.target,
+      class: "nothing-observed",
+      omitted: 0,
+      start: this.first === undefined ? {} : fieldsSeen(this.first),
+      run: [],
+      candidates: this.candidates.length,
+      closest: [],
+      fitting: [],
+    };
+    return { verdict: "inconclusive", divergence };
   }
 
   begin(seen: Seen): Outcome {

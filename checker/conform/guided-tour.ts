@@ -1,7 +1,9 @@
 // Tours of a spec's graph that need no driver. The implementation is searched for ways to take each step of the graph, and a run that
 // takes no new step for a while is dropped. So the size of the spec decides the cost, and not the number of interleavings.
+
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
+import { SpecError } from "../../specs/language/spec-error.ts";
 import { keyOf } from "../reference/key-of.ts";
 import type { ConformSystem } from "./implementation.ts";
 import type { RunReport } from "./matcher.ts";
@@ -41,7 +43,11 @@ export const guidedTour = <State, T extends Happened>(
     const tracker = new Tracker(instance, { hidden: mapping.hidden, maxHidden: mapping.maxHidden, eager });
     const coverage = coverageOf(graph, tracker);
     const run = search(system, tracker, new Sight(tracker, mapping), coverage.take, detour);
-    if (run === undefined) return coverage.result();
+    if (run === undefined) {
+      const advances = [...tracker.remembered()].flatMap(({ next }) => [...next.values()]);
+      if (advances.some((advance) => advance.kind === "matched" && advance.isInformative)) return coverage.result();
+      throw new SpecError(`no step named an action of ${instance.target} or showed any of its state. Check the mapping.`);
+    }
     const watched = watch(instance, mapping, { eager: true, window: run.length });
     for (const { state, came } of run) {
       if (came === undefined) watched.start(state);
@@ -49,7 +55,9 @@ export const guidedTour = <State, T extends Happened>(
     }
     const diverged = watched.report();
     // A hidden step may have been possible only before it was needed.
-    return diverged.outcome.verdict === "conforms" && !eager ? tour(true) : { ...coverage.result(), diverged };
+    const { outcome } = diverged;
+    const fits = outcome.verdict === "conforms" || outcome.divergence.class === "nothing-observed";
+    return fits && !eager ? tour(true) : { ...coverage.result(), diverged };
   };
   return tour(false);
 };

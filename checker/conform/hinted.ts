@@ -1,8 +1,10 @@
 // What a mapping or a log says that the spec may have done, made ready to be looked for.
+
 import { unobserved } from "../../specs/language/mapping.ts";
 import { refuseUnknown } from "../../specs/language/members.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Loose, Model, ModelAction } from "../model/model.ts";
 import { showAny } from "../reference/show.ts";
 import { sourceSchema } from "../reference/step-text.ts";
@@ -70,6 +72,7 @@ export class Hinting {
 
   private way(hint: Loose, place: string): readonly Wanted[] {
     if (hint === "stutter") return [];
+    requireSync(hint, place);
     if (typeof hint === "object" && hint !== null && Array.isArray(hint.inOrder)) {
       refuseUnknown(`${place}: a hint`, hint, ["inOrder"]);
       return hint.inOrder.map((step: unknown) => this.step(step, place));

@@ -1,6 +1,8 @@
 // The states of an implementation, each once, and its steps as the mapping sees them.
+
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { showAny } from "../reference/show.ts";
 import type { Observed } from "./paths.ts";
 import type { Sight } from "./sight.ts";
@@ -59,7 +61,7 @@ export class Implementation<State, T extends Happened> {
   }
 
   *initial(): Iterable<number> {
-    for (const state of this.system.initial()) yield this.indexOf(state);
+    for (const state of requireSync(this.system.initial(), "the system's initial")) yield this.indexOf(state);
   }
 
   viewOf(index: number): Look {
@@ -82,7 +84,7 @@ export class Implementation<State, T extends Happened> {
 
   private expanded(index: number): readonly Move[] {
     const before = this.states[index];
-    const bound = this.system.beyond?.(before);
+    const bound = requireSync(this.system.beyond?.(before), "the system's beyond");
     if (bound !== undefined) {
       this.cut[bound] = (this.cut[bound] ?? 0) + 1;
       return [];
@@ -102,14 +104,15 @@ export class Implementation<State, T extends Happened> {
   /** As the system gives them; what it throws is told apart from what is wrong with a mapping. */
   private *successors(state: State): Iterable<T & { readonly state: State }> {
     try {
-      yield* this.system.successors(state);
+      yield* requireSync(this.system.successors(state), "the system's successors");
     } catch (error) {
       throw error instanceof SpecError ? error : new Threw(error);
     }
   }
 
   private indexOf(state: State): number {
-    const key = this.system.key(state);
+    requireSync(state, "the function that computes a state of the system");
+    const key = requireSync(this.system.key(state), "the system's key");
     if (typeof key !== "string")
       throw new SpecError(
         `the system's key of a state is ${showAny(key)}. Give a text: the same for states that are the same.`,

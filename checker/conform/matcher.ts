@@ -1,6 +1,7 @@
 import type { AnySpec, Glimpse, Instance, Observation } from "../../specs/language/index.ts";
 import type { HiddenSteps } from "../../specs/language/mapping.ts";
 import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Read } from "../../specs/language/type.ts";
 import type { Coverage } from "./conform-result.ts";
 import { coverageOf, SAMPLES } from "./coverage.ts";
@@ -10,6 +11,7 @@ import { Tracker } from "./tracker.ts";
 /** The outcome of a run, and how much of the spec it covered. */
 export interface RunReport extends Coverage {
   readonly steps: number;
+  /** `inconclusive` if no step named an action or showed any state. */
   readonly outcome: Outcome;
 }
 
@@ -54,7 +56,7 @@ export class Matcher<D extends AnySpec> {
   /** Takes one observation. Reports show it under the name `called`. */
   step(observation: Observation<D>, called: { readonly action: string; readonly args?: unknown } = UNNAMED): Outcome {
     const place = `step ${this.follower.steps + 1}`;
-    refuseUnknown(place, observation, OBSERVATION);
+    refuseUnknown(place, requireSync(observation, `the observer of ${place}`), OBSERVATION);
     const { does, before, after } = observation;
     const seen = this.tracker.observation(
       this.tracker.hinted(does, place),
@@ -70,7 +72,7 @@ export class Matcher<D extends AnySpec> {
   }
 
   report(samples = SAMPLES): RunReport {
-    const { steps, outcome } = this.follower;
+    const { steps, finalOutcome: outcome } = this.follower;
     return { steps, outcome, ...coverageOf(this.tracker, this.follower, samples) };
   }
 }

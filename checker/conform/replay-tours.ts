@@ -2,6 +2,7 @@ import type { AnySpec, Args, View } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Nothing, Read } from "../../specs/language/type.ts";
 import type { Loose, Model } from "../model/model.ts";
 import { modelOf } from "../model/model-of.ts";
@@ -10,7 +11,7 @@ import type { Difference, Fields, NamedStep } from "./divergence.ts";
 import { holds } from "./leaf-holds.ts";
 import { type Part, partsOf } from "./part.ts";
 import { type Plan, planTours } from "./plan-tours.ts";
-import { seenOf } from "./seen.ts";
+import { isBlank, seenOf } from "./seen.ts";
 import type { GraphEdge } from "./state-graph.ts";
 import { differences, fieldsSeen, namedStep } from "./texts.ts";
 import type { Tours } from "./tours.ts";
@@ -50,8 +51,10 @@ export interface Refusal {
 export interface ToursResult {
   readonly schema: 1;
   readonly target: string;
-  /** `inconclusive` if no step was offered. */
+  /** `inconclusive` if no step was offered, or if the view showed nothing after any step. */
   readonly verdict: "conforms" | "diverges" | "inconclusive";
+  /** Why the verdict is `inconclusive`. */
+  readonly because?: "nothing-offered" | "nothing-observed";
   readonly states: number;
   readonly edges: number;
   /** Edges that were replayed, edges that are not offered, and edges that can only be reached through those. */
@@ -71,6 +74,7 @@ export interface ToursResult {
 /**
  * Runs the tests made by `tours` on an implementation, and compares its state with the spec's after every step. If the implementation
  * does not offer a step, that test ends, and the steps behind it are tried in another way.
+ * @throws SpecError if a function of the driver returns a promise.
  */
 export const replayTours = <D extends AnySpec>(given: Tours<D>, driver: Driver<NoInfer<D>>): ToursResult =>
   new Replay(given as unknown as Tours<AnySpec>, driver as unknown as Driver<AnySpec>).run();
@@ -86,6 +90,7 @@ class Replay {
   /** By edge, why. */
   private readonly refused: (NotOffered | undefined)[] = [];
   private readonly closedStarts = new Set<number>();
+  private hasObservation = false;
   private tests = 0;
   private steps = 0;
   private divergence: TourDivergence | undefined;
@@ -114,10 +119,12 @@ class Replay {
     }
     const count = (marks: readonly unknown[]) => marks.filter(Boolean).length;
     const [replayed, notOffered] = [count(this.done), count(this.refused)];
+    const because = replayed === 0 ? "nothing-offered" : this.hasObservation ? undefined : "nothing-observed";
     return {
       schema: 1,
       target: graph.target,
-      verdict: this.divergence ? "diverges" : replayed === 0 ? "inconclusive" : "conforms",
+      verdict: this.divergence ? "diverges" : because ? "inconclusive" : "conforms",
+      ...(this.divergence || because === undefined ? {} : { because }),
       states: graph.states.length,
       edges: graph.edges.length,
       replayed,
@@ -144,8 +151,7 @@ class Replay {
 
   /** Whether anything was learnt: a step that was taken for the first time, or one that is not offered. */
   private replay({ initial, edges }: Plan): boolean {
-    const { states } = this.tours.graph;
-    if (isRefusal(this.driver.start(states[initial] as Loose))) {
+    if (isRefusal(this.start(initial))) {
       this.closedStarts.add(initial);
       return true;
     }
@@ -169,9 +175,13 @@ class Replay {
     return learnt;
   }
 
+  private start(initial: number): Performed {
+    return requireSync(this.driver.start(this.tours.graph.states[initial] as Loose), "the driver's start");
+  }
+
   private perform({ action, args }: GraphEdge): Performed {
     const perform = (this.driver.actions as Loose)[action];
-    return isRefusal(perform) ? perform : perform(args);
+    return isRefusal(perform) ? perform : requireSync(perform(args), `the driver's action ${action}`);
   }
 
   private refusals(): readonly Refusal[] {
@@ -189,6 +199,7 @@ class Replay {
   private looksLike(initial: number, at: number, taken: readonly GraphEdge[]): boolean {
     const { graph } = this.tours;
     const seen = this.look();
+    this.hasObservation ||= taken.length > 0 && !isBlank(seen);
     if (holds(seen, graph.states[at])) return true;
     this.divergence = {
       target: graph.target,
@@ -204,7 +215,7 @@ class Replay {
 
   /** The run once more, for what was seen on the way. */
   private again(initial: number, taken: readonly GraphEdge[]): Pick<TourDivergence, "start" | "steps"> {
-    this.driver.start(this.tours.graph.states[initial] as Loose);
+    this.start(initial);
     const start = fieldsSeen(this.look());
     const steps = taken.map((edge) => {
       this.perform(edge);

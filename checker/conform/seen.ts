@@ -1,7 +1,9 @@
 // What was observed, as the parts of a state that were given and what each was said to be.
+
 import { unobserved } from "../../specs/language/mapping.ts";
 import { refuseUnknown } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { messageSchema } from "../model/message-schema.ts";
 import type { Loose } from "../model/model.ts";
 import type { NetworkSchema, Schema, SetSchema } from "../model/schema.ts";
@@ -32,6 +34,10 @@ export interface Seen {
 
 export const NOTHING_SEEN: Seen = { key: "", leaves: [] };
 
+/** Whether every state matches the observation, because it has no field, or only empty lists for `has` and `lacks`. */
+export const isBlank = ({ leaves }: Seen): boolean =>
+  leaves.every(({ asked, value }) => (asked === "has" || asked === "lacks") && value.length === 0);
+
 /** Reads a view of the parts; `place` says in errors whose it is. What is not given is not observed. */
 export const seenOf = (parts: Part, view: unknown, place: string): Seen => {
   const leaves: Leaf[] = [];
@@ -43,6 +49,7 @@ export const seenOf = (parts: Part, view: unknown, place: string): Seen => {
 const read = (part: Part, given: Loose, place: string, leaves: Leaf[]): string => {
   if (given === unobserved) return "_";
   if (given === undefined || typeof given === "symbol") throw missing(part, place);
+  if (typeof given?.then === "function") requireSync(given, named(place, part.path));
   switch (part.kind) {
     // In brackets: else what is told of the second part could be taken for what is told of the next variable.
     case "record":

@@ -11,6 +11,8 @@ export interface Matched {
 
 /** Counts the spec's actions over all steps that matched. */
 export class Tally {
+  /** Whether any step showed some state or named an action. */
+  hasObservation = false;
   private readonly model: Model;
   private readonly matched: number[];
   private readonly certain: number[];
@@ -23,6 +25,7 @@ export class Tally {
 
   add(advance: Advance): void {
     if (advance.kind !== "matched") return;
+    this.hasObservation ||= advance.isInformative;
     for (const action of advance.actions) this.matched[action]++;
     for (const action of advance.certain) this.certain[action]++;
   }
@@ -38,8 +41,8 @@ export class Tally {
     return this.model.actions.filter(({ index }) => this.matched[index] === 0).map(({ name }) => name);
   }
 
-  /** Whether any action was matched at all: of what only ever stutters nothing was checked. */
+  /** Whether nothing was checked: the run only stuttered, or no step said anything about the spec. */
   get empty(): boolean {
-    return this.matched.every((count) => count === 0);
+    return !this.hasObservation || this.matched.every((count) => count === 0);
   }
 }

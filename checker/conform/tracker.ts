@@ -8,7 +8,7 @@ import { type Hinted, Hinting, type Wanted } from "./hinted.ts";
 import { holds } from "./leaf-holds.ts";
 import { fieldsOfPart, type Part, partsOf } from "./part.ts";
 import { type Freedom, type Observed, type Paths, pathsFrom } from "./paths.ts";
-import { NOTHING_SEEN, type Seen, seenOf } from "./seen.ts";
+import { isBlank, NOTHING_SEEN, type Seen, seenOf } from "./seen.ts";
 import { type SpecState, SpecStates } from "./spec-states.ts";
 
 /** States that the spec may be in. Equal sets are one object, as long as none was forgotten. */
@@ -26,6 +26,8 @@ export type Advance =
       /** By index: the actions on some path, and those on every path that is not hidden. */
       readonly actions: readonly number[];
       readonly certain: readonly number[];
+      /** Whether the observation ruled anything out: it showed some state, or said what the spec did. */
+      readonly isInformative: boolean;
     }
   | { readonly kind: "none" }
   | { readonly kind: "capped" }
@@ -115,7 +117,7 @@ export class Tracker {
   /** The initial states that look like that. */
   start(seen: Seen): Advance {
     const fitting = this.states.initial().filter(({ state }) => holds(seen, state));
-    return this.came({ ends: fitting, hidden: 0, capped: fitting.length > this.freedom.candidates, steps: [], ways: [] }, []);
+    return this.came({ ends: fitting, hidden: 0, capped: fitting.length > this.freedom.candidates, steps: [], ways: [] });
   }
 
   advance(from: Candidates, seen: Observed): Advance {
@@ -128,7 +130,7 @@ export class Tracker {
 
   /** Advances without looking at what is remembered. */
   follow(from: Candidates, seen: Observed): Advance {
-    return this.came(this.paths(from.states, seen), seen.does.ways);
+    return this.came(this.paths(from.states, seen), seen);
   }
 
   /** The same, told in full and not remembered; with other freedom if it is given. */
@@ -151,7 +153,7 @@ export class Tracker {
     return kept.map(({ states }) => this.candidates(states));
   }
 
-  private came({ ends, capped, steps, ways }: Paths, hinted: Hinted["ways"]): Advance {
+  private came({ ends, capped, steps, ways }: Paths, seen?: Observed): Advance {
     if (capped) return CAPPED;
     if (ends.length === 0) return NONE;
     for (const at of ends) {
@@ -159,9 +161,12 @@ export class Tracker {
       if (invariants.length > 0) return { kind: "broken", at, invariants };
     }
     const actions = [...new Set(steps.map(({ action }) => action.index))];
+    const hinted = seen?.does.ways ?? [];
     const sure = ways.map((way) => new Set(hinted[way].map(({ action }) => action.index)));
     const certain = actions.filter((action) => sure.length > 0 && sure.every((way) => way.has(action)));
-    return { kind: "matched", to: this.candidates(ends), actions, certain };
+    const namesAction = !seen?.does.anything && hinted.some((way) => way.length > 0);
+    const isInformative = seen !== undefined && (namesAction || !isBlank(seen.before) || !isBlank(seen.after));
+    return { kind: "matched", to: this.candidates(ends), actions, certain, isInformative };
   }
 
   private candidates(ends: readonly SpecState[]): Candidates {

@@ -41,7 +41,7 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
       return follower.follow({ action: step.action, args: step.args, seen });
     },
     report: (samples = SAMPLES) => {
-      const { steps, outcome } = follower;
+      const { steps, finalOutcome: outcome } = follower;
       return { steps, outcome, ...coverageOf(tracker, follower, samples) };
     },
   };

@@ -1,3 +1,4 @@
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { Reached } from "./reached.ts";
 import type { Transition, TransitionSystem } from "./transition-system.ts";
 
@@ -57,7 +58,7 @@ class Explorer<State, Args> {
 
   run(): Exploration<State, Args>["ended"] {
     const { depth = Number.POSITIVE_INFINITY, signal } = this.options;
-    for (const state of this.system.initial()) this.reach(state, -1, undefined);
+    for (const state of requireSync(this.system.initial(), "the system's initial")) this.reach(state, -1, undefined);
     let bounded = false;
     for (let at = 0; at < this.reached.size && !this.wrong && !this.full; at++) {
       if (signal?.aborted) return "bounded";
@@ -69,9 +70,10 @@ class Explorer<State, Args> {
 
   private expand(at: number): void {
     const before = this.reached.at(at);
-    for (const step of this.system.successors(before)) {
+    for (const step of requireSync(this.system.successors(before), "the system's successors")) {
       if (this.wrong || this.full) return;
-      const what = this.options.wrongStep?.(before, step);
+      requireSync(step, "the function that computes a step of the system");
+      const what = requireSync(this.options.wrongStep?.(before, step), "wrongStep");
       if (what !== undefined) this.complain(what, at, step);
       this.reach(step.state, at, step);
     }
@@ -79,7 +81,8 @@ class Explorer<State, Args> {
 
   private reach(state: State, parent: number, step: Transition<State, Args> | undefined): void {
     this.generated++;
-    const key = this.system.key(state);
+    requireSync(state, "the function that computes a state of the system");
+    const key = requireSync(this.system.key(state), "the system's key");
     if (this.reached.has(key)) return;
     if (this.reached.size >= (this.options.states ?? Number.POSITIVE_INFINITY)) {
       this.full = true;
@@ -87,7 +90,7 @@ class Explorer<State, Args> {
     }
     const index = this.reached.add(state, key, parent);
     this.steps.push(step);
-    const what = this.options.wrongState?.(state);
+    const what = requireSync(this.options.wrongState?.(state), "wrongState");
     if (what !== undefined) this.complain(what, index);
   }
 

@@ -1,4 +1,5 @@
 // Every interleaving of a protocol of the kit, or random ones, followed step by step in its spec.
+
 import { configOf } from "../../impl/kit/config-of.ts";
 import { coreOf, type Words } from "../../impl/kit/core-of.ts";
 import type { Protocol } from "../../impl/kit/protocol.ts";
@@ -11,6 +12,7 @@ import type { SystemState } from "../../impl/runtime/system-state.ts";
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { conforms } from "../conform/conforms.ts";
 import { watch } from "../conform/watch.ts";
 import { conformanceText, runText } from "../report/conformance-text.ts";
@@ -70,7 +72,7 @@ export const follow = async (
     throw new SpecError(`walks: expected a whole number from 1, got ${walks}.`);
 
   const runs = runsOf(protocol, row);
-  const outcome = walks === undefined ? await searched(runs, specified) : walked(runs, specified, walks);
+  const outcome = walks === undefined ? await searched(runs, specified) : walked(runs, specified, walks, takes);
   if (typeof outcome === "string") return outcome;
   const missed = takes.filter((action) => outcome.includes(action));
   return missed.length === 0 ? undefined : `actions of ${target} that never happen: ${missed.join(", ")}.`;
@@ -87,7 +89,8 @@ const runsOf = (protocol: Protocol<Schema, unknown>, row: Row) => {
   return {
     initial: () => whole.initial(),
     key: (state: SystemState<Types>) => whole.key(state),
-    successors: (state: SystemState<Types>) => [...whole.successors(state)].filter((step) => allows(step, state)),
+    successors: (state: SystemState<Types>) =>
+      [...whole.successors(state)].filter((step) => requireSync(allows(step, state), "allows")),
   };
 };
 
@@ -100,8 +103,9 @@ const searched = async (runs: Runs, { target, mapped }: Specified): Promise<Outc
   return text;
 };
 
-const walked = (runs: Runs, { target, mapped }: Specified, walks: number): Outcome => {
+const walked = (runs: Runs, { target, mapped }: Specified, walks: number, takes: readonly string[]): Outcome => {
   let missed = Object.keys(target.spec.actions);
+  let hasObservation = false;
   for (let seed = 0; seed < walks; seed++) {
     const draw = new Tape({ seed });
     const watched = watch(target, mapped, { window: MOST_STEPS });
@@ -120,7 +124,13 @@ const walked = (runs: Runs, { target, mapped }: Specified, walks: number): Outco
     const report = watched.report(0);
     if (verdict === "inconclusive") throw new SpecError(`seed ${seed}: ${runText(target, report)}`);
     if (verdict === "diverges") return `seed ${seed}: ${runText(target, report)}`;
+    hasObservation ||= report.outcome.verdict === "conforms";
     missed = missed.filter((action) => report.neverMatched.includes(action));
   }
+  // A required action that never happened is the more specific complaint.
+  if (!hasObservation && !takes.some((action) => missed.includes(action)))
+    throw new SpecError(
+      `no run named an action of ${target.target} or showed any of its state. Check the mapping and the clients.`,
+    );
   return missed;
 };

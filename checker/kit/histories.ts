@@ -3,6 +3,7 @@
 import type { Cluster } from "../../impl/runtime/cluster.ts";
 import type { Protocol } from "../../impl/runtime/core.ts";
 import { textOf } from "../../impl/runtime/plain-data.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Transition, TransitionSystem } from "../explore/transition-system.ts";
 
 export interface Tagged {
@@ -41,13 +42,13 @@ export interface Model<State, Command extends Tagged = Tagged> {
 export const isLinearizable = <State>(history: readonly Seen[], model: Model<State>): boolean => {
   // An answer that leaves it open says as much as none.
   const known = history
-    .filter(({ call, result }) => result?.type !== "refused" && !model.isBeside?.(call))
+    .filter(({ call, result }) => result?.type !== "refused" && !requireSync(model.isBeside?.(call), "the model's isBeside"))
     .filter(({ result }) => !model.undone?.includes(result?.type ?? ""))
     .map(
       (one): Seen =>
         model.open.includes(one.result?.type ?? "") ? { ...one, result: undefined } : without(one, model.ignored),
     );
-  const parts = new Set(known.map(({ call }) => model.partOf(call)));
+  const parts = new Set(known.map(({ call }) => requireSync(model.partOf(call), "the model's partOf")));
   return [...parts].every((part) =>
     isExplained(
       known.filter(({ call }) => model.partOf(call) === part),
@@ -89,6 +90,7 @@ const MOST_COMPARED = 64;
  * the object stands decide the rest, so that each such situation is tried once (Lowe, "Testing for linearizability", 2017).
  */
 const isExplained = <State>(operations: readonly Seen[], model: Model<State>): boolean => {
+  const apply = (state: State, call: Tagged) => requireSync(model.apply(state, call), "the model's apply");
   const unanswered = operations.filter(({ result }) => result === undefined);
   const calls = unanswered.map(({ call }) => textOf(call));
   const tried = new Map<string, Set<bigint>>();
@@ -115,7 +117,7 @@ const isExplained = <State>(operations: readonly Seen[], model: Model<State>): b
     for (let last = guesses.pop(); last !== undefined; last = guesses.pop()) {
       const { state, used } = last;
       for (const next of ready) {
-        const done = model.apply(state, next.call);
+        const done = apply(state, next.call);
         if (textOf(done.result) !== textOf(next.result)) continue;
         const rest = left.filter((one) => one !== next);
         if (search(rest, { state: done.state, used })) return true;
@@ -127,7 +129,7 @@ const isExplained = <State>(operations: readonly Seen[], model: Model<State>): b
         const bit = 1n << BigInt(i);
         if ((used & bit) !== 0n || made.has(calls[i]) || !isReady(next)) return;
         made.add(calls[i]);
-        const guess = { state: model.apply(state, next.call).state, used: used | bit };
+        const guess = { state: apply(state, next.call).state, used: used | bit };
         if (isNew(ids, guess)) guesses.splice(end, 0, guess);
       });
     }

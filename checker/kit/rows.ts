@@ -1,8 +1,10 @@
 // The rows of a table, all in one form: each takes a protocol, and says what is wrong with it.
+
 import type { Protocol } from "../../impl/kit/protocol.ts";
 import type { Schema } from "../../impl/kit/schema.ts";
 import { type AnySpec, instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { conforms } from "../conform/conforms.ts";
 import { guidedTour } from "../conform/guided-tour.ts";
 import { conformanceText, runText } from "../report/conformance-text.ts";
@@ -57,7 +59,7 @@ const specified = ({ spec, mapping }: AnyTable, scene: Scene<Schema>, constants:
   if (spec === undefined || mapping === undefined)
     throw new SpecError("a row has `constants`, so the table needs `spec` and `mapping`.");
   const target = instance(spec, constants);
-  return { target, mapped: mapping(target, scene) };
+  return { target, mapped: requireSync(mapping(target, scene), "the table's mapping") };
 };
 
 const explored = async (

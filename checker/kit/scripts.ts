@@ -1,4 +1,5 @@
 // Runs in which a test says what happens next: for faults that random runs seldom find.
+
 import { configOf } from "../../impl/kit/config-of.ts";
 import { coreOf, type Words } from "../../impl/kit/core-of.ts";
 import type { Protocol } from "../../impl/kit/protocol.ts";
@@ -7,6 +8,7 @@ import type { Envelope } from "../../impl/runtime/cluster.ts";
 import { type System, system } from "../../impl/runtime/system.ts";
 import type { SystemTransition } from "../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../impl/runtime/system-state.ts";
+import { requireSync, synchronous } from "../../specs/language/synchronous.ts";
 import { continued, type Seen, wrongHistory } from "./histories.ts";
 import { names, type Sized, type Tried } from "./trials.ts";
 
@@ -45,7 +47,7 @@ export class Script<W extends Schema, S> {
 
   /** By now this must hold. */
   require(what: string, holds: boolean): void {
-    if (!holds) this.failure ??= `not so: ${what}`;
+    if (!requireSync(holds, `the condition "${what}"`)) this.failure ??= `not so: ${what}`;
   }
 
   requireAnswer(request: number): void {
@@ -59,12 +61,16 @@ export class Script<W extends Schema, S> {
   /** Delivers one such message. */
   deliver(from: string, to: string, isIt: (message: Said) => boolean = () => true): boolean {
     return this.#take(
-      ({ action, args }) => action === "deliver" && args.from === from && args.to === to && isIt(args.message as Said),
+      ({ action, args }) =>
+        action === "deliver" &&
+        args.from === from &&
+        args.to === to &&
+        requireSync(isIt(args.message as Said), "the predicate of deliver"),
     );
   }
 
   lose(isLost: Wanted = () => true): void {
-    while (this.#take(({ action, args }) => action === "lose" && isLost(args as never)));
+    while (this.#take(({ action, args }) => action === "lose" && requireSync(isLost(args as never), "the predicate of lose")));
   }
 
   /** Writes what is pending, or only the first so many records of it. */
@@ -84,7 +90,7 @@ export class Script<W extends Schema, S> {
 
   /** These nodes talk and write until there is nothing more, or until then. Only some of their disks may do anything. */
   settle(nodes: readonly string[], until: () => boolean = () => false, about = /./, disks = nodes): void {
-    for (let steps = 0; steps < 1_000 && !until(); steps++) {
+    for (let steps = 0; steps < 1_000 && !requireSync(until(), "the predicate of settle"); steps++) {
       const isAmong = ({ from, to, message }: Envelope<Types<W, S>>) =>
         nodes.includes(from) && nodes.includes(to) && about.test(message.type);
       // What is written comes first, or messages that never end would keep it from being on disk.
@@ -124,9 +130,9 @@ export const played = <W extends Schema, S, State>(
     ...{ crashes: 100, losses: 10_000, unchecked: true },
     requests: requests.map(([to, command], i) => ({ session: `client${i}`, seq: 1, command, to })),
   });
-  const run = new Script<W, S>(whole, wrong);
+  const run = new Script<W, S>(whole, synchronous(wrong, "wrong"));
   // Each has started, and written that it has.
   for (const node of names.slice(0, nodes)) run.sync(node);
-  script(run);
+  requireSync(script(run), "the script");
   return run.failure ?? wrongHistory(run.history, model);
 };

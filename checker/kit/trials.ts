@@ -10,6 +10,7 @@ import type { Draw } from "../../impl/runtime/simulator/tape.ts";
 import { system } from "../../impl/runtime/system.ts";
 import type { SystemOptions } from "../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../impl/runtime/system-state.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { explore } from "../explore/explore.ts";
 import type { TransitionSystem } from "../explore/transition-system.ts";
 import { continued, type Model, type Seen, withHistory, wrongHistory } from "./histories.ts";
@@ -87,7 +88,7 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
   };
   const statesOf = (hosts: SystemState<Words<W, S>>["nodes"]) =>
     Object.values(hosts).flatMap(({ core }) => (core === undefined ? [] : [core.state]));
-  const wrongStates = (hosts: SystemState<Words<W, S>>["nodes"]) => wrong(statesOf(hosts));
+  const wrongStates = (hosts: SystemState<Words<W, S>>["nodes"]) => requireSync(wrong(statesOf(hosts)), "wrong");
 
   const systemOf = (protocol: Protocol<W, S>, size: Bounded<W>) => {
     const { crashes, losses, timers = 0, inFlight } = size;
@@ -125,14 +126,14 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
           impatient: "gives up",
           next: (draw) => {
             const drawn = names[draw.choose(nodes)];
-            const command = next(draw, count++, history);
-            return { to: kind.to?.(command) ?? drawn, command };
+            const command = requireSync(next(draw, count++, history), "next");
+            return { to: requireSync(kind.to?.(command), "to") ?? drawn, command };
           },
         },
         faulty: 8_000,
         events: 20_000,
         faults: { ...harsh, ...faults },
-        unsettled: ({ nodes }) => unsettled(statesOf(nodes)),
+        unsettled: ({ nodes }) => requireSync(unsettled(statesOf(nodes)), "unsettled"),
         observe: () => ({
           step: (step) => {
             history = continued(history, step, step.after);

@@ -46,7 +46,7 @@ export const followLog = async (
       ...common,
       verdict: isEmpty ? "inconclusive" : "conforms",
       steps: follower.steps,
-      ...(isEmpty ? { because: "no action of the spec was ever matched, so nothing was checked" } : {}),
+      ...(isEmpty ? { because: "no action of the spec was ever matched to an observation, so nothing was checked" } : {}),
     };
   }
   const { divergence } = outcome;

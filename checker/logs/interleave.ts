@@ -53,7 +53,7 @@ export const interleave = async (instance: Instance<AnySpec>, pool: Pool, option
   };
   if (found.kind === "order") {
     const { empty } = search.tally;
-    const because = "no action of the spec was ever matched, so nothing was checked";
+    const because = "no action of the spec was ever matched to an observation, so nothing was checked";
     return { ...common, verdict: empty ? "inconclusive" : "conforms", ...(empty ? { because } : {}) };
   }
   const { divergence, at, waiting, isCertain } = found;

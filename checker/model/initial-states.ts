@@ -1,6 +1,7 @@
 import type { Instance } from "../../specs/language/instance.ts";
 import { refuseUnknown } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { blamed } from "../reference/blamed.ts";
 import { build } from "../reference/build.ts";
 import { choicesOf } from "./choices.ts";
@@ -27,7 +28,7 @@ const chosen = (place: string, choice: { params: Loose; state: (args: Arguments)
     blamed(
       () => place,
       "function",
-      () => choice.state(row),
+      () => requireSync(choice.state(row), "state"),
     ),
   );
 };

@@ -1,5 +1,6 @@
 import type { Obligation } from "../../specs/language/property.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { blamed } from "../reference/blamed.ts";
 import { domainOf } from "./domain-of.ts";
 import type { Liveness, Loose } from "./model.ts";
@@ -19,7 +20,7 @@ export const livenessOf = (place: string, name: string, property: Loose, choice:
     const one = blamed(
       () => place,
       "function",
-      () => promised(value),
+      () => requireSync(promised(value), "the function given to forEach"),
     );
     if (typeof one !== "function")
       throw new SpecError(

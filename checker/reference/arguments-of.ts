@@ -1,4 +1,5 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Arguments, Loose, Model, ModelAction, Source } from "../model/model.ts";
 import { positionOf } from "../model/positions.ts";
 import { blamed } from "./blamed.ts";
@@ -45,7 +46,7 @@ const offered = (
     "guard",
     () => {
       const found = new Set<number>();
-      for (const value of from(state, row)) {
+      for (const value of requireSync(from(state, row), "from")) {
         const position = positionOf(of, value);
         if (position < 0)
           throw new SpecError(

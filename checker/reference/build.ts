@@ -1,5 +1,6 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
 import { copiesOf } from "../model/copies-of.ts";
 import type { Loose } from "../model/model.ts";
 import { isScalar, type MapSchema, type NetworkSchema, type Schema } from "../model/schema.ts";
@@ -40,6 +41,7 @@ const recordFrom = (fields: Readonly<Record<string, Schema>>, given: Loose, path
     throw new SpecError(
       `${place}: ${path || "the state"}: expected an object with ${names.join(", ")}, got ${showAny(given)}.`,
     );
+  requireSync(given, path ? `${place}: ${path}` : place);
   // A mapping may hand on a record of the state that has more fields, as it may to the compiled engine.
   const isLiteral = Object.getPrototypeOf(given) === Object.prototype;
   const unknown = isLiteral ? Object.keys(given).find((name) => !Object.hasOwn(fields, name)) : undefined;

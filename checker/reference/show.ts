@@ -1,4 +1,5 @@
 // Values and domains as messages show them.
+import { ignorePromise } from "../../specs/language/synchronous.ts";
 import type { Loose } from "../model/model.ts";
 import { positionOf } from "../model/positions.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../model/schema.ts";
@@ -43,7 +44,7 @@ export const nameOf = (schema: ScalarSchema, value: Loose): string => {
 /** A value of no known type; long ones are cut off. */
 export const showAny = (value: unknown): string => {
   if (typeof value === "function") return "a function";
-  if (typeof (value as Loose)?.then === "function") return "a promise";
+  if (ignorePromise(value)) return "a promise";
   if (typeof value === "bigint" || typeof value === "symbol") return String(value);
   if (Number.isNaN(value) || value === Infinity || value === -Infinity) return String(value);
   const text = textOf(value);

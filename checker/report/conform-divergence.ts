@@ -25,6 +25,7 @@ const CLASSES: Readonly<Record<DivergenceClass, string>> = {
   "invariant-violated": "the spec can follow, and does not keep its own promise",
   threw: "the implementation throws when it goes on from here",
   inconclusive: "the spec can be in too many states to follow them all",
+  "nothing-observed": "no step named an action or showed any state, so nothing was checked",
 };
 const MOST_ENABLED = 12;
 
@@ -75,6 +76,7 @@ const unmatchedLines = ({ step }: Divergence, before: Divergence["start"], { spe
 
 const whyLines = (divergence: Divergence, around: ConformSurroundings): string[] => {
   const { candidates, closest, fitting, hidden, broken, cap, threw } = divergence;
+  if (divergence.class === "nothing-observed") return [];
   if (threw) {
     const at = around.place?.(threw.stack);
     return [...threw.message.split("\n"), ...(at === undefined ? [] : [`at ${at}`])];

@@ -12,7 +12,7 @@ const BECAUSE: Readonly<Record<Inconclusive, string>> = {
   time: "the time was up",
   interrupted: "it was interrupted",
   candidates: "the spec could be in too many states",
-  "nothing-matched": "no action of the spec was ever matched, so nothing was checked",
+  "nothing-matched": "no action of the spec was ever matched to an observation, so nothing was checked",
 };
 
 /** The last line greps: `conforms lock/2 states=36 transitions=72 product=36 specStates=8 depth=9 seconds=0.0`. */

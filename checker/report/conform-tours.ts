@@ -18,6 +18,7 @@ export const toursLines = (result: ToursResult, around: ConformSurroundings): st
         ["refused", notOffered > 0 ? `${notOffered} edges; ${unreached} lie behind them alone` : undefined],
         ["", refusals.map(refusalText).join("\n")],
         ["never", neverOffered.join(", ")],
+        ["unknown", result.because === "nothing-observed" ? "the view showed no variable, so nothing was checked" : undefined],
       ],
       around.paint,
     ),

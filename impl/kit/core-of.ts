@@ -1,4 +1,5 @@
 // Makes a protocol declared with the kit run on `impl/runtime`: in the explorer, in the simulator, and as a process.
+
 import { current, isDraft, produce } from "immer";
 import type { z } from "zod";
 import type { Core, Durable, NodeId, Protocol as RuntimeProtocol, Step } from "../runtime/core.ts";
@@ -8,6 +9,7 @@ import { type Memory, noRequests } from "./memory.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
 import { type AnyHandlers, Runner } from "./runner.ts";
 import { compiledUnionOf, faultsIn, type Schema, type Tagged, type Union } from "./schema.ts";
+import { guardHandlers } from "./synchronous.ts";
 
 /** The types of a protocol by role, as the runtime wants them. */
 export interface Words<W extends Schema, S> extends RuntimeProtocol {
@@ -75,7 +77,8 @@ export const liveCoreOf = <W extends Schema, S>(protocol: Protocol<W, S>, option
 };
 
 export const outlineOf = <W extends Schema, S>(protocol: Protocol<W, S>) => {
-  const { name, version, opens, members, isServing, stopping, standing, replacing, missed, isRedundant, ifLost } = protocol;
+  const { name, version, opens, members, isServing, stopping, standing, replacing, missed, isRedundant, ifLost } =
+    guardHandlers(protocol.name, protocol);
   return {
     ...{ name, version, opens },
     ...(replacing && { replacing }),
@@ -97,7 +100,7 @@ export const handlersOf = <W extends Schema, S>(protocol: Protocol<W, S>): AnyHa
     const { data, error } = commands.safeParse(command);
     return error === undefined ? { command: data } : { why: faultsIn(error, command) };
   };
-  return { ...(protocol as unknown as Omit<AnyHandlers<S>, "read">), read };
+  return { ...(guardHandlers(protocol.name, protocol) as unknown as Omit<AnyHandlers<S>, "read">), read };
 };
 
 /** What a node knows once its log has been replayed. */

@@ -1,7 +1,9 @@
 // How a protocol's implementation is declared. `core-of.ts` makes it run on `impl/runtime`.
+
 import type { Member as ClusterMember, Lsn, NodeId } from "../runtime/core.ts";
 import type { Standing } from "../runtime/status.ts";
 import type { Member, Schema, Shape, Union } from "./schema.ts";
+import { rejectAsyncFunctions } from "./synchronous.ts";
 
 /** A client's request. One that is sent again has the same. */
 export interface RequestId {
@@ -184,7 +186,11 @@ export const protocol = <W extends Schema, S>(
     Partial<Pick<Protocol<W, S>, "repeatable" | "opens">> &
     Particulars,
   handlers: Handlers<W, S>,
-): Protocol<W, S> => ({ repeatable: false, opens: [], ...identity, ...handlers, early: [] });
+): Protocol<W, S> => {
+  const declared = { repeatable: false, opens: [], ...identity, ...handlers, early: [] };
+  rejectAsyncFunctions(identity.name, declared);
+  return declared;
+};
 
 /** Replaces handlers by name. Messages in `early` do not wait for the log. */
 export type Mistake<W extends Schema, S> = {
@@ -198,6 +204,7 @@ export const mutate = <W extends Schema, S>(
   base: Protocol<W, S>,
   { early = [], ...handlers }: Mistake<W, S>,
 ): Protocol<W, S> => {
+  rejectAsyncFunctions(base.name, handlers);
   const replaced = Object.entries(handlers).map(([part, some]) => {
     const old = base[part as keyof Handlers<W, S>];
     return [part, typeof some === "function" ? some : { ...old, ...some }];

@@ -1,8 +1,10 @@
 // What a replicated log carries: any deterministic state machine.
+
 import { z } from "zod";
 import { NotPlain, pack } from "../runtime/pack.ts";
 import { type SavedState, type Snapshot, withState } from "./saved-state.ts";
 import { type Member, type Schema, type Tagged, type Union, unionOf, type Variants } from "./schema.ts";
+import { guardHandlers, rejectAsyncFunctions, requireSync } from "./synchronous.ts";
 
 export interface StateMachine<Q extends Variants, A extends Variants, S> {
   readonly name: string;
@@ -36,8 +38,9 @@ export const replicated = <const Q extends Variants, const A extends Variants, S
   A,
   [Saved] extends [never] ? S : SavedState<Saved>
 > => {
+  rejectAsyncFunctions(machine.name, { ...machine, snapshot });
   const whole = { ...machine, reads } as AnyStateMachine;
-  const carried = snapshot === undefined ? whole : saving(whole, snapshot);
+  const carried = snapshot === undefined ? whole : saving(whole, guardHandlers(machine.name, snapshot));
   requirePlain(carried);
   return carried as never;
 };
@@ -47,13 +50,17 @@ const saving = <S, Saved>(machine: AnyStateMachine, snapshot: Snapshot<S, Saved>
     type,
     (holder: SavedState<Saved>, command: never) => withState(snapshot, holder, (state) => apply(state, command)),
   ]);
-  return { ...machine, initial: () => ({ saved: snapshot.save(machine.initial()) }), apply: Object.fromEntries(apply) };
+  return {
+    ...machine,
+    initial: () => ({ saved: snapshot.save(requireSync(machine.initial(), `${machine.name}: initial`)) }),
+    apply: Object.fromEntries(apply),
+  };
 };
 
 /** Else it would show only after the first snapshot, when the state is lost. */
 const requirePlain = ({ name, initial }: AnyStateMachine): void => {
   try {
-    pack(initial(), 64);
+    pack(requireSync(initial(), `${name}: initial`), 64);
   } catch (error) {
     if (!(error instanceof NotPlain)) throw error;
     const allowed = "A state is plain JSON, or snapshot: { save, load } turns it into plain JSON and back.";
@@ -67,7 +74,7 @@ const requirePlain = ({ name, initial }: AnyStateMachine): void => {
  */
 export const resultOf = (machine: AnyStateMachine, state: unknown, command: Tagged): Tagged => {
   try {
-    return machine.apply[command.type](state, command) as Tagged;
+    return requireSync(machine.apply[command.type](state, command), "apply") as Tagged;
   } catch (cause) {
     const why = `${machine.name}: the command ${JSON.stringify(command).slice(0, 200)} threw: ${cause instanceof Error ? cause.message : cause}`;
     if (machine.reads.includes(command.type)) return { type: "refused", why: Buffer.from(why).toString() } as Tagged;

@@ -1,6 +1,7 @@
 import type { AnySpec, Choice, Spec } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
 import type { Step } from "./step.ts";
+import { requireSync } from "./synchronous.ts";
 import type { Initial, Read } from "./type.ts";
 
 /** The part of T that is JSON. An interface has no index signature, so its members are checked one by one. */
@@ -111,7 +112,7 @@ const digestOf = (text: string): string => {
 const withBounds = (given: InstanceOptions<any, any>, constants: unknown): InstanceOptions<any, any> => {
   const { bounds, ...others } = given;
   if (typeof bounds !== "function") return given;
-  const made = bounds(constants);
+  const made = requireSync(bounds(constants), "bounds");
   if (typeof made !== "object" || made === null)
     throw new SpecError(
       `bounds returned ${typeof made === "function" ? "a function" : made}; expected an object: (constants) => ({ within: ... })`,
@@ -137,7 +138,7 @@ type InstanceOf = <C, D extends AnySpec, Q>(
 export const instancesOf =
   (module: string | undefined): InstanceOf =>
   (specOf, constants, given = {}) => {
-    const spec = specOf(constants);
+    const spec = requireSync(specOf(constants), "the spec function");
     const options = withBounds(given, constants);
     const name = options.name ?? nameOf(constants);
     const address = module === undefined ? {} : { address: { module } };

@@ -1,3 +1,5 @@
+import { ignorePromise } from "./synchronous.ts";
+
 /** A mistake inside a predicate. Whoever called the predicate adds its place, and makes a SpecError of it. */
 export class PredicateError extends Error {
   override name = "SpecError";
@@ -17,6 +19,6 @@ const given = (answer: unknown): string => {
   if (typeof answer === "function") return "a function";
   if (typeof answer === "string") return JSON.stringify(answer);
   if (typeof answer !== "object" || answer === null) return String(answer);
-  if (typeof (answer as { then?: unknown }).then === "function") return "a promise";
+  if (ignorePromise(answer)) return "a promise";
   return Array.isArray(answer) ? "an array" : "an object";
 };

@@ -1,5 +1,7 @@
 // Actions taken from what is known of their recipes. A recipe runs when it meets bits that it has not met before, and only then.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { requireSync } from "../../../specs/language/synchronous.ts";
 import type { Arguments, Model, ModelAction } from "../../model/model.ts";
 import { positionOf } from "../../model/positions.ts";
 import { stepText } from "../../reference/step-text.ts";
@@ -266,7 +268,8 @@ export class TracedActions implements Recipes {
     const first = this.#kernel.firstCondition[action.index];
     for (let c = 0; c < action.conditions.length; c++) {
       const holds: unknown = action.conditions[c].holds(face(view), args);
-      if (holds !== true && holds !== false) throw new Refusal(`the guard gave ${String(holds)} instead of true or false`);
+      if (holds !== true && holds !== false)
+        throw new Refusal(`the guard gave ${String(requireSync(holds, "the guard"))} instead of true or false`);
       (holds ? this.#kernel.evaluated : this.#kernel.falsified)[first + c] = 1;
       if (!holds) return false;
     }
@@ -281,7 +284,9 @@ export class TracedActions implements Recipes {
     const earlier: Record<string, unknown> = {};
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
-        const offered = Array.from(source.from(view, Object.freeze({ ...earlier })), (value) => positionOf(source.of, value));
+        const offered = Array.from(requireSync(source.from(view, Object.freeze({ ...earlier })), "from"), (value) =>
+          positionOf(source.of, value),
+        );
         if (offered.includes(-1)) throw new Refusal(`parameter ${name} was offered a value outside its domain`);
         if (!offered.includes(positionOf(source.of, args[name]))) return false;
       }

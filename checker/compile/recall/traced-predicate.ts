@@ -1,5 +1,7 @@
 // Predicates of states and of steps, evaluated once for each of the values that they read.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { requireSync } from "../../../specs/language/synchronous.ts";
 import { WORDS } from "../words/words.ts";
 import type { DecisionTree } from "./decision-tree.ts";
 import { type Asked, type AskedOfStep, anyStep, type Equivariance, type Step } from "./equivariance.ts";
@@ -20,7 +22,7 @@ const MOST_STEPS = 4_096;
 /** What a predicate said; one must mean what it says. */
 export const decided = (answer: unknown): boolean => {
   if (answer === true || answer === false) return answer;
-  throw new TypeError(`the predicate returned ${String(answer)} instead of true or false`);
+  throw new TypeError(`the predicate returned ${String(requireSync(answer, "the predicate"))} instead of true or false`);
 };
 
 const learn = (name: string, tree: DecisionTree, { result, reads }: Asked): boolean => {

@@ -1,4 +1,5 @@
 // A spec that is refined, as the search of the other sees it: what states stand for there, and how that can step.
+import { requireSync } from "../../../specs/language/synchronous.ts";
 import type { Model, Refinement } from "../../model/model.ts";
 import { modelOf } from "../../model/model-of.ts";
 import { DEAF } from "../kernel/deaf.ts";
@@ -84,7 +85,7 @@ export class Abstraction {
 
   /** What a state stands for. */
   imageOf(state: unknown): number {
-    return this.#number(this.refinement.mapping(state));
+    return this.#number(requireSync(this.refinement.mapping(state), "the mapping"));
   }
 
   /** Whether one image is the other, or can step to it. */
