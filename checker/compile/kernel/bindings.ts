@@ -1,4 +1,5 @@
 // What the text of a kernel refers to by name: the author's functions over the words at hand, and what is remembered of them.
+import { requireSync } from "../../../specs/language/synchronous.ts";
 import type { Model, ModelAction, StepProperty } from "../../model/model.ts";
 import { LOADED, writeBack } from "../faces/array-faces.ts";
 import { facesOf } from "../faces/faces.ts";
@@ -109,7 +110,7 @@ export const bindingsOf = (
     questions.allow.push(question);
   });
   model.invariants.forEach(({ premise }, i) => {
-    bindings[`PREMISE${i}`] = premise;
+    bindings[`PREMISE${i}`] = premise && ((seen: unknown) => requireSync(premise(seen), "the premise"));
   });
   bindings.questions = questionsOf(model, questions, isTerminal.question, view);
   return { bindings: { ...bindings, FRAMES: frames, UNSURE: frames.unsure }, framed };
