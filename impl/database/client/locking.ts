@@ -8,6 +8,7 @@ import type { KeyValue } from "../words.ts";
 import { Again } from "./again.ts";
 import { all } from "./all.ts";
 import type { Attempt, Isolated } from "./attempt.ts";
+import { earlierEnd } from "./earlier-end.ts";
 import { standInLine } from "./line.ts";
 import { partsOf } from "./parts-of.ts";
 
@@ -38,12 +39,32 @@ export const locking = (attempt: Attempt): Isolated => {
     }
   };
 
-  const read: Isolated["read"] = async (from, until, most) => {
+  const readRows: Isolated["read"] = async (from, until, most) => {
     if (locked?.from !== from) return lock(from, until, most);
-    const answer = await ask.shard(locked.shard, { type: "read", from, until: locked.until, most, snapshot: null });
+    // The lock may be left from an earlier call that asked for a wider span.
+    const end = earlierEnd(until, locked.until);
+    const answer = await ask.shard(locked.shard, { type: "read", from, until: end, most, snapshot: null });
     // Its lock is gone.
     if (answer.type !== "found") throw new Again("abandoned");
     locked = answer.until === locked.until ? undefined : { ...locked, from: answer.until ?? "" };
+    return answer;
+  };
+
+  /**
+   * Other clients abort a transaction that stalls, and release its locks. New rows may then contradict the rows that it read before.
+   * An abort is recorded at the home shard first and is final, so a transaction that is still open there after a read held all its
+   * locks during that read.
+   */
+  const assertLocksHeld = async (): Promise<void> => {
+    const fate = await ask.shard(attempt.home, { type: "fate", transaction: attempt.name });
+    if (fate.type !== "open") throw new Again("abandoned");
+  };
+
+  const read: Isolated["read"] = async (from, until, most) => {
+    // The first read has no earlier rows to contradict.
+    const isFirst = !attempt.hasBegun;
+    const answer = await readRows(from, until, most);
+    if (!isFirst) await assertLocksHeld();
     return answer;
   };
 

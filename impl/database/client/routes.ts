@@ -4,6 +4,7 @@ import type { Span } from "../../transactions/lock-manager.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
 import type { KeyValue } from "../words.ts";
 import type { Asking } from "./asking.ts";
+import { earlierEnd } from "./earlier-end.ts";
 
 export interface Table {
   readonly isolation: Isolation;
@@ -47,7 +48,7 @@ export class Routes {
     const { ranges } = await this.table();
     const range = rangeTable.rangeOf(ranges, from);
     const end = rangeTable.untilOf(ranges, range);
-    return { shard: range.owner, span: { from, until: end === null || (until !== null && until < end) ? until : end } };
+    return { shard: range.owner, span: { from, until: earlierEnd(until, end) } };
   }
 
   async byShard(writes: readonly KeyValue[]): Promise<Map<number, KeyValue[]>> {

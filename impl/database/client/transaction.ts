@@ -3,8 +3,9 @@ import { onKey, type Span } from "../../transactions/lock-manager.ts";
 import { type KeyValue, row } from "../words.ts";
 import { after } from "./after.ts";
 import type { Isolated } from "./attempt.ts";
+import { earlierEnd } from "./earlier-end.ts";
 
-/** Keys that begin with `prefix`, or from `from` up to `until`, which is not one of them. Without any of them, all keys. */
+/** The keys that begin with `prefix`, are at least `from`, and are less than `until`. Each condition is optional. */
 export interface Wanted {
   readonly prefix?: string;
   readonly from?: string;
@@ -79,7 +80,10 @@ export const begun = (isolated: Isolated): Begun => {
     list: (wanted = {}) =>
       inTurn(async () => {
         const { most = Number.POSITIVE_INFINITY, ...given } = wanted;
+        if (most !== Number.POSITIVE_INFINITY && !(Number.isInteger(most) && most >= 0))
+          throw new RangeError(`most must be a whole number of at least 0, but it is ${most}`);
         const span = spanOf(given);
+        if (span.until !== null && span.until <= span.from) return [];
         const own = [...written].filter(([key]) => span.from <= key && (span.until === null || key < span.until));
         const found = new Map<string, string | null>();
         // Own deletions may take the place of as many rows.
@@ -103,5 +107,7 @@ const check = (given: KeyValue): KeyValue => {
   return data;
 };
 
-const spanOf = ({ prefix, from = "", until }: Wanted): Span =>
-  prefix === undefined ? { from, until: until ?? null } : { from: prefix, until: after(prefix) };
+const spanOf = ({ prefix = "", from = "", until }: Wanted): Span => ({
+  from: from > prefix ? from : prefix,
+  until: earlierEnd(until ?? null, after(prefix)),
+});

@@ -28,12 +28,21 @@ export interface VirtualOptions {
   readonly faults?: Partial<Faults>;
 }
 
+export interface VirtualClient extends Client {
+  /** Sends no heartbeats until `run` is done, like a process that stalls. */
+  withoutHeartbeats(run: () => Promise<unknown>): Promise<void>;
+}
+
+export interface VirtualCluster extends Cluster {
+  client(): VirtualClient;
+}
+
 const NODES = ["a", "b", "c"];
 /** Virtual milliseconds after which a client asks another node, and after which it gives up. */
 const [AGAIN, TIMEOUT] = [2_000, 10_000];
 const LONGEST = 200_000;
 
-export const virtualCluster = ({ seed, isolation, protocol = database, faults }: VirtualOptions): Cluster => {
+export const virtualCluster = ({ seed, isolation, protocol = database, faults }: VirtualOptions): VirtualCluster => {
   const tape = new Tape({ seed });
   const config = configOf(protocol, { nodes: NODES, isolation, keep: 50 });
   const driver = plainDriver<P>(liveCoreOf(protocol, { slack: 300 }) as never, { a: config, b: config, c: config });
@@ -83,9 +92,10 @@ export const virtualCluster = ({ seed, isolation, protocol = database, faults }:
   };
 
   let clients = 0;
-  const client = (): Client => {
+  const client = (): VirtualClient => {
     const session = `client ${clients++}`;
     let isDead = false;
+    let isStalled = false;
     let last = 0;
     let at = tape.choose(NODES.length);
     const request = (command: unknown): Promise<unknown> =>
@@ -113,12 +123,20 @@ export const virtualCluster = ({ seed, isolation, protocol = database, faults }:
           if (waiting.delete(name) && !isDead) reject(new RequestFailed(seq, "unknown", "no answer"));
         });
       });
-    const own: Timing = { ...time, every: (milliseconds, run) => time.every(milliseconds, () => !isDead && run()) };
+    const own: Timing = {
+      ...time,
+      every: (milliseconds, run) => time.every(milliseconds, () => !isDead && !isStalled && run()),
+    };
     const asking: Asking = askingOf(request);
     return {
       ...openDatabase(asking, { close: async () => undefined, time: own }),
       die: () => {
         isDead = true;
+      },
+      withoutHeartbeats: async (run) => {
+        isStalled = true;
+        await run();
+        isStalled = false;
       },
     };
   };
