@@ -1,4 +1,5 @@
 // What the versions of each key say of the order of transactions, as a graph whose size is linear in that of the history.
+import type { Json } from "../../result.ts";
 import { Graph } from "../graph.ts";
 import type { Operation } from "../operation.ts";
 
@@ -8,7 +9,7 @@ import type { Operation } from "../operation.ts";
  */
 export const KIND = { ww: 1, wr: 2, rw: 4, time: 8, overwrote: 16, missed: 32 } as const;
 
-/** From which level on a mistake that is no cycle counts. */
+/** The levels that forbid a mistake: all, read committed and stronger, or parallel snapshot isolation and stronger. */
 export type Severity = "always" | "committed" | "atomic";
 
 /** What is wrong without a cycle. */
@@ -20,6 +21,25 @@ export interface Mistake {
   readonly key: string;
 }
 
+/** The versions of a key whose order the history does not show. Numbers are nodes of the graph. */
+export interface UnorderedVersions {
+  readonly key: string;
+  /** The readers of the version that precedes all of these: the initial value of a register, or the longest list that was read. */
+  readonly baseReaders: readonly number[];
+  /** Each writer, with the readers of its version. */
+  readonly readersByWriter: ReadonlyMap<number, readonly number[]>;
+}
+
+/** How the dependencies of a history are inferred. */
+export interface InferenceOptions {
+  /** Names a line in errors. */
+  readonly place: (line: number) => string;
+  /** The value of a register before the first write. */
+  readonly initial: Json;
+  /** For read uncommitted, where reading a write proves neither that it committed nor that it came first. */
+  readonly allowsDirtyReads: boolean;
+}
+
 /** The transactions that took effect are the nodes, in the order in which they began. */
 export interface Dependencies {
   readonly transactions: readonly Operation[];
@@ -27,6 +47,7 @@ export interface Dependencies {
   /** By the number that an edge is about. */
   readonly keys: readonly string[];
   readonly mistakes: readonly Mistake[];
+  readonly unordered: readonly UnorderedVersions[];
 }
 
 /** Collects dependencies by version. */
@@ -35,6 +56,7 @@ export class Collected implements Dependencies {
   readonly graph: Graph;
   readonly keys: string[] = [];
   readonly mistakes: Mistake[] = [];
+  readonly unordered: UnorderedVersions[] = [];
   private readonly nodes: ReadonlyMap<Operation, number>;
   private readonly numbers = new Map<string, number>();
 
@@ -49,10 +71,29 @@ export class Collected implements Dependencies {
     if (one !== undefined && other !== undefined) this.graph.add(one, other, kind, this.about(key));
   }
 
-  /** Each of the ones comes before each of the others. Where these are very many, some of them must do. */
+  /**
+   * Adds an edge from each of `ones` to each of `others`. If both lists are long, only some of the edges are added. That happens only
+   * between the readers of a base version and unordered writers, which the search for a version order checks in full.
+   */
   addAll(kind: number, ones: readonly Operation[], others: readonly Operation[], key: string): void {
-    const few = ones.length * others.length <= MOST ? others : others.toSorted((a, b) => a.end - b.end).slice(0, FEW);
-    for (const one of ones) for (const other of few) this.add(kind, one, other, key);
+    const isTooMany = ones.length > ABRIDGED_TARGETS && ones.length * others.length > MAX_EDGES_PER_VERSION;
+    const targets = isTooMany ? others.toSorted((a, b) => a.end - b.end).slice(0, ABRIDGED_TARGETS) : others;
+    for (const one of ones) for (const other of targets) this.add(kind, one, other, key);
+  }
+
+  /** Records versions whose order has to be searched for. All the transactions must be nodes. */
+  addUnordered(
+    key: string,
+    baseReaders: readonly Operation[],
+    readersByWriter: ReadonlyMap<Operation, readonly Operation[]>,
+  ): void {
+    if (readersByWriter.size === 0) return;
+    const nodeOf = (transaction: Operation) => this.nodes.get(transaction) as number;
+    this.unordered.push({
+      key,
+      baseReaders: baseReaders.map(nodeOf),
+      readersByWriter: new Map([...readersByWriter].map(([writer, readers]) => [nodeOf(writer), readers.map(nodeOf)])),
+    });
   }
 
   private about(key: string): number {
@@ -63,8 +104,8 @@ export class Collected implements Dependencies {
   }
 }
 
-const MOST = 100_000;
-const FEW = 8;
+const MAX_EDGES_PER_VERSION = 100_000;
+const ABRIDGED_TARGETS = 8;
 
 /**
  * The order in time, with as few edges as say it: from each transaction to those that began after it had ended, unless another lies

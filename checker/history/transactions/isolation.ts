@@ -1,4 +1,5 @@
 // Which isolation levels a history of transactions keeps.
+import type { Json } from "../../result.ts";
 import type { Isolation } from "../consistency.ts";
 import type { Violation } from "../history-result.ts";
 import type { Model } from "../models.ts";
@@ -9,24 +10,58 @@ import { LEVELS } from "./levels.ts";
 import { listAppend } from "./list-append.ts";
 import { rwRegister } from "./rw-register.ts";
 import { stepsOf } from "./transaction.ts";
+import type { Refutation } from "./version-search.ts";
 
-type Judge = (level: Isolation) => Omit<Violation, "consistency"> | undefined;
+/** `undefined` means that the level holds, and "unknown" that the time ran out. */
+type Judge = (level: Isolation) => Omit<Violation, "consistency"> | "unknown" | undefined;
 
-export const isolationOf = (operations: readonly Operation[], model: Model, place: (line: number) => string): Judge => {
-  const found = (model === "list-append" ? listAppend : rwRegister)(operations, place);
-  const { transactions, graph, mistakes } = found;
+export interface IsolationOptions {
+  /** The value of a register before the first write. */
+  readonly initial?: Json;
+  /** Polled during searches, which stop once it returns true. */
+  readonly isTimeUp?: () => boolean;
+}
+
+/** Returns a function that decides whether some outcome of the timed-out transactions and some version order satisfy a level. */
+export const isolationOf = (
+  operations: readonly Operation[],
+  model: Model,
+  place: (line: number) => string,
+  { initial = null, isTimeUp = () => false }: IsolationOptions = {},
+): Judge => {
+  const infer = (allowsDirtyReads: boolean) =>
+    (model === "list-append" ? listAppend : rwRegister)(operations, { place, initial, allowsDirtyReads });
+  const committed = infer(false);
+  addRealTimeEdges(committed);
+  return (level) => {
+    const found = level === "read-uncommitted" ? infer(true) : committed;
+    const rule = LEVELS[level];
+    const mistake = found.mistakes.find(({ severity }) => rule.mistakes.includes(severity));
+    if (mistake) return ofMistake(mistake);
+    const cycle = rule.cycle(found.graph, isTimeUp);
+    const writes = (node: number) => stepsOf(found.transactions[node], model, place).some(({ does }) => does === "write");
+    if (cycle) return ofCycle(found, named(cycle, writes));
+    const result = rule.search?.(found, isTimeUp);
+    return typeof result === "object" ? describeRefutation(found, result) : result;
+  };
+};
+
+const addRealTimeEdges = ({ transactions, graph }: Dependencies): void => {
   const inTime = transactions.map((_, node) => node).sort((one, other) => transactions[one].start - transactions[other].start);
   addTime(
     inTime.map((node) => transactions[node]),
     (from, to) => graph.add(inTime[from], inTime[to], KIND.time, -1),
   );
-  const writes = (node: number) => stepsOf(transactions[node], model, place).some(({ does }) => does === "write");
-  return (level) => {
-    const rule = LEVELS[level];
-    const mistake = mistakes.find(({ severity }) => rule.mistakes.includes(severity));
-    if (mistake) return ofMistake(mistake);
-    const cycle = rule.cycle(graph);
-    return cycle && ofCycle(found, named(cycle, writes));
+};
+
+const describeRefutation = (
+  { transactions, unordered }: Dependencies,
+  refutation: Refutation,
+): Omit<Violation, "consistency"> => {
+  const keys = refutation.keys.map((key) => unordered[key].key).sort();
+  return {
+    why: `every order of the writes${keys.length > 0 ? ` to ${keys.join(", ")}` : ""} leads to a cycle of dependencies`,
+    operations: refutation.transactions.toSorted((one, other) => one - other).map((node) => transactions[node]),
   };
 };
 

@@ -7,11 +7,14 @@
 import type { Isolation } from "../consistency.ts";
 import { anyOf, componentsOf, type Edge, type Graph, shortestCycle, shortestWalk, type Walk } from "../graph.ts";
 import { KIND, type Severity } from "./dependencies.ts";
+import { type Search, searchCausalOrder, searchTimeline, withShortcuts } from "./version-search.ts";
 
 interface Level {
   readonly mistakes: readonly Severity[];
   /** The shortest cycle that it forbids. */
-  readonly cycle: (graph: Graph) => readonly Edge[] | undefined;
+  readonly cycle: (graph: Graph, isTimeUp: () => boolean) => readonly Edge[] | undefined;
+  /** Absent if any topological order of the known dependencies is a valid version order. */
+  readonly search?: Search;
 }
 
 const SEEN = KIND.ww | KIND.wr;
@@ -30,15 +33,18 @@ const NEVER_TWICE: Walk = {
   },
 };
 
-/** One anti-dependency at most: what follows it leads back without another. */
-const withOneMissed = (graph: Graph): readonly Edge[] | undefined => {
+/** One anti-dependency at most: what follows it leads back without another. If time runs out, the search that follows says so. */
+const withOneMissed = (graph: Graph, isTimeUp: () => boolean): readonly Edge[] | undefined => {
   const seen = shortestCycle(graph, anyOf(SEEN));
   if (seen) return seen;
+  // Snapshot isolation forbids these cycles too, and is checked in linear time.
+  if (!shortestCycle(graph, NEVER_TWICE, 1)) return undefined;
   const component = componentsOf(graph, anyOf(ANY));
   let best: readonly Edge[] | undefined;
   for (let at = 0; at < graph.edges && best?.length !== 2; at++) {
     const edge = graph.edge(at);
     if (edge.kind !== KIND.rw || component[edge.from] !== component[edge.to]) continue;
+    if (isTimeUp()) break;
     const back = shortestWalk(
       graph,
       anyOf(SEEN),
@@ -51,15 +57,30 @@ const withOneMissed = (graph: Graph): readonly Edge[] | undefined => {
   return best;
 };
 
-const serial = { mistakes: ["always", "committed", "atomic"], cycle: along(anyOf(ANY)) } as const;
+const ALL_MISTAKES = ["always", "committed", "atomic"] as const;
+
+const searchStrict = searchTimeline({ hasSnapshots: false, isRealTime: true });
+const searchSerial = searchTimeline({ hasSnapshots: false, isRealTime: false });
+const searchStrictSnapshots = searchTimeline({ hasSnapshots: true, isRealTime: true });
+const searchSnapshots = searchTimeline({ hasSnapshots: true, isRealTime: false });
+
+const serial: Level = { mistakes: ALL_MISTAKES, cycle: along(anyOf(ANY)), search: withShortcuts([searchStrict], searchSerial) };
 
 export const LEVELS: Readonly<Record<Isolation, Level>> = {
   "read-uncommitted": { mistakes: ["always"], cycle: along(anyOf(KIND.ww)) },
   "read-committed": { mistakes: ["always", "committed"], cycle: along(anyOf(SEEN)) },
-  "parallel-snapshot-isolation": { mistakes: ["always", "committed", "atomic"], cycle: withOneMissed },
-  "snapshot-isolation": { mistakes: ["always", "committed", "atomic"], cycle: along(NEVER_TWICE) },
+  "parallel-snapshot-isolation": {
+    mistakes: ALL_MISTAKES,
+    cycle: withOneMissed,
+    search: withShortcuts([searchStrict, searchStrictSnapshots, searchSnapshots], searchCausalOrder),
+  },
+  "snapshot-isolation": {
+    mistakes: ALL_MISTAKES,
+    cycle: along(NEVER_TWICE),
+    search: withShortcuts([searchStrict, searchStrictSnapshots], searchSnapshots),
+  },
   // It differs from serializable in scans for rows alone, which these histories do not have.
   "repeatable-read": serial,
   serializable: serial,
-  "strict-serializable": { ...serial, cycle: along(anyOf(IN_TIME)) },
+  "strict-serializable": { mistakes: ALL_MISTAKES, cycle: along(anyOf(IN_TIME)), search: searchStrict },
 };

@@ -1,128 +1,178 @@
 /**
- * Dependencies of transactions that append to lists and read them whole. A list shows all of its versions in their order, so that
- * nothing has to be guessed.
+ * Dependencies of transactions that append to lists and read them whole. A read shows the order of all versions up to its own, so only
+ * the order of appends that nobody read is unknown.
  *
  * Source: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB 14(3), 2020.
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type Operation, textOf } from "../operation.ts";
-import { Collected, type Dependencies, KIND } from "./dependencies.ts";
+import { Collected, type Dependencies, type InferenceOptions, KIND, type Mistake, type Severity } from "./dependencies.ts";
 import { Keys } from "./keys.ts";
 import { stepsOf } from "./transaction.ts";
 
+interface Append {
+  readonly by: Operation;
+  readonly element: Json;
+  /** The index of the step in its transaction. */
+  readonly step: number;
+  /** The transaction's previous append to the same list. */
+  readonly previous: Append | undefined;
+  isLast: boolean;
+  /** The latest read that was found to contain it. */
+  seenIn: Read | undefined;
+}
+
 interface Read {
   readonly by: Operation;
-  readonly whole: readonly Json[];
-  /** The list without what the transaction itself had appended. */
+  readonly step: number;
   readonly list: readonly Json[];
+  /** What the transaction had appended to the list before this read. */
+  readonly own: readonly Append[];
 }
 
-class Key {
+class List {
   readonly reads: Read[] = [];
-  /** Who appended an element, and whether it was the last that the transaction appended. */
-  readonly appends = new Map<string, { readonly by: Operation; isLast: boolean }>();
-  longest: Read | undefined;
+  readonly appends = new Map<number | string, Append>();
+  /** The appends in the order that the reads show. */
+  readonly order: Append[] = [];
+  /** The transactions that read a prefix of `order`, by its length without their own appends. */
+  readonly readers = new Map<number, Set<Operation>>();
 }
 
-export const listAppend = (operations: readonly Operation[], place: (line: number) => string): Dependencies => {
-  const keys = new Keys(() => new Key());
-  const unseen: [Operation, string][] = [];
-  for (const by of operations) {
-    const own = new Map<string, string[]>();
-    for (const { does, key: name, value } of stepsOf(by, "list-append", place)) {
-      const key = keys.of(name);
-      const appended = own.get(name) ?? [];
-      if (does === "write") {
-        const element = textOf(value);
-        const before = key.appends.get(element);
-        if (before)
-          throw new SpecError(
-            `${place(by.lines[0])}: ${element} is appended to ${name} a second time, after line ${before.by.lines[0]}. Elements of a list must differ, so that each can be followed.`,
-          );
-        const last = appended.length > 0 ? key.appends.get(appended[appended.length - 1]) : undefined;
-        if (last) last.isLast = false;
-        key.appends.set(element, { by, isLast: true });
-        own.set(name, [...appended, element]);
-      } else if (by.outcome === "ok") {
-        const list = (value ?? []) as readonly Json[];
-        const shared = list.length - appended.length;
-        if (!appended.every((element, i) => textOf(list[shared + i]) === element)) unseen.push([by, name]);
-        else {
-          const read = { by, whole: list, list: appended.length > 0 ? list.slice(0, shared) : list };
-          key.reads.push(read);
-          if (!key.longest || list.length > key.longest.whole.length) key.longest = read;
-        }
-      }
-    }
+type Report = (anomaly: string, why: string, severity: Severity, operations: readonly Operation[]) => void;
+
+/** Most elements are numbers, which are much faster to look up than their text. */
+const idOf = (element: Json): number | string => (typeof element === "number" ? element : textOf(element));
+
+/** Infers the dependencies of a `list-append` history. */
+export const listAppend = (operations: readonly Operation[], { place, allowsDirtyReads }: InferenceOptions): Dependencies => {
+  const lists = collectLists(operations, place);
+  const mistakes: Mistake[] = [];
+  const reportOn =
+    (key: string): Report =>
+    (anomaly, why, severity, operations) =>
+      mistakes.push({ anomaly, why, severity, operations, key });
+  const observed = new Set<Operation>();
+  for (const [name, list] of lists) {
+    orderAppends(name, list, allowsDirtyReads, reportOn(name));
+    for (const { by } of list.order) observed.add(by);
   }
-  const seen = new Set<Operation>();
-  for (const { longest, appends } of keys.values())
-    for (const element of longest?.whole ?? []) {
-      const by = appends.get(textOf(element))?.by;
-      if (by) seen.add(by);
-    }
-  const found = new Collected(
-    operations.filter((each) => each.outcome === "ok" || (each.outcome === "info" && seen.has(each))),
+  // A transaction that timed out has committed if any of its appends was read. Otherwise it may have aborted, which breaks no level.
+  const committed = new Set(
+    operations.filter((each) => each.outcome === "ok" || (each.outcome === "info" && observed.has(each))),
   );
-  for (const [by, key] of unseen)
-    found.mistakes.push({
-      anomaly: "internal",
-      why: `a transaction does not see what it has itself appended to ${key}`,
-      severity: "atomic",
-      operations: [by],
-      key,
-    });
-  for (const [name, key] of keys) connect(found, name, key);
+  const found = new Collected([...committed]);
+  for (const [name, list] of lists) addEdges(found, name, list, committed, reportOn(name));
+  for (const mistake of mistakes) found.mistakes.push(mistake);
   return found;
 };
 
-const connect = (found: Collected, name: string, { reads, appends, longest }: Key): void => {
-  const versions = (longest?.whole ?? []).map(textOf);
-  const readers = versions.map((): Operation[] => []);
-  const ofNothing: Operation[] = [];
-  const wrong = (anomaly: string, why: string, severity: "always" | "committed", operations: readonly Operation[]) =>
-    found.mistakes.push({ anomaly, why, severity, operations, key: name });
-
-  if (new Set(versions).size < versions.length && longest)
-    wrong("duplicate", `an element that was appended to ${name} once stands there twice`, "always", [longest.by]);
-  const stranger = versions.find((element) => !appends.has(element));
-  if (stranger !== undefined && longest)
-    wrong("unwritten", `${stranger} was read from ${name}, and nobody appended it`, "always", [longest.by]);
-  const failed = versions.find((element) => appends.get(element)?.by.outcome === "fail");
-  const reader = failed === undefined ? undefined : reads.find(({ list }) => list.some((each) => textOf(each) === failed));
-  if (failed !== undefined && reader) {
-    const { by } = appends.get(failed) as { readonly by: Operation };
-    wrong("dirty read", `${failed} was read from ${name}, and its transaction failed`, "committed", [by, reader.by]);
+const collectLists = (operations: readonly Operation[], place: InferenceOptions["place"]): Keys<List> => {
+  const lists = new Keys(() => new List());
+  for (const by of operations) {
+    const ownAppends = new Keys((): Append[] => []);
+    stepsOf(by, "list-append", place).forEach(({ does, key: name, value }, step) => {
+      const { reads, appends } = lists.of(name);
+      const own = ownAppends.of(name);
+      if (does === "read") {
+        if (by.outcome === "ok") reads.push({ by, step, list: (value ?? []) as readonly Json[], own: [...own] });
+        return;
+      }
+      const before = appends.get(idOf(value));
+      if (before)
+        throw new SpecError(
+          `${place(by.lines[0])}: ${textOf(value)} is appended to ${name} a second time, after line ${before.by.lines[0]}. Elements of a list must differ, so that each can be followed.`,
+        );
+      const previous = own.at(-1);
+      if (previous) previous.isLast = false;
+      const append = { by, element: value, step, previous, isLast: true, seenIn: undefined };
+      appends.set(idOf(value), append);
+      own.push(append);
+    });
   }
-  for (const { by, list, whole } of reads) {
-    const at = whole.findIndex((element, i) => element !== longest?.whole[i] && textOf(element) !== versions[i]);
-    if (at >= 0 && longest) {
-      wrong("incompatible order", `two reads of ${name} differ in element ${at + 1}: the list did not only grow`, "always", [
-        longest.by,
-        by,
-      ]);
+  return lists;
+};
+
+/** Fills in the order and the readers of a list, and reports the reads that do not fit. */
+const orderAppends = (name: string, list: List, allowsDirtyReads: boolean, report: Report): void => {
+  const { order, readers } = list;
+  let longestReader: Operation | undefined;
+  for (const read of list.reads) {
+    const all = resolveRead(name, list, read, report);
+    if (!all) continue;
+    // An uncommitted element may be rolled back later, so it has no place in the order.
+    const appends = allowsDirtyReads ? all.filter(({ by }) => by.outcome === "ok") : all;
+    const failed = appends.find(({ by }) => by.outcome === "fail");
+    if (failed) {
+      const why = `${textOf(failed.element)} was read from ${name}, and its transaction failed`;
+      report("dirty read", why, "committed", [failed.by, read.by]);
       continue;
     }
-    (list.length === 0 ? ofNothing : readers[list.length - 1]).push(by);
-    const last = list.length > 0 ? appends.get(versions[list.length - 1]) : undefined;
-    if (last && !last.isLast && last.by !== by)
-      wrong("intermediate read", `${name} was read in the middle of a transaction`, "committed", [last.by, by]);
-  }
+    const differing = appends.find((append, i) => i < order.length && order[i] !== append);
+    if (differing && longestReader) {
+      const why = `two reads of ${name} differ in element ${all.indexOf(differing) + 1}: the list did not only grow`;
+      report("incompatible order", why, "always", [longestReader, read.by]);
+      continue;
+    }
+    if (appends.length > order.length) longestReader = read.by;
+    while (order.length < appends.length) order.push(appends[order.length]);
 
-  const writers = versions.map((element) => appends.get(element)?.by);
-  // What was appended and never read came after all that was.
-  const shown = new Set(versions);
-  const later = [...appends].filter(([element, { by }]) => !shown.has(element) && by.outcome === "ok").map(([, { by }]) => by);
-  const last = [...new Set(later)];
-  const follow = (i: number): readonly Operation[] => {
-    const writer = writers[i];
-    return i >= writers.length ? last : writer ? [writer] : [];
+    const length = appends.length - read.own.length;
+    readers.set(length, (readers.get(length) ?? new Set<Operation>()).add(read.by));
+    const last = appends[length - 1];
+    if (last && !last.isLast && last.by !== read.by)
+      report("intermediate read", `${name} was read in the middle of a transaction`, "committed", [last.by, read.by]);
+  }
+};
+
+/** Returns the appends that a read shows, or reports why no isolation level allows the read. */
+const resolveRead = (name: string, list: List, read: Read, report: Report): Append[] | undefined => {
+  const reject = (anomaly: string, why: string, writer = read.by): undefined => {
+    report(anomaly, why, "always", [writer, read.by]);
+    return undefined;
   };
-  found.addAll(KIND.rw, ofNothing, follow(0), name);
-  writers.forEach((writer, i) => {
-    if (writer) found.addAll(KIND.ww, [writer], follow(i + 1), name);
-    if (writer) found.addAll(KIND.wr, [writer], readers[i], name);
-    found.addAll(KIND.rw, readers[i], follow(i + 1), name);
+  const appends: Append[] = [];
+  for (const element of read.list) {
+    const append = list.appends.get(idOf(element));
+    if (!append) return reject("unwritten", `${textOf(element)} was read from ${name}, and nobody appended it`);
+    if (append.seenIn === read) return reject("duplicate", `an element that was appended to ${name} once stands there twice`);
+    if (append.by === read.by && append.step > read.step)
+      return reject("future read", `a transaction read ${textOf(element)} from ${name} before it appended it`);
+    if (append.previous && append.previous.seenIn !== read) {
+      const [first, second] = [textOf(append.previous.element), textOf(element)];
+      const why = `a transaction appended ${first} and then ${second} to ${name}, but a read shows ${second} without ${first} before it`;
+      return reject("reordered appends", why, append.by);
+    }
+    append.seenIn = read;
+    appends.push(append);
+  }
+  const start = appends.length - read.own.length;
+  if (read.own.some((append, i) => appends[start + i] !== append))
+    return reject("internal", `a transaction does not see its own appends at the end of ${name}`);
+  return appends;
+};
+
+const addEdges = (found: Collected, name: string, list: List, committed: ReadonlySet<Operation>, report: Report): void => {
+  const { order, appends } = list;
+  const readersOf = (length: number) => [...(list.readers.get(length) ?? [])];
+  // Committed appends that nobody read came after all that were read.
+  const ordered = new Set(order);
+  const unread = [...appends.values()].filter((append) => !ordered.has(append) && committed.has(append.by));
+  const lastWriters = new Set(unread.map(({ by }) => by));
+  const writersAfter = (length: number) => (length < order.length ? [order[length].by] : [...lastWriters]);
+
+  found.addAll(KIND.rw, readersOf(0), writersAfter(0), name);
+  order.forEach(({ by }, i) => {
+    const [readers, next] = [readersOf(i + 1), writersAfter(i + 1)];
+    found.addAll(KIND.ww, [by], next, name);
+    found.addAll(KIND.wr, [by], readers, name);
+    found.addAll(KIND.rw, readers, next, name);
   });
+
+  const lastReaders = readersOf(order.length);
+  found.addUnordered(name, lastReaders, new Map([...lastWriters].map((writer) => [writer, []])));
+  const [one, other] = lastReaders.filter((reader) => lastWriters.has(reader));
+  if (other)
+    report("lost update", `two transactions read the same list from ${name}, and each appended to it`, "atomic", [one, other]);
 };

@@ -6,7 +6,7 @@
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type Operation, textOf } from "../operation.ts";
-import { addTime, Collected, type Dependencies, KIND } from "./dependencies.ts";
+import { addTime, Collected, type Dependencies, type InferenceOptions, KIND, type Mistake } from "./dependencies.ts";
 import { Keys } from "./keys.ts";
 import { stepsOf } from "./transaction.ts";
 
@@ -24,52 +24,70 @@ class Key {
   readonly versions = new Map<Operation, Write>();
 }
 
-/** The value of a register that nobody wrote. */
-const NOTHING = "null";
-
-export const rwRegister = (operations: readonly Operation[], place: (line: number) => string): Dependencies => {
+/** Infers the dependencies of an `rw-register` history. */
+export const rwRegister = (operations: readonly Operation[], options: InferenceOptions): Dependencies => {
+  const initial = textOf(options.initial);
   const keys = new Keys(() => new Key());
-  const unseen: [Operation, string][] = [];
-  for (const by of operations) {
-    const found = new Map<string, string>();
-    for (const { does, key: name, value } of stepsOf(by, "rw-register", place)) {
-      const key = keys.of(name);
-      const text = textOf(value);
-      const own = key.versions.get(by);
-      if (does === "write") {
-        const before = key.writes.get(text);
-        if (before)
-          throw new SpecError(
-            `${place(by.lines[0])}: ${text} is written to ${name} a second time, after line ${before.by.lines[0]}. The values of a key must differ, so that each can be followed.`,
-          );
-        const write = { by, value: text, after: found.get(name) };
-        key.writes.set(text, write);
-        key.versions.set(by, write);
-      } else if (by.outcome === "ok") {
-        if (own && own.value !== text) unseen.push([by, name]);
-        if (own) continue;
-        found.set(name, text);
-        const readers = key.readers.get(text) ?? [];
-        if (readers.at(-1) !== by) readers.push(by);
-        key.readers.set(text, readers);
-      }
-    }
-  }
+  const mistakes: Mistake[] = [];
+  for (const by of operations) collectSteps(by, keys, options, mistakes);
   const seen = new Set(
     [...keys.values()].flatMap(({ readers, writes }) => [...readers.keys()].map((value) => writes.get(value)?.by)),
   );
+  // A transaction that timed out has committed if any of its writes was read. Otherwise it may have aborted, which breaks no level.
   const took = new Collected(operations.filter((each) => each.outcome === "ok" || (each.outcome === "info" && seen.has(each))));
-  for (const [by, key] of unseen)
-    took.mistakes.push({
-      anomaly: "internal",
-      why: `a transaction does not see what it has itself written to ${key}`,
-      severity: "atomic",
-      operations: [by],
-      key,
-    });
   const effective = new Set(took.transactions);
-  for (const [name, key] of keys) connect(took, name, key, effective);
+  for (const [name, key] of keys) {
+    for (const [value, [reader]] of key.readers) {
+      if (value === initial || key.writes.has(value)) continue;
+      const why = `${value} was read from ${name}, and nobody wrote it`;
+      mistakes.push({ anomaly: "unwritten", why, severity: "always", operations: [reader], key: name });
+    }
+  }
+  for (const mistake of mistakes) took.mistakes.push(mistake);
+  // If reads may be dirty, they say nothing about the order of versions.
+  if (!options.allowsDirtyReads) for (const [name, key] of keys) connect(took, name, key, effective, initial);
   return took;
+};
+
+/** Records the reads and writes of one transaction, and the mistakes that it shows on its own. */
+const collectSteps = (by: Operation, keys: Keys<Key>, { place, initial }: InferenceOptions, mistakes: Mistake[]): void => {
+  const lastRead = new Map<string, string>();
+  for (const { does, key: name, value } of stepsOf(by, "rw-register", place)) {
+    const key = keys.of(name);
+    const text = textOf(value);
+    const report = (anomaly: string, why: string, severity: Mistake["severity"]) =>
+      mistakes.push({ anomaly, why, severity, operations: [by], key: name });
+    if (does === "write") {
+      if (text === textOf(initial))
+        throw new SpecError(
+          `${place(by.lines[0])}: ${text} is written to ${name}, but it is also the initial value, so a read of it could come from either. Write another value.`,
+        );
+      const before = key.writes.get(text);
+      if (before)
+        throw new SpecError(
+          `${place(by.lines[0])}: ${text} is written to ${name} a second time, after line ${before.by.lines[0]}. The values of a key must differ, so that each can be followed.`,
+        );
+      if (key.readers.get(text)?.at(-1) === by)
+        report("future read", `a transaction read ${text} from ${name} before it wrote it`, "always");
+      const write = { by, value: text, after: lastRead.get(name) };
+      key.writes.set(text, write);
+      key.versions.set(by, write);
+      continue;
+    }
+    if (by.outcome !== "ok") continue;
+    const own = key.versions.get(by);
+    if (own) {
+      if (own.value !== text) report("internal", `a transaction does not see what it has itself written to ${name}`, "always");
+      continue;
+    }
+    const earlier = lastRead.get(name) ?? text;
+    if (earlier !== text)
+      report("non-repeatable read", `a transaction read ${earlier} and then ${text} from ${name}`, "atomic");
+    lastRead.set(name, text);
+    const readers = key.readers.get(text) ?? [];
+    if (readers.at(-1) !== by) readers.push(by);
+    key.readers.set(text, readers);
+  }
 };
 
 const connect = (
@@ -77,6 +95,7 @@ const connect = (
   name: string,
   { readers, writes, versions }: Key,
   effective: ReadonlySet<Operation>,
+  initial: string,
 ): void => {
   const followers = new Map<string, Write[]>();
   const follow = (version: string, write: Write) => {
@@ -86,19 +105,12 @@ const connect = (
   };
   const visible = [...versions.values()].filter(({ by }) => effective.has(by));
   // Whatever follows another version comes after the initial one by way of it.
-  for (const write of visible) follow(write.after ?? NOTHING, write);
+  for (const write of visible) follow(write.after ?? initial, write);
+  took.addUnordered(name, readers.get(initial) ?? [], new Map(visible.map(({ by, value }) => [by, readers.get(value) ?? []])));
 
   for (const [value, by] of readers) {
     const write = writes.get(value);
     if (write) mistakesOf(took, name, write, versions, by);
-    else if (value !== NOTHING)
-      took.mistakes.push({
-        anomaly: "unwritten",
-        why: `${value} was read from ${name}, and nobody wrote it`,
-        severity: "always",
-        operations: by.slice(0, 1),
-        key: name,
-      });
     if (write) took.addAll(KIND.wr, [write.by], by, name);
     const next = (followers.get(value) ?? []).map((each) => each.by);
     took.addAll(KIND.rw, by, next, name);

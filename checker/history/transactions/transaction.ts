@@ -17,7 +17,12 @@ const NAMES: Readonly<Record<string, { readonly does: Step["does"]; readonly onl
   append: { does: "write", only: "list-append" },
 };
 
-export const stepsOf = ({ value, lines, outcome }: Operation, model: string, place: (line: number) => string): Step[] => {
+/** A transaction with a `key` of its own runs on a separate store, so that key becomes part of the keys of its steps. */
+export const stepsOf = (
+  { key: store, value, lines, outcome }: Operation,
+  model: string,
+  place: (line: number) => string,
+): Step[] => {
   const at = place(lines.at(-1) ?? 0);
   if (!Array.isArray(value)) throw new SpecError(`${at}: the value of a txn is ${textOf(value)}. Give a list of its steps.`);
   return value.map((step: Json): Step => {
@@ -29,6 +34,6 @@ export const stepsOf = ({ value, lines, outcome }: Operation, model: string, pla
     const [, key, given = null] = step as readonly Json[];
     if (model === "list-append" && known.does === "read" && outcome === "ok" && given !== null && !Array.isArray(given))
       throw new SpecError(`${at}: ${textOf(step)} reads no list. Give the whole list, or null where there is none.`);
-    return { does: known.does, key: textOf(key), value: given };
+    return { does: known.does, key: textOf(store === undefined ? key : [store, key]), value: given };
   });
 };

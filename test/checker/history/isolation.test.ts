@@ -104,7 +104,7 @@ test("what is found in random histories of registers is really there", () => {
       const violation = decide(level);
       if (violation === undefined) continue;
       found++;
-      expect(LEVELS[inSpecs(level)](history), `seed ${seed}, ${level}: ${violation.anomaly}`).toBe(false);
+      expect(LEVELS[inSpecs(level)](history), `seed ${seed}, ${level}`).toBe(false);
     }
   }
   expect(found).toBeGreaterThan(100);
