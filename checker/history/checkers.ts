@@ -93,8 +93,8 @@ const createCheck = (operations: readonly Operation[], model: Model, initial: Js
       return (level, budget) => checkMultiRegister(operations, initial, level === "strict-serializable", locate, budget);
     case "list-append":
     case "rw-register": {
-      const decide = isolationOf(operations, model, locate);
-      return (level) => decide(level as Isolation);
+      const decide = isolationOf(operations, model, locate, initial);
+      return (level, budget) => decide(level as Isolation, budget);
     }
   }
 };

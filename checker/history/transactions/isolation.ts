@@ -1,5 +1,6 @@
 // Which isolation levels a history of transactions keeps.
 import type { Json } from "../../result.ts";
+import { Budget } from "../budget.ts";
 import type { Isolation } from "../consistency.ts";
 import type { Violation } from "../history-result.ts";
 import type { Model } from "../models.ts";
@@ -13,35 +14,28 @@ import { stepsOf } from "./transaction.ts";
 import type { Refutation } from "./version-search.ts";
 
 /** `undefined` means that the level holds, and "unknown" that the time ran out. */
-type Judge = (level: Isolation) => Omit<Violation, "consistency"> | "unknown" | undefined;
-
-export interface IsolationOptions {
-  /** The value of a register before the first write. */
-  readonly initial?: Json;
-  /** Polled during searches, which stop once it returns true. */
-  readonly isTimeUp?: () => boolean;
-}
+type Judge = (level: Isolation, budget?: Budget) => Omit<Violation, "consistency"> | "unknown" | undefined;
 
 /** Returns a function that decides whether some outcome of the timed-out transactions and some version order satisfy a level. */
 export const isolationOf = (
   operations: readonly Operation[],
   model: Model,
   place: (line: number) => string,
-  { initial = null, isTimeUp = () => false }: IsolationOptions = {},
+  initial: Json = null,
 ): Judge => {
   const infer = (allowsDirtyReads: boolean) =>
     (model === "list-append" ? listAppend : rwRegister)(operations, { place, initial, allowsDirtyReads });
   const committed = infer(false);
   addRealTimeEdges(committed);
-  return (level) => {
+  return (level, budget = Budget.unlimited()) => {
     const found = level === "read-uncommitted" ? infer(true) : committed;
     const rule = LEVELS[level];
     const mistake = found.mistakes.find(({ severity }) => rule.mistakes.includes(severity));
     if (mistake) return ofMistake(mistake);
-    const cycle = rule.cycle(found.graph, isTimeUp);
+    const cycle = rule.cycle(found.graph, budget);
     const writes = (node: number) => stepsOf(found.transactions[node], model, place).some(({ does }) => does === "write");
     if (cycle) return ofCycle(found, named(cycle, writes));
-    const result = rule.search?.(found, isTimeUp);
+    const result = rule.search?.(found, budget);
     return typeof result === "object" ? describeRefutation(found, result) : result;
   };
 };

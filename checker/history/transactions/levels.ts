@@ -4,6 +4,7 @@
  * Source: Adya, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions", MIT, 1999;
  *         Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016, for the two snapshot levels.
  */
+import type { Budget } from "../budget.ts";
 import type { Isolation } from "../consistency.ts";
 import { anyOf, componentsOf, type Edge, type Graph, shortestCycle, shortestWalk, type Walk } from "../graph.ts";
 import { KIND, type Severity } from "./dependencies.ts";
@@ -12,7 +13,7 @@ import { type Search, searchCausalOrder, searchTimeline, withShortcuts } from ".
 interface Level {
   readonly mistakes: readonly Severity[];
   /** The shortest cycle that it forbids. */
-  readonly cycle: (graph: Graph, isTimeUp: () => boolean) => readonly Edge[] | undefined;
+  readonly cycle: (graph: Graph, budget: Budget) => readonly Edge[] | undefined;
   /** Absent if any topological order of the known dependencies is a valid version order. */
   readonly search?: Search;
 }
@@ -33,8 +34,8 @@ const NEVER_TWICE: Walk = {
   },
 };
 
-/** One anti-dependency at most: what follows it leads back without another. If time runs out, the search that follows says so. */
-const withOneMissed = (graph: Graph, isTimeUp: () => boolean): readonly Edge[] | undefined => {
+/** One anti-dependency at most: what follows it leads back without another. A cycle that it has no time for is left to the search. */
+const withOneMissed = (graph: Graph, budget: Budget): readonly Edge[] | undefined => {
   const seen = shortestCycle(graph, anyOf(SEEN));
   if (seen) return seen;
   // Snapshot isolation forbids these cycles too, and is checked in linear time.
@@ -44,7 +45,7 @@ const withOneMissed = (graph: Graph, isTimeUp: () => boolean): readonly Edge[] |
   for (let at = 0; at < graph.edges && best?.length !== 2; at++) {
     const edge = graph.edge(at);
     if (edge.kind !== KIND.rw || component[edge.from] !== component[edge.to]) continue;
-    if (isTimeUp()) break;
+    if (!budget.spend()) break;
     const back = shortestWalk(
       graph,
       anyOf(SEEN),

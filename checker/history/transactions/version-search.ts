@@ -6,6 +6,7 @@
  * Source: Papadimitriou, "The Serializability of Concurrent Database Updates", JACM 26(4), 1979, for the choices;
  *         Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016, for the cycles that the snapshot levels forbid.
  */
+import type { Budget } from "../budget.ts";
 import { type Dependencies, KIND, type UnorderedVersions } from "./dependencies.ts";
 import { type Arc, TopologicalOrder } from "./topological-order.ts";
 import { type Assignment, type Choice, reverse, VersionSolver } from "./version-solver.ts";
@@ -20,8 +21,10 @@ export interface Refutation {
 export type SearchResult = Refutation | "unknown" | undefined;
 
 /** The dependencies must have no mistakes, and no cycle of ww and wr edges. */
-export type Search = (dependencies: Dependencies, isTimeUp: () => boolean) => SearchResult;
+export type Search = (dependencies: Dependencies, budget: Budget) => SearchResult;
 
+/** A step of the budget is one decision, or a scan of this many pairs of transactions. */
+const PAIRS_PER_STEP = 64;
 const MAX_SHORTCUT_STEPS_PER_TRANSACTION = 20;
 
 /**
@@ -30,12 +33,10 @@ const MAX_SHORTCUT_STEPS_PER_TRANSACTION = 20;
  */
 export const withShortcuts =
   (shortcuts: readonly Search[], search: Search): Search =>
-  (dependencies, isTimeUp) => {
-    for (const shortcut of shortcuts) {
-      let steps = MAX_SHORTCUT_STEPS_PER_TRANSACTION * dependencies.transactions.length;
-      if (shortcut(dependencies, () => steps-- <= 0 || isTimeUp()) === undefined) return undefined;
-    }
-    return search(dependencies, isTimeUp);
+  (dependencies, budget) => {
+    const maxSteps = MAX_SHORTCUT_STEPS_PER_TRANSACTION * dependencies.transactions.length;
+    if (shortcuts.some((shortcut) => shortcut(dependencies, budget.limitSteps(maxSteps)) === undefined)) return undefined;
+    return search(dependencies, budget);
   };
 
 interface Timeline {
@@ -51,7 +52,7 @@ interface Timeline {
  */
 export const searchTimeline =
   ({ hasSnapshots, isRealTime }: Timeline): Search =>
-  ({ transactions, graph, unordered }, isTimeUp) => {
+  ({ transactions, graph, unordered }, budget) => {
     const count = transactions.length;
     const snapshot = (transaction: number) => (hasSnapshots ? count + transaction : transaction);
     const nodes = sortByEnd(transactions).flatMap((each) => (hasSnapshots ? [snapshot(each), each] : [each]));
@@ -96,14 +97,15 @@ export const searchTimeline =
       if (node < firstHelper) for (const key of keysOf[node % count]) changedKeys.add(key);
     };
     while (changedKeys.size > 0) {
-      const broken = [...changedKeys]
-        .flatMap((key) => listNeighbors(unordered, key, position))
+      const neighbors = [...changedKeys].flatMap((key) => listNeighbors(unordered, key, position));
+      budget.spend(Math.ceil(neighbors.length / PAIRS_PER_STEP));
+      const broken = neighbors
         .filter((choice) => !isSatisfied(choice))
         .sort((one, other) => position[one.second] - position[other.second]);
       changedKeys.clear();
       for (const choice of broken) {
         if (isSatisfied(choice) || isSatisfied(reverse(choice))) continue;
-        if (isTimeUp()) return "unknown";
+        if (!budget.spend()) return "unknown";
         changedKeys.add(choice.key);
         solver.decide(transactions[choice.first].end <= transactions[choice.second].end ? choice : reverse(choice));
         const { refutation } = solver;
@@ -127,7 +129,7 @@ interface Link {
 }
 
 /** Searches for version orders under which no transaction depends, even indirectly, on a write that it missed. */
-export const searchCausalOrder: Search = ({ transactions, graph, unordered }, isTimeUp) => {
+export const searchCausalOrder: Search = ({ transactions, graph, unordered }, budget) => {
   const known: Link[] = [];
   const knownMisses: Link[] = [];
   for (let at = 0; at < graph.edges; at++) {
@@ -159,7 +161,6 @@ export const searchCausalOrder: Search = ({ transactions, graph, unordered }, is
   };
 
   const findPath = ({ from: reader, to: writer, choice }: Link, assumed: readonly Link[][]): MissedWrite | undefined => {
-    if (position[writer] >= position[reader]) return undefined;
     const reachedBy = new Map<number, Link | undefined>([[writer, undefined]]);
     for (const node of reachedBy.keys()) {
       for (const links of [successors[node], assumed[node]])
@@ -179,11 +180,14 @@ export const searchCausalOrder: Search = ({ transactions, graph, unordered }, is
   for (let isChanged = true; isChanged; ) {
     isChanged = false;
     const { assumed, misses } = assumeCurrentOrder();
+    budget.spend(Math.ceil(misses.length / PAIRS_PER_STEP));
     for (const miss of misses) {
-      if (isTimeUp()) return "unknown";
+      // Paths only lead forward in the order.
+      if (position[miss.to] >= position[miss.from]) continue;
+      if (!budget.spend()) return "unknown";
       const found = findPath(miss, assumed);
       while (found?.choices.every(isCurrent)) {
-        if (isTimeUp()) return "unknown";
+        if (!budget.spend()) return "unknown";
         isChanged = true;
         const open = found.choices.find((choice) => !solver.isAssigned(choice));
         if (open) solver.decide(reverse(open));

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { Budget } from "../../../checker/history/budget.ts";
 import { checkHistory } from "../../../checker/history/check-history.ts";
 import { ISOLATION_LEVELS, type Isolation } from "../../../checker/history/consistency.ts";
 import { isolationOf } from "../../../checker/history/transactions/isolation.ts";
@@ -147,4 +148,41 @@ test("transactions with different keys run on different stores", () => {
     { process: 0, f: "txn", key: "b", value: [["r", "x", [1]]], start: 2, end: 3 },
   ];
   expect(checkHistory(events).violations).toMatchObject([{ anomaly: "unwritten", key: ["b", "x"] }]);
+});
+
+test("a search that runs out of steps is unknown at every level that needs one", () => {
+  const decide = checkerOf(parse("w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2"), "rw-register");
+  for (const level of ISOLATION_LEVELS.slice(0, 5))
+    expect(decide(level, Budget.unlimited().limitSteps(0)), level).toBe("unknown");
+});
+
+test("checkHistory gives incomplete when the search reaches the time limit", () => {
+  const txns = simulateDatabase(1, { model: "rw-register", hasSnapshots: false, transactions: 1_000, clients: 50, keys: 3 });
+  const events = toOperations(txns).map(({ process, f, value, outcome, start, end }) => ({
+    process,
+    f,
+    value,
+    type: outcome,
+    start,
+    end: outcome === "info" ? null : end,
+  }));
+  expect(checkHistory(events, { seconds: 1e-9 }).verdict).toBe("incomplete");
+  expect(checkHistory(events).verdict).toBe("holds");
+});
+
+test("registers start as the initial value", () => {
+  const events = [
+    {
+      process: 0,
+      f: "txn",
+      value: [
+        ["r", "x", 0],
+        ["w", "x", 1],
+      ],
+      start: 0,
+      end: 1,
+    },
+  ];
+  expect(checkHistory(events, { consistency: "snapshot-isolation", initial: 0 }).verdict).toBe("holds");
+  expect(checkHistory(events, { consistency: "snapshot-isolation" }).verdict).toBe("violated");
 });
