@@ -18,6 +18,12 @@ export const three = instance(
   { name: "three-replicas", expect: { states: 1_447, generated: 8_902, depth: 7 } },
 );
 
+/** With four edits, a deletion or an insertion has to skip a tombstone to find its position. */
+export const oneReplica = instance(
+  crdtSequence,
+  { replicas: 1, updates: 4, middle: true },
+  { name: "one-replica", outOfReach: ["concurrent"], expect: { states: 341, generated: 1_593, depth: 5 } },
+);
 /** The third edit can insert between two characters. */
 export const middle = instance(
   crdtSequence,
