@@ -5,6 +5,7 @@ import { type Command, CommandReader } from "./command-reader.ts";
 import { dispatch, type Service } from "./dispatch.ts";
 import { NoCommand } from "./no-command.ts";
 import type { Session } from "./session.ts";
+import { rejectCommand } from "./transactions.ts";
 
 /** Commands of one client that are under way together. Their answers wait for each other in memory, so that long ones have to be few. */
 const TOGETHER = { first: 16, most: 128 } as const;
@@ -40,7 +41,7 @@ export const serveConnection = async (socket: Socket, session: Session, service:
       // Nobody waits for the rest.
       if (socket.destroyed) return;
       if ("refused" in command) {
-        answers.push({ error: command.refused });
+        answers.push(rejectCommand(session, command.refused));
         continue;
       }
       const step = dispatch(session, command, service);

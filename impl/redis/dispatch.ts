@@ -8,7 +8,8 @@ import { serverCalls } from "./server-calls.ts";
 import type { ServerFacts } from "./server-facts.ts";
 import type { Session } from "./session.ts";
 import type { RedisStore } from "./store.ts";
-import { queue, transactionCalls } from "./transactions.ts";
+import { checkSubcommand } from "./subcommands.ts";
+import { queue, rejectCommand, rejectExec, transactionCalls } from "./transactions.ts";
 
 export interface Service {
   readonly store: RedisStore;
@@ -35,11 +36,9 @@ export const dispatch = (session: Session, command: Command, { store, server, li
   const stored = transacted === undefined ? callOf(name) : undefined;
   const served = own(serverCalls, name);
   const known = transacted ?? stored ?? served;
-  const fault = known === undefined ? unknown(words) : arityFault(words, known.arity);
-  if (fault !== undefined) {
-    if (session.transaction !== undefined) session.transaction.isBroken = true;
-    return { by: "server", answer: { error: fault } };
-  }
+  const fault = known === undefined ? unknown(words) : (arityFault(words, known.arity) ?? checkSubcommand(name, words));
+  if (fault !== undefined)
+    return { by: "server", answer: name === "EXEC" ? rejectExec(session, fault) : rejectCommand(session, fault) };
   const run = (asked: Words): Answer => caught(() => serverCalls[asked[0].toUpperCase()].run(session, asked.slice(1), server));
   if (transacted !== undefined) return { by: "turn", answer: () => caught(() => transacted.run(session, command, store, run)) };
   const isQueued = session.transaction !== undefined && name !== "RESET" && name !== "QUIT";

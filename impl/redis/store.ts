@@ -1,6 +1,7 @@
 // The replicated store, as the server asks it.
 import type { Calls } from "../kit/calls.ts";
 import type { Schema } from "../kit/schema.ts";
+import { hasWideTime } from "../replication/key-value/expiry-time.ts";
 import type { Reply } from "../replication/key-value/reply.ts";
 import type { keyValue } from "../replication/key-value.ts";
 import type { Command, Words } from "./command-reader.ts";
@@ -35,7 +36,9 @@ const NOTHING: readonly Words[] = [["EXISTS", ""]];
 
 export const redisStore = (node: KeyValueNode): RedisStore => {
   const run = async (commands: readonly Words[], more: Omit<Parameters<KeyValueNode["run"]>[0], "calls"> = {}) => {
-    const answer = await node.run({ calls: given(commands), ...more });
+    // Nodes of earlier releases refuse this field, so it is sent only when it is needed.
+    const times = commands.some(hasWideTime) ? { wideTimes: true as const } : {};
+    const answer = await node.run({ calls: given(commands), ...times, ...more });
     if (answer.type === "replies") return answer.replies;
     if (answer.type === "changed") return undefined;
     throw new Error("why" in answer ? answer.why : `the store answers with ${answer.type}`);

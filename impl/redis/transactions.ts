@@ -1,26 +1,38 @@
 // MULTI, EXEC, DISCARD and WATCH: commands that are done together, or not at all.
-import { callOf } from "../replication/key-value/perform.ts";
+import { callOf, isTooLong } from "../replication/key-value/perform.ts";
 import { CallError, OK } from "../replication/key-value/reply.ts";
+import { tooLong } from "../replication/key-value/values.ts";
 import type { Answer } from "./answer.ts";
 import type { Command } from "./command-reader.ts";
 import type { Session } from "./session.ts";
 import type { RedisStore } from "./store.ts";
 
+/** Answers a command with an error instead of running or queueing it. If a transaction is open, its EXEC will fail. */
+export const rejectCommand = (session: Session, error: string): Answer => {
+  if (session.transaction !== undefined) session.transaction.isBroken = true;
+  return { error };
+};
+
+/** A malformed EXEC ends the transaction without running it. */
+export const rejectExec = (session: Session, error: string): Answer => {
+  Object.assign(session, { transaction: undefined, watched: [] });
+  return { error: `EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, "")}` };
+};
+
 /** Keeps a command for EXEC. */
 export const queue = (session: Session, { words, cost }: Command, most: number): Answer => {
   const { transaction } = session;
   if (transaction === undefined) return OK;
-  if (transaction.cost + cost > most) {
-    transaction.isBroken = true;
-    return { error: `ERR the transaction has more than ${most} bytes` };
-  }
+  if (transaction.cost + cost > most) return rejectCommand(session, `ERR the transaction has more than ${most} bytes`);
+  // The store would reject only this command, and run the others.
+  if (callOf(words[0]) !== undefined && words.some(isTooLong)) return rejectCommand(session, tooLong);
   transaction.commands.push(words);
   transaction.cost += cost;
   return { status: "QUEUED" };
 };
 
 const multi = (session: Session): Answer => {
-  if (session.transaction !== undefined) throw new CallError("ERR MULTI calls can not be nested");
+  if (session.transaction !== undefined) return rejectCommand(session, "ERR MULTI calls can not be nested");
   session.transaction = { commands: [], cost: 0, isBroken: false };
   return OK;
 };
@@ -47,7 +59,7 @@ const exec = async (session: Session, store: RedisStore, own: (words: readonly s
 
 /** The versions that these keys have now. A key that is watched already keeps the one that it had then. */
 const watch = async (session: Session, { words, cost }: Command, store: RedisStore): Promise<Answer> => {
-  if (session.transaction !== undefined) throw new CallError("ERR WATCH inside MULTI is not allowed");
+  if (session.transaction !== undefined) return rejectCommand(session, "ERR WATCH inside MULTI is not allowed");
   const keys = words.slice(1);
   const [found] = await store.read([{ words: ["WATCH", ...keys], cost }]);
   const versions = Array.isArray(found) && found.includes(0) && store.watch ? await store.watch(keys) : found;

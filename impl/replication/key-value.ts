@@ -2,6 +2,7 @@
 import { clock } from "../kit/clock.ts";
 import { name, natural, text, z } from "../kit/fields.ts";
 import { replicated } from "../kit/replicated.ts";
+import { parseNarrowTime, parseWideTime } from "./key-value/expiry-time.ts";
 import { inOrder } from "./key-value/orders.ts";
 import { keysIn, perform } from "./key-value/perform.ts";
 import { reply } from "./key-value/reply.ts";
@@ -34,19 +35,25 @@ const whole = z.boolean().default(false);
 /** Keys that get a version first, even if they do not exist. */
 const watching = z.array(z.string().refine((name) => name === nameOf(name), "this key is reserved")).optional();
 
+/** Allows expiry times beyond 2^53 ms. Without it they are rejected, as they were when earlier releases wrote their logs. */
+const wideTimes = z.literal(true).optional();
+
 type Answer = { type: "value"; value: string | null; version: number; expires?: number };
+
+/** Results hold times as numbers, so a later time is reported as the largest one that a number holds exactly. */
+const capExpiry = (timeMs: number): number => Math.min(timeMs, Number.MAX_SAFE_INTEGER);
 
 const current = (store: Store, key: string, now?: number): Answer => {
   const { value, version, expires } = find(store, nameOf(key)) ?? { value: null, version: 0 };
   if (expires === undefined) return { type: "value", value, version };
-  return expires <= timeOf(store, now)
+  return Number(expires) <= timeOf(store, now)
     ? { type: "value", value: null, version: 0 }
-    : { type: "value", value, version, expires };
+    : { type: "value", value, version, expires: capExpiry(Number(expires)) };
 };
 
 const change = (store: Store, key: string, value: string | null, ttl?: number): Answer => {
   const name = nameOf(key);
-  const expires = ttl === undefined ? undefined : timeOf(store) + ttl;
+  const expires = ttl === undefined ? undefined : capExpiry(timeOf(store) + ttl);
   if (value !== null) write(store, name, value, expires);
   else if (!remove(store, name)) store.version++;
   const { version } = store;
@@ -66,7 +73,7 @@ export const keyValue = replicated({
     /** Keys that begin with `prefix`, in order, after `after`. */
     list: { prefix: z.string().default(""), after: z.string().default(""), most: natural.max(1_000).default(100), now },
     /** What Redis does, with nothing in between. `watched` are keys with the versions that they must still have. */
-    run: { calls, whole, watched: z.array(z.tuple([z.string(), version])).default([]), watching, now },
+    run: { calls, whole, watched: z.array(z.tuple([z.string(), version])).default([]), watching, wideTimes, now },
     /** The same for calls that only read. */
     read: { calls, whole, now },
   },
@@ -107,11 +114,12 @@ export const keyValue = replicated({
       }
       return { type: "keys", keys };
     },
-    run: (store, { calls, whole, watched, watching = [], now }) => {
+    run: (store, { calls, whole, watched, watching = [], wideTimes, now }) => {
       advance(store, now);
       for (const name of watching) watch(store, name);
       if (watched.some(([name, version]) => versionOf(store, name) !== version)) return { type: "changed" };
-      return { type: "replies", replies: perform(store, calls, timeOf(store), { isWhole: whole }) };
+      const parseTime = wideTimes ? parseWideTime : parseNarrowTime;
+      return { type: "replies", replies: perform(store, calls, timeOf(store), { isWhole: whole, parseTime }) };
     },
     read: (store, { calls, whole, now }) => {
       const time = timeOf(store, now);

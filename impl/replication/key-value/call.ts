@@ -1,9 +1,10 @@
 // A call that the store understands: one of the commands of Redis.
+import type { TimeParser } from "./expiry-time.ts";
 import type { Reply } from "./reply.ts";
 import type { Store } from "./store.ts";
 
 /** `args` are those after the name. Throws a `CallError` before it changes anything. */
-export type Run = (store: Store, args: readonly string[], now: number) => Reply;
+export type Run = (store: Store, args: readonly string[], now: number, parseTime?: TimeParser) => Reply;
 
 export interface Call {
   /** How many words it has, its name included; at least so many if negative. */

@@ -1,13 +1,14 @@
 // Calls about the time that keys have left.
 import { type Calls, ONE, type Run } from "./call.ts";
-import { timeFrom } from "./integers.ts";
+import { parseWideTime } from "./expiry-time.ts";
+import { replyOf } from "./integers.ts";
 import { CallError } from "./reply.ts";
 import { find, remove, write } from "./store.ts";
 
 /** A key that stays is as if it expired at the end of time. */
-const NEVER = Number.POSITIVE_INFINITY;
+const NEVER = 2n ** 63n;
 
-const conditions: Readonly<Record<string, (before: number, after: number) => boolean>> = {
+const conditions: Readonly<Record<string, (before: bigint, after: bigint) => boolean>> = {
   NX: (before) => before === NEVER,
   XX: (before) => before !== NEVER,
   GT: (before, after) => after > before,
@@ -25,13 +26,14 @@ const requireSense = (words: readonly string[]): void => {
 
 const expire =
   (command: string, unit: 1 | 1000, since: "now" | "1970"): Run =>
-  (store, [key, time, ...options], now) => {
+  (store, [key, time, ...options], now, parseTime = parseWideTime) => {
     const words = options.map((word) => word.toUpperCase());
     requireSense(words);
-    const expires = timeFrom(time, unit, since === "now" ? now : 0, command);
+    const expires = parseTime(time, unit, since === "now" ? now : 0, command);
     const held = find(store, key);
-    if (held === undefined || !words.every((word) => conditions[word](held.expires ?? NEVER, expires))) return 0;
-    if (expires <= now) remove(store, key);
+    if (held === undefined || !words.every((word) => conditions[word](BigInt(held.expires ?? NEVER), BigInt(expires))))
+      return 0;
+    if (Number(expires) <= now) remove(store, key);
     else write(store, key, held.value, expires);
     return 1;
   };
@@ -43,7 +45,8 @@ const left =
     const held = find(store, key);
     if (held === undefined) return -2;
     if (held.expires === undefined) return -1;
-    return Math.round((held.expires - (since === "now" ? now : 0)) / unit);
+    const timeMs = BigInt(held.expires) - BigInt(since === "now" ? now : 0);
+    return replyOf(unit === 1 ? timeMs : (timeMs + 500n) / 1000n);
   };
 
 export const expiry: Calls = {

@@ -2,6 +2,7 @@
 // part of the state. Each order is made when it is first needed, and then kept up to date.
 import crc32c from "crc-32/crc32c.js";
 import { EmptyBTree } from "sorted-btree";
+import type { ExpiryTime } from "./expiry-time.ts";
 
 interface Sorted {
   readonly size: number;
@@ -11,7 +12,7 @@ interface Sorted {
 }
 
 interface Keyed {
-  readonly expires?: number;
+  readonly expires?: ExpiryTime;
 }
 type Held = Readonly<Record<string, Keyed>>;
 
@@ -26,7 +27,7 @@ export const hashText = (hash: number): string => String(hash).padStart(DIGITS, 
 const sortedBy = {
   name: (name: string): string | undefined => name,
   expires: (name: string, { expires }: Keyed): string | undefined =>
-    expires === undefined ? undefined : timeText(expires) + name,
+    typeof expires === "number" ? timeText(expires) + name : undefined,
   hash: (name: string): string | undefined => hashText(hashOf(name)) + name,
 } as const;
 

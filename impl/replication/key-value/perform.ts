@@ -1,6 +1,7 @@
 // Does calls one after the other, with nothing in between.
 import { type Call, type Calls, keysOf } from "./call.ts";
 import { expiry } from "./expiry.ts";
+import { parseWideTime, type TimeParser } from "./expiry-time.ts";
 import { keys } from "./keys.ts";
 import { CallError, type Reply } from "./reply.ts";
 import type { Store } from "./store.ts";
@@ -31,6 +32,7 @@ interface Manner {
   readonly isWhole: boolean;
   /** Whatever would change the store is refused. */
   readonly isRead?: true;
+  readonly parseTime?: TimeParser;
 }
 
 /** The first replies, as many as there is room for: the calls after these were not done. */
@@ -38,14 +40,14 @@ export const perform = (
   store: Store,
   asked: readonly (readonly string[])[],
   now: number,
-  { isWhole, isRead }: Manner,
+  { isWhole, isRead, parseTime = parseWideTime }: Manner,
 ): Reply[] => {
   const replies: Reply[] = [];
   let room = ROOM;
   for (const words of asked) {
     if (room <= 0 && !isWhole) break;
     const isRefused = isRead && callOf(words[0])?.isRead === undefined;
-    const reply = isRefused ? { error: `ERR '${words[0]}' does not only read` } : replyTo(store, words, now);
+    const reply = isRefused ? { error: `ERR '${words[0]}' does not only read` } : replyTo(store, words, now, parseTime);
     const size = sizeOf(reply);
     const fits = size <= room || (!isWhole && size <= ROOM);
     replies.push(fits ? reply : { error: `ERR the reply is too long: the limit is ${ROOM} characters` });
@@ -54,7 +56,7 @@ export const perform = (
   return replies;
 };
 
-const replyTo = (store: Store, words: readonly string[], now: number): Reply => {
+const replyTo = (store: Store, words: readonly string[], now: number, parseTime: TimeParser): Reply => {
   const [name, ...args] = words;
   const call = callOf(name);
   if (call === undefined) return { error: `ERR unknown command '${name}'` };
@@ -62,15 +64,15 @@ const replyTo = (store: Store, words: readonly string[], now: number): Reply => 
   if (fault !== undefined) return { error: fault };
   if (args.some(isTooLong)) return { error: tooLong };
   try {
-    return call.run(store, args, now);
+    return call.run(store, args, now, parseTime);
   } catch (error) {
     if (error instanceof CallError) return { error: error.message };
     throw error;
   }
 };
 
-/** A character has three bytes at most. */
-const isTooLong = (word: string): boolean => 3 * word.length > LONGEST && lengthOf(word) > LONGEST;
+/** Whether an argument is longer than a value may be. A character has three bytes at most. */
+export const isTooLong = (word: string): boolean => 3 * word.length > LONGEST && lengthOf(word) > LONGEST;
 
 const sizeOf = (reply: Reply): number => {
   if (typeof reply === "string") return reply.length + 8;

@@ -1,5 +1,5 @@
 // What may follow the value of a SET, or the key of a GETEX.
-import { timeFrom } from "./integers.ts";
+import { type ExpiryTime, parseWideTime, type TimeParser } from "./expiry-time.ts";
 import { CallError, syntaxError } from "./reply.ts";
 
 export interface SetOptions {
@@ -9,7 +9,7 @@ export interface SetOptions {
   readonly isGet?: true;
   readonly keepsTime?: true;
   readonly isPersistent?: true;
-  readonly expires?: number;
+  readonly expires?: ExpiryTime;
 }
 
 /** Whether the time is given in seconds, and since when it counts. */
@@ -22,7 +22,12 @@ const times = {
 
 const isTime = (word: string): word is keyof typeof times => Object.hasOwn(times, word);
 
-export const setOptionsOf = (words: readonly string[], now: number, command: string): SetOptions => {
+export const setOptionsOf = (
+  words: readonly string[],
+  now: number,
+  command: string,
+  parseTime: TimeParser = parseWideTime,
+): SetOptions => {
   let options: SetOptions = {};
   /** Only one kind of word may say something about the time. The last one counts. */
   let timing: string | undefined;
@@ -45,7 +50,7 @@ export const setOptionsOf = (words: readonly string[], now: number, command: str
   }
   if (timing === undefined || !isTime(timing)) return options;
   const [unit, since] = times[timing];
-  const expires = timeFrom(given, unit, since === "now" ? now : 0, command);
+  const expires = parseTime(given, unit, since === "now" ? now : 0, command);
   if (Number(given) <= 0) throw new CallError(`ERR invalid expire time in '${command}' command`);
   return { ...options, expires };
 };

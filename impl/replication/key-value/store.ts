@@ -1,6 +1,7 @@
 // What the nodes of a key-value store keep, and how it changes. Time is what the log says: it moves on with each command that brings a
 // later one, and never goes back.
 import { dictionary } from "../../kit/fields.ts";
+import type { ExpiryTime } from "./expiry-time.ts";
 import { countOf, inOrder, reordered, timeText } from "./orders.ts";
 
 export interface Held {
@@ -8,7 +9,7 @@ export interface Held {
   /** Of the last change to this key. */
   readonly version: number;
   /** Milliseconds since 1970. A key without it stays. */
-  readonly expires?: number;
+  readonly expires?: ExpiryTime;
 }
 
 export interface Store {
@@ -47,7 +48,7 @@ export const watch = (store: Store, name: string): void => {
 };
 
 /** Each change has a version of its own. A key that is overwritten keeps its time only if it is given again. */
-export const write = (store: Store, name: string, value: string, expires?: number): void => {
+export const write = (store: Store, name: string, value: string, expires?: ExpiryTime): void => {
   const before = find(store, name);
   const version = ++store.version;
   const held = expires === undefined ? { value, version } : { value, version, expires };
@@ -94,4 +95,4 @@ export const advance = (store: Store, asked: number | undefined): void => {
 export const hasExpired = (store: Store, now: number, names?: readonly string[]): boolean =>
   names === undefined
     ? due(store, now).next().done !== true
-    : names.some((name) => (find(store, name)?.expires ?? Number.POSITIVE_INFINITY) <= now);
+    : names.some((name) => Number(find(store, name)?.expires ?? Number.POSITIVE_INFINITY) <= now);

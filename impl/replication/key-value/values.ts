@@ -1,6 +1,7 @@
 // Calls that read and write values.
-import { ALL, type Calls, ONE, PAIRS } from "./call.ts";
-import { integerOf, LEAST, replyOf, sumOf, timeFrom } from "./integers.ts";
+import { ALL, type Calls, ONE, PAIRS, type Run } from "./call.ts";
+import { parseWideTime } from "./expiry-time.ts";
+import { integerOf, LEAST, replyOf, sumOf } from "./integers.ts";
 import { CallError, OK, type Reply, syntaxError } from "./reply.ts";
 import { type SetOptions, setOptionsOf } from "./set-options.ts";
 import { find, remove, type Store, write } from "./store.ts";
@@ -28,13 +29,15 @@ const requirePairs = (args: readonly string[], command: string): void => {
   if (args.length % 2 !== 0) throw new CallError(`ERR wrong number of arguments for '${command}' command`);
 };
 
-const setFor = (unit: 1 | 1000, command: string) => (store: Store, args: readonly string[], now: number) => {
-  const [key, time, value] = args;
-  const expires = timeFrom(time, unit, now, command);
-  if (expires <= now) throw new CallError(`ERR invalid expire time in '${command}' command`);
-  write(store, key, value, expires);
-  return OK;
-};
+const setFor =
+  (unit: 1 | 1000, command: string): Run =>
+  (store, args, now, parseTime = parseWideTime) => {
+    const [key, time, value] = args;
+    const expires = parseTime(time, unit, now, command);
+    if (Number(expires) <= now) throw new CallError(`ERR invalid expire time in '${command}' command`);
+    write(store, key, value, expires);
+    return OK;
+  };
 
 const holds = ({ only, expected }: SetOptions, old: string | null): boolean => {
   if (only === "IFEQ") return old === expected;
@@ -60,13 +63,13 @@ export const values: Calls = {
 
   SET: {
     ...{ arity: -3, keys: ONE },
-    run: (store, [key, value, ...rest], now) => {
-      const { isGet, keepsTime, expires, ...condition } = setOptionsOf(rest, now, "set");
+    run: (store, [key, value, ...rest], now, parseTime) => {
+      const { isGet, keepsTime, expires, ...condition } = setOptionsOf(rest, now, "set", parseTime);
       const before = find(store, key);
       const old = before?.value ?? null;
       if (!holds(condition, old)) return isGet ? old : null;
       const until = keepsTime ? before?.expires : expires;
-      if (until !== undefined && until <= now) remove(store, key);
+      if (until !== undefined && Number(until) <= now) remove(store, key);
       else write(store, key, value, until);
       return isGet ? old : OK;
     },
@@ -99,12 +102,12 @@ export const values: Calls = {
   },
   GETEX: {
     ...{ arity: -2, keys: ONE },
-    run: (store, [key, ...rest], now) => {
-      const { only, isGet, keepsTime, isPersistent, expires } = setOptionsOf(rest, now, "getex");
+    run: (store, [key, ...rest], now, parseTime) => {
+      const { only, isGet, keepsTime, isPersistent, expires } = setOptionsOf(rest, now, "getex", parseTime);
       if (only !== undefined || isGet || keepsTime) throw syntaxError();
       const held = find(store, key);
       if (held === undefined) return null;
-      if (expires !== undefined && expires <= now) remove(store, key);
+      if (expires !== undefined && Number(expires) <= now) remove(store, key);
       else if (expires !== undefined || (isPersistent && held.expires !== undefined)) write(store, key, held.value, expires);
       return held.value;
     },

@@ -1,7 +1,9 @@
 // Any sequence of commands is answered as by a real server of Redis or Valkey, byte for byte.
+import { connect } from "node:net";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { anyCommands } from "./any-command.ts";
+import type { Address } from "../../../impl/runtime/tcp/address.ts";
+import { anyCommands, anyInlineArguments } from "./any-command.ts";
 import { answers, type RealServer, realServer, startRealServer } from "./real-server.ts";
 import { type Served, served } from "./served.ts";
 
@@ -31,6 +33,21 @@ const comparable = (words: readonly string[], answer: string): string => {
 const isMomentary = (time: number): boolean =>
   time > 900_000 && time < 3_900_000_000_000 && !(time > 3_900_000_000 && time < 4_100_000_000);
 
+/** Whether the answer to a command may hold the time that a key has left. */
+const isTimeLeft = (commands: readonly (readonly string[])[], at: number): boolean =>
+  /^P?TTL$/.test(commands[at][0]) || (commands[at][0] === "EXEC" && commands.some(([name]) => /^P?TTL$/.test(name)));
+
+/** The two servers read their clocks at different moments. Replaces each large time left by the other server's, if it is near. */
+const alignTimesLeft = (answer: string, other: string, hasTimesLeft: boolean): string => {
+  if (!hasTimesLeft) return answer;
+  const LARGE = /(?<=:)\d{13,}(?=\r)/g;
+  const times = other.match(LARGE) ?? [];
+  return answer.replace(LARGE, (time) => {
+    const otherTime = times.shift() ?? "0";
+    return Math.abs(Number(BigInt(time) - BigInt(otherTime))) < 60_000 ? otherTime : time;
+  });
+};
+
 test.for(["2", "3"])("a random sequence of commands, by version %s of the protocol", async (version, { skip }) => {
   if (theirs === undefined) return skip(MISSING);
   const { address } = theirs;
@@ -39,8 +56,44 @@ test.for(["2", "3"])("a random sequence of commands, by version %s of the protoc
       const all = [["HELLO", version], ["FLUSHALL"], ...commands];
       const [told, expected] = await Promise.all([answers(ours.address, all), answers(address, all)]);
       const shown = (replies: readonly string[]) => all.map((words, at) => [words, comparable(words, replies[at])]).slice(1);
-      expect(shown(told)).toEqual(shown(expected));
+      expect(shown(told.map((answer, at) => alignTimesLeft(answer, expected[at], isTimeLeft(all, at))))).toEqual(
+        shown(expected),
+      );
     }),
     { numRuns: 500 },
+  );
+});
+
+/**
+ * Sends lines, and returns all that arrives until the server closes the connection. Each line waits for the answer to the one
+ * before, because Redis 8.8 does not report a protocol error in the middle of a pipeline.
+ */
+const exchange = async (address: Address, lines: readonly string[]): Promise<string> => {
+  const socket = connect(address);
+  socket.setTimeout(30_000, () => socket.destroy(new Error("no answer")));
+  const unsent = lines.map((line) => `${line}\r\n`);
+  socket.write(unsent.shift()!, "latin1");
+  let received = "";
+  for await (const chunk of socket) {
+    received += chunk.toString("latin1");
+    if (unsent.length > 0 && !received.includes("Protocol error")) socket.write(unsent.shift()!, "latin1");
+  }
+  return received;
+};
+
+test("inline commands are split into the same words", async ({ skip }) => {
+  if (theirs === undefined) return skip(MISSING);
+  const { address } = theirs;
+  // Redis rejects a word that goes on after its closing quote, as we do. Valkey 9 accepts it.
+  const joinsQuotedParts = (await exchange(address, ["ECHO 'a'b", "QUIT"])).startsWith("$2");
+  await fc.assert(
+    fc.asyncProperty(anyInlineArguments, async (text) => {
+      // MGET counts the words, and the others show their bytes.
+      const lines = ["FLUSHALL", `MGET ${text}`, `ECHO ${text}`, `SET ${text}`, "KEYS *", "QUIT"];
+      const [found, expected] = await Promise.all([exchange(ours.address, lines), exchange(address, lines)]);
+      fc.pre(!(joinsQuotedParts && found.includes("unbalanced quotes") && /["'].*["'][^ \t\v\f\r]/s.test(text)));
+      expect(found).toBe(expected);
+    }),
+    { numRuns: 1_000, examples: [["k voil\xc3\xa0"]] },
   );
 });

@@ -5,9 +5,13 @@ const key = fc.constantFrom("a", "b", "c", "", "\xff\x00", "__proto__");
 const integer = fc.constantFrom("0", "1", "-1", "7", "10", "007", "1.5", "", "9223372036854775807", "-9223372036854775808");
 const value = fc.oneof(integer, fc.constantFrom("text", "\xc3\xa9", "\xff\r\n", " 1", "x".repeat(100)));
 /** Far away, long ago, or no time at all. */
-const seconds = fc.constantFrom("100000000", "1000000", "0", "-1", "x", "9223372036854775807");
-const later = fc.constantFrom("4000000000", "4000000001", "1", "0", "-5");
-const laterMs = later.map((time) => `${time}000`);
+const seconds = fc.constantFrom("100000000", "1000000", "0", "-1", "x", "9223372036854775807", "-9223372036854775808");
+const later = fc.constantFrom("4000000000", "4000000001", "1", "0", "-5", "9223372036854775", "9223372036854776");
+/** Includes neighbours that are the same as JavaScript numbers. */
+const laterMs = fc.oneof(
+  later.map((time) => `${time}000`),
+  fc.constantFrom("9007199254740991", "9007199254740992", "9007199254740993", "9223372036854775000", "9223372036854775001"),
+);
 const timing = fc.oneof(
   fc.tuple(fc.constantFrom("EX", "px"), seconds),
   fc.tuple(fc.constant("EXAT"), later),
@@ -67,6 +71,12 @@ const command: fc.Arbitrary<readonly string[]> = fc.oneof(
     ["CONFIG", "GET", "save"],
     ["CLIENT", "SETNAME", "me"],
     ["CLIENT", "GETNAME"],
+    ["CLIENT", "NOSUCH"],
+    ["CLIENT", "SETNAME"],
+    ["CONFIG", "GET"],
+    ["COMMAND", "NOSUCH"],
+    ["EXEC", "now"],
+    ["DISCARD", "now"],
   ),
   fc.constantFrom(
     ["FLUSHDB"],
@@ -81,12 +91,25 @@ const command: fc.Arbitrary<readonly string[]> = fc.oneof(
 /** Without what servers answer in different ways: WATCH and MULTI in a transaction, and keys in an order of their own there. */
 const legal = (commands: readonly (readonly string[])[]): (readonly string[])[] => {
   let isOpen = false;
-  return commands.filter(([name]) => {
+  return commands.filter(([name, ...args]) => {
     if (isOpen && ["MULTI", "WATCH", "KEYS"].includes(name)) return false;
     if (name === "MULTI") isOpen = true;
-    if (name === "EXEC" || name === "DISCARD") isOpen = false;
+    if (name === "EXEC" || (name === "DISCARD" && args.length === 0)) isOpen = false;
     return true;
   });
 };
 
 export const anyCommands: fc.Arbitrary<(readonly string[])[]> = fc.array(command, { minLength: 1, maxLength: 30 }).map(legal);
+
+/** The arguments of an inline command, with white space, quotes, escapes and UTF-8 letters in any order. One character is one byte. */
+export const anyInlineArguments: fc.Arbitrary<string> = fc
+  .array(
+    fc.oneof(
+      fc.constantFrom(" ", " ", "\t", "\v", "\f", "\r", "\xa0", "\x85"),
+      // Not the byte FF, which Valkey 9.1 drops from inline commands.
+      fc.constantFrom("a", "b", "voil\xc3\xa0", "\xe4\xbd\xa0", "\xfe"),
+      fc.constantFrom('"', "'", '"a b"', "'a b'", '""', "\\", "\\'", '\\"', "\\n", "\\x41", "\\x4"),
+    ),
+    { maxLength: 8 },
+  )
+  .map((parts) => parts.join(""));

@@ -53,6 +53,9 @@ export const answers = (address: Address, commands: readonly (readonly string[])
     const socket = connect(address);
     let said = "";
     socket.on("error", reject);
+    socket.setTimeout(30_000, () =>
+      socket.destroy(new Error(`no answer to ${JSON.stringify(commands[repliesIn(said).length])}`)),
+    );
     socket.on("data", (chunk) => {
       said += chunk.toString("latin1");
       if (repliesIn(said).length === commands.length) socket.end();

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { CommandReader } from "../../../impl/redis/command-reader.ts";
 import { textOf } from "../../../impl/replication/key-value/texts.ts";
 import { until } from "../until.ts";
+import { answers } from "./real-server.ts";
 import { type Served, served } from "./served.ts";
 
 let server: Served;
@@ -87,6 +88,61 @@ test("what is too long is refused, and the connection goes on", async () => {
     "+OK\r\n+QUEUED\r\n-ERR the transaction has more than 1000 bytes\r\n" +
       "-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n",
   );
+});
+
+const ABORTED = "-EXECABORT Transaction discarded because of previous errors.\r\n";
+
+test.each([
+  ["a command that is too long", bulk("SET", "new", "x".repeat(2_000))],
+  ["an unknown subcommand", bulk("CLIENT", "NOSUCH")],
+  ["an unsupported subcommand", bulk("CONFIG", "SET", "save", "")],
+  ["a subcommand without its argument", bulk("CLIENT", "SETNAME")],
+  ["MULTI", bulk("MULTI")],
+  ["WATCH", bulk("WATCH", "old")],
+])("%s aborts the transaction that it is in", async (_, command) => {
+  const said = await told(`SET old 1\r\nMULTI\r\nDEL old\r\n${command}EXEC\r\nEXISTS old\r\nQUIT\r\n`);
+  expect(said.replace(/-ERR .*\r\n/, "(error)")).toBe(`+OK\r\n+OK\r\n+QUEUED\r\n(error)${ABORTED}:1\r\n+OK\r\n`);
+});
+
+test("a value that is too long aborts its transaction, although the command is short enough", async () => {
+  const other = await served();
+  onTestFinished(other.close);
+  const commands = [
+    ["SET", "old", "1"],
+    ["MULTI"],
+    ["DEL", "old"],
+    ["SET", "new", "x".repeat(600_000)],
+    ["EXEC"],
+    ["EXISTS", "old"],
+  ];
+  expect((await answers(other.address, commands)).slice(3)).toEqual([
+    "-ERR string exceeds maximum allowed size (524288 bytes)\r\n",
+    ABORTED,
+    ":1\r\n",
+  ]);
+});
+
+test("only ASCII white space separates the words of an inline command", () => {
+  const read = (line: string) => [...new CommandReader(1_000).read(Buffer.from(`${line}\r\n`))];
+  expect(read("SET 你a\tvoilà")).toMatchObject([{ words: ["SET", "你a", "voilà"] }]);
+  expect(read(`SET key:"a b" ''`)).toMatchObject([{ words: ["SET", "key:a b", ""] }]);
+  expect(() => read('GET "a"\u00a0')).toThrow("unbalanced quotes");
+});
+
+test("expiry times have 64 bits", async () => {
+  const exchanges = [
+    [`SET far 1 PX ${Number.MAX_SAFE_INTEGER}`, "+OK"],
+    ["PEXPIREAT far 9223372036854775806", ":1"],
+    ["PEXPIREAT far 9223372036854775807 GT", ":1"],
+    ["INCR far", ":2"],
+    ["PEXPIRETIME far", ":9223372036854775807"],
+    ["PEXPIRE far 9223372036854775807", "-ERR invalid expire time in 'pexpire' command"],
+    ["PEXPIREAT far -9223372036854775808", ":1"],
+    ["EXISTS far", ":0"],
+    ["QUIT", "+OK"],
+  ];
+  const lines = (side: number) => exchanges.map((exchange) => `${exchange[side]}\r\n`).join("");
+  expect(await told(lines(0))).toBe(lines(1));
 });
 
 test("one client too many is told so", async () => {

@@ -24,6 +24,21 @@ test("a key that has expired is gone by the time in the log, which never goes ba
   expect(putting(store, "c", { ttl: 1, now: 7 })).toMatchObject({ expires: 1_051 });
 });
 
+test("a time beyond 2^53 ms that an earlier release logged and rejected is rejected again", () => {
+  const store = keyValue.initial();
+  const calls = [["SET", "a", "1", "PXAT", "9223372036854775807"]];
+  const entry = { type: "run", calls, whole: false, now: 1_000 } as const;
+  expect(run(store, { ...entry, calls, watched: [] })).toMatchObject({
+    replies: [{ error: "ERR invalid expire time in 'set' command" }],
+  });
+  expect(run(store, { ...entry, calls, watched: [], wideTimes: true })).toMatchObject({ replies: [{ status: "OK" }] });
+  const restored: Store = JSON.parse(JSON.stringify(store));
+  expect(read(restored, { type: "read", calls: [["PEXPIRETIME", "a"]], whole: false, now: 2_000 })).toMatchObject({
+    replies: [{ integer: "9223372036854775807" }],
+  });
+  expect(get(restored, { type: "get", key: "a", now: 2_000 })).toMatchObject({ value: "1", expires: Number.MAX_SAFE_INTEGER });
+});
+
 test("keys are listed by page, in order, while they change", () => {
   const store = keyValue.initial();
   for (const key of ["b2", "a", "b1", "c", "b3"]) putting(store, key);
