@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Answer, Dispatch, Job } from "./jobs.ts";
 import { bullMq } from "./peers.ts";
-import { connectTo, QUEUE, type Queued } from "./redis.ts";
+import { connectTo, QUEUE, type Queued, redactRedisError } from "./redis.ts";
 
 /** What a killed coordinator leaves behind is dropped after a day. */
 const KEPT = { age: 24 * 60 * 60 };
@@ -74,7 +74,7 @@ export const openQueue = async (
         const abort = () => reject(signal.reason);
         signal.addEventListener("abort", abort);
         answers(jobs)
-          .then(resolve, reject)
+          .then(resolve, (error) => reject(signal.aborted ? signal.reason : redactRedisError(error, address)))
           .finally(() => signal.removeEventListener("abort", abort));
       }),
     close: async () => {

@@ -2,7 +2,7 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 
 export type { DuckDBConnection, DuckDBInstance } from "@duckdb/node-api";
-export type { Redis } from "ioredis";
+export type { Redis, RedisOptions } from "ioredis";
 
 export type DuckDb = typeof import("@duckdb/node-api");
 

@@ -7,7 +7,7 @@ import { ExpanderThread } from "./expander-thread.ts";
 import type { Answer, Job } from "./jobs.ts";
 import { bullMq } from "./peers.ts";
 import { readPlan } from "./plan.ts";
-import { connectTo, QUEUE, type Queued } from "./redis.ts";
+import { connectTo, QUEUE, type Queued, redactRedisError } from "./redis.ts";
 import { Store } from "./store.ts";
 
 /** The job of a dead worker is handed out again when its lock has run out. One that kills every worker fails in the end. */
@@ -60,10 +60,12 @@ export const startWorker = async ({ redis, store, memory, say }: WorkOptions): P
   };
 
   const worker = new Worker<Queued>(QUEUE, ({ data }) => take(data), { connection, ...LOCKS });
-  worker.on("error", ({ message }) => {
-    if (connection.status === "ready") say(message);
+  worker.on("error", (error) => {
+    if (connection.status === "ready") say(redactRedisError(error, redis).message);
   });
-  await worker.waitUntilReady();
+  await worker.waitUntilReady().catch((error) => {
+    throw redactRedisError(error, redis);
+  });
   return async () => {
     await worker.close();
     for (const search of searches.keys()) await leave(search);
