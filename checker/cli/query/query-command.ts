@@ -1,10 +1,10 @@
-import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { openTables, type QueryAnswer, type QueryPlan } from "../../../impl/partitioning/queries/open-tables.ts";
 import type { Move } from "../../../impl/partitioning/queries/plan.ts";
 import { QueryError } from "../../../impl/partitioning/queries/query-error.ts";
 import type { Step } from "../../../impl/partitioning/queries/run-plan.ts";
 import type { TablesFile } from "../../../impl/partitioning/queries/tables-file.ts";
+import { readJsonFile } from "../../../impl/partitioning/queries/text-file.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { loadModule } from "../load-module.ts";
 import { columnsOf } from "./columns-of.ts";
@@ -39,18 +39,11 @@ const answered = async (sql: string, { tables: file, site, strategy, explain, js
 };
 
 const readTables = async (path: string): Promise<TablesFile> => {
-  if (!path.endsWith(".json")) {
+  if (!/\.json$/i.test(path)) {
     const { default: whole, tables } = await loadModule(path, process.cwd());
     return (whole ?? { tables }) as TablesFile;
   }
-  const text = await readFile(path, "utf8").catch((cause) => {
-    throw new QueryError(`cannot read ${path}: ${cause.message}`, { cause });
-  });
-  try {
-    return JSON.parse(text);
-  } catch (cause) {
-    throw new QueryError(`${path} is not JSON: ${(cause as Error).message}`, { cause });
-  }
+  return (await readJsonFile(path)) as TablesFile;
 };
 
 const bytes = (count: number): string => {

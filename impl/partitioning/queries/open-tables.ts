@@ -8,7 +8,7 @@ import { type Functions, parseQuery, type Query, readQuery } from "./read-query.
 import { edgesOf, type Relation, relationsOf } from "./relation.ts";
 import { type Planned, runPlan, type Step } from "./run-plan.ts";
 import type { Column } from "./scope.ts";
-import { enter, openDatabase, type Sql, schemaOf, WHOLE } from "./sites.ts";
+import { enter, openDatabase, quoted, type Sql, schemaOf, WHOLE } from "./sites.ts";
 import { type Describe, splitQuery } from "./split-query.ts";
 import { storeTables } from "./store-tables.ts";
 import { STRATEGIES, type StrategyName } from "./strategy-name.ts";
@@ -77,7 +77,10 @@ export const openTables = async (declared: TablesFile, options: OpenOptions = {}
   /** Nothing that a query creates is left. */
   const inside = async <T>(run: (sql: Sql) => Promise<T>): Promise<T> =>
     database.transaction(async (sql) => {
-      const result = await run(sql);
+      const result = await run(sql).catch((cause) => {
+        // Errors of PostgreSQL have a severity. Some show only when there are rows, such as a division by zero.
+        throw cause?.severity === undefined ? cause : new QueryError(`the query failed: ${cause.message}`, { cause });
+      });
       await sql.rollback();
       return result;
     });
@@ -144,10 +147,11 @@ const describeWith =
   async (select) => {
     await enter(sql, WHOLE);
     const names = nodesOf(select, "RangeVar").map(({ relname = "" }) => relname);
-    for (const name of names.filter((each) => each.includes("#")))
-      await sql.exec(`create table if not exists "${name}" (like "${name.split("#")[0]}" including all)`);
+    const text = textOf({ SelectStmt: select });
     try {
-      return (await sql.query(`select * from (${textOf({ SelectStmt: select })}) as answer limit 0`)).fields;
+      for (const name of names.filter((each) => each.includes("#")))
+        await sql.exec(`create table if not exists ${quoted(name)} (like ${quoted(name.split("#")[0])} including all)`);
+      return (await sql.query(`select * from (${text}) as answer limit 0`)).fields;
     } catch (cause) {
       throw new QueryError(`the query is not correct: ${(cause as Error).message}`, { cause });
     }

@@ -1,5 +1,6 @@
 // Sites with a real database each. All are schemas of one embedded PostgreSQL, and each statement sees the tables of its own site alone.
 import type { PGlite, Transaction } from "@electric-sql/pglite";
+import { QuoteUtils } from "pgsql-deparser";
 import { QueryError } from "./query-error.ts";
 
 /** What statements need of PGlite, and of a transaction in it. */
@@ -15,7 +16,8 @@ export const openDatabase = async (): Promise<PGlite> => {
   return PGlite.create();
 };
 
-export const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : `"${name.replaceAll('"', '""')}"`);
+/** Quotes a name if it needs it, as keywords such as `user` and `order` do. */
+export const quoted = (name: string): string => QuoteUtils.quoteIdentifier(name);
 export const list = (names: readonly string[]): string => names.map(quoted).join(", ");
 
 /** The schema with all tables, which are empty once their rows are in the fragments. Queries are checked against it. */

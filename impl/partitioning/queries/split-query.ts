@@ -19,6 +19,10 @@ export const ANSWERS = "answers";
 const BIGINT = 20;
 const NUMERIC = 1700;
 const FLOATS: readonly number[] = [700, 701];
+/** Anonymous records, and arrays of them. No table can hold them, so sites cannot send them. */
+const RECORDS: readonly number[] = [2249, 2287];
+/** PostgreSQL truncates longer names. */
+const MAX_NAME_BYTES = 63;
 
 /** Without a result, the rows have to be brought together first. */
 export const splitQuery = async (query: Query, functions: Functions, describe: Describe): Promise<SplitQuery | undefined> => {
@@ -29,6 +33,8 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
   if (targets.length !== fields.length) return undefined;
   const names = fields.map(({ name }) => name);
   const groups = groupClause.map((node) => groupOf(node, targets, query));
+  // As an item of GROUP BY, ORDER BY or LIMIT, a constant means something else than in the list of columns.
+  if (groups.some((group) => "A_Const" in group)) return undefined;
   const isAggregate = (node: Node) =>
     "FuncCall" in node && !node.FuncCall.over && functions.aggregates.has(functionName(node.FuncCall));
   const rest: SelectStmt = {
@@ -40,9 +46,12 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
   const answers: SelectStmt = { fromClause: [{ RangeVar: { relname: ANSWERS, inh: true, relpersistence: "p" } }] };
   const isOutput = (node: Node) =>
     "ColumnRef" in node && namesIn(node.ColumnRef).length === 1 && names.includes(namesIn(node.ColumnRef)[0]);
-  /** Names in ORDER BY mean columns of the answer first. */
+  // A bare name in the query's own ORDER BY or DISTINCT ON means a column of the answer first. In the ORDER BY of a window or
+  // an aggregate, it always means a column of a table.
+  const sortKeys = (rest.sortClause ?? []).map((item) => ("SortBy" in item ? item.SortBy.node! : item));
+  const outputNames = new Set([...sortKeys, ...(rest.distinctClause ?? [])].filter(isOutput));
   const rewrite = (replace: (node: Node) => Node | undefined): SelectStmt =>
-    replaced(rest, (node) => ("SortBy" in node && isOutput(node.SortBy.node!) ? node : replace(node)));
+    replaced(rest, (node) => (outputNames.has(node) ? node : replace(node)));
 
   const aggregates: Node[] = [];
   let isCovered = true;
@@ -68,15 +77,16 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
       ...from,
       ...(groups.length === 0 ? {} : { groupClause: groups }),
     };
-    const types = (await describe(atSites)).slice(groups.length).map(({ dataTypeID }) => dataTypeID);
+    const allTypes = (await describe(atSites)).map(({ dataTypeID }) => dataTypeID);
+    const types = allTypes.slice(groups.length);
     const totals = aggregates.map((aggregate, i) => {
       const first = partials.slice(0, i).flat().length;
       return totalOf(aggregate, `part${first + 1}`, `part${first + 2}`, types[first]);
     });
-    if (totals.every((total) => total !== undefined)) {
+    if (totals.every((total) => total !== undefined) && !allTypes.some((type) => RECORDS.includes(type))) {
       const afterwards = rewrite((node) => {
         const group = groups.findIndex((each) => isSame(each, node));
-        if (group >= 0) return columnNamed(`group${group + 1}`);
+        if (group >= 0) return columnNamed(ANSWERS, `group${group + 1}`);
         return totals[aggregates.findIndex((each) => isSame(each, node))];
       });
       const groupClause = groups.map((_, i) => columnNamed(`group${i + 1}`));
@@ -93,7 +103,7 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
   let isClear = true;
   const rename = (node: Node): Node | undefined => {
     const name = nameOf(node);
-    if (name === undefined) {
+    if (name === undefined || Buffer.byteLength(name) > MAX_NAME_BYTES) {
       if ("ColumnRef" in node) isClear = false;
       return undefined;
     }

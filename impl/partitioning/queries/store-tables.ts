@@ -1,6 +1,5 @@
 // Puts the rows of the tables into their fragments, and checks that the fragmentation is correct.
-import { readFile } from "node:fs/promises";
-import { resolve } from "node:path";
+import { loadRows } from "./load-rows.ts";
 import { QueryError } from "./query-error.ts";
 import { enter, list, quoted, type Sql, schemaOf, WHOLE } from "./sites.ts";
 import { type Fragment, fragmentsWith, type Table } from "./table.ts";
@@ -16,7 +15,7 @@ export const storeTables = async (sql: Sql, tables: Iterable<Table>, folder: str
     await told(`${table.name}`, () =>
       sql.exec(`create table ${quoted(table.name)} (${columns.join(", ")}, primary key (${list(table.key)}))`),
     );
-    await told(`the rows of ${table.name}`, () => addRows(sql, table, folder));
+    await told(`the rows of ${table.name}`, () => loadRows(sql, table, folder));
     for (const fragment of table.fragments) await storeFragment(sql, table, fragment);
     const others = table.columns.filter((column) => !table.key.includes(column));
     for (const column of others.length === 0 ? table.key : others) await checkLaws(sql, table, column);
@@ -31,34 +30,6 @@ const told = async (what: string, run: () => Promise<unknown>): Promise<void> =>
   } catch (cause) {
     throw cause instanceof QueryError ? cause : new QueryError(`${what}: ${(cause as Error).message}`, { cause });
   }
-};
-
-const addRows = async (sql: Sql, { name, columns, rows = [] }: Table, folder: string): Promise<void> => {
-  if (typeof rows === "string" && !rows.endsWith(".json")) {
-    const text = await readFile(resolve(folder, rows));
-    const [header] = text
-      .toString("utf8")
-      .replace(/^\uFEFF/, "")
-      .split(/\r?\n/, 1);
-    const named = header.split(",").map((column) => column.trim().replace(/^"(.*)"$/, "$1"));
-    const unknown = named.find((column) => !columns.includes(column));
-    if (unknown !== undefined)
-      throw new QueryError(`${rows} has a column ${unknown}, which ${name} does not have; it has ${columns}`);
-    const options = "format csv, header";
-    await sql.query(`copy ${quoted(name)} (${list(named)}) from '/dev/blob' (${options})`, [], { blob: new Blob([text]) });
-    return;
-  }
-  const objects: unknown = typeof rows === "string" ? JSON.parse(await readFile(resolve(folder, rows), "utf8")) : rows;
-  if (!Array.isArray(objects)) throw new QueryError(`${rows} is not a JSON array of objects`);
-  for (const [i, row] of objects.entries()) {
-    const unknown = Object.keys(row).find((column) => !columns.includes(column));
-    if (unknown !== undefined)
-      throw new QueryError(`row ${i + 1} of ${name} has a column ${unknown}; the table has ${columns}`);
-  }
-  const table = quoted(name);
-  await sql.query(`insert into ${table} select * from json_populate_recordset(null::${table}, $1::text::json)`, [
-    JSON.stringify(objects),
-  ]);
 };
 
 const placeOf = ({ site, name }: Fragment): string => `"${schemaOf(site)}"."${name}"`;

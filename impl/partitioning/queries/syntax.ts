@@ -1,6 +1,6 @@
 // The syntax tree of PostgreSQL's own parser, where each node is wrapped in its kind: `{ ColumnRef: { … } }`.
 import type { Node } from "libpg-query";
-import { deparseSync } from "pgsql-deparser";
+import { POSITION_FIELD, printSql } from "./print-sql.ts";
 
 type Kind = Node extends infer N ? (N extends unknown ? keyof N : never) : never;
 export type NodeOf<K extends Kind> = Extract<Node, Record<K, unknown>> extends Record<K, infer V> ? V : never;
@@ -26,11 +26,11 @@ export const replaced = <T>(tree: T, replace: (node: Node) => Node | undefined):
 
 /** Without the places in the text, equal expressions are equal trees. */
 export const withoutPlaces = <T>(tree: T): T =>
-  JSON.parse(JSON.stringify(tree, (name, value) => (/^(location|list_start|list_end)$/.test(name) ? undefined : value)));
+  JSON.parse(JSON.stringify(tree, (name, value) => (POSITION_FIELD.test(name) ? undefined : value)));
 
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-export const textOf = (node: Node): string => deparseSync(node, { pretty: false });
+export const textOf: (node: Node) => string = printSql;
 
 export const columnNamed = (...names: readonly string[]): Node => ({
   ColumnRef: { fields: names.map((sval) => ({ String: { sval } })) },

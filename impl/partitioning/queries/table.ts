@@ -22,6 +22,8 @@ export interface Table {
   /** The table whose rows these rows are stored with, and the column that refers to its key. */
   readonly placedBy?: { readonly owner: string; readonly ownerKey: string; readonly column: string };
   readonly rows: DeclaredTable["rows"];
+  readonly dateOrder?: DeclaredTable["dateOrder"];
+  readonly decimalSeparator?: DeclaredTable["decimalSeparator"];
   readonly size: DeclaredTable["size"];
 }
 
@@ -49,12 +51,12 @@ export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => 
   return done;
 };
 
-const common = (name: string, { columns, key, rows, size }: DeclaredTable) => {
+const common = (name: string, { columns, key, rows, size, dateOrder, decimalSeparator }: DeclaredTable) => {
   const keys = [key].flat();
   for (const column of keys)
     if (!(column in columns))
       throw new QueryError(`${name} has no column ${column}, which is its key; it has ${Object.keys(columns)}`);
-  return { name, columns: Object.keys(columns), typeOf: columns, key: keys, rows, size };
+  return { name, columns: Object.keys(columns), typeOf: columns, key: keys, rows, size, dateOrder, decimalSeparator };
 };
 
 const ownTable = (name: string, declared: DeclaredTable): Table => {

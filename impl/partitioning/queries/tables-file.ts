@@ -33,6 +33,10 @@ const table = z.strictObject({
     .optional(),
   /** The rows, or a file with them: CSV with a header, or a JSON array of objects. */
   rows: z.union([z.string(), z.array(z.record(z.string(), z.unknown()))]).optional(),
+  /** The order of day, month and year in dates such as 04.03.2024. Without it, an ambiguous date is an error. */
+  dateOrder: z.enum(["DMY", "MDY", "YMD"]).optional(),
+  /** The character before the fraction of a number that is written as text. The default is the point. */
+  decimalSeparator: z.enum([".", ","]).optional(),
   /** Instead of rows: how large the table is. Such tables can be planned for, and not read. */
   size: z
     .strictObject({

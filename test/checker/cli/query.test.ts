@@ -14,6 +14,7 @@ test.each([
   ["a file that is not there", ["--tables", "none.json"], undefined, /^quorate: cannot read .*none\.json: ENOENT/],
   ["no JSON", ["--tables", "people.json"], "{", /people\.json is not JSON: /],
   ["an unknown field", ["--tables", "people.json"], table({ sites: "a" }), /not declared correctly: tables\.people: .*"sites"/],
+  ["a byte order mark is read past", ["--tables", "people.json"], `\uFEFF${table({})}`, "people needs either a site"],
   ["no place", ["--tables", "people.json"], table({}), "people needs either a site or fragments"],
   [
     "a key that is no column",

@@ -135,6 +135,60 @@ test("rows come from files, too", async () => {
   ]);
 });
 
+/** Loads a file into a table of orders, and returns its rows. */
+const loadOrders = async (file: string, content: string | Buffer, options: object = {}) => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, file), content);
+  const columns = { id: "bigint", name: "text", amount: "numeric", day: "date" };
+  const orders = { columns, key: "id", site: "a", rows: file, ...options };
+  const open = await openTables({ tables: { orders } }, { database, folder });
+  try {
+    return (await open.query("select * from orders order by id")).rows;
+  } finally {
+    await open.close();
+  }
+};
+
+const CSV = 'id,name,amount,day\n1,"A\\n ""B""\n\nC",2.5,2024-03-04\n2,"",,\n';
+const JSON_ROWS = JSON.stringify([
+  { ID: 1, Name: 'A\\n "B"\n\nC', amount: 2.5, day: "04.03.2024" },
+  { id: 2, name: "" },
+]);
+
+test.each<[string, string, string | Buffer, object?]>([
+  ["blank lines", "a.csv", `\n${CSV.replace("\n2", "\r\n \n,,,\n2")}\n\n`],
+  ["semicolons and a header in capitals", "a.csv", CSV.replaceAll(",", ";").replace("id;name", "ID;Name")],
+  ["tabs in UTF-16", "a.tsv", Buffer.from(`\uFEFF${CSV.replaceAll(",", "\t")}`, "utf16le")],
+  ["spaces after commas", "a.csv", CSV.replaceAll(",", ", ")],
+  ["a line that names the separator", "a.csv", `sep=|\r\n${CSV.replaceAll(",", "|")}`],
+  ["decimal commas", "a.csv", CSV.replaceAll(",", ";").replace("2.5", "2,5"), { decimalSeparator: "," }],
+  ["the day first", "a.csv", CSV.replace("2024-03-04", "04.03.2024"), { dateOrder: "DMY" }],
+  ["the month first", "a.csv", CSV.replace("2024-03-04", "3/4/24"), { dateOrder: "MDY" }],
+  ["JSON with a byte order mark", "A.JSON", `\uFEFF${JSON_ROWS}`, { dateOrder: "DMY" }],
+])("a file with %s has the same rows", async (_, file, content, options) => {
+  expect(await loadOrders(file, content, options)).toEqual([
+    [1, 'A\\n "B"\n\nC', "2.5", "2024-03-04"],
+    [2, "", null, null],
+  ]);
+});
+
+test("a date that has only one reading needs no order", async () => {
+  const rows = await loadOrders("a.csv", "id,day\n1,13.03.2024\n2,03/14/2024\n3,5-5-2024");
+  expect(rows.map((row) => row[3])).toEqual(["2024-03-13", "2024-03-14", "2024-05-05"]);
+});
+
+test.each<[string, string | Buffer, string | RegExp]>([
+  ["a.csv", "id,day\n\n1,04.03.2024", /a\.csv, line 3: the date 04\.03\.2024 is ambiguous.*"dateOrder"/],
+  ["a.csv", "id,day\n1,13/03/24", "the date 13/03/24 is ambiguous"],
+  ["a.json", JSON_ROWS, "row 1 of a.json: the date 04.03.2024 is ambiguous"],
+  ["a.csv", "id;amount\n1;1,250", /line 2: the number 1,250 has a comma.*"decimalSeparator"/],
+  ["a.csv", `${CSV}\nx,,,`, 'a.csv, line 7, column id: invalid input syntax for type bigint: "x"'],
+  ["a.csv", "id,name\n1,Lee, Ann", "line 2 has 3 values, but the header has 2 columns"],
+  ["a.csv", 'id,name\n1,"Ann\n2,Bob', "line 2: a quoted value does not end"],
+  ["a.csv", Buffer.from("id,name\n1,Zoë", "latin1"), "is not valid UTF-8"],
+  ["a.json", '[{ "id": 9007199254740993 }]', "id is beyond 2^53"],
+])("%s with %j is refused", (file, content, message) => expect(loadOrders(file, content)).rejects.toThrow(message));
+
 test("only what the query needs is sent, and sites count their own rows", () =>
   opened(
     {

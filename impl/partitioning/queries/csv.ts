@@ -1,0 +1,54 @@
+// Reads CSV as people and spreadsheets save it, and writes it as PostgreSQL's COPY expects it.
+import { QueryError } from "./query-error.ts";
+
+/** An empty field is null, unless it is quoted. */
+export type Field = string | null;
+
+export interface CsvRecord {
+  /** The line of the file on which the record starts. */
+  readonly line: number;
+  readonly fields: readonly Field[];
+}
+
+const LINE_END = /\r\n|\r|\n/g;
+
+/**
+ * Yields the header and then the rows, without blank ones. The separator is the first comma, semicolon, tab or bar in the header,
+ * which is safe because no column has one in its name. `file` is for messages.
+ */
+export function* parseCsv(text: string, file: string): Generator<CsvRecord> {
+  // Excel reads and writes a first line such as `sep=;`.
+  const [preamble, declared] = /^sep=([,;\t|])(?=[\r\n])/i.exec(text) ?? [""];
+  const header = /[^\s,;|][^\r\n]*/.exec(text.slice(preamble.length))?.[0] ?? "";
+  const separator = declared ?? /[,;\t|]/.exec(header)?.[0] ?? ",";
+  // If the header has a space after its separators, the same space in the rows is not part of their values.
+  const padding = header.includes(`${separator} `) ? " *" : "";
+  const fieldPattern = new RegExp(
+    `(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")${padding}([^${separator}\\r\\n]*))([${separator}]|\\r\\n|\\r|\\n|$)`,
+    "y",
+  );
+  fieldPattern.lastIndex = preamble.length;
+  for (let line = 1; fieldPattern.lastIndex < text.length; line++) {
+    const record = { line, fields: [] as Field[] };
+    let isBlank = true;
+    for (let end = separator; end === separator; ) {
+      const match = fieldPattern.exec(text);
+      if (match === null)
+        throw new QueryError(
+          `${file}, line ${line}: a quoted value does not end at a separator. Write a quote inside it as "".`,
+        );
+      const [, quoted, plain] = match;
+      record.fields.push(quoted === undefined ? plain || null : quoted.replaceAll('""', '"'));
+      isBlank &&= quoted === undefined && plain.trim() === "";
+      line += quoted?.match(LINE_END)?.length ?? 0;
+      end = match[3];
+    }
+    if (!isBlank) yield record;
+  }
+}
+
+/** One line for COPY in its text format, which never has a line break inside a row. */
+export const formatCopyRow = (fields: readonly Field[]): string =>
+  `${fields.map((field) => field?.replace(/[\\\t\n\r]/g, (character) => ESCAPES[character]) ?? "\\N").join("\t")}\n`;
+
+const ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };

@@ -1,0 +1,24 @@
+import { readFile } from "node:fs/promises";
+import { QueryError } from "./query-error.ts";
+
+/** Reads a file as UTF-8, or as UTF-16 if its byte order mark says so. The mark is dropped. */
+export const readTextFile = async (path: string): Promise<string> => {
+  const bytes = await readFile(path).catch((cause) => {
+    throw new QueryError(`cannot read ${path}: ${cause.message}`, { cause });
+  });
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch (cause) {
+    throw new QueryError(`${path} is not valid ${encoding.toUpperCase()}. Save it with the encoding UTF-8.`, { cause });
+  }
+};
+
+export const readJsonFile = async (path: string): Promise<unknown> => {
+  const text = await readTextFile(path);
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw new QueryError(`${path} is not JSON: ${(cause as Error).message}`, { cause });
+  }
+};
