@@ -15,7 +15,7 @@ export const around = (instance: Instance<AnySpec>, cwd: string, paint: Paint): 
     spec: instance.spec,
     outOfReach: instance.options.outOfReach,
     received: receivedIn(instance),
-    source: sourceFinder(module, instance.spec.name, cwd),
+    source: sourceFinder(module, instance.spec, cwd),
     original: originalIn(module),
     place: placeFinder(instance, module, cwd),
   };

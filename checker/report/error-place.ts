@@ -14,7 +14,7 @@ export type FindPlace = (message: string, stack: string | undefined) => string |
 
 /** The author's own line in which it was thrown; of what an effect wrote, and was refused later, the action. */
 export const placeFinder = (instance: Instance<AnySpec>, module: string | undefined, cwd: string): FindPlace => {
-  const actions = sourceFinder(module, instance.spec.name, cwd, ["actions"]);
+  const actions = sourceFinder(module, instance.spec, cwd, ["actions"]);
   return (message, stack) => {
     const thrown = thrownAt(stack, cwd);
     if (thrown !== undefined) return thrown;

@@ -1,5 +1,7 @@
 import { relative } from "node:path";
+import type { Loose } from "../model/model.ts";
 import { entryAt, entryText, restored } from "./source-slice.ts";
+import { callAround, type DeclaredSpec, escaped, findOwnCall, findSpecCalls, isInMutant, lineAt } from "./source-specs.ts";
 import { type SourceText, sourcesOf } from "./source-text.ts";
 
 /** A property as its author wrote it. */
@@ -21,19 +23,26 @@ const SECTIONS: readonly string[] = ["invariants", "steps", "witnesses", "refine
  * Finds a spec's properties in the text of the module that exports it and of what that imports. It is a search, not a
  * parser: it may find nothing, it never fails, and no verdict rests on it.
  */
-export const sourceFinder = (module: string | undefined, spec: string, cwd: string, sections = SECTIONS): FindSource => {
+export const sourceFinder = (module: string | undefined, spec: DeclaredSpec, cwd: string, sections = SECTIONS): FindSource => {
   if (module === undefined) return () => undefined;
   let sources: SourceText[] | undefined;
   return (property) => {
-    sources ??= sortedFor(spec, sourcesOf(module));
-    for (const source of sources) {
-      const found = locate(source, property, cwd, sections);
-      if (found === undefined) continue;
-      // A quantifier may stand in a helper that the property calls.
-      const texts = [found.text, ...sources.map(({ text }) => text)];
-      return { ...found, original: (predicate) => firstOf(texts, (text) => restored(predicate, text)) };
-    }
-    return undefined;
+    sources ??= sortedFor(spec.name, sourcesOf(module));
+    const entries = sources.flatMap((source) => findEntries(source, spec, property, sections));
+    const running = sections.map((section) => Reflect.get(spec, section)?.[property]).find((found) => found !== undefined);
+    const entry = entries.find(({ isOwn }) => isOwn) ?? chooseInherited(entries, running);
+    if (entry === undefined) return undefined;
+    const { source, start, text } = entry;
+    const near = relative(cwd, source.path);
+    const says = commentAbove(source.text, start);
+    // A quantifier may stand in a helper that the property calls.
+    const texts = [text, ...sources.map(({ text }) => text)];
+    return {
+      at: `${near.startsWith("..") ? source.path : near}:${lineAt(source.text, start)}`,
+      text,
+      ...(says === undefined ? {} : { says }),
+      original: (predicate) => firstOf(texts, (text) => restored(predicate, text)),
+    };
   };
 };
 
@@ -51,36 +60,50 @@ const firstOf = <T, R>(all: readonly T[], find: (one: T) => R | undefined): R | 
   return undefined;
 };
 
-const locate = (
-  source: SourceText,
-  property: string,
-  cwd: string,
-  sections: readonly string[],
-): Omit<PropertySource, "original"> | undefined => {
-  const start = entryIn(source.text, property, sections);
-  if (start === undefined) return undefined;
-  const line = source.text.slice(0, start).split("\n").length;
-  const near = relative(cwd, source.path);
-  const says = commentAbove(source.text, start);
-  const text = entryText(source.text, start);
-  return {
-    at: `${near.startsWith("..") ? source.path : near}:${line}`,
-    text,
-    ...(says === undefined ? {} : { says }),
-  };
+/** A place where the name stands as an entry of a section. */
+interface Entry {
+  readonly source: SourceText;
+  readonly start: number;
+  readonly text: string;
+  /** Whether it is written in the call that made the spec. */
+  readonly isOwn: boolean;
+  /** Whether it is written in any call of `spec`. */
+  readonly isInSpec: boolean;
+}
+
+/** At most one entry for each section in the text, best one on a line of its own. */
+const findEntries = (source: SourceText, spec: DeclaredSpec, property: string, sections: readonly string[]): Entry[] => {
+  const { text } = source;
+  if (!text.includes(property)) return [];
+  const calls = findSpecCalls(text);
+  const ownCall = findOwnCall(spec, source, calls);
+  const name = `["']?${escaped(property)}["']?\\s*[:(,]`;
+  const headings = sections.flatMap((section) => [...text.matchAll(new RegExp(`\\b${section}\\b\\s*[:=]\\s*\\{`, "g"))]);
+  return headings.flatMap(({ index }) => {
+    const entries = entryAt(text, index);
+    const found = new RegExp(`^[ \\t]*${name}`, "m").exec(entries) ?? new RegExp(`(?<=[{,][ \\t]*)${name}`).exec(entries);
+    if (found === null) return [];
+    const start = index + found.index + (found[0].length - found[0].trimStart().length);
+    const call = callAround(calls, start);
+    if (call === undefined && isInMutant(text, start)) return [];
+    const isInSpec = call !== undefined;
+    return [{ source, start, text: entryText(text, start), isInSpec, isOwn: isInSpec && call === ownCall }];
+  });
 };
 
-/** Where the name stands as an entry of one of the sections: best on a line of its own. */
-const entryIn = (text: string, property: string, sections: readonly string[]): number | undefined => {
-  const name = `["']?${escaped(property)}["']?\\s*[:(,]`;
-  for (const section of sections) {
-    for (const { index } of text.matchAll(new RegExp(`\\b${section}\\b\\s*[:=]\\s*\\{`, "g"))) {
-      const entries = entryAt(text, index);
-      const found = new RegExp(`^[ \\t]*${name}`, "m").exec(entries) ?? new RegExp(`(?<=[{,][ \\t]*)${name}`).exec(entries);
-      if (found !== null) return index + found.index + (found[0].length - found[0].trimStart().length);
-    }
-  }
-  return undefined;
+const INLINE_FUNCTION = /^[^:(]+:\s*(\([^)]*\)|[\w$]+)\s*(:[^=]+)?=>/;
+
+/**
+ * An entry outside the spec's own call may be inherited, or may be another spec's. The function that runs decides where it can.
+ * If several in one file remain, none is chosen: no quote is better than a wrong one.
+ */
+const chooseInherited = (entries: readonly Entry[], running: Loose): Entry | undefined => {
+  const code = running?.conclusion ?? running?.mapping ?? running?.effect ?? running;
+  const matching = code === undefined ? undefined : entries.find(({ text }) => restored(String(code), text) !== undefined);
+  if (matching !== undefined) return matching;
+  const isForeign = ({ text, isInSpec }: Entry) => code !== undefined && isInSpec && INLINE_FUNCTION.test(text);
+  const [first, second] = entries.filter((entry) => !isForeign(entry));
+  return first?.source === second?.source ? undefined : first;
 };
 
 const commentAbove = (text: string, start: number): string | undefined => {
@@ -92,5 +115,3 @@ const commentAbove = (text: string, start: number): string | undefined => {
     .trim();
   return said || undefined;
 };
-
-const escaped = (text: string) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");

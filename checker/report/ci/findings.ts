@@ -39,8 +39,8 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
   const { target, verdict, expected, properties, violations, mismatches } = result;
   const { spec, options } = instance;
   const module = moduleOf(instance);
-  const source = sourceFinder(module, spec.name, root);
-  const action = sourceFinder(module, spec.name, root, ["actions"]);
+  const source = sourceFinder(module, spec, root);
+  const action = sourceFinder(module, spec, root, ["actions"]);
   const specAt = declaredAt(spec, root) ?? startOfModule(module, root);
 
   const finding = (rule: string, type: Finding["type"], message: string, at = specAt, trace?: Trace): Finding => ({
@@ -66,16 +66,16 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
   );
   const found = broken.map(([name, property]) => {
     const trace = violations.find((violation) => violation.property === name);
-    return finding(name, property.verdict as Finding["type"], brokenText(name, property), placeOf(source(name)?.at), trace);
+    return finding(name, property.verdict as Finding["type"], brokenText(name, property, trace), placeOf(source(name)?.at), trace);
   });
   const differs = mismatches.map((one) => `${one.what}: expected ${one.expected}, found ${one.found}`);
   if (found.length === 0 && verdict !== expected) differs.unshift(`the verdict is ${verdict}, and ${expected} is expected`);
   return differs.length === 0 ? found : [...found, finding("expectation", "expectation", differs.join("; "))];
 };
 
-const brokenText = (name: string, { kind, verdict, depth }: PropertyResult): string => {
+const brokenText = (name: string, { kind, verdict, depth }: PropertyResult, trace: Trace | undefined): string => {
   if (verdict === "unwitnessed") return `no reachable state satisfies the witness ${name}`;
-  const after = depth === undefined || kind === "liveness" ? "" : ` after ${counted(depth - 1, "action")}`;
+  const after = depth === undefined || kind === "liveness" || trace?.loop !== undefined ? "" : ` after ${counted(depth - 1, "action")}`;
   return verdict === "deadlocked" ? `the protocol is deadlocked${after}` : `${name} is violated${after}`;
 };
 

@@ -35,7 +35,7 @@ export const resultsPage = (found: readonly Found[], cwd: string): string => {
 
 const resultData = (result: Result, model: Model, graph: StateGraph | undefined, cwd: string) => {
   const { target, mutant, verdict, expected, states, depth, message, properties } = result;
-  const source = sourceFinder(model.instance.address?.module, model.spec.name, cwd);
+  const source = sourceFinder(model.instance.address?.module, model.spec, cwd);
   return {
     ...{ target, mutant, verdict, expected, states, depth, message },
     isAsExpected: verdict === expected && result.mismatches.length === 0,

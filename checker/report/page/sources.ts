@@ -20,7 +20,7 @@ export const sourcesOfSpec = (instance: Instance<AnySpec>, cwd: string): Sources
   const known = { ...around(instance, cwd, plain), again: () => undefined };
   return {
     property: known.source,
-    action: sourceFinder(moduleOf(instance), instance.spec.name, cwd, ["actions"]),
+    action: sourceFinder(moduleOf(instance), instance.spec, cwd, ["actions"]),
     why: (trace) =>
       trace.kind === undefined
         ? []

@@ -15,7 +15,7 @@ const top = fileURLToPath(new URL("../../../", import.meta.url));
 const around: Surroundings = {
   paint: plain,
   spec: two.spec,
-  source: sourceFinder(two.address?.module, two.spec.name, top),
+  source: sourceFinder(two.address?.module, two.spec, top),
   again: () => "quorate replay .quorate/relay-2.trace.json",
 };
 

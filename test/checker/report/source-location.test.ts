@@ -48,7 +48,7 @@ describe("a property is found where it is written", () => {
       "specs/vote.instances.ts",
       `import { vote } from "./vote.ts";\nexport const agreement = "no property";\n`,
     );
-    const found = sourceFinder(module, "vote", house)("agreement");
+    const found = sourceFinder(module, { name: "vote" }, house)("agreement");
     const line = SPEC.split("\n").findIndex((text) => text.includes("agreement: (s)")) + 1;
     expect(found?.at).toBe(`specs/vote.ts:${line}`);
     expect(found?.says).toBe("At most one value is chosen.");
@@ -63,13 +63,13 @@ describe("a property is found where it is written", () => {
   });
 
   test("whatever its name, and though it is only named", () => {
-    const find = sourceFinder(write("specs/vote.ts", SPEC), "vote", house);
+    const find = sourceFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
     expect(find("of words")?.text).toBe(`"of words": implies((s) => s.a, (s) => (s.b || s.c) && s.d)`);
     expect(find("validity")?.text).toBe("validity");
   });
 
   test("with predicates as they were before they were compiled", () => {
-    const find = sourceFinder(write("specs/vote.ts", SPEC), "vote", house);
+    const find = sourceFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
     expect(find("agreement")?.original("value=>Ballot.some(ballot=>chosen(s,{value,ballot}))")).toBe(
       "Ballot.some((ballot) => chosen(s, { value, ballot }))",
     );
@@ -79,7 +79,7 @@ describe("a property is found where it is written", () => {
 
   test("also where the source says what is not null, of which nothing runs", () => {
     const source = "const seen = (s) =>\n  Op.every((op) => !s.done || written(s, op.at(0)!.value!));\n";
-    const find = sourceFinder(write("specs/vote.ts", `${SPEC}${source}`), "vote", house);
+    const find = sourceFinder(write("specs/vote.ts", `${SPEC}${source}`), { name: "vote" }, house);
     expect(find("agreement")?.original("op=>!s.done||written(s,op.at(0).value)")).toBe(
       "!s.done || written(s, op.at(0)!.value!)",
     );
@@ -91,7 +91,7 @@ describe("a property is found where it is written", () => {
     write("dist/specs/vote.js.map", JSON.stringify(map));
     rmSync(join(house, "specs/vote.ts"));
     const instances = write("dist/specs/vote.instances.js", `import { vote } from "./vote.js";\n`);
-    expect(sourceFinder(instances, "vote", house)("chosen")?.at).toMatch(/^specs\/vote\.ts:\d+$/);
+    expect(sourceFinder(instances, { name: "vote" }, house)("chosen")?.at).toMatch(/^specs\/vote\.ts:\d+$/);
     expect(readFileSync(new URL(module), "utf8")).not.toContain("chosen");
   });
 
@@ -101,19 +101,25 @@ describe("a property is found where it is written", () => {
       "specs/all.ts",
       `import "./x.ts";\nimport { other } from "./other.ts";\nimport { vote } from "./vote.ts";\n`,
     );
-    expect(sourceFinder(module, "vote", house)("agreement")?.at).toContain("vote.ts");
-    expect(sourceFinder(module, "other", house)("agreement")?.at).toContain("other.ts:2");
+    expect(sourceFinder(module, { name: "vote" }, house)("agreement")?.at).toContain("vote.ts");
+    expect(sourceFinder(module, { name: "other" }, house)("agreement")?.at).toContain("other.ts:2");
+  });
+
+  test("and not in a mutant that changes it", () => {
+    const text = `import { vote } from "./vote.ts";\nmutant(one, "odd", { actions: { agreement: { effect: odd } } });\n`;
+    const find = sourceFinder(write("specs/mutants.ts", text), { name: "renamed" }, house, ["actions"]);
+    expect(find("agreement")?.at).toBe("specs/vote.ts:6");
   });
 
   test("or not at all, and never with an exception", () => {
     const module = write("specs/vote.ts", SPEC);
-    expect(sourceFinder(module, "vote", house)("nonsense")).toBeUndefined();
-    expect(sourceFinder(undefined, "vote", house)("agreement")).toBeUndefined();
-    expect(sourceFinder("file:///no/such/file.ts", "vote", house)("agreement")).toBeUndefined();
-    expect(sourceFinder("data:text/javascript,1", "vote", house)("agreement")).toBeUndefined();
-    expect(sourceFinder(write("broken.ts", "invariants: { agreement: ((("), "vote", house)("agreement")?.text).toBe(
+    expect(sourceFinder(module, { name: "vote" }, house)("nonsense")).toBeUndefined();
+    expect(sourceFinder(undefined, { name: "vote" }, house)("agreement")).toBeUndefined();
+    expect(sourceFinder("file:///no/such/file.ts", { name: "vote" }, house)("agreement")).toBeUndefined();
+    expect(sourceFinder("data:text/javascript,1", { name: "vote" }, house)("agreement")).toBeUndefined();
+    expect(sourceFinder(write("broken.ts", "invariants: { agreement: ((("), { name: "vote" }, house)("agreement")?.text).toBe(
       "agreement: (((",
     );
-    expect(sourceFinder(write("dir.ts/x", ""), "a(b", house)("agree(ment")).toBeUndefined();
+    expect(sourceFinder(write("dir.ts/x", ""), { name: "a(b" }, house)("agree(ment")).toBeUndefined();
   });
 });
