@@ -16,6 +16,8 @@ export interface PropertyResult {
   readonly verdict: Verdict;
   /** Number of states on the shortest run to the violation, or to the witness. */
   readonly depth?: number;
+  /** Set for a refinement if no fairness of the abstract spec was checked. */
+  readonly safetyOnly?: true;
 }
 
 export interface TraceStep {
@@ -50,6 +52,17 @@ export interface Fair {
   readonly by?: readonly string[];
 }
 
+/** One fairness constraint of a refined spec. */
+export interface AbstractFair {
+  /** The name of the refined spec. */
+  readonly of: string;
+  readonly fairness: "weak" | "strong";
+  /** Several if they are fair together. */
+  readonly actions: readonly string[];
+  /** The values of the parameters for each of which the actions are fair. */
+  readonly args: { readonly [name: string]: Json };
+}
+
 /** The reasons why a property is violated. */
 export interface Why {
   readonly because: readonly Because[];
@@ -59,6 +72,8 @@ export interface Why {
   readonly explanations?: readonly string[];
   /** For a refinement: the other spec, and its state before and after the step that it does not allow. */
   readonly abstract?: { readonly of: string; readonly before?: Json; readonly after: Json };
+  /** For a refinement that is broken by an infinite run: the fairness of the other spec that the run lacks. */
+  readonly abstractFairness?: AbstractFair;
   /** For liveness made by `forEach`: the values for which it is violated. */
   readonly choice?: readonly Json[];
   /** For liveness: each of these alone would rule out every such run. */

@@ -1,3 +1,4 @@
+import { hasLiveness, livenessNames } from "../model/liveness-names.ts";
 import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/model.ts";
@@ -17,12 +18,14 @@ export const refuseForCluster = (model: Model, cluster: ClusterOptions, options:
   if (memory !== undefined) throw new SpecError("a cluster cannot be combined with memory. Give --memory to quorate worker.");
   for (const option of ["checkpoint", "compress", "hash", "profile"] as const)
     if (options[option]) throw new SpecError(`a cluster cannot be combined with ${option}. Leave out one of them.`);
-  if (model.liveness.length > 0) throw noLiveness(model);
+  if (hasLiveness(model)) throw noLiveness(model);
 };
 
-const noLiveness = ({ target, liveness, invariants, steps, refinements, witnesses, deadlock }: Model): SpecError => {
-  const refused = [...new Set(liveness.map(({ name }) => name))].join(", ");
-  const others = [...invariants, ...steps, ...refinements, ...witnesses, ...(deadlock ? [{ name: DEADLOCK }] : [])];
+const noLiveness = (model: Model): SpecError => {
+  const { target, invariants, steps, refinements, fairRefinements, witnesses, deadlock } = model;
+  const refused = livenessNames(model).join(", ");
+  const safetyOnly = refinements.filter((refinement) => !fairRefinements.includes(refinement));
+  const others = [...invariants, ...steps, ...safetyOnly, ...witnesses, ...(deadlock ? [{ name: DEADLOCK }] : [])];
   const advice = others.length === 0 ? "" : `, and the rest with ${others.map(({ name }) => `--property ${name}`).join(" ")}`;
   return new SpecError(`a cluster cannot decide liveness: ${refused} of ${target}. Check that on one machine${advice}`);
 };

@@ -23,6 +23,8 @@ export interface Finding {
   readonly isTaken?: (step: number, action: number, args: Arguments) => boolean;
   /** Of a liveness property made by `forEach`: the values for which it is broken. */
   readonly choice?: NonNullable<Why["choice"]>;
+  /** Of a refinement that is broken by an infinite run: the fairness of the abstract spec that the run lacks. */
+  readonly abstractFairness?: NonNullable<Why["abstractFairness"]>;
   /** Of a liveness property: each would rule out all such runs. */
   readonly sufficient?: NonNullable<Why["sufficient"]>;
   /** Where none does: these would together. */

@@ -2,7 +2,7 @@ import { fairComponents } from "./fair-components.ts";
 import { Enabled, type Fairness } from "./fairness.ts";
 import { fairCycle, type Lasso } from "./lasso.ts";
 import { type Promised, questionOf, Ways } from "./question.ts";
-import type { StateGraph } from "./state-graph.ts";
+import { type StateGraph, withoutSteps } from "./state-graph.ts";
 
 /** A fair run that breaks the promise, with a shortest stem; undefined when every fair run keeps it. */
 export const brokenPromise = (
@@ -13,7 +13,9 @@ export const brokenPromise = (
 ): Lasso | undefined => {
   const question = questionOf(promised);
   const ways = new Ways(graph, question);
-  const fair = fairComponents(graph, fairness, enabled, ways.reached, question.visited);
+  // The stem may take a step that meets the promise, and the cycle may not. Such a step still counts as enabled.
+  const cycleGraph = promised.isMetByStep ? withoutSteps(graph, promised.isMetByStep) : graph;
+  const fair = fairComponents(cycleGraph, fairness, enabled, ways.reached, question.visited);
   if (fair.length === 0) return undefined;
   const fairAt = new Int32Array(graph.states).fill(-1);
   fair.forEach((states, i) => {
@@ -23,6 +25,6 @@ export const brokenPromise = (
   const component = new Set(fair[fairAt[nearest]]);
   return {
     stem: ways.to(nearest),
-    cycle: fairCycle(graph, fairness, enabled, component, nearest, question.visited),
+    cycle: fairCycle(cycleGraph, fairness, enabled, component, nearest, question.visited),
   };
 };

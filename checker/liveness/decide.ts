@@ -1,7 +1,9 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Finding, Search } from "../explore/search.ts";
-import type { Liveness, Model } from "../model/model.ts";
+import { livenessNames } from "../model/liveness-names.ts";
+import type { Liveness, Model, Refinement } from "../model/model.ts";
 import { toJson } from "../reference/json.ts";
+import { AbstractFairness } from "./abstract-fairness.ts";
 import { brokenPromise } from "./broken-promise.ts";
 import { Enabled } from "./fairness.ts";
 import { FineLabels } from "./fine-labels.ts";
@@ -10,6 +12,8 @@ import type { Cycle, Lasso } from "./lasso.ts";
 import type { Promised } from "./question.ts";
 import { sufficientFairness } from "./sufficient.ts";
 import { sufficientTogether } from "./sufficient-together.ts";
+
+const STATES_BETWEEN_PAUSES = 256;
 
 /** How far a decision has come: the bytes that it holds, and what it has found, of which it is not yet said what would keep it. */
 export interface Deciding {
@@ -46,11 +50,37 @@ export function* decideLiveness(model: Model, search: Search): Generator<Decidin
     findings.push({ ...findingOf(search, name, lasso, labels), ...(choice === undefined ? {} : { choice: choiceOf(choice) }) });
     broken.push(promised[i]);
   }
+  for (const refinement of model.fairRefinements) {
+    const { name } = refinement;
+    // A search that kept going may have found its safety violated.
+    if (search.findings.some(({ property }) => property === name)) continue;
+    const abstract = yield* mapStates(model, search, refinement, { bytes: builder.bytes, findings });
+    for (const [constraint, abstractFairness] of abstract.constraints.entries()) {
+      // The second graph is the one without the steps of the constraint.
+      yield { bytes: 2 * builder.bytes + abstract.bytes, findings };
+      const promise = abstract.promiseOf(constraint);
+      const lasso = brokenPromise(graph, fairness, promise, enabled);
+      if (lasso === undefined) continue;
+      findings.push({ ...findingOf(search, name, lasso, labels), kind: "refinement", abstractFairness });
+      broken.push(promise);
+      break;
+    }
+  }
   const least = broken.length === 0 ? [] : yield* sufficientOf(model, search, { bytes: builder.bytes, findings }, broken);
   return {
     findings: findings.map((finding, i) => ({ ...finding, ...least[i] })),
     premisesNeverHeld: neverRaised(model, promised),
   };
+}
+
+/** Maps every state of the search to the abstract spec, and pauses now and then. */
+function* mapStates(model: Model, search: Search, refinement: Refinement, before: Deciding): Generator<Deciding, AbstractFairness> {
+  const abstract = new AbstractFairness(model, refinement);
+  for (let state = 0; state < search.states; state++) {
+    if (state % STATES_BETWEEN_PAUSES === 0) yield { ...before, bytes: before.bytes + abstract.bytes };
+    abstract.add(search.stateAt(state));
+  }
+  return abstract;
 }
 
 /** The values for which a property is broken. */
@@ -97,7 +127,7 @@ function* sufficientOf(
 const refuseCut = (model: Model, search: Search): void => {
   const cut = Object.entries(search.cut).filter(([, steps]) => steps > 0);
   if (cut.length === 0) return;
-  const [bounds, promises] = [cut.map(([name]) => name).join(", "), namesOf(model.liveness).join(", ")];
+  const [bounds, promises] = [cut.map(([name]) => name).join(", "), livenessNames(model).join(", ")];
   throw new SpecError(
     `${model.target}: ${promises} cannot be decided, since ${bounds} cut the search: a run that is cut looks as if it stopped. Give liveness an instance without bounds, or select other properties by name.`,
   );

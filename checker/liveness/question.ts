@@ -8,6 +8,8 @@ export interface Promised {
   readonly kind: (typeof KINDS)[number];
   readonly raised: Uint8Array;
   readonly met: Uint8Array;
+  /** Steps that keep the promise if they are taken again and again. Only for `infinitelyOften` and `eventuallyAlways`. */
+  readonly isMetByStep?: (from: number, to: number) => boolean;
 }
 
 /** A run breaks the promise that comes to a state of `from`, stays in `stays` for ever and, if need be, visits `visited` for ever. */

@@ -57,6 +57,23 @@ export class GraphBuilder {
   }
 }
 
+/** The same states with fewer steps. */
+export const withoutSteps = (graph: StateGraph, isLeftOut: (from: number, to: number) => boolean): StateGraph => {
+  const offsets = new Float64Array(graph.offsets.length);
+  const targets = new Int32Array(graph.targets.length);
+  const labels = new Int32Array(graph.labels.length);
+  let kept = 0;
+  for (let state = 0; state < graph.states; state++) {
+    for (let edge = graph.offsets[state]; edge < graph.offsets[state + 1]; edge++) {
+      if (isLeftOut(state, graph.targets[edge])) continue;
+      targets[kept] = graph.targets[edge];
+      labels[kept++] = graph.labels[edge];
+    }
+    offsets[state + 1] = kept;
+  }
+  return { ...graph, offsets, targets: targets.subarray(0, kept), labels: labels.subarray(0, kept) };
+};
+
 const grown = <T extends Int32Array | Float64Array>(from: T, to: T): T => {
   to.set(from);
   return to;

@@ -53,6 +53,7 @@ const OPTIONS: Kinds = {
   bounds: { is: (given) => typeof given === "function", asks: "a function: (constants) => ({ within: ... })" },
   outOfReach: list,
   symmetry: flag,
+  fairRefinement: flag,
   expect: group,
 };
 const EXPECTATION: Kinds = { verdict, breaks: text, states: count, generated: count, depth: count };

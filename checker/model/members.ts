@@ -38,6 +38,7 @@ const OPTIONS = membersOf<InstanceOptions<AnySpec>>({
   bounds: true,
   outOfReach: true,
   symmetry: true,
+  fairRefinement: true,
   expect: true,
 });
 

@@ -27,7 +27,9 @@ export const modelOf = (instance: Instance<AnySpec>, properties?: readonly strin
   mayLose(spec, variables, actions);
   outOfReach(instance);
   breaksOne(instance);
-  const promised = propertiesOf(spec, properties);
+  const selected = propertiesOf(spec, properties);
+  const fairRefinements = instance.options.fairRefinement ? selected.refinements.filter(({ of }) => declaresFairness(of.spec)) : [];
+  const promised = { ...selected, fairRefinements };
   return {
     target,
     spec,
@@ -43,6 +45,9 @@ export const modelOf = (instance: Instance<AnySpec>, properties?: readonly strin
     terminal: spec.terminal,
   };
 };
+
+const declaresFairness = ({ fairness = {}, fairTogether = [] }: AnySpec): boolean =>
+  Object.keys(fairness).length + fairTogether.length > 0;
 
 /** Only a network that loses messages anyway may lose the newest when it is full. */
 const mayLose = (spec: AnySpec, variables: Variables, actions: readonly ModelAction[]): void => {

@@ -91,6 +91,8 @@ export interface Model {
   readonly steps: readonly StepProperty[];
   readonly witnesses: readonly StateProperty[];
   readonly refinements: readonly Refinement[];
+  /** The refinements whose abstract spec's fairness is checked, too. */
+  readonly fairRefinements: readonly Refinement[];
   readonly liveness: readonly Liveness[];
   readonly fairness: readonly Fairness[];
   /** States are counted up to exchanging ids of these domains; usually there are none. */

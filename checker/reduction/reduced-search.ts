@@ -1,3 +1,4 @@
+import { hasLiveness } from "../model/liveness-names.ts";
 import { forget } from "../compile/faces/array-faces.ts";
 import { compiledSearch } from "../compile/search/compiled-search.ts";
 import { PACE } from "../compile/search/pace.ts";
@@ -47,7 +48,7 @@ export const reducedSearch = (
 };
 
 const provenOrWhyNot = (model: Model, budget: Budget): Proof | string => {
-  if (model.liveness.length > 0) return "liveness needs every step";
+  if (hasLiveness(model)) return "liveness needs every step";
   if (model.symmetric.length > 0) return "states are counted up to symmetry";
   try {
     return patiently(() => proofOf(model, budget));

@@ -69,7 +69,10 @@ const hollowRows = (result: Result, spec: AnySpec | undefined): Row[] => {
 const named = (result: Result, verdict: string, kinds?: readonly PropertyKind[]) =>
   Object.entries(result.properties)
     .filter(([, property]) => property.verdict === verdict && (kinds === undefined || kinds.includes(property.kind)))
-    .map(([name, { kind }]) => (kind === "deadlock" ? "no deadlock" : name));
+    .map(([name, { kind, safetyOnly }]) => {
+      if (kind === "deadlock") return "no deadlock";
+      return safetyOnly && verdict === "verified" ? `${name} (safety only)` : name;
+    });
 
 /** The same without a run to what is recorded as broken. */
 export const briefLines = (result: Result, around: Surroundings): string[] => {

@@ -1,7 +1,7 @@
 import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Schema } from "../model/schema.ts";
-import type { Because, Part, Refused, Trace, Why } from "../result.ts";
+import type { AbstractFair, Because, Part, Refused, Trace, Why } from "../result.ts";
 import { indented, type Row, rows } from "./rows.ts";
 import type { PropertySource } from "./source-location.ts";
 import { unescaped } from "./source-slice.ts";
@@ -36,6 +36,7 @@ const errorLines = (error: string, again: string | undefined): string[] => {
 const complaint = ({ property = "the spec", kind, why }: Trace): string => {
   const name = words(property) === property ? "it" : property;
   const said = words(property);
+  if (why?.abstractFairness !== undefined) return `${said}: ${unfairText(why.abstractFairness)}`;
   return match(kind)
     .with(
       "deadlock",
@@ -55,6 +56,12 @@ const complaint = ({ property = "the spec", kind, why }: Trace): string => {
       () => `${said}: ${name === "it" ? "the invariant" : `the invariant ${name}`} does not hold in this state`,
     )
     .exhaustive();
+};
+
+const unfairText = ({ of, fairness, actions, args }: AbstractFair): string => {
+  const steps = actions.map((action) => actionText(action, args)).join(" or ");
+  const when = fairness === "weak" ? "stays possible" : "is possible again and again";
+  return `this run is fair, but breaks the ${fairness} fairness of ${of}: ${steps} ${when}, and never happens`;
 };
 
 /** `, for node2`. */

@@ -1,3 +1,4 @@
+import { hasLiveness } from "../model/liveness-names.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Finding, Search } from "../explore/search.ts";
 import type { Model } from "../model/model.ts";
@@ -29,7 +30,7 @@ export const runLiveness = async (
   options: CheckOptions,
   patience = PATIENCE,
 ): Promise<Decided> => {
-  if (model.liveness.length === 0) return { ...UNDECIDED, isThrough: true };
+  if (!hasLiveness(model)) return { ...UNDECIDED, isThrough: true };
   const { decideLiveness } = await import("../liveness/decide.ts");
   let deciding = decideLiveness(model, search);
   let spent = 0;

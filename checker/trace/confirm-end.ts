@@ -20,7 +20,7 @@ export const confirmEnd = (model: Model, judge: Judge, run: Run, trace: Trace): 
     if (error === undefined) throw new Differs("nothing goes wrong there any more.", last);
     return error;
   }
-  if (trace.kind === "liveness") {
+  if (trace.kind === "liveness" || (trace.kind === "refinement" && trace.loop !== undefined)) {
     confirmLasso(model, run, trace);
   } else if (!endsAsSaid(model, judge, run, trace)) {
     throw new Differs(

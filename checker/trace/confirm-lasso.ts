@@ -1,4 +1,5 @@
 import type { Obligation } from "../../specs/language/property.ts";
+import { breaksAbstractFairness } from "../liveness/abstract-fairness.ts";
 import { Labels } from "../liveness/labels.ts";
 import type { Model } from "../model/model.ts";
 import { keyOf } from "../reference/key-of.ts";
@@ -58,6 +59,8 @@ const changing = (model: Model, labels: Labels, state: PlainState): number[] => 
 };
 
 const breaks = (model: Model, property: string | undefined, states: readonly PlainState[], loop: number): boolean => {
+  const refinement = model.fairRefinements.find(({ name }) => name === property);
+  if (refinement !== undefined) return breaksAbstractFairness(model, refinement, states.slice(loop));
   // Of a property for each value any of them will do.
   return model.liveness.some(({ name, of }) => name === property && isBroken(states.map(of), loop));
 };

@@ -20,7 +20,7 @@ export interface Shown {
   /** Of a run that ends where the spec is wrong: what was said. */
   readonly error?: string;
   /** Of a run that goes on for ever. */
-  readonly lasso?: Pick<Finding, "loop" | "isTaken" | "choice" | "sufficient" | "together">;
+  readonly lasso?: Pick<Finding, "loop" | "isTaken" | "choice" | "abstractFairness" | "sufficient" | "together">;
   /** Of a run whose steps are known, which those are. */
   readonly isTaken?: Finding["isTaken"];
 }
@@ -60,10 +60,11 @@ const reasons = (model: Model, run: Run, { kind, property, error, lasso }: Shown
   if (error !== undefined) return { because: [], error };
   if (kind === "deadlock") return stuck(model, run.steps.at(-1)?.after ?? run.initial);
   if (lasso?.sufficient) {
-    const { choice, sufficient, together } = lasso;
+    const { choice, abstractFairness, sufficient, together } = lasso;
     return {
       because: [],
       ...(choice === undefined ? {} : { choice }),
+      ...(abstractFairness === undefined ? {} : { abstractFairness }),
       sufficient,
       ...(together === undefined ? {} : { together }),
     };

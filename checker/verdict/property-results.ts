@@ -22,11 +22,16 @@ export const propertyResults = (
     if (reached) return [name, { kind: "witness", verdict: "verified", depth: reached.depth }];
     return [name, { kind: "witness", verdict: exhausted ? "unwitnessed" : "incomplete" }];
   };
+  const refinement = (name: string): [string, PropertyResult] => {
+    if (model.fairRefinements.some((fair) => fair.name === name)) return promised("refinement", "violated", name, live.isThrough);
+    const [, result] = promised("refinement", "violated", name);
+    return [name, { ...result, safetyOnly: true }];
+  };
   return Object.fromEntries([
     ...model.invariants.map(({ name }) => promised("invariant", "violated", name)),
     ...model.steps.map(({ name }) => promised("step", "violated", name)),
     ...model.witnesses.map(({ name }) => witness(name)),
-    ...model.refinements.map(({ name }) => promised("refinement", "violated", name)),
+    ...model.refinements.map(({ name }) => refinement(name)),
     ...model.liveness.map(({ name }) => promised("liveness", "violated", name, live.isThrough)),
     ...(model.deadlock ? [promised("deadlock", "deadlocked", DEADLOCK)] : []),
   ]);

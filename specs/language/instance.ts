@@ -60,6 +60,11 @@ export interface InstanceOptions<D extends AnySpec, Q = unknown, C = any> {
   readonly outOfReach?: readonly PropertyOf<D>[];
   /** Whether states that differ only by an exchange of `symmetric` ids count as one. */
   readonly symmetry?: boolean;
+  /**
+   * Also checks that every fair run satisfies the fairness of the specs under `refines`. Without it a refinement is checked for
+   * safety only. Like liveness, it needs an instance without bounds or symmetry.
+   */
+  readonly fairRefinement?: boolean;
   /** What a check must find: `{ states: 288, verdict: "verified" }`. */
   readonly expect?: Expectation<PropertyOf<D>>;
 }

@@ -6,7 +6,7 @@ import type { Initial } from "./type.ts";
 /**
  * This spec implements another one: seen through the mapping, each of its steps is a step of the other, or changes nothing there. The
  * mapping returns the other's state in the form of its `init`: `refinement(upper, (s) => ({ node: (n) => ({ state: s.node[n].state }) }))`.
- * The other's `within` does not apply.
+ * The other's `within` does not apply. Its fairness is checked only if this spec's instance sets `fairRefinement: true`.
  */
 export const refinement = <D extends AnySpec, S>(
   of: Instance<D>,

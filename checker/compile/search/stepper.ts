@@ -1,4 +1,5 @@
 // What expands states in one thread: the kernel, what is remembered of the recipes, and what holds both against the reference.
+import { hasLiveness } from "../../model/liveness-names.ts";
 import type { Model } from "../../model/model.ts";
 import { Differential, type Recorded } from "../compare/differential.ts";
 import { facesOf } from "../faces/faces.ts";
@@ -41,7 +42,7 @@ export class Stepper {
     this.#pace = pace;
     this.layout = layoutOf(model.variables);
     this.symmetry = Symmetry.of(model, this.layout);
-    const isIndexed = model.liveness.length > 0;
+    const isIndexed = hasLiveness(model);
     const { siftedFrom, isCompressed = false } = pace;
     const table = { isIndexed, canonical: this.symmetry?.put, isShared, isCompressed, siftedFrom };
     this.kernel = kernelOf(model, this.layout, this.#heard(listener), table, this.symmetry?.alike);

@@ -1,4 +1,5 @@
 // What lies where in the memory that the WebAssembly module and JavaScript share. Addresses and offsets are in bytes.
+import { hasLiveness } from "../../model/liveness-names.ts";
 import type { Model } from "../../model/model.ts";
 import { areNarrow } from "../faces/slots.ts";
 import type { DrawnRoots } from "../recall/roots.ts";
@@ -144,8 +145,8 @@ export const planOf = (model: Model, { root, words }: Layout, ways: TracedAction
     fresh: region(8 * lanes * positions),
     successors: region(4 * words * MOST_SUCCESSORS),
     parents: region(4 * MOST_SUCCESSORS),
-    freshTags: region(model.liveness.length > 0 ? 8 * lanes * positions : 0),
-    tags: region(model.liveness.length > 0 ? 4 * MOST_SUCCESSORS : 0),
+    freshTags: region(hasLiveness(model) ? 8 * lanes * positions : 0),
+    tags: region(hasLiveness(model) ? 4 * MOST_SUCCESSORS : 0),
     filter: region((8 * lanes) << filterBits),
     heap: region(0),
   };
