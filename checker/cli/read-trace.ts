@@ -1,13 +1,15 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { printable } from "../report/printable.ts";
 import type { Trace } from "../result.ts";
 import { type Itf, isItf } from "../trace/itf-run.ts";
 import { malformed } from "../trace/malformed.ts";
 
 /** A trace from a file: one that was saved, or the first in what `check --json` or `simulate --json` printed. */
 export const readTrace = (file: string, cwd: string): Trace => {
-  const traces = valuesIn(textOf(file, cwd)).flatMap((value) => [
+  const text = textOf(file, cwd);
+  const traces = valuesIn(text).flatMap((value) => [
     value,
     ...(Array.isArray(value?.violations) ? value.violations : []),
     value?.shown,
@@ -15,9 +17,23 @@ export const readTrace = (file: string, cwd: string): Trace => {
   const trace = traces.find(isTrace);
   if (trace !== undefined) return wellFormed(trace, file);
   throw new SpecError(
-    `${file} is not a trace; expected a file saved by quorate check, the output of check --json with a violation, or a run in the Informal Trace Format`,
+    `${file} is not a trace; expected a file saved by quorate check, the output of check --json with a violation, or a run in the Informal Trace Format${describeSyntaxError(text)}`,
   );
 };
+
+/** Says why the text is neither one JSON value nor one value per line, or nothing if it is. */
+const describeSyntaxError = (text: string): string => {
+  if (text.trim() === "") return ". The file is empty";
+  if (splitLines(text).every((line) => line.trim() === "" || parsed(line) !== undefined)) return "";
+  try {
+    JSON.parse(text.trim());
+    return "";
+  } catch (error) {
+    return `. The file is not valid JSON: ${printable((error as Error).message)}`;
+  }
+};
+
+const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 
 /** What a file in the Informal Trace Format holds; undefined of any other. */
 export const readItf = (file: string, cwd: string): Itf | undefined => {
@@ -51,7 +67,7 @@ interface Loose {
 
 const valuesIn = (text: string): (Loose | undefined)[] => {
   const whole = parsed(text);
-  return whole !== undefined ? [whole] : text.split(/\r\n?|\n/).map(parsed);
+  return whole !== undefined ? [whole] : splitLines(text).map(parsed);
 };
 
 const parsed = (text: string): Loose | undefined => {

@@ -30,3 +30,12 @@ test.each<[string, (text: string) => string | Buffer]>([
   for await (const batch of readLog(write(...events), cwd)) read.push(...batch.map(({ event }) => event));
   expect(read).toEqual(events);
 });
+
+test.each([
+  ["\n", /The file is empty$/],
+  ['{ "schema": 1, }', /The file is not valid JSON: .*position 15/],
+  ['{ "schema": 1 }', /Informal Trace Format$/],
+])("the error for %j names the cause", (text, message) => {
+  writeFileSync(join(cwd, "wrong"), text);
+  expect(() => readTrace("wrong", cwd)).toThrow(message);
+});
