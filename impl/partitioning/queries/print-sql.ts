@@ -101,6 +101,10 @@ class Printer extends Deparser {
     return super.BooleanTest({ ...node, arg: this.#operand(node.arg!) }, context);
   }
 
+  override JsonIsPredicate(node: Pg.JsonIsPredicate, context: Context): string {
+    return super.JsonIsPredicate({ ...node, expr: this.#operand(node.expr!) }, context);
+  }
+
   override CollateClause(node: Pg.CollateClause, context: Context): string {
     return super.CollateClause({ ...node, arg: this.#parenthesize(node.arg!) }, context);
   }
