@@ -74,7 +74,12 @@ export function* decideLiveness(model: Model, search: Search): Generator<Decidin
 }
 
 /** Maps every state of the search to the abstract spec, and pauses now and then. */
-function* mapStates(model: Model, search: Search, refinement: Refinement, before: Deciding): Generator<Deciding, AbstractFairness> {
+function* mapStates(
+  model: Model,
+  search: Search,
+  refinement: Refinement,
+  before: Deciding,
+): Generator<Deciding, AbstractFairness> {
   const abstract = new AbstractFairness(model, refinement);
   for (let state = 0; state < search.states; state++) {
     if (state % STATES_BETWEEN_PAUSES === 0) yield { ...before, bytes: before.bytes + abstract.bytes };
@@ -125,9 +130,10 @@ function* sufficientOf(
 }
 
 const refuseCut = (model: Model, search: Search): void => {
-  const cut = Object.entries(search.cut).filter(([, steps]) => steps > 0);
+  // A step that loses a message to a full network is still taken, so it ends no run.
+  const cut = [...model.within, ...model.allow].filter(({ name }) => search.cut[name] > 0);
   if (cut.length === 0) return;
-  const [bounds, promises] = [cut.map(([name]) => name).join(", "), livenessNames(model).join(", ")];
+  const [bounds, promises] = [cut.map(({ name }) => name).join(", "), livenessNames(model).join(", ")];
   throw new SpecError(
     `${model.target}: ${promises} cannot be decided, since ${bounds} cut the search: a run that is cut looks as if it stopped. Give liveness an instance without bounds, or select other properties by name.`,
   );

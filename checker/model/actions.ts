@@ -3,7 +3,8 @@ import type { Fault } from "../../specs/language/fault.ts";
 import { refuseUnknown } from "../../specs/language/members.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { domainOf } from "./domain-of.ts";
+import { domainOf, listed } from "./domain-of.ts";
+import { internListedArguments } from "./listed-arguments.ts";
 import type { Condition, Loose, ModelAction, Parameter, Source } from "./model.ts";
 import { isScalar, type NetworkSchema, type ScalarSchema } from "./schema.ts";
 import { type Variables, variableOf } from "./variables.ts";
@@ -12,7 +13,8 @@ import { type Variables, variableOf } from "./variables.ts";
 export const actionsOf = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {
   const kept = Object.entries<Loose>(spec.actions).filter(([, action]) => action.when !== false);
   if (kept.length === 0) throw new SpecError(`${spec.name} has no actions.`);
-  return kept.map(([name, action], index) => actionOf(`${spec.name}.${name}`, name, index, action, variables));
+  const actions = kept.map(([name, action], index) => actionOf(`${spec.name}.${name}`, name, index, action, variables));
+  return internListedArguments(actions, variables);
 };
 
 const actionOf = (place: string, name: string, index: number, action: Loose, variables: Variables): ModelAction => {
@@ -56,6 +58,7 @@ const sourceOf = (place: string, given: Loose, variables: Variables): Source => 
     refuseUnknown(place, given, ["of", "from"]);
     return { kind: "from", of: given.of, from: given.from };
   }
+  if (Array.isArray(given)) return { kind: "domain", ...listed(place, given), array: given };
   const domain = domainOf(place, given);
   if (domain !== undefined) return { kind: "domain", ...domain };
   throw new SpecError(

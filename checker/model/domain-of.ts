@@ -1,8 +1,8 @@
 import { allValues } from "../../specs/language/all-values.ts";
+import { isInterned } from "../../specs/language/intern.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { ValueType } from "../../specs/language/type.ts";
 import { showAny } from "../reference/show.ts";
-import { canonical } from "../reference/values.ts";
 import type { Loose } from "./model.ts";
 import { oncePer } from "./once-per.ts";
 import { isScalar, type ScalarSchema, type Schema } from "./schema.ts";
@@ -21,7 +21,11 @@ const COMPOSITE: readonly unknown[] = ["tuple", "list", "record", "variants"];
 /** What was given to a parameter as its domain: a domain, a type whose values are enumerated, or an array of values. */
 export const domainOf = (place: string, given: Loose): DomainValues | undefined => {
   if (typeof given !== "object" || given === null) return undefined;
-  if (Array.isArray(given)) return listed(place, given);
+  if (Array.isArray(given)) {
+    const domain = listed(place, given);
+    domain.values.forEach(frozen);
+    return domain;
+  }
   if (isScalar(given)) return Array.isArray(given.values) ? { domain: given, values: given.values } : undefined;
   if (!COMPOSITE.includes(given.kind)) return undefined;
   validateSchema(given, place);
@@ -33,31 +37,31 @@ export const domainOf = (place: string, given: Loose): DomainValues | undefined 
   return { domain: given, values: enumerated(given) };
 };
 
-const listed = (place: string, given: readonly unknown[]): DomainValues => {
+/** The distinct values of an array, not frozen yet. */
+export const listed = (place: string, given: readonly unknown[]): DomainValues => {
   const odd = given.findIndex((value) => !isPlain(value));
   if (odd >= 0)
     throw new SpecError(
       `${place}: value ${odd} of the array is ${showAny(given[odd])}. Give strings, numbers, booleans, null, and arrays or objects of these.`,
     );
-  const values = [...new Map(given.map((value) => [JSON.stringify(value), frozen(value)])).values()];
+  const values = [...new Map(given.map((value) => [JSON.stringify(value), value])).values()];
   const domain: ScalarSchema = { kind: "listed", title: `one of ${showAny(values)}`, values };
   return { domain, values };
 };
 
 const isPlain = (value: unknown): boolean => {
   if (value === null || typeof value === "string" || typeof value === "boolean") return true;
+  if (isInterned(value)) return true;
   if (typeof value === "number") return Number.isFinite(value);
   if (Array.isArray(value)) return value.every(isPlain);
   return typeof value === "object" && Object.getPrototypeOf(value) === Object.prototype && Object.values(value).every(isPlain);
 };
 
-/** The author's own objects: they are compared by identity, so that copies would not do. */
+/** The author's own objects: a spec may compare them by identity. See listed-arguments.ts for those that are interned. */
 const frozen = (value: unknown): unknown => {
   if (typeof value === "object" && value !== null) Object.values(Object.freeze(value)).forEach(frozen);
   return value;
 };
 
 /** All values of a type, in declared order. */
-const enumerated = oncePer((schema: Schema): readonly unknown[] =>
-  allValues(schema as ValueType<unknown>, MOST).map((value) => canonical(schema, value)),
-);
+const enumerated = oncePer((schema: Schema): readonly unknown[] => allValues(schema as ValueType<unknown>, MOST));

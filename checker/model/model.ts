@@ -8,7 +8,15 @@ export type Arguments = Readonly<Record<string, unknown>>;
 
 /** Where a parameter's values come from, in the order in which they are tried. */
 export type Source =
-  | { readonly kind: "domain"; readonly domain: Schema; readonly values: readonly unknown[] }
+  | {
+      readonly kind: "domain";
+      readonly domain: Schema;
+      readonly values: readonly unknown[];
+      /** The author's array, if the values were listed. */
+      readonly array?: readonly unknown[];
+      /** For the listed values that were interned, the author's own objects. */
+      readonly originals?: ReadonlyMap<unknown, object>;
+    }
   | { readonly kind: "drawn"; readonly variable: string; readonly network: NetworkSchema; readonly tag: string | undefined }
   | { readonly kind: "from"; readonly of: ScalarSchema; readonly from: (state: Loose, args: Arguments) => Iterable<unknown> };
 

@@ -33,5 +33,13 @@ const tableOf = oncePer(
     new Map(schema.values.map((value, position) => [keyed(schema, value), position])),
 );
 
+const tableByIdentity = oncePer(
+  (schema: ScalarSchema): ReadonlyMap<unknown, number> => new Map(schema.values.map((value, position) => [value, position])),
+);
+
 /** Where the value stands in its domain's declared order; -1 of a value outside it. */
-export const positionOf = (schema: ScalarSchema, value: unknown): number => tableOf(schema).get(keyed(schema, value)) ?? -1;
+export const positionOf = (schema: ScalarSchema, value: unknown): number => {
+  const position = tableByIdentity(schema).get(value);
+  if (position !== undefined || typeof value !== "object" || value === null) return position ?? -1;
+  return tableOf(schema).get(keyed(schema, value)) ?? -1;
+};

@@ -1,5 +1,6 @@
 // All that a function of the state can do: it is run on every combination of values of the cells that it reads.
 import { BEFORE, CURRENT } from "../compile/words/words.ts";
+import type { Schema } from "../model/schema.ts";
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";
 
@@ -10,6 +11,8 @@ export interface Outcome {
   readonly isActive: boolean;
   /** In the order of the cells. */
   readonly writes: readonly Assignment[];
+  /** The networks that drop a message because they are full. */
+  readonly losses?: readonly Schema[];
   readonly failure?: { readonly error: unknown };
 }
 

@@ -26,7 +26,7 @@ export interface Proof {
 export const proofOf = (model: Model, budget: Budget): Proof => {
   const layout = layoutOf(model.variables);
   const cells = new Cells(layout);
-  const runs = new Runs(layout, cells);
+  const runs = new Runs(model, layout, cells);
   for (const initial of model.initials) {
     encode(layout.root, initial, CURRENT, layout.words, "init");
     for (const cell of cells.all) cell.read(CURRENT);

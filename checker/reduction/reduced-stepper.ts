@@ -3,6 +3,7 @@ import { Differential } from "../compile/compare/differential.ts";
 import type { Listener } from "../compile/kernel/listener.ts";
 import { type Pace, STATES_BETWEEN_CLOCKS } from "../compile/search/pace.ts";
 import { Stepper } from "../compile/search/stepper.ts";
+import { clearLosses, LOSSES } from "../compile/words/losses.ts";
 import { CURRENT } from "../compile/words/words.ts";
 import type { Model } from "../model/model.ts";
 import type { Proof } from "./proof.ts";
@@ -46,10 +47,13 @@ export class ReducedStepper extends Stepper {
     this.skipped += enabled.length - taken.length;
     for (const transition of taken) {
       const { action, step } = this.#proof.transitions[transition];
-      const { failure } = this.#stubborn.outcomes[transition];
+      const { failure, losses } = this.#stubborn.outcomes[transition];
       this.kernel.at = action.index;
       if (failure !== undefined) throw failure.error;
       this.#apply(transition, CURRENT);
+      clearLosses();
+      for (const network of losses ?? []) LOSSES.add(network);
+      this.kernel.countLosses();
       this.kernel.done[action.index](step);
     }
   }

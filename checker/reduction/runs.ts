@@ -2,12 +2,15 @@
 import { forget, LOADED, writeBack } from "../compile/faces/array-faces.ts";
 import { facesOf } from "../compile/faces/faces.ts";
 import { type Slots, slotsAt } from "../compile/faces/slots.ts";
+import { checkedActions } from "../compile/recall/checked-actions.ts";
 import type { Root } from "../compile/recall/roots.ts";
 import { decided } from "../compile/recall/traced-predicate.ts";
 import { type Bits, type SlotsOperation, traced, tracing, tracingBefore, Untraceable } from "../compile/recall/tracer.ts";
 import type { Layout, SlotsPlace } from "../compile/words/layout.ts";
+import { clearLosses, LOSSES } from "../compile/words/losses.ts";
+import { rethrowingCaught, UNCATCHABLE } from "../compile/words/uncatchable.ts";
 import { CURRENT, current, Refusal, refuseReturned, WORDS } from "../compile/words/words.ts";
-import type { Arguments, ModelAction } from "../model/model.ts";
+import type { Arguments, Model, ModelAction } from "../model/model.ts";
 import { positionOf } from "../model/positions.ts";
 import { ACTIVE, type Assignment, INACTIVE, type Outcome, type Run } from "./cases.ts";
 import type { Cells } from "./cells.ts";
@@ -22,9 +25,10 @@ export interface Gate {
 /** An error is an outcome like any other: it counts only if the search reaches it. */
 const outcomeOf = (name: string, isActive: () => boolean): Outcome => {
   try {
-    return isActive() ? ACTIVE : INACTIVE;
+    return rethrowingCaught(isActive) ? ACTIVE : INACTIVE;
   } catch (error) {
     forget();
+    UNCATCHABLE.error = undefined;
     if (error instanceof Untraceable) throw new Unproven(`${name} reads a set or a network after it has changed it`);
     return { ...ACTIVE, failure: { error } };
   }
@@ -34,10 +38,13 @@ export class Runs {
   readonly #cells: Cells;
   readonly #width: number;
   readonly #faces: ReturnType<typeof facesOf>;
+  readonly #actions: readonly ModelAction[];
   readonly #before: unknown;
   readonly #slots = new Map<SlotsPlace, Slots>();
 
-  constructor({ root, words }: Layout, cells: Cells) {
+  constructor(model: Model, layout: Layout, cells: Cells) {
+    const { root, words } = layout;
+    this.#actions = checkedActions(model, layout, tracing);
     this.#cells = cells;
     this.#width = words;
     this.#faces = facesOf(root, tracing);
@@ -60,7 +67,10 @@ export class Runs {
       const closed = gates.findIndex((gate) => !gate.isOpen());
       if (closed >= 0) return { reads: gated.slice(0, closed + 1), outcome: INACTIVE };
       const words = CURRENT.slice(0, this.#width);
-      const trace = traced(root.drawn, () => outcomeOf(action.name, () => this.#take(action, root.step.args)));
+      clearLosses();
+      const trace = traced(root.drawn, () =>
+        outcomeOf(action.name, () => this.#take(this.#actions[action.index], root.step.args)),
+      );
       const written = [
         ...trace.writes.flatMap(({ word, mask }) => this.#cells.at(word, mask)),
         ...trace.operations.flatMap(({ place }) =>
@@ -72,6 +82,7 @@ export class Runs {
         outcome = {
           isActive: true,
           writes: [...new Set(written)].map((cell): Assignment => [cell, this.#cells.all[cell].read(CURRENT)]),
+          ...(LOSSES.size === 0 ? {} : { losses: [...LOSSES] }),
         };
       CURRENT.set(words);
       // The new value of a cell that is written in part depends on the old one.
@@ -87,7 +98,7 @@ export class Runs {
   }
 
   #take({ upon, parameters, conditions, effect }: ModelAction, args: Arguments): boolean {
-    const { view, draft } = this.#faces;
+    const { seen: view, draft } = this.#faces;
     const earlier: Record<string, unknown> = {};
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
@@ -108,7 +119,9 @@ export class Runs {
     for (const { place, verb, value } of operations) {
       if (!this.#slots.has(place)) this.#slots.set(place, slotsAt(place, current).slots);
       const mayLose = place.schema.kind === "network" && place.schema.whenFull === "loseNewest";
-      if (!this.#slots.get(place)![verb](value) && verb === "put" && !mayLose) throw new Refusal("full");
+      if (this.#slots.get(place)![verb](value) || verb === "take") continue;
+      if (!mayLose) throw new Refusal("full");
+      LOSSES.add(place.schema);
     }
     return true;
   }

@@ -1,3 +1,4 @@
+import { UnknownFieldError } from "../../specs/language/intern.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { PredicateError } from "../../specs/language/truth.ts";
 import { Misread, VERBS } from "./misread.ts";
@@ -24,6 +25,7 @@ export const blamed = <T>(
 
 const complaint = (error: unknown, role: string, states: readonly unknown[]): string => {
   if (error instanceof Misread) return error.within(states);
+  if (error instanceof UnknownFieldError) return new Misread(error.record, (path) => error.messageAt(path)).within(states);
   if (error instanceof SpecError || error instanceof PredicateError) return error.message;
   const said = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   if (error instanceof TypeError && REVOKED.test(error.message)) {

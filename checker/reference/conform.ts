@@ -1,4 +1,5 @@
 // What an effect has written is held against the schema: each value in its domain, each container in its place.
+import { isInterned } from "../../specs/language/intern.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Loose } from "../model/model.ts";
 import { oncePer } from "../model/once-per.ts";
@@ -115,6 +116,8 @@ const edited = (before: Loose, after: Loose, path: string, held: Held, kind: str
 
 /** A container stands in one place only: else two places would change together, in one engine and not in the other. */
 const fresh = (after: unknown, path: string, held: Held): void => {
+  // An interned value cannot change, so any number of places may be given it.
+  if (isInterned(after)) return;
   if (held.before.has(after) || held.now.has(after)) {
     throw new SpecError(`${path} was assigned another part of the state. Copy it: [...list], or assign its fields one by one.`);
   }

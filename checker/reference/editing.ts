@@ -5,8 +5,10 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { isAskedOfAll } from "../../specs/language/strict.ts";
 import type { Loose } from "../model/model.ts";
 import { isScalar, type RecordSchema, type Schema } from "../model/schema.ts";
+import { hasObjectValues, unwrapElements, withInternedElements } from "./interned-elements.ts";
 import { Misread, noSuchField, noSuchKey } from "./misread.ts";
 import { domainText, nameOf } from "./show.ts";
+import { normalize } from "./values.ts";
 
 const ADVICE: Readonly<Record<string, string>> = {
   record: "assign its fields one by one",
@@ -19,6 +21,8 @@ const ADVICE: Readonly<Record<string, string>> = {
 /** Lists are assigned, and so are maps of values and of lists. All else that holds something is edited in place. */
 const isEdited = (schema: Schema): boolean =>
   Object.hasOwn(ADVICE, schema.kind) && (schema.kind !== "map" || Object.hasOwn(ADVICE, schema.values.kind));
+
+const isValue = (schema: Schema): boolean => isScalar(schema) || schema.kind === "tuple" || schema.kind === "variants";
 
 export const replaced = (path: string, kind: string): SpecError =>
   new SpecError(`${path} was replaced. A ${kind === "ghost" ? "record" : kind} is edited in place: ${ADVICE[kind]}.`);
@@ -110,12 +114,14 @@ export class Editing {
         const value = draft[name];
         if (value === undefined && isUnknown(draft, part, name) && !isAskedOfAll(name)) throw part.misread(name);
         const inner = typeof value === "object" && value !== null ? part.at(name) : undefined;
-        return inner?.hasNames ? this.watch(value, inner) : value;
+        return inner === undefined ? value : this.#expose(value, inner);
       },
       set: (_, name, value) => {
         if (isUnknown(draft, part, name)) throw stranger(part.schema, part.path, name);
         this.#replaced ??= part.editedAt(name);
-        return Reflect.set(draft, name, this.#drafts.get(value) ?? value);
+        const inner = part.schema.kind === "map" ? undefined : part.at(name);
+        if (inner !== undefined && isValue(inner.schema)) return Reflect.set(draft, name, normalize(inner.schema, value));
+        return Reflect.set(draft, name, this.#drafts.get(value) ?? unwrapElements(value));
       },
       has: (_, name) => Reflect.has(draft, name),
       ownKeys: () => Reflect.ownKeys(draft),
@@ -133,6 +139,14 @@ export class Editing {
     this.#faces.set(draft, face);
     this.#drafts.set(face, draft);
     return face;
+  }
+
+  /** What the effect gets when it reads a part. Immutable values are interned, not drafts, so that === compares them. */
+  #expose(value: object, part: Part): unknown {
+    const { schema } = part;
+    if (part.hasNames) return this.watch(value, part);
+    if (schema.kind === "list") return hasObjectValues(schema.of) ? withInternedElements(value, schema.of) : value;
+    return isValue(schema) ? normalize(schema, value) : value;
   }
 
   /** Refuses what was assigned, if the schema alone found nothing amiss. */

@@ -1,5 +1,6 @@
 // Values as JSON and back: ids by name, maps as objects by key, sets as lists, networks as lists of messages (of a bag a
 // message stands once for each copy, of channels as they were sent).
+import { equal } from "../../specs/language/equal.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { messageSchema } from "../model/message-schema.ts";
 import type { Loose } from "../model/model.ts";
@@ -64,10 +65,8 @@ export const fromJson = (schema: Schema, json: Json, path = "the value"): unknow
       );
     case "list":
       if (!isList(json) || json.length > schema.atMost) return wrong();
-      return canonical(
-        schema,
-        json.map((item, i) => fromJson(schema.of, item, `${path}[${i}]`)),
-      );
+      // Not interned, since a list that is a variable has an array of its own.
+      return Object.freeze(json.map((item, i) => fromJson(schema.of, item, `${path}[${i}]`)));
     case "set":
       return isList(json)
         ? plainSet(
@@ -104,8 +103,7 @@ const refuse = (schema: Schema, json: Json, path: string): never => {
 };
 
 const scalarFromJson = (schema: ScalarSchema, json: Json, path: string): unknown => {
-  const text = JSON.stringify(json);
-  const value = schema.values.find((candidate) => JSON.stringify(scalarToJson(schema, candidate)) === text);
+  const value = schema.values.find((candidate) => equal(scalarToJson(schema, candidate), json));
   return value === undefined ? refuse(schema, json, path) : value;
 };
 

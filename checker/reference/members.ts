@@ -1,4 +1,5 @@
 import { immerable } from "immer";
+import { COLLECTION_KIND, type CollectionKind } from "../../specs/language/equal.ts";
 import { count, every, filter, some } from "../../specs/language/quantify.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { ReadSet } from "../../specs/language/state.ts";
@@ -97,6 +98,15 @@ export abstract class Members implements ReadSet<Loose> {
   }
   [Symbol.iterator](): IterableIterator<Loose> {
     return this.kept.members[Symbol.iterator]();
+  }
+  get [COLLECTION_KIND](): CollectionKind {
+    const { schema } = this.holding;
+    return schema.kind === "set" ? "set" : schema.discipline;
+  }
+  /** The members as an array, with each copy of a message. */
+  toJSON(): unknown[] {
+    const { members, copies } = this.kept;
+    return members.flatMap((member, i) => Array(copies[i] ?? 1).fill(member));
   }
 
   /** Where the value stands among the sorted members; of one that is not there, the complement of where it would. */

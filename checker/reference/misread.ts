@@ -25,17 +25,19 @@ export class Misread extends SpecError {
   }
 }
 
+export const SIZE_HINT = "Use equal(a, b) to compare maps: isDeepStrictEqual asks them for their size.";
+
 export const noSuchKey =
   (keys: ScalarSchema, name: string) =>
   (path: string): string =>
-    `${path || "a map"} has no key ${name}. It has one value for each of ${domainText(keys)}.`;
+    `${path || "a map"} has no key ${name}. It has one value for each of ${domainText(keys)}.${name === "size" ? ` ${SIZE_HINT}` : ""}`;
 
-/** Without a path it is the state itself, unless the record is an element, which is called by `element`. */
+/** Without a path it is the state itself. */
 export const noSuchField =
-  (name: string, fields: readonly string[], element = "") =>
+  (name: string, fields: readonly string[]) =>
   (path: string): string =>
-    path || element
-      ? `${path || element} has no field ${name}; ${suggestion(name, fields, "fields")}`
+    path
+      ? `${path} has no field ${name}; ${suggestion(name, fields, "fields")}`
       : `the state has no variable ${name}; ${suggestion(name, fields, "variables")}`;
 
 export const VERBS =

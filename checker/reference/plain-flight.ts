@@ -1,9 +1,22 @@
 import type { Flight } from "../../specs/language/network.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Loose } from "../model/model.ts";
-import type { NetworkSchema } from "../model/schema.ts";
+import type { NetworkSchema, Schema } from "../model/schema.ts";
 import { PlainMessages } from "./plain-messages.ts";
 import { show } from "./show.ts";
+
+let losses: Set<Schema> | undefined;
+
+/** Runs a step, and also returns the networks that dropped a message because they were full. */
+export const recordingLosses = <T>(run: () => T): readonly [result: T, losses: ReadonlySet<Schema>] => {
+  const outer = losses;
+  losses = new Set();
+  try {
+    return [run(), losses];
+  } finally {
+    losses = outer;
+  }
+};
 
 /** What bags and channels have in common: messages are sent, and consumed when received. */
 export abstract class PlainFlight extends PlainMessages implements Flight<Loose> {
@@ -18,6 +31,7 @@ export abstract class PlainFlight extends PlainMessages implements Flight<Loose>
     if (!this.isFull(member)) return this.insert(member);
     const { atMost, whenFull } = this.holding.schema as NetworkSchema;
     if (whenFull !== "loseNewest") this.holding.full(member, this.room(member, atMost as number));
+    losses?.add(this.holding.schema);
   }
 
   reply(request: Loose, response: Loose): void {

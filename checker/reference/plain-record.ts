@@ -16,7 +16,7 @@ Object.setPrototypeOf(PlainRecord.prototype, strict(Object.prototype, refuse));
 const prototypes = new Map<string, object>();
 
 const prototypeOf = (names: readonly string[]): object => {
-  const key = JSON.stringify(names);
+  const key = JSON.stringify(names.toSorted());
   const known = prototypes.get(key);
   if (known) return known;
   const prototype: object = Object.create(PlainRecord.prototype);

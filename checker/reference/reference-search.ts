@@ -4,6 +4,7 @@ import type { Coverage, Finding, LabelOf, Search } from "../explore/search.ts";
 import { Promises } from "../liveness/promises.ts";
 import type { Promised } from "../liveness/question.ts";
 import { GraphBuilder } from "../liveness/state-graph.ts";
+import { lossyNetworksOf } from "../model/lossy-networks.ts";
 import type { Arguments, Model, ModelAction } from "../model/model.ts";
 import { DEADLOCK } from "../model/properties.ts";
 import { Orbits } from "../symmetry/orbits.ts";
@@ -12,6 +13,7 @@ import { CoverageTally } from "./coverage-tally.ts";
 import { Judge, type Violated } from "./judge.ts";
 import { keyOf } from "./key-of.ts";
 import type { PlainState } from "./plain.ts";
+import { recordingLosses } from "./plain-flight.ts";
 import { sameTwice } from "./same-twice.ts";
 import { applied, argumentsOf, refusal } from "./step.ts";
 
@@ -52,7 +54,9 @@ class ReferenceSearch implements Search {
     this.model = model;
     this.judge = new Judge(model);
     this.tally = new CoverageTally(model, this.judge.refinements);
-    this.cut = Object.fromEntries([...model.within, ...model.allow].map(({ name }) => [name, 0]));
+    this.cut = Object.fromEntries(
+      [...model.within, ...model.allow, ...lossyNetworksOf(model.variables)].map(({ name }) => [name, 0]),
+    );
     this.taken = Object.fromEntries(model.actions.map(({ name }) => [name, 0]));
     this.mark = this.marked();
     this.symmetric = model.symmetric.length > 0 ? new Orbits(model) : undefined;
@@ -171,7 +175,8 @@ class ReferenceSearch implements Search {
 
   private *take(at: number, before: PlainState, action: ModelAction, args: Arguments): Generator<"step" | "room", void> {
     this.generated++;
-    const after = applied(this.model, action, before, args);
+    const [after, losses] = recordingLosses(() => applied(this.model, action, before, args));
+    for (const { name, schema } of lossyNetworksOf(this.model.variables)) if (losses.has(schema)) this.cut[name]++;
     if (isSampled(this.generated)) sameTwice(this.model, action, before, args, after);
     const step = { name: action.name, args };
     const refused = this.judge.refused(before, after, step);

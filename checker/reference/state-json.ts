@@ -1,10 +1,12 @@
 import type { Arguments, ModelAction } from "../model/model.ts";
+import type { Schema } from "../model/schema.ts";
 import type { Variables } from "../model/variables.ts";
 import type { Json } from "../result.ts";
 import { fromJson, toJson } from "./json.ts";
 import type { PlainState } from "./plain.ts";
 import { plainRecord } from "./plain-record.ts";
 import { sourceSchema } from "./step-text.ts";
+import { canonical } from "./values.ts";
 
 type JsonObject = { readonly [name: string]: Json };
 
@@ -17,7 +19,9 @@ export const stateFromJson = (variables: Variables, json: JsonObject): PlainStat
 export const argumentsToJson = ({ parameters }: ModelAction, args: Arguments): JsonObject =>
   Object.fromEntries(parameters.map(({ name, source }) => [name, toJson(sourceSchema(source), args[name])]));
 
+const argumentFromJson = (schema: Schema, json: Json, name: string): unknown => canonical(schema, fromJson(schema, json, name));
+
 export const argumentsFromJson = ({ parameters }: ModelAction, json: JsonObject): Arguments =>
   Object.freeze(
-    Object.fromEntries(parameters.map(({ name, source }) => [name, fromJson(sourceSchema(source), json[name], name)])),
+    Object.fromEntries(parameters.map(({ name, source }) => [name, argumentFromJson(sourceSchema(source), json[name], name)])),
   );

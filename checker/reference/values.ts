@@ -1,12 +1,12 @@
 // Values by their structure alone. The compiled engine numbers its values; nothing here does, so that each checks the other.
+import { internArray, recordInterner, variantInterner } from "../../specs/language/intern.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { expecting, strictElement } from "../../specs/language/strict.ts";
 import type { Loose } from "../model/model.ts";
+import { oncePer } from "../model/once-per.ts";
 import { positionOf } from "../model/positions.ts";
-import { isScalar, type ListSchema, type Schema, type TupleSchema } from "../model/schema.ts";
+import { isScalar, type ListSchema, type Schema, type TupleSchema, type VariantsSchema } from "../model/schema.ts";
 import { fits } from "./fits.ts";
 import { misfit } from "./misfit.ts";
-import { Misread, noSuchField } from "./misread.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
 
@@ -47,22 +47,33 @@ const compareFields = (fields: Fields, a: Loose, b: Loose): number => {
 /** Whether the value is one of the schema's. Fields beyond the declared ones do not matter: `canonical` drops them. */
 export const isIn = (schema: Schema, value: Loose): boolean => isCanonical(schema, value) || fits(schema, value);
 
-/**
- * The value as the state holds it: frozen, its fields in declared order and no others. Records are instances of a class of
- * their own, since immer would make drafts of plain objects, and an element is one immutable value.
- */
+/** The value as the state holds it: interned and frozen, with the declared fields and no others. */
 export const canonical = (schema: Schema, value: Loose): unknown => {
   if (isScalar(schema)) return scalar(schema, value);
   if (isCanonical(schema, value)) return value;
+  const interned = intern(schema, value);
+  canonicalValues(schema).add(interned);
+  return interned;
+};
+
+/** The canonical form of a value that fits the schema. Any other value is left for whoever reports it. */
+export const normalize = (schema: Schema, value: unknown): unknown => {
+  if (typeof value !== "object" || value === null || isCanonical(schema, value)) return value;
+  return fits(schema, value) ? canonical(schema, value) : value;
+};
+
+const intern = (schema: Schema, value: Loose): object => {
+  if (typeof value !== "object" || value === null) return refuse(schema, value);
   switch (schema.kind) {
     case "tuple":
     case "list":
       return items(schema, value);
     case "record":
     case "ghost":
+      return internerOfRecord(schema.fields)(fieldValues(schema.fields, value));
     case "variants": {
-      const shape = shapeOf(schema, value);
-      return shape ? shape.make(value) : refuse(schema, value);
+      const interner = internersOfVariants(schema.shapes).get(value.type);
+      return interner ? interner(fieldValues(schema.shapes[value.type], value)) : refuse(schema, value);
     }
     default:
       throw new Error(`a ${schema.kind} changes in place and is no value`);
@@ -81,70 +92,25 @@ const scalar = (schema: Schema & { readonly values: readonly unknown[] }, value:
   return position < 0 ? refuse(schema, value) : schema.values[position];
 };
 
-const items = (schema: TupleSchema | ListSchema, value: Loose): unknown => {
+const items = (schema: TupleSchema | ListSchema, value: Loose): object => {
   const fits =
     Array.isArray(value) && (schema.kind === "tuple" ? value.length === schema.items.length : value.length <= schema.atMost);
   if (!fits) return refuse(schema, value);
   const copy: unknown[] = [];
-  let same = Object.isFrozen(value);
-  for (let i = 0; i < value.length; i++) {
-    copy.push(canonical(schema.kind === "tuple" ? schema.items[i] : schema.of, value[i]));
-    same &&= copy[i] === value[i];
-  }
-  return same ? value : Object.freeze(copy);
+  for (let i = 0; i < value.length; i++) copy.push(canonical(schema.kind === "tuple" ? schema.items[i] : schema.of, value[i]));
+  return internArray(copy);
 };
 
-/** How the records of one shape are made; only `make` uses the prototype, so it tells which values are canonical already. */
-class Shape {
-  readonly prototype: object;
-  readonly fields: readonly (readonly [name: string, schema: Schema])[];
-  readonly tagged: boolean;
+const fieldValues = (fields: Fields, value: Loose): unknown[] =>
+  Object.keys(fields).map((name) => canonical(fields[name], value[name]));
 
-  /** `shapes` are those of the union that it is one of, if it is. */
-  constructor(fields: Fields, shapes: Readonly<Record<string, Fields>> | undefined) {
-    this.prototype = Object.create(
-      strictElement(fields, shapes, (name, element) => {
-        throw new Misread(
-          element,
-          noSuchField(name, Object.keys(fields), Object.hasOwn(element, "type") ? element.type : "a record"),
-        );
-      }),
-    );
-    // Own and unlike Object: else immer takes the instances for plain objects.
-    Object.defineProperty(this.prototype, "constructor", { value: Shape });
-    this.fields = Object.entries(fields);
-    this.tagged = shapes !== undefined;
-    expecting(this.prototype, [...(this.tagged ? ["type"] : []), ...Object.keys(fields)]);
-  }
+const internerOfRecord = oncePer((fields: Fields) => recordInterner(Object.keys(fields)));
 
-  make(value: Loose): unknown {
-    const made = Object.create(this.prototype);
-    if (this.tagged) made.type = value.type;
-    for (const [name, schema] of this.fields) made[name] = canonical(schema, value[name]);
-    return Object.freeze(made);
-  }
-}
+const internersOfVariants = oncePer(
+  (shapes: VariantsSchema["shapes"]) => new Map(Object.keys(shapes).map((tag) => [tag, variantInterner(shapes, tag)])),
+);
 
-const records = new WeakMap<Fields, Shape>();
-const variants = new WeakMap<Fields, Shape>();
+/** The values that are known to fit each schema. */
+const canonicalValues = oncePer((_: Schema) => new WeakSet<object>());
 
-const made = (known: WeakMap<Fields, Shape>, fields: Fields, shapes?: Readonly<Record<string, Fields>>): Shape => {
-  const found = known.get(fields);
-  if (found) return found;
-  const shape = new Shape(fields, shapes);
-  known.set(fields, shape);
-  return shape;
-};
-
-const shapeOf = (schema: Schema, value: Loose): Shape | undefined => {
-  if (typeof value !== "object" || value === null) return undefined;
-  if (schema.kind === "record" || schema.kind === "ghost") return made(records, schema.fields);
-  if (schema.kind === "variants" && Object.hasOwn(schema.shapes, value.type))
-    return made(variants, schema.shapes[value.type], schema.shapes);
-  return undefined;
-};
-
-const isCanonical = (schema: Schema, value: Loose): boolean => {
-  const shape = shapeOf(schema, value);
-  return shape !== undefined && Object.getPrototypeOf(value) === shape.prototype;
-};
+const isCanonical = (schema: Schema, value: Loose): boolean => typeof value === "object" && canonicalValues(schema).has(value);

@@ -1,6 +1,7 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { blame } from "../compile/search/blame.ts";
 import { decode } from "../compile/words/decode.ts";
+import { lossyNetworksOf } from "../model/lossy-networks.ts";
 import type { Model } from "../model/model.ts";
 import { DEADLOCK } from "../model/properties.ts";
 import type { PlainState } from "../reference/plain.ts";
@@ -50,6 +51,7 @@ const coverage = (model: Model, simulator: Simulator, seconds: number): Partial<
     cut: Object.fromEntries([
       ...model.within.map(({ name }, i) => [name, within[i]]),
       ...model.allow.map(({ name }, i) => [name, allow[i]]),
+      ...lossyNetworksOf(model.variables).map(({ name }, i) => [name, simulator.offers.losses[i]]),
     ]),
     actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, taken[i]])),
     offeredOnly: model.actions.filter((_, i) => terrain.offered[i] === IN_VAIN && taken[i] === 0).map(({ name }) => name),

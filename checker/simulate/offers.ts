@@ -3,7 +3,9 @@ import { TracedActions, type Verify } from "../compile/recall/traced-actions.ts"
 import { codedOr } from "../compile/search/coding.ts";
 import { CODED_AGAIN, PACE, WORTH_CODING } from "../compile/search/pace.ts";
 import type { Layout } from "../compile/words/layout.ts";
+import { lossCounter } from "../compile/words/losses.ts";
 import { BEFORE, CURRENT } from "../compile/words/words.ts";
+import { lossyNetworksOf } from "../model/lossy-networks.ts";
 import type { Model } from "../model/model.ts";
 import type { OfferedStep } from "./offered-step.ts";
 import { untracedSteps } from "./untraced-steps.ts";
@@ -22,6 +24,8 @@ export class Offers {
   #codedRuns = 0;
   /** The action whose recipe ran last. */
   at = -1;
+  /** For each lossy network, how many steps lost a message because it was full. */
+  readonly losses: Float64Array;
 
   constructor(model: Model, layout: Layout, verify: Verify) {
     this.#words = layout.words;
@@ -30,7 +34,13 @@ export class Offers {
       this.#visit(index, step as OfferedStep);
       this.back();
     });
-    const untraced = untracedSteps(model, layout, done, (action) => {
+    this.losses = new Float64Array(lossyNetworksOf(model.variables).length);
+    const countLosses = lossCounter(model, this.losses, 0);
+    const countedDone = done.map((finish) => (step: OfferedStep) => {
+      countLosses();
+      finish(step);
+    });
+    const untraced = untracedSteps(model, layout, countedDone, (action) => {
       this.at = action;
     });
     let conditions = 0;
@@ -40,6 +50,7 @@ export class Offers {
       layout,
       {
         done,
+        countLosses,
         untraced,
         firstCondition,
         evaluated: new Uint8Array(conditions),

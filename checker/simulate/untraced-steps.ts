@@ -3,7 +3,10 @@
 import { LOADED, writeBack } from "../compile/faces/array-faces.ts";
 import { facesOf } from "../compile/faces/faces.ts";
 import { drawn, offeredBy } from "../compile/kernel/arguments-at.ts";
+import { checkedActions } from "../compile/recall/checked-actions.ts";
 import type { Layout } from "../compile/words/layout.ts";
+import { clearLosses } from "../compile/words/losses.ts";
+import { rethrowingCaught } from "../compile/words/uncatchable.ts";
 import { current, Refusal, refuseReturned } from "../compile/words/words.ts";
 import type { Model, ModelAction, Parameter } from "../model/model.ts";
 import type { OfferedStep } from "./offered-step.ts";
@@ -18,27 +21,28 @@ export const untracedSteps = (
   done: readonly Done[],
   isAt: (action: number) => void,
 ): (() => void)[] => {
-  const { view, draft } = facesOf(layout.root, current);
+  const { seen: view, draft } = facesOf(layout.root, current);
   const offered = offeredBy(model);
 
   const take = (action: ModelAction, args: Args): void => {
     const seen = action.upon === undefined ? view : view[action.upon];
     for (const { holds } of action.conditions) {
-      const answer: unknown = holds(seen, args);
+      const answer: unknown = rethrowingCaught(() => holds(seen, args));
       if (answer !== true && answer !== false) throw new Refusal(`the guard gave ${String(answer)} instead of true or false`);
       if (!answer) return;
     }
-    const returned = action.effect(action.upon === undefined ? draft : draft[action.upon], args);
+    clearLosses();
+    const returned = rethrowingCaught(() => action.effect(action.upon === undefined ? draft : draft[action.upon], args));
     if (returned !== undefined) refuseReturned(returned);
     if (LOADED.length !== 0) writeBack();
     done[action.index]({ name: action.name, args: Object.freeze(args) });
   };
 
-  return model.actions.map((action) => {
+  return checkedActions(model, layout, current).map((action) => {
     const draws = action.parameters.map((parameter) => drawn(parameter, view));
     const valuesOf = ({ source }: Parameter, i: number, earlier: Args, messages: readonly unknown[][]): readonly unknown[] => {
       if (source.kind === "domain") return source.values;
-      return source.kind === "drawn" ? messages[i] : offered(action.index, i, view, { ...earlier });
+      return source.kind === "drawn" ? messages[i] : rethrowingCaught(() => offered(action.index, i, view, { ...earlier }));
     };
     const choose = (i: number, earlier: Args, messages: readonly unknown[][]): void => {
       const parameter = action.parameters[i];

@@ -35,6 +35,9 @@ const permutedPart = (schema: Schema, part: Loose, permutation: Permutation): un
       );
     case "network":
       return permutedNetwork(schema, part, permutation);
+    case "list":
+      // A list that is a variable has an array of its own, not an interned one.
+      return Object.freeze([...(canonical(schema, permutedValue(schema, part, permutation)) as unknown[])]);
     default:
       return canonical(schema, permutedValue(schema, part, permutation));
   }

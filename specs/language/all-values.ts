@@ -1,4 +1,5 @@
 import type { Domain } from "./domain.ts";
+import { internArray, recordInterner, variantInterner } from "./intern.ts";
 import { SpecError } from "./spec-error.ts";
 import type { ValueType } from "./type.ts";
 
@@ -11,19 +12,23 @@ type Enumerable =
   | { readonly kind: "record"; readonly fields: Fields }
   | { readonly kind: "variants"; readonly shapes: Readonly<Record<string, Fields>> };
 
-/** All values of a type in declared order. Of a record, these are all combinations of its fields. */
+/** All values of a type, interned and in declared order. Of a record, these are all combinations of its fields. */
 export const allValues = (type: ValueType<unknown>, atMost: number): readonly unknown[] => {
   const valuesOf = (of: Enumerable | Domain<unknown>): readonly unknown[] => {
     if (of !== undefined && "values" in of) return of.values;
     switch (of?.kind) {
       case "tuple":
-        return rows(of.items);
+        return rows(of.items).map(internArray);
       case "list":
-        return Array.from({ length: of.atMost + 1 }, (_, length) => rows(Array(length).fill(of.of))).flat();
+        return Array.from({ length: of.atMost + 1 }, (_, length) => rows(Array(length).fill(of.of)))
+          .flat()
+          .map(internArray);
       case "record":
-        return records(of.fields);
+        return rows(Object.values(of.fields)).map(recordInterner(Object.keys(of.fields)));
       case "variants":
-        return Object.entries(of.shapes).flatMap(([tag, fields]) => records(fields).map((row) => ({ type: tag, ...row })));
+        return Object.entries(of.shapes).flatMap(([tag, fields]) =>
+          rows(Object.values(fields)).map(variantInterner(of.shapes, tag)),
+        );
       default:
         throw new SpecError(
           `expected a type of immutable values, got ${(of as { kind?: string } | undefined)?.kind ?? String(of)}`,
@@ -41,11 +46,6 @@ export const allValues = (type: ValueType<unknown>, atMost: number): readonly un
       },
       [[]],
     );
-
-  const records = (fields: Fields): readonly object[] => {
-    const names = Object.keys(fields);
-    return rows(Object.values(fields)).map((row) => Object.fromEntries(names.map((name, i) => [name, row[i]])));
-  };
 
   return valuesOf(type as unknown as Enumerable);
 };

@@ -1,6 +1,7 @@
 // The words a spec is written in, and the types that a compiler names in the declarations of a published spec.
 export { type Shapes, tuple, type VariantOf, variants } from "./composite.ts";
 export type { Among, Domain } from "./domain.ts";
+export { equal } from "./equal.ts";
 export { explain } from "./explain.ts";
 export type { Fair, FairTogether } from "./fairness.ts";
 export { crashes, duplicates, type Fault, loses, restarts } from "./fault.ts";

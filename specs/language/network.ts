@@ -103,7 +103,10 @@ interface Bounds<P, V> {
    * from one sender to one receiver.
    */
   readonly atMost: number;
-  /** What happens to one more message: an error, which is the default, or, if the network `loses` messages anyway, it is lost. */
+  /**
+   * What happens to one more message: an error, which is the default, or, if the network `loses` messages anyway, it is lost. Then
+   * `atMost` is a bound on the search, and the result counts the steps that lost a message as cut.
+   */
   readonly whenFull?: "error" | "loseNewest";
 }
 

@@ -1,8 +1,6 @@
 import { allValues } from "./all-values.ts";
 import { type Domain, domain, titleOf } from "./domain.ts";
 import { SpecError } from "./spec-error.ts";
-import { strictElement } from "./strict.ts";
-import { PredicateError } from "./truth.ts";
 import type { ValueType } from "./type.ts";
 
 /** One of these words: `oneOf("idle", "waiting", "holding")`. */
@@ -28,7 +26,6 @@ export const range = (least: number, greatest: number): Domain<number> => {
 export const boolean: Domain<boolean> = domain("boolean", "boolean", [false, true], {});
 
 const MOST = 65_536;
-type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * A value or `null`: `votedFor: optional(Node)`, `at: optional(record({ node: Node, term: Term }))`. Assign a record as a whole:
@@ -48,18 +45,8 @@ const valuesOf = <V>(of: ValueType<V>, title: string): readonly V[] => {
   const { values } = (of ?? {}) as Partial<Domain<V>>;
   if (Array.isArray(values)) return values;
   try {
-    return allValues(of, MOST).map(immutable(of)) as V[];
+    return allValues(of, MOST) as V[];
   } catch (error) {
     throw error instanceof SpecError ? new SpecError(`${title}: ${error.message}`) : error;
   }
-};
-
-/** Makes objects of the type that are frozen, refuse to be asked for unknown fields, and are not drafted by immer. */
-const immutable = (of: ValueType<unknown>): ((value: unknown) => unknown) => {
-  const { fields = {}, shapes } = of as { fields?: Fields; shapes?: Readonly<Record<string, Fields>> };
-  const strict = strictElement(fields, shapes, (name, value) => {
-    throw new PredicateError(`${titleOf(of)} has no field ${name}; the fields are ${Object.keys(value).join(", ")}`);
-  });
-  const prototype = Object.create(strict, { constructor: { value: immutable } });
-  return (value) => Object.freeze(Array.isArray(value) ? value : Object.assign(Object.create(prototype), value));
 };

@@ -1,5 +1,3 @@
-type Loose = any;
-
 /** Whoever awaits, prints or compares an object asks it for these. */
 const ASKED_OF_ALL = new Set(["then", "toJSON", "inspect", "asymmetricMatch", "nodeType", "tagName"]);
 export const isAskedOfAll = (name: string): boolean => ASKED_OF_ALL.has(name) || /^(\$\$|@@|__)/.test(name);
@@ -16,24 +14,17 @@ export const strict = (base: object, refuse: (name: string, of: object) => undef
     get: (target, name, of) =>
       typeof name === "symbol" || name in target || isAskedOfAll(name) ? Reflect.get(target, name, of) : refuse(name, of),
   });
-  return Object.create(last, Object.fromEntries(OFTEN_ASKED.map((name) => [name, { value: Reflect.get(base, name) }])));
+  const prototype = Object.create(
+    last,
+    Object.fromEntries(OFTEN_ASKED.map((name) => [name, { value: Reflect.get(base, name) }])),
+  );
+  return Array.isArray(base) ? prototype : Object.defineProperty(prototype, Symbol.toPrimitive, { value: toText });
 };
 
-type Fields = Readonly<Record<string, unknown>>;
-export type Shapes = Readonly<Record<string, Fields>>;
-
-/**
- * The same for elements and messages. What others of the same union have may be asked of all: `m.bal === 1` is false of a
- * message without a ballot.
- */
-export const strictElement = (
-  fields: Fields,
-  shapes: Shapes | undefined,
-  refuse: (name: string, of: Loose) => never,
-): object => {
-  const others = new Set(Object.values(shapes ?? { fields }).flatMap(Object.keys));
-  return strict(Object.prototype, (name, of) => (others.has(name) ? undefined : refuse(name, of)));
-};
+/** As "[object Object]", all records would have the same text and compare as equal. */
+function toText(this: object): string {
+  return JSON.stringify(this);
+}
 
 /** Names what the objects of a strict prototype all have. To assign a new field is slow if it must pass the proxy. */
 export const expecting = (prototype: object, names: readonly string[]): void => {

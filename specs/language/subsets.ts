@@ -1,12 +1,13 @@
 import { type Domain, domain, titleOf } from "./domain.ts";
+import { internArray } from "./intern.ts";
 import { SpecError } from "./spec-error.ts";
 
 const allSubsets = <V>(of: Domain<V>): (readonly V[])[] => {
   if (of.size > 16)
     throw new SpecError(`subsets of ${titleOf(of)}: ${of.size} members have too many subsets; at most 16 members are allowed`);
-  let subsets: (readonly V[])[] = [[]];
+  let subsets: V[][] = [[]];
   for (const value of of.values) subsets = [...subsets, ...subsets.map((subset) => [...subset, value])];
-  return subsets.map((subset) => Object.freeze(subset));
+  return subsets.map(internArray);
 };
 
 const moreOf = <V>(of: Domain<V>) => ({

@@ -1,5 +1,5 @@
 // Nothing that the protocol does may depend on its history: with that of another state it must do the same.
-import { SpecError } from "../../../specs/language/spec-error.ts";
+// recall/checked-actions.ts decides that for every step. This sample also tries histories with which an action is never taken.
 import type { Arguments, Loose, Model, ModelAction } from "../../model/model.ts";
 import type { Schema } from "../../model/schema.ts";
 import { keyOf } from "../../reference/key-of.ts";
@@ -8,6 +8,7 @@ import { plainMap } from "../../reference/plain-map.ts";
 import { plainRecord } from "../../reference/plain-record.ts";
 import { applied, argumentsOf, enabled } from "../../reference/step.ts";
 import { stepText } from "../../reference/step-text.ts";
+import { dependsOnGhost } from "../recall/checked-actions.ts";
 
 /** A step of a state as it is: the state after it, and undefined where its action is disabled. */
 export interface Tried {
@@ -112,8 +113,6 @@ export class GhostCheck {
   }
 
   #depends(what: string): never {
-    throw new SpecError(
-      `${what} depends on a ghost. With the history of another state it would be otherwise: effects write ghosts and properties read them, and nothing that the protocol does may depend on them.`,
-    );
+    throw dependsOnGhost(what);
   }
 }

@@ -1,4 +1,6 @@
 // Lists, and maps of values: frozen arrays when read, real arrays to be changed at will in an effect.
+import { isInterned } from "../../../specs/language/intern.ts";
+import { hasObjectValues, unwrapElements, withInternedElements } from "../../reference/interned-elements.ts";
 import { tracing, tracingBefore } from "../recall/tracer.ts";
 import { isNarrow } from "../words/codec.ts";
 import type { ArrayPlace } from "../words/layout.ts";
@@ -41,6 +43,7 @@ const facesOver = (
   loaded: Loaded[],
   held: WeakSet<object>,
   Refused: typeof Refusal,
+  isShareable: typeof isInterned,
 ) => {
   class ArrayView {
     #codec: ArrayCodec;
@@ -105,7 +108,7 @@ const facesOver = (
       this.#isLoaded = true;
       this.#release();
       this.#array = value;
-      held.add(value);
+      if (!isShareable(value)) held.add(value);
     }
     writeBack(): void {
       this.#isLoaded = false;
@@ -147,8 +150,17 @@ export const arrayFaces = (place: ArrayPlace, store: Store): { readonly view: Ar
     LOADED,
     HELD,
     Refusal,
+    isInterned,
   );
-  if ((store === tracing || store === tracingBefore) && isNarrow(place.codec))
-    return { view: new TracedArrayView(codec), draft: new ArrayDraft(new TracedArray(place, store)) as ArrayFace };
-  return { view: new ArrayView(codec), draft: new ArrayDraft(codec) as ArrayFace };
+  const isTraced = (store === tracing || store === tracingBefore) && isNarrow(place.codec);
+  const view = isTraced ? new TracedArrayView(codec) : new ArrayView(codec);
+  const draft = new ArrayDraft(isTraced ? new TracedArray(place, store) : codec);
+  if (!hasObjectValues(element)) return { view, draft: draft as ArrayFace };
+  return {
+    view,
+    draft: {
+      read: () => withInternedElements(draft.read(), element),
+      assign: (value) => draft.assign(unwrapElements(value as Plain)),
+    },
+  };
 };

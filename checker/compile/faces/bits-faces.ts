@@ -5,9 +5,9 @@ import type { Codec } from "../words/codec.ts";
 import type { BitsPlace } from "../words/layout.ts";
 import { Refusal, type Store } from "../words/words.ts";
 import { type Plan, type Queries, queriesOf, UNKNOWN_FIELD } from "./bits-queries.ts";
+import { collectionFace } from "./collection-face.ts";
 import { fresh, identity } from "./fresh.ts";
 import { type RankOf, rankOf } from "./rank-source.ts";
-import { makeStrict } from "./strict-faces.ts";
 
 /** What a face of bits is made from; shared by the view and the draft. */
 interface Parts {
@@ -142,9 +142,6 @@ const facesOver = (
     [Symbol.iterator](): IterableIterator<unknown> {
       return this.members()[Symbol.iterator]();
     }
-    toJSON(): never {
-      throw new Refused("a set of the state cannot be serialised: read its members");
-    }
   }
   class BitsDraft extends BitsView {
     add(value: unknown): void {
@@ -177,7 +174,6 @@ export const bitsFaces = (place: BitsPlace, store: Store): { readonly view: obje
   const queries = schema.kind === "network" ? queriesOf(schema.shapes, codec, firstBit) : undefined;
   const key = `bits ${schema.kind} ${identity(store)} ${rank.text}`;
   const { BitsView, BitsDraft } = fresh(key, facesOver, store, rank.of, Refusal, queries?.select, UNKNOWN_FIELD);
-  makeStrict(BitsView);
   const parts: Parts = {
     firstBit,
     size,
@@ -188,5 +184,5 @@ export const bitsFaces = (place: BitsPlace, store: Store): { readonly view: obje
     isMessage: schema.kind === "network" ? (value) => missingField(schema.shapes, value) === undefined : undefined,
     atMost: schema.atMost === undefined || schema.atMost >= size ? -1 : schema.atMost,
   };
-  return { view: Object.freeze(new BitsView(parts)), draft: Object.freeze(new BitsDraft(parts)) };
+  return { view: collectionFace(new BitsView(parts), schema), draft: collectionFace(new BitsDraft(parts), schema) };
 };

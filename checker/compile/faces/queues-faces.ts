@@ -2,9 +2,10 @@
 import { missingField } from "../../model/unknown-field.ts";
 import { readFrom, writeTo } from "../words/fields.ts";
 import type { QueuesPlace } from "../words/layout.ts";
+import { LOSSES } from "../words/losses.ts";
 import { Refusal, type Store } from "../words/words.ts";
+import { collectionFace } from "./collection-face.ts";
 import { type MatcherOf, matcherOf } from "./slots-faces.ts";
-import { makeStrict } from "./strict-faces.ts";
 
 type Message = Readonly<Record<string, unknown>>;
 type Test = (value: unknown) => boolean;
@@ -60,8 +61,9 @@ class QueuesView {
     const { length, items } = this.#place.queues[queue];
     const size = this.lengthOf(queue);
     if (size === items.length) {
-      if (this.#place.schema.whenFull === "loseNewest") return;
-      throw new Refusal("full");
+      if (this.#place.schema.whenFull !== "loseNewest") throw new Refusal("full");
+      LOSSES.add(this.#place.schema);
+      return;
     }
     this.#write(queue, size, row);
     writeTo(this.#store, length, size + 1);
@@ -127,12 +129,7 @@ class QueuesView {
   [Symbol.iterator](): IterableIterator<Message> {
     return this.members()[Symbol.iterator]();
   }
-  toJSON(): never {
-    throw new Refusal("a network of the state cannot be serialised: read its members");
-  }
 }
-
-makeStrict(QueuesView);
 
 class QueuesDraft extends QueuesView {
   send(message: Message): void {
@@ -155,6 +152,6 @@ class QueuesDraft extends QueuesView {
 
 /** The view and the draft of an ordered network, over a store. */
 export const queuesFaces = (place: QueuesPlace, store: Store): { readonly view: object; readonly draft: object } => ({
-  view: Object.freeze(new QueuesView(place, store)),
-  draft: Object.freeze(new QueuesDraft(place, store)),
+  view: collectionFace(new QueuesView(place, store), place.schema),
+  draft: collectionFace(new QueuesDraft(place, store), place.schema),
 });

@@ -3,10 +3,10 @@ import { isDense, isScalar, type Schema } from "../../model/schema.ts";
 import type { Codec } from "../words/codec.ts";
 import { readFrom, writeTo } from "../words/fields.ts";
 import type { ValuePlace } from "../words/layout.ts";
+import { throwUncatchable } from "../words/uncatchable.ts";
 import { Refusal, type Store } from "../words/words.ts";
 import { identity } from "./fresh.ts";
 import { RankSource } from "./rank-source.ts";
-import { makeStrict } from "./strict-faces.ts";
 
 /** A member of a record: a value in the words, an array read through its face, or a part with a face of its own, which may be assigned. */
 export type Member =
@@ -38,7 +38,7 @@ const memberSource = (member: Member, i: number, isDraft: boolean): { fields: st
       accessors,
     };
   }
-  if ("part" in member) return { fields: "", setUp: `this[${name}] = m[${i}].part;`, accessors: "" };
+  if ("part" in member) return { fields: "", setUp: "", accessors: "" };
   if ("array" in member) {
     const set = isDraft ? `set ${name}(v) { this.#array${f}.assign(v); }` : "";
     return {
@@ -57,7 +57,7 @@ const memberSource = (member: Member, i: number, isDraft: boolean): { fields: st
     };
   }
   const source = new RankSource();
-  const rank = isDraft ? source.statements(schema, "v", "rank", `this.#refuse(${name}, v);`) : "";
+  const rank = isDraft ? source.statements(schema, "v", "rank", `refuse(${name}, v);`) : "";
   const number = `read(this.#word${f}, this.#shift${f}, this.#mask${f})`;
   const decoded = decoding(schema, f);
   const put = `write(this.#word${f}, this.#shift${f}, this.#mask${f}, rank);`;
@@ -81,7 +81,7 @@ const wideOver = (store: Store) => (place: ValuePlace) => {
         0,
       ),
     write: (value: unknown) => {
-      if (!place.codec.split(value, ranks, 0)) throw new Refusal("a value outside its domain");
+      if (!place.codec.split(value, ranks, 0)) throwUncatchable(new Refusal("a value outside its domain"));
       place.fields.forEach((field, i) => {
         writeTo(store, field, ranks[i]);
       });
@@ -104,51 +104,50 @@ const ranking = (schema: Schema) => {
   return [source.sizes, source.codecs];
 };
 
-/** The name of a property that is in the way of whoever goes through all of them: not even their values can be had at once. */
-const SPREAD = "a record of the state cannot be spread, copied or serialised: name its fields";
-const refuse = (what: string): never => {
-  throw new Refusal(what);
-};
+// The reference engine reports this only when the effect has ended, where the spec cannot catch it.
+const refuse = (name: string, value: unknown): never =>
+  throwUncatchable(new Refusal(`${name} was set to a value outside its domain: ${String(value)}`));
 
-/** Shared: a getter of its own would give each record a hidden class of its own. */
-const TRIP = { enumerable: true, get: () => refuse(SPREAD) };
+/** Makes a subclass put its private fields on the given object. */
+class Adopter {
+  constructor(target: object) {
+    // biome-ignore lint/correctness/noConstructorReturn: this is the only way to add private fields to an existing object.
+    return target;
+  }
+}
 
 const classSource = (members: readonly Member[], isDraft: boolean): string => {
   const sources = members.map((member, i) => memberSource(member, i, isDraft));
-  return `return class {
+  return `return class extends Adopter {
     ${sources.map(({ fields }) => fields).join(" ")}
-    constructor(m) {
+    constructor(target, m) {
+      super(target);
       ${sources.map(({ setUp }) => setUp).join("\n")}
-      Object.defineProperty(this, SPREAD, TRIP);
-      Object.freeze(this);
     }
-    #refuse(name, value) { refuse(name + " was set to a value outside its domain: " + String(value)); }
-    toJSON() { refuse(SPREAD); }
     ${sources.map(({ accessors }) => accessors).join("\n")}
   };`;
 };
 
-const classes = new Map<string, new (members: readonly Member[]) => object>();
+const classes = new Map<string, new (target: object, members: readonly Member[]) => object>();
 
-/** The face of a record over a store. */
-export const recordFace = (members: readonly Member[], store: Store, isDraft: boolean): object => {
+/**
+ * Turns an empty object into the face of a record over a store. The members become own, enumerable properties, as in the reference
+ * engine, so that Object.keys, spread, for...in, JSON.stringify and isDeepStrictEqual read them through the store.
+ */
+export const recordFace = (target: object, members: readonly Member[], store: Store, isDraft: boolean): object => {
   const source = classSource(members, isDraft);
   const key = `${identity(store)} ${source}`;
   let Face = classes.get(key);
   if (!Face) {
-    const needed = ["read", "write", "SPREAD", "TRIP", "refuse", "wide", "remembered", "ranking"];
-    Face = new Function(...needed, `"use strict"; ${source}`)(
-      store.read,
-      store.write,
-      SPREAD,
-      TRIP,
-      refuse,
-      wideOver(store),
-      remembered,
-      ranking,
-    ) as typeof Face & object;
-    makeStrict(Face);
+    const needed = { read: store.read, write: store.write, Adopter, refuse, wide: wideOver(store), remembered, ranking };
+    Face = new Function(...Object.keys(needed), `"use strict"; ${source}`)(...Object.values(needed)) as typeof Face & object;
     classes.set(key, Face);
   }
-  return new Face(members);
+  const face = new Face(target, members);
+  for (const member of members) {
+    const isFixed = "part" in member && !member.assign;
+    const descriptor = isFixed ? { value: member.part } : Object.getOwnPropertyDescriptor(Face.prototype, member.name);
+    Object.defineProperty(face, member.name, { ...descriptor, enumerable: true });
+  }
+  return Object.freeze(face);
 };

@@ -4,10 +4,11 @@ import { missingField, unknownField } from "../../model/unknown-field.ts";
 import { tracing } from "../recall/tracer.ts";
 import { codecOf } from "../words/codec-of.ts";
 import type { SlotsPlace } from "../words/layout.ts";
+import { LOSSES } from "../words/losses.ts";
 import { Refusal, type Store } from "../words/words.ts";
+import { collectionFace } from "./collection-face.ts";
 import { fresh } from "./fresh.ts";
 import { type Slots, slotsAt } from "./slots.ts";
-import { makeStrict } from "./strict-faces.ts";
 import { TracedSlots } from "./traced-slots.ts";
 
 type Message = Readonly<Record<string, unknown>>;
@@ -25,12 +26,12 @@ const facesOver = (Refused: typeof Refusal) => {
     #slots: Slots;
     #matcherOf: MatcherOf;
     #isMessage: (value: unknown) => boolean;
-    #losesNewest: boolean;
-    constructor(slots: Slots, matcherOf: MatcherOf, isMessage: (value: unknown) => boolean, losesNewest: boolean) {
+    #overflow: () => void;
+    constructor(slots: Slots, matcherOf: MatcherOf, isMessage: (value: unknown) => boolean, overflow: () => void) {
       this.#slots = slots;
       this.#matcherOf = matcherOf;
       this.#isMessage = isMessage;
-      this.#losesNewest = losesNewest;
+      this.#overflow = overflow;
     }
     get size(): number {
       return this.#slots.total;
@@ -75,11 +76,8 @@ const facesOver = (Refused: typeof Refusal) => {
     [Symbol.iterator](): IterableIterator<unknown> {
       return this.members()[Symbol.iterator]();
     }
-    toJSON(): never {
-      throw new Refused("a set or a network of the state cannot be serialised: read its members");
-    }
     protected put(value: unknown): void {
-      if (!this.#slots.put(value) && !this.#losesNewest) throw new Refused("full");
+      if (!this.#slots.put(value)) this.#overflow();
     }
     protected take(value: unknown): boolean {
       return this.#slots.take(value);
@@ -117,7 +115,7 @@ const facesOver = (Refused: typeof Refusal) => {
   return { SlotsView, SlotsDraft };
 };
 
-/** Elements are compared by rank, since they have no identity. */
+/** Fields are compared by rank, since a query may give a literal. */
 export const matcherOf = (schema: NetworkSchema): MatcherOf => {
   const codecs = Object.fromEntries(
     Object.entries(schema.shapes).map(([tag, fields]) => [
@@ -152,13 +150,15 @@ export const slotsFaces = (place: SlotsPlace, store: Store): { readonly view: ob
   const { slots: plain, shape } = slotsAt(place, store);
   const slots = store === tracing ? new TracedSlots(place, plain) : plain;
   const { SlotsView, SlotsDraft } = fresh(`${shape} faces`, facesOver, Refusal);
-  makeStrict(SlotsView);
   const isNetwork = schema.kind === "network";
   const matches: MatcherOf = isNetwork ? matcherOf(schema) : () => () => true;
   const isMessage = (value: unknown) => !isNetwork || missingField(schema.shapes, value) === undefined;
-  const loses = isNetwork && schema.whenFull === "loseNewest";
+  const overflow = () => {
+    if (!isNetwork || schema.whenFull !== "loseNewest") throw new Refusal("full");
+    LOSSES.add(schema);
+  };
   return {
-    view: Object.freeze(new SlotsView(slots, matches, isMessage, loses)),
-    draft: Object.freeze(new SlotsDraft(slots, matches, isMessage, loses)),
+    view: collectionFace(new SlotsView(slots, matches, isMessage, overflow), schema),
+    draft: collectionFace(new SlotsDraft(slots, matches, isMessage, overflow), schema),
   };
 };

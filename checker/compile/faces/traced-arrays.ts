@@ -19,7 +19,7 @@ export class TracedArrayView {
     const codec = this.#codec;
     const array = codec.empty();
     for (let i = 0; i < length; i++) {
-      // Composite elements are told apart by identity too, so the same is given again.
+      // Decoding an element again would cost more than this look-up.
       const known = new Map<number, unknown>();
       const get = () => {
         const rank = codec.rankAt(i);

@@ -3,12 +3,15 @@ import { requireSync } from "../../../specs/language/synchronous.ts";
 import type { Model, ModelAction, StepProperty } from "../../model/model.ts";
 import { LOADED, writeBack } from "../faces/array-faces.ts";
 import { facesOf } from "../faces/faces.ts";
+import { checkedActions } from "../recall/checked-actions.ts";
 import type { Equivariance } from "../recall/equivariance.ts";
 import { Frames } from "../recall/frames.ts";
 import type { SharedStep } from "../recall/shared-step.ts";
 import { decided, type Remembered, rememberedStep, tracedPredicate } from "../recall/traced-predicate.ts";
 import { tracing, tracingBefore } from "../recall/tracer.ts";
 import type { Layout } from "../words/layout.ts";
+import { clearLosses, lossCounter } from "../words/losses.ts";
+import { rethrowingCaught, UNCATCHABLE } from "../words/uncatchable.ts";
 import { BEFORE, before, CURRENT, current, Refusal, refuseReturned } from "../words/words.ts";
 import { drawn, offeredBy } from "./arguments-at.ts";
 import type { Framed } from "./framed.ts";
@@ -24,7 +27,7 @@ export const bindingsOf = (
 ): { readonly bindings: Readonly<Record<string, unknown>>; readonly framed: Framed } => {
   const frames = new Frames();
   const framed = { step: [] as number[], within: [] as number[], invariant: [] as number[], witness: [] as number[] };
-  const { view, draft } = facesOf(layout.root, current);
+  const { view, draft, seen } = facesOf(layout.root, current);
   const { view: viewBefore } = facesOf(layout.root, before);
   const upon = (action: ModelAction, face: Readonly<Record<string, unknown>>) =>
     action.upon === undefined ? face : face[action.upon];
@@ -39,6 +42,10 @@ export const bindingsOf = (
     W: CURRENT,
     BEFORE,
     VIEW: view,
+    SEEN: seen,
+    UNCATCHABLE,
+    clearLosses,
+    lossCounter: (counts: Float64Array) => lossCounter(model, counts, model.within.length),
     VIEW_BEFORE: viewBefore,
     LOADED,
     writeBack,
@@ -58,9 +65,9 @@ export const bindingsOf = (
       );
     },
   };
-  for (const action of model.actions) {
+  for (const action of checkedActions(model, layout, current)) {
     bindings[`EFFECT${action.index}`] = action.effect;
-    bindings[`SEEN${action.index}`] = upon(action, view);
+    bindings[`SEEN${action.index}`] = upon(action, seen);
     bindings[`DRAFT${action.index}`] = upon(action, draft);
     action.conditions.forEach(({ holds }, c) => {
       bindings[`GUARD${action.index}_${c}`] = holds;
@@ -70,7 +77,7 @@ export const bindingsOf = (
   const { terminal } = model;
   const terminalName = `${model.spec.name}: terminal`;
   const isTerminal = tracedPredicate(terminalName, terminal ?? (() => false), tracingView, undefined, terminal && equivariance);
-  bindings.TERMINAL = equivariance ? isTerminal.holds : (seen: unknown) => decided(terminal!(seen));
+  bindings.TERMINAL = equivariance ? isTerminal.holds : (state: unknown) => decided(rethrowingCaught(() => terminal!(state)));
   const ofState = { within: model.within, invariant: model.invariants, witness: model.witnesses };
   for (const kind of ["within", "invariant", "witness"] as const) {
     ofState[kind].forEach(({ name, holds }, i) => {

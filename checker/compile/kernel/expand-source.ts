@@ -12,7 +12,7 @@ const loopOver = (parameter: Parameter, action: number, i: number, earlier: stri
     case "drawn":
       return { before: `const d${i} = DRAWS[${action}][${i}]();`, open: loop };
     case "from":
-      return { before: "", open: `const d${i} = offered(${action}, ${i}, VIEW, { ${earlier} }); ${loop}` };
+      return { before: "", open: `const d${i} = offered(${action}, ${i}, SEEN, { ${earlier} }); ${loop}` };
   }
 };
 
@@ -68,8 +68,10 @@ const stepSource = (model: Model, framed: Framed): string => {
     ${model.within.length > 0 ? `${within} if (!stays) { ${outside} restore(); return; }` : ""}`;
 };
 
+const RETHROW = "if (UNCATCHABLE.error !== undefined) throw UNCATCHABLE.error;";
+
 /** The action as a function `a0`, `a1`, ... of the kernel; the state at hand is the parent, and is so again at its end. */
-export const actionSource = (action: ModelAction, firstCondition: number): string => {
+export const actionSource = (action: ModelAction, firstCondition: number, mayLose: boolean): string => {
   const { index, parameters } = action;
   const loops = parameters.map((parameter, i) => loopOver(parameter, index, i, argumentsSource(parameters.slice(0, i))));
   return `
@@ -77,15 +79,20 @@ export const actionSource = (action: ModelAction, firstCondition: number): strin
     ${parameters.map((_, i) => `let v${i};`).join(" ")} ${seenSource(parameters)}
     ${loops.map(({ before }) => before).join(" ")}
     at = ${index};
+    UNCATCHABLE.error = undefined;
     ${parameters.length === 0 ? "do {" : loops.map(({ open }) => open).join("\n")}
       asked = -1;
       ${guardSource(action, firstCondition)}
       const args = { ${argumentsSource(parameters)} };
+      ${mayLose ? "clearLosses();" : ""}
       const returned = EFFECT${index}(DRAFT${index}, args);
       if (returned !== undefined) refuseReturned(returned);
       if (LOADED.length !== 0) writeBack();
+      ${RETHROW}
+      ${mayLose ? "countLosses();" : ""}
       done${index}({ name: ${JSON.stringify(action.name)}, args });
     ${parameters.length === 0 ? "} while (false);" : "}".repeat(parameters.length)}
+    ${RETHROW}
   }`;
 };
 

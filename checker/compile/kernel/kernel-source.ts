@@ -1,4 +1,5 @@
 // The text of a kernel. kernel.ts says what each part of it does.
+import { lossyNetworksOf } from "../../model/lossy-networks.ts";
 import type { Model } from "../../model/model.ts";
 import { windowSource } from "../parallel/window-source.ts";
 import { tableSource } from "../store/table-source.ts";
@@ -55,6 +56,7 @@ export const kernelSource = (
   { isIndexed, canonical, isShared = false, isCompressed = false, siftedFrom = Number.POSITIVE_INFINITY }: Table,
 ): string => {
   const { words } = layout;
+  const lossy = lossyNetworksOf(model.variables).length;
   let conditions = 0;
   const firstCondition: number[] = [];
   for (const action of model.actions) {
@@ -63,7 +65,7 @@ export const kernelSource = (
   }
   const actions = model.actions.flatMap((action) => [
     doneSource(model, action, words, framed),
-    actionSource(action, firstCondition[action.index]),
+    actionSource(action, firstCondition[action.index], lossy > 0),
   ]);
   const all = model.actions.map(({ index }) => `a${index}();`).join(" ");
   const asked = propertySource(model, framed);
@@ -76,7 +78,8 @@ export const kernelSource = (
   /** Properties of states that are asked after every step: other threads have asked of the state before, or, where states are symmetric, of one like it, and read what is not known here. */
   let together = ${canonical === undefined ? 0 : ofStates(framed)};
   let unstill = -1, head = 0, settled = 0, at = -1, ordinal = 0, live = false, recording = false, recorder = null;
-  const taken = new Float64Array(${model.actions.length}), withinCut = new Float64Array(${model.within.length}), allowCut = new Float64Array(${model.allow.length});
+  const taken = new Float64Array(${model.actions.length}), withinCut = new Float64Array(${model.within.length + lossy}), allowCut = new Float64Array(${model.allow.length});
+  const countLosses = lossCounter(withinCut);
   const F = new Uint8Array(${conditions}), E = new Uint8Array(${conditions}), premisesHeld = new Uint8Array(${model.invariants.length});
   ${model.witnesses.map((_, i) => `let seen${i} = false;`).join(" ")}
   const record = (action, args) => recorder(action, args);
@@ -198,7 +201,7 @@ export const kernelSource = (
     stage: (${[...stageParameters, "asked = -1"].join(", ")}) => { ordinal++; stage(${[...stageParameters, "asked"].join(", ")}); },
     takeBatchesBy(given) { batches = given; if (given !== undefined) together = ${ofStates(framed)}; },
     witnessed() { return [${model.witnesses.map((_, i) => `seen${i}`).join(", ")}]; },
-    codePredicates, predicateMeters, questions,
+    codePredicates, predicateMeters, questions, countLosses,
     tookSteps(action, n, isLive) { taken[action] += n; if (isLive) live = true; },
     untraced: [${model.actions.map(({ index }) => `a${index}`).join(", ")}],
     done: [${model.actions.map(({ index }) => `done${index}`).join(", ")}],

@@ -67,6 +67,8 @@ export interface Kernel {
   readonly frames: Frames;
   /** Counts steps that were staged without `done`. */
   tookSteps(action: number, count: number, isLive: boolean): void;
+  /** Counts the current step for the networks that dropped a message in it. To be called before `done`. */
+  countLosses(): void;
   /** Of each action: its recipes run for all arguments, and what follows one step that it took. */
   readonly untraced: readonly (() => void)[];
   readonly done: readonly ((step: { readonly name: string; readonly args: object }) => void)[];
@@ -76,6 +78,7 @@ export interface Kernel {
   bytes(stored?: number): number;
   bytesGrown(): number;
   readonly taken: Float64Array;
+  /** The steps cut by each `within`, and then those that lost a message in each lossy network. */
   readonly withinCut: Float64Array;
   readonly allowCut: Float64Array;
   /** Of each condition, in order of actions: whether it was ever false, and ever true. */

@@ -1,4 +1,5 @@
 // What is known of a recipe with given arguments: a tree over the bits that it reads, with what it does at its leaves.
+import type { Schema } from "../../model/schema.ts";
 import type { Slots } from "../faces/slots.ts";
 import type { SlotsPlace } from "../words/layout.ts";
 import { popCount } from "./pop-count.ts";
@@ -23,6 +24,8 @@ export interface Leaf {
   readonly isEnabled: boolean;
   readonly writes: readonly Bits[];
   readonly operations: readonly Operation[];
+  /** The ordered networks that drop a message. For the others that is known only when the operations are applied. */
+  readonly losses?: readonly Schema[];
 }
 
 /** Some bits of one word, and where each value of them leads; or, for a test, whether any of them is set. */

@@ -74,7 +74,9 @@ export class Text {
   }
 
   #leaf(leaf: Leaf, at: number, root: Root): string {
-    if (leaf.operations.some(({ rank }) => rank === undefined)) return `apply(L[${this.leaves.push(leaf) - 1}], R[${at}]);`;
+    const mayLose = leaf.losses !== undefined || leaf.operations.some(({ verb, losesNewest }) => losesNewest && verb === "put");
+    if (mayLose || leaf.operations.some(({ rank }) => rank === undefined))
+      return `apply(L[${this.leaves.push(leaf) - 1}], R[${at}]);`;
     if (this.#plainWords !== undefined && leaf.operations.length === 0)
       return this.#plainLeaf(leaf, root, at, this.#plainWords);
     const writes = leaf.writes.map(
@@ -115,9 +117,9 @@ export class Text {
     return this.#frames.asked(bits);
   }
 
-  #operation({ slots, verb, rank, losesNewest }: Operation): string {
+  #operation({ slots, verb, rank }: Operation): string {
     const call = `${this.slotsOf(slots)}.${verb}Rank(${rank})`;
-    return verb === "take" || losesNewest ? `${call};` : `if (!${call}) full();`;
+    return verb === "take" ? `${call};` : `if (!${call}) full();`;
   }
 
   /** A function of these steps. Each step is undone before the next, so that the words are read once. */

@@ -11,7 +11,10 @@ import { QueueHeads, type Receivable } from "../faces/queue-heads.ts";
 import { type Slots, slotsAt } from "../faces/slots.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, QueuesPlace, SlotsPlace } from "../words/layout.ts";
+import { clearLosses, LOSSES } from "../words/losses.ts";
+import { rethrowingCaught } from "../words/uncatchable.ts";
 import { CURRENT, current, Refusal, refuseReturned } from "../words/words.ts";
+import { checkedActions } from "./checked-actions.ts";
 import type { Leaf, Operation } from "./decision-tree.ts";
 import type { Equivariance, Recipes, Tried } from "./equivariance.ts";
 import type { Frames } from "./frames.ts";
@@ -32,14 +35,15 @@ export interface DrawnWays {
   readonly from: Receivable;
 }
 type Ways = { readonly listed: readonly Root[] } | DrawnWays | undefined;
-type Faces = ReturnType<typeof facesOf>;
+/** The faces over one store, and the actions to run on them. */
+type Faces = ReturnType<typeof facesOf> & { readonly actions: readonly ModelAction[] };
 /** Is told of a step whose recipe ran for the first time on the like of a state: its words before and, if it is enabled, after. */
 export type Verify = (action: ModelAction, args: Arguments, before: Int32Array, after: Int32Array | undefined) => void;
 
 /** What takes the steps: a search's kernel, or whoever has another use for them. */
 export type StepTaker = Pick<
   Kernel,
-  "at" | "done" | "evaluated" | "falsified" | "firstCondition" | "stage" | "tookSteps" | "untraced"
+  "at" | "countLosses" | "done" | "evaluated" | "falsified" | "firstCondition" | "stage" | "tookSteps" | "untraced"
 > & { readonly frames?: Frames; readonly head?: number };
 
 export class TracedActions implements Recipes {
@@ -73,8 +77,8 @@ export class TracedActions implements Recipes {
     this.#model = model;
     this.#kernel = kernel;
     this.#words = new Int32Array(layout.words);
-    this.#tracing = facesOf(layout.root, tracing);
-    this.#current = facesOf(layout.root, current);
+    this.#tracing = { ...facesOf(layout.root, tracing), actions: checkedActions(model, layout, tracing) };
+    this.#current = { ...facesOf(layout.root, current), actions: checkedActions(model, layout, current) };
     this.#nodes = model.actions.map(() => 0);
     this.meters = model.actions.map(({ name }) => new Meter(name));
     this.#learnt = model.actions.map(() => 0);
@@ -163,10 +167,13 @@ export class TracedActions implements Recipes {
   /** Does what a leaf says to the state at hand, which is then counted, staged and restored. */
   apply(leaf: Leaf, root: Root): void {
     this.put(leaf, root.action);
+    this.#kernel.countLosses();
     this.#kernel.done[root.action](root.step);
   }
 
-  put({ writes, operations }: Leaf, action: number): void {
+  put({ writes, operations, losses }: Leaf, action: number): void {
+    clearLosses();
+    if (losses !== undefined) for (const network of losses) LOSSES.add(network);
     for (let i = 0; i < writes.length; i++) {
       const { word, mask, value } = writes[i];
       CURRENT[word] = (CURRENT[word] & ~mask) | value;
@@ -174,13 +181,14 @@ export class TracedActions implements Recipes {
     for (const operation of operations) this.#operate(operation, action);
   }
 
-  #operate({ slots, verb, value, rank, losesNewest }: Operation, action: number): void {
+  #operate({ place, slots, verb, value, rank, losesNewest }: Operation, action: number): void {
     if (verb === "take") {
       if (rank === undefined) slots.take(value);
       else slots.takeRank!(rank);
-    } else if (!(rank === undefined ? slots.put(value) : slots.putRank!(rank)) && !losesNewest) {
+    } else if (!(rank === undefined ? slots.put(value) : slots.putRank!(rank))) {
       this.#kernel.at = action;
-      throw new Refusal("full");
+      if (!losesNewest) throw new Refusal("full");
+      LOSSES.add(place.schema);
     }
   }
 
@@ -221,9 +229,10 @@ export class TracedActions implements Recipes {
     this.#kernel.at = root.action;
     this.#words.set(CURRENT.subarray(0, this.#words.length));
     try {
-      const trace = traced(root.drawn, () => this.#run(this.#model.actions[root.action], root, this.#tracing));
+      const trace = traced(root.drawn, () => this.#run(root, this.#tracing));
       const operations = trace.operations.map((operation) => this.#operation(operation));
-      return { leaf: { kind: "leaf", isEnabled: trace.result, writes: trace.writes, operations }, reads: trace.reads };
+      const leaf: Leaf = { kind: "leaf", isEnabled: trace.result, writes: trace.writes, operations };
+      return { leaf: LOSSES.size === 0 ? leaf : { ...leaf, losses: [...LOSSES] }, reads: trace.reads };
     } catch (error) {
       forget();
       throw error;
@@ -262,12 +271,14 @@ export class TracedActions implements Recipes {
   }
 
   /** Guard and effect over the given faces; false when the guard does not hold. */
-  #run(action: ModelAction, { step: { args } }: Root, { view, draft }: Faces): boolean {
+  #run({ action: index, step: { args } }: Root, { seen, draft, actions }: Faces): boolean {
+    const action = actions[index];
+    clearLosses();
     const face = (whole: Readonly<Record<string, unknown>>) => (action.upon === undefined ? whole : whole[action.upon]);
-    if (!this.#areOffered(action, args, view)) return false;
+    if (!this.#areOffered(action, args, seen)) return false;
     const first = this.#kernel.firstCondition[action.index];
     for (let c = 0; c < action.conditions.length; c++) {
-      const holds: unknown = action.conditions[c].holds(face(view), args);
+      const holds: unknown = action.conditions[c].holds(face(seen), args);
       if (holds !== true && holds !== false)
         throw new Refusal(`the guard gave ${String(requireSync(holds, "the guard"))} instead of true or false`);
       (holds ? this.#kernel.evaluated : this.#kernel.falsified)[first + c] = 1;
@@ -297,7 +308,11 @@ export class TracedActions implements Recipes {
 
   /** The rest of this state's steps, once an action has turned out untraceable in the middle of them. */
   #stepUntraced(root: Root): void {
-    if (this.#run(this.#model.actions[root.action], root, this.#current)) this.#kernel.done[root.action](root.step);
-    else CURRENT.set(this.#words);
+    if (rethrowingCaught(() => this.#run(root, this.#current))) {
+      this.#kernel.countLosses();
+      this.#kernel.done[root.action](root.step);
+    } else {
+      CURRENT.set(this.#words);
+    }
   }
 }

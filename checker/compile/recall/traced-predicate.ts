@@ -2,12 +2,14 @@
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
+import { rethrowingCaught } from "../words/uncatchable.ts";
 import { WORDS } from "../words/words.ts";
 import type { DecisionTree } from "./decision-tree.ts";
 import { type Asked, type AskedOfStep, anyStep, type Equivariance, type Step } from "./equivariance.ts";
 import { FAILS, HOLDS, Memory } from "./memory.ts";
 import { Meter } from "./meter.ts";
 import { NAME_WORD, type Question, STEP_WORD } from "./question.ts";
+import { dependsOnSharing } from "./shared-parts.ts";
 import { SharedStep } from "./shared-step.ts";
 import { traced } from "./tracer.ts";
 
@@ -74,7 +76,7 @@ export const tracedPredicate = (
       isBroad: () => memory === undefined,
     },
     holds: (view) => {
-      if (memory === undefined) return alike ? alike().result : meter.runs(() => decided(holds(view)));
+      if (memory === undefined) return alike ? alike().result : meter.runs(() => decided(rethrowingCaught(() => holds(view))));
       const { tree } = memory;
       const known = memory.recall();
       if (known >= 0) return known === 1;
@@ -165,6 +167,16 @@ const tracedStepPredicate = (
     return asked;
   };
 
+  const askNewPath = (step: Step): AskedOfStep => {
+    const asked = ask(step);
+    if (dependsOnSharing((old, now) => holds(old, now, step), before, after, asked)) {
+      throw new SpecError(
+        `${name} compares a list, a set or a record before and after a step by identity. Compare them with equal(a, b), not with === or !==.`,
+      );
+    }
+    return asked;
+  };
+
   const remembered: Remembered<StepPredicate> = {
     question: {
       reads,
@@ -178,12 +190,12 @@ const tracedStepPredicate = (
     },
     holds: (viewBefore, view, step) => {
       if (bySteps === undefined || !(step instanceof SharedStep))
-        return alike ? alike(step).result : meter.runs(() => decided(holds(viewBefore, view, step)));
+        return alike ? alike(step).result : meter.runs(() => decided(rethrowingCaught(() => holds(viewBefore, view, step))));
       const memory = common ?? memoryOf(step);
       const known = memory.recall();
       if (known >= 0) return known === 1;
       const size = memory.tree.size;
-      const asked = meter.learns(() => ask(step));
+      const asked = meter.learns(() => askNewPath(step));
       const result = learn(name, memory.tree, asked);
       nodes += memory.tree.size - size;
       if (asked.isStepAsked) common = undefined;
@@ -196,7 +208,7 @@ const tracedStepPredicate = (
       const known = common.recall();
       if (known >= 0) return known === 1;
       try {
-        const result = learn(name, common.tree, ask(anyStep));
+        const result = learn(name, common.tree, askNewPath(anyStep));
         learnt();
         return result;
       } catch {

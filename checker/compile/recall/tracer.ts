@@ -1,5 +1,6 @@
 // What a recipe reads and writes, bit by bit: a recipe depends on the bits it reads, so that it need run once for each of their values.
 import type { SlotsPlace } from "../words/layout.ts";
+import { rethrowingCaught, throwUncatchable } from "../words/uncatchable.ts";
 import { BEFORE, CURRENT, MOST_WORDS, type Store } from "../words/words.ts";
 
 /** Bits of one word that a recipe read before it wrote them, and what they were. */
@@ -98,11 +99,44 @@ export const traced = <T>(message: Drawn | undefined, run: () => T): Trace<T> =>
   writes = new Set();
   operations = [];
   drawn = message;
-  const result = run();
+  const result = rethrowingCaught(run);
   const final = [...writes]
     .sort((a, b) => a - b)
     .map((word) => ({ word, mask: written[word], value: CURRENT[word] & written[word] }));
   return { result, reads, writes: final, operations };
+};
+
+/** Whether the current trace has read any of these bits, which are given by word. */
+export const hasRead = (masks: Int32Array): boolean => reads.some(({ word, mask }) => (masks[word] & mask) !== 0);
+
+/** Makes the current trace depend on some bits of the state that it began in. */
+export const noteRead = (word: number, mask: number, state: Int32Array): void => {
+  const bits = mask & ~known[word];
+  if (bits === 0) return;
+  reads.push({ word, mask: bits, value: state[word] & bits });
+  known[word] |= bits;
+};
+
+/** The bits that the current trace has written, by word, and its operations on slots. */
+export const changesSoFar = (): { readonly writes: Map<number, number>; readonly operations: readonly SlotsOperation[] } => ({
+  writes: new Map([...writes].map((word) => [word, written[word]])),
+  operations,
+});
+
+/** Runs an alternative from the state that the trace began in. What it reads is added to the trace, what it changes is not. */
+export const traceAlternative = <T>(run: () => T): T => {
+  const outer = { writes: changesSoFar().writes, operations };
+  for (const word of writes) written[word] = 0;
+  writes = new Set();
+  operations = [];
+  try {
+    return run();
+  } finally {
+    for (const word of writes) written[word] = 0;
+    for (const [word, mask] of outer.writes) written[word] = mask;
+    writes = new Set(outer.writes.keys());
+    operations = outer.operations;
+  }
 };
 
 /** Whether the value is the message that was drawn, not taken yet. */
@@ -118,5 +152,5 @@ export const note = (operation: SlotsOperation): void => {
 /** Slots that were changed cannot be read again in the same recipe: what is in them is not known until it is done. */
 export const unchanged = (place: SlotsPlace): void => {
   if (operations.some((operation) => operation.place === place))
-    throw new Untraceable("slots are read after they were changed");
+    throwUncatchable(new Untraceable("slots are read after they were changed"));
 };

@@ -1,4 +1,5 @@
 // What a kernel has counted, by name.
+import { lossyNetworksOf } from "../../model/lossy-networks.ts";
 import type { Model } from "../../model/model.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 
@@ -8,8 +9,13 @@ export const takenBy = ({ actions }: Model, { taken }: Kernel): Counts =>
   Object.fromEntries(actions.map(({ name, index }) => [name, taken[index]]));
 
 /** How often each bound has cut the search, initial states included. */
-export const cutBy = ({ within, allow }: Model, { withinCut, allowCut }: Kernel, initialCut: readonly number[]): Counts =>
+export const cutBy = (
+  { within, allow, variables }: Model,
+  { withinCut, allowCut }: Kernel,
+  initialCut: readonly number[],
+): Counts =>
   Object.fromEntries([
     ...within.map(({ name }, i) => [name, withinCut[i] + initialCut[i]]),
     ...allow.map(({ name }, i) => [name, allowCut[i]]),
+    ...lossyNetworksOf(variables).map(({ name }, i) => [name, withinCut[within.length + i]]),
   ]);

@@ -2,6 +2,7 @@ import { Promises } from "../../liveness/promises.ts";
 import type { Promised } from "../../liveness/question.ts";
 import type { Liveness } from "../../model/model.ts";
 import type { Kernel } from "../kernel/kernel.ts";
+import { rethrowingCaught } from "../words/uncatchable.ts";
 
 /** What the view says of each liveness property, in each state; a plain state words the error of one that fails. */
 export const promisedBy = (
@@ -14,7 +15,7 @@ export const promisedBy = (
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
     try {
-      promises.state(state, view);
+      rethrowingCaught(() => promises.state(state, view));
     } catch (error) {
       promises.state(state, plainAt(state));
       throw error;

@@ -18,6 +18,8 @@ import { EXPANDED, MOST_STATES, MOST_SUCCESSORS, type Plan, planOf, RETURNED } f
 /** The module's code grows with the words of a state, and the work for each state with the positions. */
 const MOST_WORDS = 64;
 const MOST_POSITIONS = 2 ** 14;
+/** A step has one bit for each. */
+const MAX_LOSSY_NETWORKS = 32;
 const MOST_BYTES = 2 ** 27;
 const LEAST_HEAP = 2 ** 17;
 
@@ -54,6 +56,7 @@ export class Expander implements Batches {
     const { model, layout, traced } = host;
     const plan = planOf(model, layout, traced.ways);
     if (plan.words > MOST_WORDS || plan.positions > MOST_POSITIONS || bytes < plan.at.heap + LEAST_HEAP) return undefined;
+    if (plan.lossy.length > MAX_LOSSY_NETWORKS) return undefined;
     const miss = (memo: number, entry: number): number => expander!.#miss(memo, entry);
     const instance = instantiate(moduleSource(plan, model), Math.min(bytes, MOST_BYTES), miss);
     const expander = instance && new Expander(host, plan, instance);

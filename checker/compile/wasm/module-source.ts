@@ -88,6 +88,12 @@ const enableDrawn = (plan: Plan, network: Plan["networks"][number]): string => {
 const count = (by: number): string => `(i32.store @counter (i32.add ${load("@counter")} #${by}))`;
 const raise = ({ at }: Plan): string => `${count(1)} (i32.store offset=${at.raised} @raised @counter) ${add("raised", 4)}`;
 
+/** Counts the step for each network that dropped a message in it. */
+const countLosses = (plan: Plan, firstCounter: number): string =>
+  times(plan.lossy.length, (i) =>
+    when(`(i32.and @losses #${1 << i})`, `${set("counter", `#${plan.at.counters + 4 * (firstCounter + i)}`)} ${raise(plan)}`),
+  ).join(" ");
+
 /** The first bound that fails cuts the step, and counts it. */
 const bounds = (plan: Plan, name: "allow" | "within", counter: number, lanes: readonly string[], ifCut: string): string => `
   ${set("counter", `#${plan.at.counters + 4 * counter}`)}
@@ -129,9 +135,11 @@ const take = (plan: Plan, { actions, allow, within, steps, liveness }: Model): s
   const isRecent = `(i32.and @isFiltered ${same(after, (i) => load64("@recent", at.filter + 8 * i))})`;
   return `(block $taken
     ${times(lanes, (i) => set(`s${i}`, written(i))).join(" ")}
+    ${plan.lossy.length > 0 ? set("losses", load("@step", STEP.losses)) : ""}
     ${plan.slots.length > 0 ? `${set("operation", load("@step", STEP.operations))} ${operationsSource(plan)}` : ""}
+    ${countLosses(plan, actions.length + within.length)}
     ${set("isLive", `(i32.or @isLive ${load("@step", STEP.isLive)})`)}
-    ${allow.length > 0 ? bounds(plan, "allow", actions.length + within.length, transition(plan), "") : ""}
+    ${allow.length > 0 ? bounds(plan, "allow", actions.length + within.length + plan.lossy.length, transition(plan), "") : ""}
     ${set("counter", load("@step", STEP.counter))} ${raise(plan)}
     ${steps.length > 0 ? stepProperties(plan) : ""}
     ${storeLanes("@fresh", at.fresh, after)}
@@ -188,7 +196,7 @@ const expandSource = (plan: Plan, model: Model): string => {
   (func $expand (param $state i32) (param $room i32) (param $isFiltered i32) (result i32)
     ${locals("i32", ["memo", "entry", "shift", "answer", "position", "row", "network", "place", "member"])}
     ${locals("i32", ["step", "operation", "counter", "raised", "recent", "fresh", "next", "returned", "isLive"])}
-    ${locals("i32", ["rows", "change", "bitsAt"])}
+    ${locals("i32", ["rows", "change", "bitsAt", "operated", "losses"])}
     ${locals("i64", ["bits", ...times(lanes, (i) => `p${i}`), ...times(lanes, (i) => `s${i}`), ...times(2 * lanes + 1, (i) => `k${i}`)])}
     (global.set $serial (i32.add (global.get $serial) #1))
     ${times(lanes, (i) => set(`p${i}`, lane(i))).join(" ")}

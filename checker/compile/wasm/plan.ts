@@ -1,6 +1,8 @@
 // What lies where in the memory that the WebAssembly module and JavaScript share. Addresses and offsets are in bytes.
 import { hasLiveness } from "../../model/liveness-names.ts";
+import { lossyNetworksOf } from "../../model/lossy-networks.ts";
 import type { Model } from "../../model/model.ts";
+import type { Schema } from "../../model/schema.ts";
 import { areNarrow } from "../faces/slots.ts";
 import type { DrawnRoots } from "../recall/roots.ts";
 import type { TracedActions } from "../recall/traced-actions.ts";
@@ -35,8 +37,8 @@ export const ROWS = { changeBits: 8, bits: 15, key: 32 } as const;
 export const rowBytes = (lanes: number): number => ROWS.key + 8 * lanes;
 /** In a memo whose `shift` is 0, `table` links to a decision tree instead. A node reads a word of the key; values above `last` count as it. */
 export const NODE = { address: 0, mask: 4, shift: 8, last: 12, links: 16 } as const;
-/** What an action does with given arguments. For each lane, `lanes` has the bits that it keeps and the bits that it sets. */
-export const STEP = { counter: 0, isLive: 4, action: 8, tag: 12, operations: 16, lanes: 24 } as const;
+/** What an action does with given arguments. For each lane, `lanes` has the bits that it keeps and the bits that it sets. `losses` has a bit for each lossy network whose queue is known to be full. */
+export const STEP = { counter: 0, isLive: 4, action: 8, tag: 12, operations: 16, losses: 20, lanes: 24 } as const;
 /** A cell in a list of steps. If the step draws the message at place i, it is at `position + i * stride` in declared order. */
 export const CELL = { step: 0, next: 4, position: 8, stride: 12, bytes: 16 } as const;
 /**
@@ -62,7 +64,7 @@ export const RETURNED = 44;
 type Region =
   /** What a memo did not know: the state, the state before the step, and a tag that names the step or the message. */
   | "key"
-  /** Steps taken by action, then steps cut by each `within` and each `allow`. */
+  /** Steps taken by action, then steps cut by each `within`, each lossy network and each `allow`. */
   | "counters"
   /** The counters that the state at hand has raised, to be lowered if it is left to JavaScript. */
   | "raised"
@@ -94,6 +96,8 @@ export interface Plan {
   /** The networks that messages are drawn from. */
   readonly networks: readonly DrawnRoots["place"][];
   readonly slots: readonly SlotsPlace[];
+  /** The networks that drop a message when they are full. */
+  readonly lossy: readonly Schema[];
   readonly counters: number;
   readonly filterBits: number;
   readonly at: Readonly<Record<Region, number>>;
@@ -124,7 +128,8 @@ export const planOf = (model: Model, { root, words }: Layout, ways: TracedAction
   });
   const networks = [...new Set(ways.flatMap((way) => (way && "drawn" in way ? [way.drawn.place] : [])))];
   const slots = slotsIn(root);
-  const counters = model.actions.length + model.within.length + model.allow.length;
+  const lossy = lossyNetworksOf(model.variables).map(({ schema }) => schema);
+  const counters = model.actions.length + model.within.length + lossy.length + model.allow.length;
   const filterBits = Math.floor(Math.log2(FILTER_BYTES / (8 * lanes)));
   let next = LINE;
   const region = (bytes: number): number => {
@@ -136,7 +141,7 @@ export const planOf = (model: Model, { root, words }: Layout, ways: TracedAction
   const at = {
     key: region(8 * (2 * lanes + 1)),
     counters: region(4 * counters),
-    raised: region(8 * positions),
+    raised: region(4 * (2 + lossy.length) * positions),
     enabled: region(positions / 8),
     steps: region(4 * positions),
     usual: region(4 * positions),
@@ -150,5 +155,5 @@ export const planOf = (model: Model, { root, words }: Layout, ways: TracedAction
     filter: region((8 * lanes) << filterBits),
     heap: region(0),
   };
-  return { words, lanes, firstPosition, positions, networks, slots, counters, filterBits, at };
+  return { words, lanes, firstPosition, positions, networks, slots, lossy, counters, filterBits, at };
 };

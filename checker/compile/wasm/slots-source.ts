@@ -4,9 +4,11 @@ import type { SlotsPlace } from "../words/layout.ts";
 import { OPERATION, type Plan, VERB } from "./plan.ts";
 import { add, load, locals, readField, set, unless, when, whileTrue, writeField } from "./wat.ts";
 
+const LOST = 2;
+
 /**
  * `$operate` edits the unpacked slots, which end with a zero. A member is its rank plus one; `copy` is what one more copy adds to
- * a slot, 0 in a set. It returns 0 if the slots are full and that is an error.
+ * a slot, 0 in a set. It returns 0 if the slots are full and that is an error, and `LOST` if they are full and the message is dropped.
  */
 export const operateSource = ({ at }: Plan): string => `
   (func $operate (param $operation i32) (param $rankBits i32) (param $copy i32) (param $room i32) (result i32)
@@ -30,7 +32,7 @@ export const operateSource = ({ at }: Plan): string => `
       (return #1)`,
     )}
     ${when("(i32.and @isThere (i32.eqz @copy))", "(return #1)")}
-    ${when("(i32.le_s @room #0)", `(return (i32.eq @verb #${VERB.putOrLose}))`)}
+    ${when("(i32.le_s @room #0)", `(return (select #${LOST} #0 (i32.eq @verb #${VERB.putOrLose})))`)}
     ${when("@isThere", "(i32.store @slot (i32.add @held @copy)) (return #1)")}
     ${whileTrue("@member", `${set("held", load("@slot"))} (i32.store @slot @member) ${set("member", "@held")} ${add("slot", 4)}`)}
     #1)`;
@@ -41,17 +43,20 @@ const wholeSlot = (fields: readonly Field[]): Field => ({
 });
 
 /** Applies the operations from `$operation` on to the successor, as long as they are on this place. */
-const placeSource = ({ at }: Plan, { slots, counted, atMost }: SlotsPlace, place: number): string => {
+const placeSource = ({ at, lossy }: Plan, { schema, slots, counted, atMost }: SlotsPlace, place: number): string => {
   const fields = slots.map(wholeSlot);
   const rankBits = slots[0]?.[0].width ?? 1;
   const isHere = `(i32.and (i32.ne @operation #0) (i32.eq ${load("@operation", OPERATION.place)} #${place}))`;
+  const network = lossy.indexOf(schema);
+  const noteLoss = when(`(i32.eq @operated #${LOST})`, set("losses", `(i32.or @losses #${1 << network})`));
   return when(
     isHere,
     `${fields.map((field, i) => `(i32.store #${at.slots + 4 * i} ${readField("s", field)})`).join(" ")}
     (i32.store #${at.slots + 4 * atMost} #0)
     ${whileTrue(
       isHere,
-      `(br_if $leave (i32.eqz (call $operate @operation #${rankBits} #${counted ? 1 << rankBits : 0} #${atMost})))
+      `(br_if $leave (i32.eqz (local.tee $operated (call $operate @operation #${rankBits} #${counted ? 1 << rankBits : 0} #${atMost}))))
+      ${network < 0 ? "" : noteLoss}
       ${set("operation", load("@operation", OPERATION.next))}`,
     )}
     ${fields.map((field, i) => writeField("s", field, load(`#${at.slots + 4 * i}`))).join(" ")}`,

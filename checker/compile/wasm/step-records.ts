@@ -88,14 +88,19 @@ export class StepRecords {
     const tag = this.#tags.get(step) ?? this.byTag.push(step) - 1;
     this.#tags.set(step, tag);
     const operations = leaf.operations.map(({ place, verb, rank }) => [this.#plan.slots.indexOf(place), verb, rank]);
-    const effect = JSON.stringify([tag, leaf.writes, operations]);
+    const effect = JSON.stringify([tag, leaf.writes, operations, this.#lossBits(leaf)]);
     const written = this.#byEffect.get(effect) ?? { address: this.#write(action, tag, leaf), lists: new Map() };
     this.#byEffect.set(effect, written);
     this.#byLeaf.set(leaf, written);
     return written;
   }
 
-  #write(action: number, tag: number, { writes, operations }: Leaf): number {
+  #lossBits({ losses = [] }: Leaf): number {
+    return losses.reduce((bits, network) => bits | (1 << this.#plan.lossy.indexOf(network)), 0);
+  }
+
+  #write(action: number, tag: number, leaf: Leaf): number {
+    const { writes, operations } = leaf;
     const heap = this.#heap;
     const { at, lanes, words } = this.#plan;
     const step = heap.allocate(STEP.lanes + 16 * lanes);
@@ -105,6 +110,7 @@ export class StepRecords {
     heap.write(step + STEP.action, action);
     heap.write(step + STEP.tag, tag);
     heap.write(step + STEP.operations, first);
+    heap.write(step + STEP.losses, this.#lossBits(leaf));
     const kept = (word: number) => step + STEP.lanes + 16 * (word >> 1) + 4 * (word & 1);
     for (let word = 0; word < words; word++) heap.write(kept(word), -1);
     for (const { word, mask, value } of writes) {

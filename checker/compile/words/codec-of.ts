@@ -1,3 +1,4 @@
+import { internArray, recordInterner } from "../../../specs/language/intern.ts";
 import { positionOf } from "../../model/positions.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../../model/schema.ts";
 import { type Codec, narrow } from "./codec.ts";
@@ -12,7 +13,7 @@ const isObject = (value: unknown) => typeof value === "object" && value !== null
 const rankOfScalar = (schema: ScalarSchema): ((value: unknown) => number) => {
   const { values } = schema;
   if (values.every((value, i) => value === i)) return (value) => (isIndex(value, values.length) ? (value as number) : -1);
-  // Subsets and optional records have no identity.
+  // A subset or an optional record may be given as a literal.
   if (values.some(isObject)) return (value) => positionOf(schema, value);
   const ranks = new Map(values.map((value, i) => [value, i]));
   return (value) => ranks.get(value) ?? -1;
@@ -24,11 +25,12 @@ export const codecOf = (schema: Schema): Codec | undefined => {
   switch (schema.kind) {
     case "tuple": {
       const items = schema.items.map(codecOf);
-      return items.every((item) => item !== undefined) ? productCodec(items, Object.keys(items), true) : undefined;
+      return items.every((item) => item !== undefined) ? productCodec(items, Object.keys(items), true, internArray) : undefined;
     }
     case "record": {
       const fields = Object.values(schema.fields).map(codecOf);
-      return fields.every((f) => f !== undefined) ? productCodec(fields, Object.keys(schema.fields), false) : undefined;
+      const names = Object.keys(schema.fields);
+      return fields.every((f) => f !== undefined) ? productCodec(fields, names, false, recordInterner(names)) : undefined;
     }
     case "variants":
       return variantsCodec(schema.shapes, codecOf);

@@ -4,7 +4,6 @@ import { plainBag, plainChannels, plainSent, plainSet } from "../../reference/co
 import type { PlainState } from "../../reference/plain.ts";
 import { plainMap } from "../../reference/plain-map.ts";
 import { plainRecord } from "../../reference/plain-record.ts";
-import { canonical } from "../../reference/values.ts";
 import { readField } from "./fields.ts";
 import type { ArrayPlace, BitsPlace, Place, QueuesPlace, RecordPlace, SlotsPlace } from "./layout.ts";
 
@@ -19,11 +18,8 @@ const decodeArray = (place: ArrayPlace, W: Words): unknown => {
       0,
     ),
   );
-  if (schema.kind === "list") return canonical(schema, values);
-  return plainMap(
-    schema.keys,
-    values.map((value) => canonical(schema.values, value)),
-  );
+  if (schema.kind === "list") return Object.freeze(values);
+  return plainMap(schema.keys, values);
 };
 
 const bitsOf = ({ firstBit, size, codec }: BitsPlace, W: Words): unknown[] => {
@@ -60,12 +56,9 @@ export type Decode = (place: Place, W: Words, name: string) => unknown;
 export const decodePlace = (place: Place, W: Words, name: string, inner: Decode): unknown => {
   switch (place.kind) {
     case "value":
-      return canonical(
-        place.schema,
-        place.codec.join(
-          place.fields.map((field) => readField(W, field)),
-          0,
-        ),
+      return place.codec.join(
+        place.fields.map((field) => readField(W, field)),
+        0,
       );
     case "record":
       return decodeRecord(place, W, inner);

@@ -1,3 +1,5 @@
+import { internArray } from "../../../specs/language/intern.ts";
+import { cacheJoin, cacheUnrank } from "./cache.ts";
 import { type Codec, MOST_RANKS, narrow } from "./codec.ts";
 
 /** Bounded lists as values: ordered by length, then by their elements. */
@@ -11,7 +13,7 @@ export const listCodec = (of: Codec, atMost: number): Codec => {
     return value.every((element, i) => of.split(element, ranks, at + 1 + i * per));
   };
   const join = (ranks: ArrayLike<number>, at: number): unknown =>
-    Object.freeze(Array.from({ length: ranks[at] }, (_, i) => of.join(ranks, at + 1 + i * per)));
+    internArray(Array.from({ length: ranks[at] }, (_, i) => of.join(ranks, at + 1 + i * per)));
 
   const elements = of.sizes.reduce((product, n) => product * n, 1);
   /** How many lists are shorter than each length. */
@@ -21,7 +23,7 @@ export const listCodec = (of: Codec, atMost: number): Codec => {
     const tooWide = () => {
       throw new RangeError("a value of several parts has no single rank");
     };
-    return { sizes, rank: tooWide, unrank: tooWide, split, join };
+    return { sizes, rank: tooWide, unrank: tooWide, split, join: cacheJoin(sizes.length, join) };
   }
   return narrow(
     bases[atMost + 1],
@@ -35,7 +37,7 @@ export const listCodec = (of: Codec, atMost: number): Codec => {
       }
       return bases[value.length] + rank;
     },
-    (rank) => {
+    cacheUnrank((rank) => {
       let length = atMost;
       while (bases[length] > rank) length--;
       let rest = rank - bases[length];
@@ -44,7 +46,7 @@ export const listCodec = (of: Codec, atMost: number): Codec => {
         list.unshift(of.unrank(rest % elements));
         rest = Math.floor(rest / elements);
       }
-      return Object.freeze(list);
-    },
+      return internArray(list);
+    }),
   );
 };

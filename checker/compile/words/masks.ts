@@ -1,5 +1,5 @@
 import type { Field } from "./allocator.ts";
-import type { Place } from "./layout.ts";
+import type { Layout, Place } from "./layout.ts";
 
 export const fieldsOf = (place: Place): readonly Field[] => {
   switch (place.kind) {
@@ -30,4 +30,18 @@ export const masksOf = (place: Place): Masks => {
   for (const { word, shift, width } of fieldsOf(place))
     if (width > 0) masks.set(word, (masks.get(word) ?? 0) | ((2 ** width - 1) << shift));
   return Array.from(masks, ([word, mask]) => ({ word, mask }));
+};
+
+/** The outermost ghosts in a part of the state. */
+export const ghostsIn = (place: Place): readonly Place[] => {
+  if (place.kind === "map") return place.items.flatMap(ghostsIn);
+  if (place.kind !== "record") return [];
+  return place.ghost ? [place] : place.fields.flatMap(ghostsIn);
+};
+
+/** For each word, the bits that belong to ghosts. Undefined if there are none. */
+export const ghostBitsOf = ({ root, words }: Layout): Int32Array | undefined => {
+  const bits = new Int32Array(words);
+  for (const { word, mask } of ghostsIn(root).flatMap(masksOf)) bits[word] |= mask;
+  return bits.some((mask) => mask !== 0) ? bits : undefined;
 };

@@ -1,20 +1,13 @@
-import { type Shapes, strictElement } from "../../../specs/language/strict.ts";
+import { cacheJoin, cacheUnrank } from "./cache.ts";
 import { type Codec, MOST_RANKS, narrow } from "./codec.ts";
-import { Refusal } from "./words.ts";
 
-const refuse = (name: string): never => {
-  throw new Refusal(`an element was asked for ${name}, which it does not have`);
-};
-
-/** Records and tuples: the first field weighs most. `shapes` are those of the union that it is one of, by its tag. */
+/** Records and tuples: the first field weighs most. `intern` makes the value from those of its fields. */
 export const productCodec = (
   codecs: readonly Codec[],
   names: readonly string[],
   isTuple: boolean,
-  tag?: string,
-  shapes?: Shapes,
+  intern: (values: unknown[]) => unknown,
 ): Codec => {
-  const prototype = strictElement(Object.fromEntries(names.map((name) => [name, true])), shapes, refuse);
   const sizes = codecs.flatMap((codec) => codec.sizes);
   const size = sizes.reduce((product, n) => product * n, 1);
   const starts = codecs.map((_, i) => codecs.slice(0, i).reduce((sum, codec) => sum + codec.sizes.length, 0));
@@ -26,18 +19,13 @@ export const productCodec = (
     }
     return true;
   };
-  const join = (ranks: ArrayLike<number>, at: number): unknown => {
-    if (isTuple) return Object.freeze(codecs.map((codec, i) => codec.join(ranks, at + starts[i])));
-    const value: Record<string, unknown> = Object.create(prototype);
-    if (tag !== undefined) value.type = tag;
-    for (let i = 0; i < codecs.length; i++) value[names[i]] = codecs[i].join(ranks, at + starts[i]);
-    return Object.freeze(value);
-  };
+  const join = (ranks: ArrayLike<number>, at: number): unknown =>
+    intern(codecs.map((codec, i) => codec.join(ranks, at + starts[i])));
   if (size > MOST_RANKS) {
     const tooWide = () => {
       throw new RangeError("a value of several parts has no single rank");
     };
-    return { sizes, rank: tooWide, unrank: tooWide, split, join };
+    return { sizes, rank: tooWide, unrank: tooWide, split, join: cacheJoin(sizes.length, join) };
   }
 
   const parts: number[] = [];
@@ -49,13 +37,13 @@ export const productCodec = (
       for (let i = 0; i < sizes.length; i++) rank = rank * sizes[i] + parts[i];
       return rank;
     },
-    (rank) => {
+    cacheUnrank((rank) => {
       let rest = rank;
       for (let i = sizes.length - 1; i >= 0; i--) {
         parts[i] = rest % sizes[i];
         rest = Math.floor(rest / sizes[i]);
       }
       return join(parts, 0);
-    },
+    }),
   );
 };

@@ -1,3 +1,4 @@
+import { variantInterner } from "../../../specs/language/intern.ts";
 import type { Schema } from "../../model/schema.ts";
 import { type Codec, MOST_RANKS, narrow } from "./codec.ts";
 import { productCodec } from "./product-codec.ts";
@@ -12,7 +13,7 @@ export const variantCodecs = (shapes: Shapes, codecOf: (schema: Schema) => Codec
       if (!codec) throw new TypeError(`${tag}.${name}: a ${schema.kind} is no value, so no message can hold it`);
       return codec;
     });
-    return { tag, codec: productCodec(codecs, Object.keys(fields), false, tag, shapes) };
+    return { tag, codec: productCodec(codecs, Object.keys(fields), false, variantInterner(shapes, tag)) };
   });
 
 /** Tagged unions: ranks are tag-major, so that the variants of one type are a contiguous range. */

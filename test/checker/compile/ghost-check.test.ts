@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { modelOf } from "../../../checker/model/model-of.ts";
 import { boolean, ghost, ids, instance, listOf, mapOf, range, record, setOf, spec } from "../../../specs/language/index.ts";
-import { byCompiled, byReference } from "./summary.ts";
+import { byCompiled, byReference, UNCOMPARED } from "./summary.ts";
 
 const NODE = ids("node", 2);
 
@@ -41,14 +41,31 @@ const toggles = ({ guard, effect, params }: Recipe) =>
     },
   });
 
+/** Without sampling, as in nearly all states of a large search. */
 const saying = (recipe: Recipe) =>
-  byCompiled(modelOf(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose), undefined).came;
+  byCompiled(modelOf(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose), UNCOMPARED).came;
 
 const DEPENDS: readonly (readonly [name: string, what: string, recipe: Recipe])[] = [
   ["a guard", "whether it is enabled", { guard: (s) => s.past.ups.size < 2 }],
   ["a guard, of a ghost in a record", "whether it is enabled", { guard: (s, { node }) => s.node[node].kept.starts > 1 }],
   ["a value", "what it does", { effect: (s, { node }) => void (s.n = s.node[node].kept.starts) }],
   ["a choice", "what it does", { effect: (s, { node }) => void (s.past.ups.has(node) && (s.node[node].up = true)) }],
+  ["a skipped write", "what it does", { effect: (s) => void (s.past.ups.size > 0 || (s.n = 1)) }],
+  [
+    "a write that changes nothing when it is first made",
+    "what it does",
+    { effect: (s) => void (s.past.ups.has(0) && (s.node[1].up = false)) },
+  ],
+  [
+    "an effect that throws with the initial history",
+    "what it does",
+    { guard: (s) => s.node[0].up, effect: (s) => void (s.n = [...s.past.ups].reduce((a, b) => a + b)) },
+  ],
+  [
+    "an effect with too many choices to be traced",
+    "what it does",
+    { params: { k: range(0, 2_100) }, guard: (_, { k }) => k === 0, effect: (s) => void (s.n = s.past.ups.size) },
+  ],
   ["a parameter", "what it can be given", { params: { other: { of: NODE, from: (s: Loose) => s.past.ups } } }],
 ];
 

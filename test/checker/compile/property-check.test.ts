@@ -47,41 +47,44 @@ const instanceWith = (properties: object) => instance(logs, properties, { deadlo
 
 const [one, other] = NODE.values;
 
+/** True in the reference engine alone, since the fast one has getters. */
+const isStoredInPlace = (latest: object) => "value" in Object.getOwnPropertyDescriptor(latest, "n")!;
+
 test.each<[string, string, object]>([
   [
     "a list before and after a step",
-    "kept says of the same values at the end of a run",
+    "kept compares a list, a set or a record before and after a step by identity",
     { steps: { kept: (b: Loose, a: Loose, { name }: Loose) => name !== "tick" || b.node[one].log === a.node[one].log } },
   ],
   [
     "a record before and after a step",
-    "kept says of the same values at the end of a run",
+    "kept compares a list, a set or a record before and after a step by identity",
     { steps: { kept: (b: Loose, a: Loose) => b.node[other].latest === a.node[other].latest } },
   ],
   [
     "a set before and after a step",
-    "kept says of the same values at the end of a run",
+    "kept compares a list, a set or a record before and after a step by identity",
     { steps: { kept: (b: Loose, a: Loose, { name }: Loose) => name !== "tick" || b.heard === a.heard } },
   ],
   [
     "a set that is another after each step",
-    "renewed says of the same values of the step logs.tick()",
+    "renewed compares a list, a set or a record before and after a step by identity",
     { steps: { renewed: (b: Loose, a: Loose, { name }: Loose) => name === "write" || b.heard !== a.heard } },
   ],
   [
-    "what a record has of its own",
+    "how a record stores a field",
     "named says of the same values at the end of a run",
-    { invariants: { named: (s: Loose) => Object.hasOwn(s.node[one].latest, "n") } },
+    { invariants: { named: (s: Loose) => isStoredInPlace(s.node[one].latest) } },
   ],
   [
     "a promise",
     "named says of the same values of a state",
-    { liveness: { named: eventually((s: Loose) => Object.hasOwn(s.node[one].latest, "n")) } },
+    { liveness: { named: eventually((s: Loose) => isStoredInPlace(s.node[one].latest)) } },
   ],
   [
-    "what a record has of its own, of a witness",
+    "how a record stores a field, of a witness",
     "named says of the same values of a state",
-    { witnesses: { named: (s: Loose) => Object.hasOwn(s.node[one].latest, "n") } },
+    { witnesses: { named: (s: Loose) => isStoredInPlace(s.node[one].latest) } },
   ],
 ])("%s is no value", async (_, says, properties) => {
   const { verdict, message } = await check(instanceWith(properties));
@@ -96,7 +99,7 @@ test.each([false, true])("a mapping that hangs on which object it is given, symm
     init: { lit: 0 },
     actions: { stay: { effect: (s) => void (s.lit = 0) } },
   });
-  const named = (s: Loose) => ({ lit: Object.hasOwn(s.node[one].latest, "n") ? 1 : 0 });
+  const named = (s: Loose) => ({ lit: isStoredInPlace(s.node[one].latest) ? 1 : 0 });
   const refines = { lamp: refinement(instance(() => lamp, {}) as Loose, named as Loose) };
   const { verdict, message } = await check(instanceWith({ symmetric: [NODE], refines }), { symmetry });
   expect({ verdict, message }).toEqual({

@@ -2,38 +2,8 @@
 import { on, type Table, when } from "./recipe.ts";
 
 export const COMPILED_ONLY: Table = {
-  "a record spread": [
-    {
-      effect: on((self) => {
-        const copy = { ...self };
-        self.term = copy.term;
-      }),
-    },
-    /a record of the state cannot be spread/,
-  ],
-  "the rest of a record": [
-    {
-      effect: on((self) => {
-        const { log, ...rest } = self;
-        log[0] = rest.term;
-      }),
-    },
-    /a record of the state cannot be spread/,
-  ],
-  "a record serialised": [{ effect: on((self) => JSON.stringify(self)) }, /a record of the state cannot be spread/],
-  "the values of a record": [
-    { guard: when((self) => Object.values(self).length > 3) },
-    /a record of the state cannot be spread/,
-  ],
-  "a record in a guard spread": [{ guard: when((self) => ({ ...self }).term === 0) }, /a record of the state cannot be spread/],
-  "a set serialised": [{ guard: when((self) => JSON.stringify(self.wide) !== "") }, /cannot be serialised/],
-  "a network serialised": [{ guard: when((_self, s) => JSON.stringify(s.wire) !== "") }, /cannot be serialised/],
-  "own properties asked for": [
-    { guard: when((self) => Object.hasOwn(self, "role")) },
-    /construct\(.*: (one engine finds it|run again)/,
-  ],
-  "a subset written to": [{ effect: on((self) => (self.quorum[0] = 1)) }, /object is not extensible/],
-  "a tuple written to": [{ effect: on((self) => (self.pair[0] = 2)) }, /read only/],
+  "the keys of a set": [{ guard: when((self) => Object.keys(self.votes).length > 0) }, /has no properties to list/],
+  "a network spread into an object": [{ effect: on((_self, s) => ({ ...s.wire })) }, /has no properties to list/],
   "out of a domain and back": [
     {
       effect: on((self) => {

@@ -68,6 +68,8 @@ export const REPLACED: Table = {
     },
     /next.* was assigned another part of the state/,
   ),
+  "a subset written to": both({ effect: on((self) => (self.quorum[0] = 1)) }, /writes to what cannot change/),
+  "a tuple written to": both({ effect: on((self) => (self.pair[0] = 2)) }, /writes to what cannot change/),
   "a field that does not exist": both(
     {
       effect: on((self) => {

@@ -31,6 +31,14 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     ),
     effect: on((self) => (self.term = 1)),
   },
+  "a record spread, listed and serialised": {
+    guard: when((self) => ({ ...self }).term === 0 && Object.hasOwn(self, "role") && Object.values(self).length === 13),
+    effect: on((self, s) => {
+      const { log, ...rest } = self;
+      log[0] = rest.term;
+      self.term = (JSON.stringify(self).length + String(s.wire).length) % 3;
+    }),
+  },
   "destructuring, parts held in constants": {
     effect: on((self) => {
       const { term, log, latest } = self;

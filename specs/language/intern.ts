@@ -1,0 +1,116 @@
+// Keeps one object for each immutable value, so that ===, includes, indexOf, Set and Map compare such values by content.
+import { suggestion } from "./nearest.ts";
+import { expecting, strict } from "./strict.ts";
+import { PredicateError } from "./truth.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Shape {
+  readonly id: number;
+  readonly prototype: object;
+  /** By `type`, the fields of other variants. Reading one of them gives undefined instead of an error. */
+  readonly optionalFields: Map<unknown, Set<string>>;
+}
+
+const createTable = () => {
+  // The references are weak, because a search may decode more values than fit into memory.
+  const values = new Map<string, WeakRef<object>>();
+  const cleanup = new FinalizationRegistry<string>((key) => {
+    if (values.get(key)?.deref() === undefined) values.delete(key);
+  });
+  return { values, cleanup, ids: new WeakMap<object, number>(), nextId: 0, shapes: new Map<string, Shape>() };
+};
+
+// One table per process, under a registered symbol: a spec may be loaded beside another copy of this module.
+const registry = globalThis as unknown as Record<symbol, ReturnType<typeof createTable> | undefined>;
+const table = (registry[Symbol.for("quorate.interned")] ??= createTable());
+
+/** An immutable record was asked for a field that it does not have. */
+export class UnknownFieldError extends PredicateError {
+  readonly record: object;
+  readonly #problem: string;
+
+  constructor(record: Fields, field: string) {
+    const isTagged = Object.hasOwn(record, "type");
+    const fields = Object.keys(record).filter((name) => name !== "type");
+    const problem = `has no field ${field}; ${suggestion(field, fields, "fields")}`;
+    super(`${isTagged ? record.type : "a record"} ${problem}`);
+    this.record = record;
+    this.#problem = problem;
+  }
+
+  /** The message for a record that is stored at this path of the state. */
+  messageAt(path: string): string {
+    return path ? `${path} ${this.#problem}` : this.message;
+  }
+}
+
+/** Whether the value is the one object that stands for its content. */
+export const isInterned = (value: unknown): boolean => table.ids.has(value as object);
+
+const keyOfPart = (part: unknown): string => {
+  if (typeof part === "string") return JSON.stringify(part);
+  return typeof part === "object" && part !== null ? `#${table.ids.get(part)}` : String(part);
+};
+
+const register = <T extends object>(key: string, value: T): T => {
+  table.values.set(key, new WeakRef(value));
+  table.ids.set(value, table.nextId++);
+  table.cleanup.register(value, key);
+  return Object.freeze(value);
+};
+
+/** The one frozen array with these items, which must be interned already. The given array may become that one. */
+export const internArray = <T>(items: T[]): readonly T[] => {
+  let key = "[";
+  for (let i = 0; i < items.length; i++) key += `${keyOfPart(items[i])},`;
+  return (table.values.get(key)?.deref() as readonly T[] | undefined) ?? register(key, items);
+};
+
+const shapeOf = (sortedNames: readonly string[]): Shape => {
+  const key = JSON.stringify(sortedNames);
+  const known = table.shapes.get(key);
+  if (known) return known;
+  const optionalFields = new Map<unknown, Set<string>>();
+  const base = strict(Object.prototype, (name, record) => {
+    const tag = Object.hasOwn(record, "type") ? (record as Fields).type : undefined;
+    if (optionalFields.get(tag)?.has(name)) return undefined;
+    throw new UnknownFieldError(record as Fields, name);
+  });
+  // With a constructor other than Object, immer does not make drafts of these records.
+  const prototype = Object.create(base, { constructor: { value: shapeOf } });
+  expecting(prototype, sortedNames);
+  const shape = { id: table.shapes.size, prototype, optionalFields };
+  table.shapes.set(key, shape);
+  return shape;
+};
+
+/**
+ * Returns a function that gives the one frozen record with these fields, from their interned values in the order of `names`. A
+ * variant also has the field `type`, and gives undefined for `optionalFields`, so that `m.bal === 1` can be asked of any message.
+ */
+export const recordInterner = (
+  names: readonly string[],
+  tag?: string,
+  optionalFields: readonly string[] = [],
+): ((values: readonly unknown[]) => object) => {
+  const sortedNames = (tag === undefined ? names : ["type", ...names]).toSorted();
+  const positions = sortedNames.map((name) => names.indexOf(name));
+  const shape = shapeOf(sortedNames);
+  shape.optionalFields.set(tag, new Set([...(shape.optionalFields.get(tag) ?? []), ...optionalFields]));
+  const tagKey = keyOfPart(tag);
+  return (values) => {
+    let key = `${shape.id}{`;
+    for (const position of positions) key += `${position < 0 ? tagKey : keyOfPart(values[position])},`;
+    const known = table.values.get(key)?.deref();
+    if (known) return known;
+    const record = Object.create(shape.prototype);
+    if (tag !== undefined) record.type = tag;
+    for (let i = 0; i < names.length; i++) record[names[i]] = values[i];
+    return register(key, record);
+  };
+};
+
+/** The same for one variant of a tagged union. */
+export const variantInterner = (shapes: Readonly<Record<string, Fields>>, tag: string): ReturnType<typeof recordInterner> =>
+  recordInterner(Object.keys(shapes[tag]), tag, Object.values(shapes).flatMap(Object.keys));

@@ -1,0 +1,78 @@
+// A full network that drops what is sent is a bound, so every kind of search counts the steps that lose a message.
+import { describe, expect, test } from "vitest";
+import { check } from "../../checker/check.ts";
+import { compiledSearch } from "../../checker/compile/search/compiled-search.ts";
+import type { Loose } from "../../checker/model/model.ts";
+import { modelOf } from "../../checker/model/model-of.ts";
+import { simulate } from "../../checker/simulate/simulate.ts";
+import { eventually, instance, loses, ordered, range, spec, unordered } from "../../specs/language/index.ts";
+import { AT_ONCE, OneThread } from "./compile/parallel/one-thread.ts";
+import { BATCHED, byCompiled, byReference, ended, PACES, UNLIMITED } from "./compile/summary.ts";
+
+const Node = range(0, 1);
+const ROUNDS = 4;
+
+/** Each round sends twice to `first` and once to `second`, which hold one message each. */
+const flood = (network: Loose, more: object = {}, params: object = {}) => {
+  const create = () => network({ between: Node, messages: { Ping: {} }, atMost: 1, whenFull: "loseNewest" });
+  const [first, second] = [create(), create()];
+  const ping = { type: "Ping", from: 0, to: 1 };
+  const send = (s: Loose) => {
+    s.round++;
+    for (const wire of [s.first, s.first, s.second]) wire.send(ping);
+  };
+  return spec({
+    name: "flood",
+    state: { clock: range(0, 3), round: range(0, ROUNDS), first, second },
+    init: { clock: 0, round: 0, first: [], second: [] },
+    actions: {
+      send: { params, guard: (s: Loose, { k = 0 }: Loose) => k === 0 && s.round < ROUNDS, effect: send },
+      tick: { guard: (s: Loose) => s.clock < 3, effect: (s: Loose) => void s.clock++ },
+      loseFirst: loses(first),
+      loseSecond: loses(second),
+    },
+    terminal: () => true,
+    ...more,
+  } as Loose);
+};
+
+// At each of the 4 times, there is one state in round 0 and four in each later one.
+// Every send overflows `first`; `second` is full in half of the states.
+const CUT = { "first.atMost": 4 * (1 + 4 * (ROUNDS - 1)), "second.atMost": 4 * 2 * (ROUNDS - 1) };
+
+describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, network]) => {
+  const one = instance(() => flood(network), {});
+  const model = modelOf(one);
+
+  test("is counted alike by both engines, with code, WebAssembly and threads", () => {
+    expect(byReference(model)).toMatchObject({ cut: CUT });
+    for (const pace of [...Object.values(PACES), ...Object.values(BATCHED)])
+      expect(byCompiled(model, pace)).toMatchObject({ came: "exhausted", cut: CUT });
+    for (const crew of [undefined, new OneThread(model, 2, AT_ONCE, BATCHED.batched)]) {
+      const search = compiledSearch(model, BATCHED.batched, crew);
+      expect([ended(search, UNLIMITED, 0), search.cut]).toEqual(["exhausted", CUT]);
+      if (crew === undefined) expect(search.batched!()).toBeGreaterThan(10);
+    }
+  });
+
+  test("is counted beside within and allow", () => {
+    const bounds = { within: (s: Loose) => s.round < 4, allow: (s: Loose) => s.round !== 2 || s.first.size === 0 };
+    const bounded = modelOf(instance(() => flood(network), {}, bounds));
+    expect(byCompiled(bounded, BATCHED.batched)).toEqual(byReference(bounded));
+  });
+
+  test("is counted for an action with too many choices to be traced", () => {
+    const untraced = modelOf(instance(() => flood(network, {}, { k: range(0, 5_000) }), {}));
+    expect(byCompiled(untraced, PACES["never compared"])).toMatchObject({ cut: CUT });
+  });
+
+  test("is counted by a reduced search and by a simulation", async () => {
+    expect((await check(one, { partialOrder: true })).cut["first.atMost"]).toBeGreaterThanOrEqual(ROUNDS);
+    expect((await simulate(one, { runs: 3, seed: 1 })).cut["first.atMost"]).toBeGreaterThanOrEqual(ROUNDS);
+  });
+
+  test("ends no run, so liveness is still decided", async () => {
+    const more = { liveness: { ends: eventually((s: Loose) => s.round === ROUNDS) }, fairness: { send: "weak" } };
+    expect(await check(instance(() => flood(network, more), {}))).toMatchObject({ verdict: "verified", cut: CUT });
+  });
+});

@@ -1,0 +1,286 @@
+// Equal immutable values are ===, and reflection on the state either works or is an error, in both engines.
+import { isDeepStrictEqual } from "node:util";
+import { describe, expect, test } from "vitest";
+import { check } from "../../checker/check.ts";
+import type { Loose } from "../../checker/model/model.ts";
+import { modelOf } from "../../checker/model/model-of.ts";
+import {
+  boolean,
+  equal,
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  optional,
+  ordered,
+  range,
+  record,
+  sentMessages,
+  setOf,
+  spec,
+  subsets,
+  tuple,
+  unordered,
+  variants,
+} from "../../specs/language/index.ts";
+import { byCompiled, byReference, UNCOMPARED } from "./compile/summary.ts";
+
+const Bit = range(0, 1);
+const modelWith = (definition: object) =>
+  modelOf(instance(() => spec({ name: "values", terminal: () => true, ...definition } as Loose), {}));
+
+/** The fast engine runs without sampling, as it does in nearly all states of a large search. */
+const outcomes = (definition: object) => {
+  const model = modelWith(definition);
+  return { compiled: byCompiled(model, UNCOMPARED).came, reference: byReference(model).came };
+};
+const both = (came: string) => ({ compiled: came, reference: came });
+
+const Huge = range(0, 2_000);
+/** Each type is declared anew for each use, since equal values are === whichever declaration they come from. */
+const TYPES: Record<string, readonly [type: () => Loose, one: () => Loose, other: () => Loose]> = {
+  tuple: [() => tuple(Bit, Bit), () => [0, 1], () => [1, 1]],
+  variant: [() => variants({ None: {}, Some: { n: Bit } }), () => ({ type: "Some", n: 1 }), () => ({ type: "None" })],
+  "optional record": [() => optional(record({ a: Bit, b: tuple(Bit) })), () => ({ b: [1], a: 0 }), () => null],
+  subset: [() => subsets(Bit), () => [0, 1], () => []],
+  "tuple with a list": [() => tuple(listOf(Bit, { atMost: 1 })), () => [[1]], () => [[]]],
+  "tuple wider than a word": [() => tuple(Huge, Huge, Huge), () => [1, 2, 3], () => [3, 2, 1]],
+};
+
+describe.for(Object.entries(TYPES))("an equal %s", ([name, [type, one, other]]) => {
+  const holders = () => {
+    const wire = unordered({ between: Bit, messages: { M: { v: type() } }, atMost: 1 });
+    const set = setOf(type(), { atMost: 1 });
+    return {
+      state: { a: type(), b: type(), list: listOf(type(), { atMost: 2 }), map: mapOf(Bit, type()), set, wire, ok: boolean },
+      init: { a: other(), b: other(), list: [], map: other(), set: [], wire: [], ok: false },
+    };
+  };
+  const fill = (s: Loose) => {
+    const { list } = s;
+    s.a = one();
+    s.b = one();
+    list.push(one(), one());
+    s.map[1] = one();
+    s.set.add(one());
+    s.wire.send({ type: "M", from: 0, to: 0, v: one() });
+  };
+  const areIdentical = (s: Loose) =>
+    new Set([s.a, s.b, ...s.list, s.map[1], ...s.set, [...s.wire][0].v]).size === 1 &&
+    s.list.includes(s.a) &&
+    s.list.lastIndexOf(s.b) === 1 &&
+    s.map[0] !== s.a;
+
+  test("is === wherever it is stored, also in the effect that wrote it", () => {
+    const effect = (s: Loose) => {
+      fill(s);
+      s.ok = areIdentical(s);
+    };
+    const actions = { fill: { guard: (s: Loose) => s.list.length === 0, effect } };
+    const invariants = { identical: (s: Loose) => s.list.length === 0 || (s.ok && areIdentical(s)) };
+    const steps = { kept: (before: Loose, after: Loose) => before.map[0] === after.map[0] };
+    expect(outcomes({ ...holders(), actions, invariants, steps })).toEqual(both("exhausted"));
+  });
+
+  const sources = { "an array": () => [one()], ...(name.includes("wider") ? {} : { "its type": type }) };
+  test.for(Object.entries(sources))("is === an argument from %s", ([, values]) => {
+    const definition = {
+      state: { a: type(), hit: boolean },
+      init: { a: one(), hit: false },
+      actions: {
+        hit: {
+          params: { v: values() },
+          guard: (s: Loose, { v }: Loose) => s.a === v,
+          effect: (s: Loose) => void (s.hit = true),
+        },
+      },
+      invariants: { never: (s: Loose) => !s.hit },
+    };
+    expect(outcomes(definition)).toEqual(both("violated"));
+  });
+});
+
+test("a value is === the constant of a domain and the message that was drawn, in any order of fields", () => {
+  const constant = optional(record({ a: Bit, b: Bit })).values[2];
+  const sent = sentMessages({ M: { v: record({ b: Bit, a: Bit }) } });
+  const guard = (s: Loose, { m }: Loose) => m.v === constant && s.last === m;
+  const message = { type: "M", v: { a: 0, b: 1 } };
+  const definition = {
+    state: { sent, last: variants({ M: { v: record({ a: Bit, b: Bit }) } }), hit: boolean },
+    init: { sent: [message], last: message, hit: false },
+    actions: { hit: { params: { m: sent.any() }, guard, effect: (s: Loose) => void (s.hit = true) } },
+    invariants: { never: (s: Loose) => !s.hit },
+  };
+  expect(outcomes(definition)).toEqual(both("violated"));
+});
+
+test("an argument is still === an equal value when symmetry exchanges its ids", async () => {
+  const Node = ids("node", 2);
+  const Ticket = tuple(Node, Bit);
+  const tickets = () =>
+    spec({
+      name: "tickets",
+      state: { held: optional(Ticket), isUsed: boolean },
+      init: { held: null, isUsed: false },
+      actions: {
+        draw: { params: { t: Ticket }, guard: (s) => s.held === null, effect: (s, { t }) => void (s.held = t) },
+        use: { params: { t: Ticket }, guard: (s, { t }) => s.held === t, effect: (s) => void (s.isUsed = true) },
+      },
+      symmetric: [Node],
+    });
+  for (const engine of ["compiled", "reference"] as const)
+    expect(await check(instance(tickets, {}), { symmetry: true, engine })).toMatchObject({ verdict: "verified", states: 5 });
+});
+
+test("two lists may be assigned the same immutable list, and a list still finds a literal that was pushed", () => {
+  const Log = listOf(tuple(Bit), { atMost: 2 });
+  const effect = (s: Loose) => {
+    [s.a, s.b] = s.pair;
+    const literal = [0];
+    s.c = [];
+    s.c.push(literal);
+    s.ok = s.c.includes(literal) && s.a[0] === s.b[0];
+  };
+  const definition = {
+    state: { pair: tuple(Log, Log), a: Log, b: Log, c: Log, ok: boolean },
+    init: { pair: [[[1]], [[1]]], a: [], b: [], c: [], ok: true },
+    actions: { copy: { effect } },
+    invariants: { ok: (s: Loose) => s.ok },
+  };
+  expect(outcomes(definition)).toEqual(both("exhausted"));
+});
+
+describe("an argument that is compared with the author's own constant", () => {
+  const [A, B] = [
+    [0, 1],
+    [1, 0],
+  ];
+  const hit = (s: Loose, { v }: Loose) => void (v === A && (s.hit = true));
+  const definition = (held: Loose, initial: unknown, action: object) => ({
+    state: { held, hit: boolean },
+    init: { held: initial, hit: false },
+    actions: { hit: { params: { v: [A, B] }, ...action } },
+    invariants: { never: (s: Loose) => !s.hit },
+  });
+
+  test("is that constant if nothing else can equal it", () => {
+    expect(outcomes(definition(Bit, 0, { effect: hit }))).toEqual(both("violated"));
+  });
+
+  test("is still found in its array, and its parts are === the state's", () => {
+    for (let model = 0, pairs = [[0, 1]], jobs = [{ pair: [0, 1] }]; model < 2; model++) {
+      const params = { v: pairs, job: jobs };
+      const guard = (s: Loose, { v, job }: Loose) =>
+        pairs.includes(v) && jobs.includes(job) && s.held === v && s.held === job.pair;
+      const effect = (s: Loose) => void (s.hit = true);
+      expect(outcomes(definition(tuple(Bit, Bit), [0, 1], { params, guard, effect }))).toEqual(both("violated"));
+    }
+  });
+
+  test.for([{ effect: hit }, { guard: (_: Loose, { v }: Loose) => v === A, effect: () => {} }])(
+    "is refused otherwise",
+    (action) => {
+      expect(outcomes(definition(tuple(Bit, Bit), [0, 0], action)).compiled).toMatch(
+        /values\.hit\(v=\[0,1\]\) compares v by identity/,
+      );
+    },
+  );
+});
+
+describe("reflection", () => {
+  const Node = record({ n: Bit, log: listOf(Bit, { atMost: 1 }) });
+  const caught = (read: () => unknown) => {
+    try {
+      return read();
+    } catch {
+      return "caught";
+    }
+  };
+  const forIn = (object: Loose) => {
+    const values = [];
+    for (const name in object) values.push(JSON.stringify(object[name]));
+    return values.join();
+  };
+  const READS: Record<string, (a: Loose, b: Loose) => boolean> = {
+    equal,
+    isDeepStrictEqual,
+    "Object.keys": (a, b) => Object.keys(a).every((name) => isDeepStrictEqual(a[name], b[name])),
+    "Object.entries": (a, b) => String(Object.entries(a)) === String(Object.entries(b)),
+    spread: (a, b) => isDeepStrictEqual({ ...a }, { ...b }),
+    "for...in": (a, b) => forIn(a) === forIn(b),
+    String: (a, b) => String(a) === String(b),
+    "JSON.stringify in try": (a, b) => caught(() => JSON.stringify(a)) === caught(() => JSON.stringify(b)),
+    "isDeepStrictEqual in try": (a, b) => caught(() => isDeepStrictEqual(a, b)) !== false,
+  };
+  const message = { type: "M", from: 0, to: 1 };
+  const send = (wire: Loose) => wire.send(message);
+  const node = { n: 0, log: [] };
+  const PARTS: Record<string, readonly [type: Loose, initial: unknown, change: (part: Loose) => void, isCollection?: true]> = {
+    record: [Node, node, (part) => void (part.n = 1)],
+    "map of lists": [mapOf(Bit, Node.fields.log), [], (part) => void part[1].push(1)],
+    set: [setOf(Bit), [], (part) => part.add(1), true],
+    "large set": [setOf(Huge, { atMost: 1 }), [], (part) => part.add(1), true],
+    bag: [unordered({ between: Bit, messages: { M: {} }, atMost: 2 }), [message], send, true],
+    queue: [ordered({ between: Bit, messages: { M: {} }, atMost: 2 }), [message], send, true],
+  };
+  const WORKS_ON_COLLECTIONS = ["equal", "String", "JSON.stringify in try"];
+
+  describe.for(Object.entries(PARTS))("on a %s", ([part, [type, initial, change, isCollection]]) => {
+    test.for(Object.entries(READS))("by %s", ([name, areSame]) => {
+      const base = {
+        state: { part: mapOf(Bit, type), time: range(0, 2) },
+        init: { part: initial, time: 0 },
+        actions: {
+          tick: { guard: (s: Loose) => s.time < 2, effect: (s: Loose) => void (++s.time === 2 && change(s.part[1])) },
+        },
+      };
+      const invariants = { same: (s: Loose) => areSame(s.part[0], s.part[1]) };
+      const steps = { same: (before: Loose, after: Loose) => areSame(before.part[1], after.part[1]) };
+      for (const properties of [{ invariants }, { steps }]) {
+        const model = modelWith({ ...base, ...properties });
+        const compiled = byCompiled(model, UNCOMPARED);
+        // Whether isDeepStrictEqual asks a map for its size, which is an error, depends on the version of Node.
+        const isMapRefused = part === "map of lists" && name.startsWith("isDeep") && compiled.came !== "violated";
+        if (isMapRefused || (isCollection && !WORKS_ON_COLLECTIONS.includes(name))) {
+          expect(compiled.came).toMatch(/^SpecError: .*Use equal\(a, b\)/);
+        } else {
+          expect(compiled).toMatchObject({ came: "violated", findings: [{ depth: 3 }] });
+          expect(compiled).toEqual(byReference(model));
+        }
+      }
+    });
+  });
+
+  test.for([2, 5_000])("an effect cannot catch a write outside the domain, with %i choices", (choices) => {
+    const effect = (s: Loose, { k }: Loose) => void (k === choices && caught(() => (s.n = 2)));
+    const definition = { state: { n: Bit }, init: { n: 0 }, actions: { set: { params: { k: range(1, choices) }, effect } } };
+    expect(byCompiled(modelWith(definition), UNCOMPARED).came).toMatch(/n was set to 2, outside/);
+  });
+
+  test.for(["log", "set", "record"])("a %s is not compared by identity across a step, however late that shows", (name) => {
+    const advance = (s: Loose) => {
+      if (++s.time === 3) return;
+      s.log[0] = s.record.n = s.time % 2;
+      s.set.assign([s.time % 2]);
+    };
+    const { compiled, reference } = outcomes({
+      state: { time: range(0, 3), log: listOf(Bit, { atMost: 1 }), set: setOf(Bit), record: record({ n: Bit }) },
+      init: { time: 0, log: [], set: [], record: { n: 0 } },
+      actions: { advance: { guard: (s: Loose) => s.time < 3, effect: advance } },
+      steps: { changes: (before: Loose, after: Loose) => before[name] !== after[name] },
+    });
+    expect(reference).toBe("violated");
+    expect(compiled).toMatch(/values: changes compares a list, a set or a record before and after a step by identity/);
+  });
+});
+
+test("equal compares literals and native sets by content, and refuses what it cannot compare", () => {
+  expect(equal({ a: [1, { b: null }], c: "x" }, { c: "x", a: [1, { b: null }] })).toBe(true);
+  expect(equal<object>({ a: 1 }, { a: 1, b: 2 })).toBe(false);
+  expect(equal([1, 2], [2, 1])).toBe(false);
+  expect(equal(new Set([[1], [2]]), new Set([[2], [1]]))).toBe(true);
+  expect(equal(new Set([1]), new Set([1, 2]))).toBe(false);
+  expect(equal(subsets(Bit).values[3], [0, 1])).toBe(true);
+  expect(() => equal<unknown>(new Set([1]), [1])).toThrow("equal cannot compare a set with an array");
+  expect(() => equal(new Map([[1, 2]]), new Map())).toThrow("equal cannot compare a Map");
+});
