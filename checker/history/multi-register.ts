@@ -7,11 +7,12 @@ import { findOrder } from "./order-search.ts";
 import { buildOrder, buildRealTimeOrder } from "./partial-orders.ts";
 import { stepsOf } from "./transactions/transaction.ts";
 
-/** Whether a value is written to a key twice, so that a read does not identify its write. */
+/** Whether a value is written to a key twice, or the initial null is written, so that a read does not identify its write. */
 export const hasRepeatedWrites = (operations: readonly Operation[], locate: (line: number) => string): boolean => {
   const writes = operations
     .flatMap((operation) => stepsOf(operation, "rw-register", locate))
     .filter(({ does }) => does === "write");
+  if (writes.some(({ value }) => value === null)) return true;
   return new Set(writes.map(({ key, value }) => `${key} ${textOf(value)}`)).size < writes.length;
 };
 

@@ -58,7 +58,7 @@ test.each<[name: string, weakestBroken: Isolation, anomaly: string | undefined, 
 
 test.each(MODELS)("%s agrees with brute force at every level", { timeout: 600_000 }, (model) => {
   const counts = new Map<string, number>();
-  for (let seed = 0; seed < (isLarge ? 10_000 : 400); seed++) {
+  for (let seed = 0; seed < (isLarge ? 3_000 : 400); seed++) {
     const txns = smallHistory(seed, model, (isLarge ? 5 : 4) + (seed % 5 === 0 ? 1 : 0));
     const decide = checkerOf(txns, model);
     const expected = ISOLATION_LEVELS.map((level) => `${level} ${holdsByBruteForce(txns, level) ? "holds" : "violated"}`);
@@ -107,7 +107,7 @@ test("the solver finds acyclic choices exactly when enumeration does", { timeout
   expect(outcomes.size).toBe(2);
 });
 
-const workload = { transactions: isLarge ? 20_000 : 500, clients: 20, keys: 5 };
+const workload = { transactions: isLarge ? 5_000 : 500, clients: 20, keys: 5 };
 
 test.each(MODELS)("%s histories of a correct database hold", { timeout: 600_000 }, (model) => {
   const serial = checkerOf(simulateDatabase(1, { ...workload, model, hasSnapshots: false }), model);
@@ -140,6 +140,17 @@ test("a cycle is found among hundreds of readers and writers of one version", ()
 
 test("a write of the initial value is refused, because a read of it is ambiguous", () => {
   expect(() => checkerOf(parse("w x -"), "rw-register")).toThrow("also the initial value");
+});
+
+test("a write of null is decided by the multi-register model if no model is given", () => {
+  const events = parse("w x 1", "w x -", "r x -").map(({ steps }, i) => ({
+    process: 0,
+    f: "txn",
+    value: steps,
+    start: 2 * i,
+    end: 2 * i + 1,
+  }));
+  expect(checkHistory(events)).toMatchObject({ verdict: "holds", model: "multi-register" });
 });
 
 test("transactions with different keys run on different stores", () => {

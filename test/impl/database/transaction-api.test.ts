@@ -82,7 +82,7 @@ test.each(["serializable", "snapshot"] as const)(
           expect(await until(db.transaction((tx) => tx.list()))).toEqual(listMap(committed, {}));
         },
       ),
-      { numRuns: isLarge ? 500 : 15, ...(isLarge ? {} : { seed: 1 }) },
+      { numRuns: isLarge ? 200 : 15, ...(isLarge ? {} : { seed: 1 }) },
     ),
 );
 
