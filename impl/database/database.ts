@@ -21,8 +21,8 @@
  */
 import { z } from "zod";
 import { raft } from "../consensus/raft/raft.ts";
-import type { RaftState } from "../consensus/raft/state.ts";
-import { wordsOf } from "../consensus/raft/words.ts";
+import type { RaftState } from "../consensus/raft/raft.ts";
+import { wordsOf } from "../consensus/raft/raft.ts";
 import { interval } from "../kit/fields.ts";
 import { groups } from "../kit/groups.ts";
 import type { AnyStateMachine } from "../kit/replicated.ts";

@@ -1,3 +1,5 @@
+import { fnv1aUtf8 } from "../runtime/fnv1a.ts";
+
 /**
  * A 32-bit hash of a text, the same on every machine. It spreads keys; it does not withstand somebody who looks for collisions.
  *
@@ -5,8 +7,7 @@
  *         FNV-1a hashes.
  */
 export const hashOf = (text: string): number => {
-  let hash = 0x811c9dc5;
-  for (const byte of new TextEncoder().encode(text)) hash = Math.imul(hash ^ byte, 0x01000193);
+  let hash = fnv1aUtf8(text);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;

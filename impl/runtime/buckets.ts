@@ -1,6 +1,7 @@
 // A map with names that users choose, in a core's state: in buckets, since a change copies the objects on its way (immer), and one
 // of all names is long. The buckets stand in rows for the same reason.
 import type { Draft } from "immer";
+import { fnv1a } from "./fnv1a.ts";
 import { plain } from "./plain.ts";
 
 /** A name as a property's. With the sign in front none is `__proto__`, or a number that would be sorted. */
@@ -14,11 +15,7 @@ const BUCKETS = ROWS * ROWS;
 const SLOTS: readonly Slot[] = Array.from({ length: ROWS }, (_, i): Slot => `=${i}`);
 
 /** FNV-1a of the name's UTF-16 units: the same at every node. */
-const numberOf = (name: string): number => {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
-  return (hash >>> 0) % BUCKETS;
-};
+const numberOf = (name: string): number => fnv1a(name) % BUCKETS;
 
 const bucketOf = <V>(buckets: Buckets<V>, number: number): Slots<V> | undefined =>
   buckets[SLOTS[Math.floor(number / ROWS)]]?.[SLOTS[number % ROWS]];

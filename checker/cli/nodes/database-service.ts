@@ -1,5 +1,5 @@
 // `quorate ask database`: each command is a transaction of its own, or changes the ranges.
-import { clusterCommands } from "../../../impl/consensus/raft/cluster-words.ts";
+import { clusterCommands } from "../../../impl/kit/log/cluster-words.ts";
 import type { Database } from "../../../impl/database/client/open.ts";
 import { TransactionFailed } from "../../../impl/database/client/transaction-failed.ts";
 import { connectDatabase } from "../../../impl/database/connect-database.ts";

@@ -1,15 +1,15 @@
 // Phase 2: acceptors vote, and the leader counts. Requests that arrive together share their messages, but each has its own slot.
 import { constant, thawed } from "../../kit/copied.ts";
 import { SOON } from "../../kit/protocol.ts";
-import type { Asked } from "../asking.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, isSame } from "../ballot.ts";
-import { nameOf } from "../raft/answers.ts";
-import { fitting } from "../raft/batch.ts";
+import { nameOf } from "../../kit/log/answers.ts";
+import { fitting } from "../../kit/log/batch.ts";
 import { propose } from "./leading.ts";
 import { type Entry, isMajority, type MultiPaxosNode } from "./words.ts";
 
 /** The leader is asked. It proposes once it has read all that has arrived. */
-export const gather = (node: MultiPaxosNode, { request, command }: Asked): void => {
+export const gather = (node: MultiPaxosNode, { request, command }: PendingRequest): void => {
   const { state } = node;
   const name = nameOf(request);
   if (state.role !== "leader" || state.answered[request.session]?.[request.seq] !== undefined || name in state.proposed) return;

@@ -2,10 +2,10 @@
 
 import { dictionary } from "../../kit/fields.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
-import { answerIfKnown } from "../asking.ts";
+import { answerIfKnown, logForwarder, type LogNode } from "../../kit/log/forwarding.ts";
 import { type Ballot, isSame } from "../ballot.ts";
-import { applied, nameOf } from "../raft/answers.ts";
-import { likewise } from "../raft/snapshots.ts";
+import { applied, nameOf } from "../../kit/log/answers.ts";
+import { likewise } from "../../kit/log/prototypes.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "./words.ts";
 
 /** Slots between two records of what is chosen. After a restart of all nodes, the new leader proposes the later ones again. */
@@ -67,4 +67,5 @@ const dropUpTo = (state: MultiPaxosState, slot: number): void => {
 };
 
 // Earlier releases exported these from here.
-export { answerIfKnown, askAll } from "../asking.ts";
+export { answerIfKnown };
+export const askAll: (node: LogNode) => void = logForwarder.resendAll;

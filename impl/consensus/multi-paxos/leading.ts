@@ -1,9 +1,9 @@
 // Who leads, and what a leader proposes.
 import { constant, thawed } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
-import { askAll } from "../asking.ts";
+import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Ballot, isBefore } from "../ballot.ts";
-import { nameOf } from "../raft/answers.ts";
+import { nameOf } from "../../kit/log/answers.ts";
 import { snapshotOf } from "./executing.ts";
 import type { Entry, MultiPaxosNode, MultiPaxosState, Vote } from "./words.ts";
 
@@ -60,7 +60,7 @@ export const lead = (node: MultiPaxosNode): void => {
   for (const { entry } of begun) propose(node, entry);
   node.cancel({ type: "election" });
   beat(node);
-  askAll(node);
+  logForwarder.resendAll(node);
 };
 
 /** Phase 2, in the next slot: it does not wait for those before. */
@@ -132,5 +132,5 @@ export const follow = (node: MultiPaxosNode, leader: string | null): void => {
   state.role = "follower";
   state.leader = leader;
   node.expireIn({ type: "election" }, config.election);
-  if (isNews) askAll(node);
+  if (isNews) logForwarder.resendAll(node);
 };

@@ -13,7 +13,7 @@ import { dictionary } from "../../kit/fields.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import { ask, askAgain, askAll } from "../asking.ts";
+import { logForwarder } from "../../kit/log/forwarding.ts";
 import { first, isBefore, isSame } from "../ballot.ts";
 import { countVotes, gather, proposeGathered, vote } from "./accepting.ts";
 import { execute, install, learn, snapshotOf } from "./executing.ts";
@@ -61,7 +61,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
         yield { type: "Promised", ballot: state.promised };
       },
 
-      serve: (node, command, request) => ask(node, command, request),
+      serve: (node, command, request) => logForwarder.submit(node, { request, command }),
 
       receive: {
         Missing: (node, _, from) => {
@@ -134,7 +134,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           // A leader knows of all that is chosen, unless it has been replaced.
           if (role === "leader" || snapshot.executed <= executed) return;
           node.append({ type: "Executed", snapshot });
-          askAll(node);
+          logForwarder.resendAll(node);
         },
       },
 
@@ -145,7 +145,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
         chosen: (node) => {
           if (node.state.role === "leader") sayChosen(node);
         },
-        askAgain: (node) => askAgain(node),
+        askAgain: (node) => logForwarder.retry(node),
       },
       isServing: ({ leader }) => leader !== null,
       standing: ({ role, joining, leader, round, executed }) => ({

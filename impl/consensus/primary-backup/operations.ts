@@ -1,9 +1,9 @@
 // What clients ask for. The primary does nothing, not even a read, before its backup has.
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { Asked } from "../asking.ts";
-import { nameOf } from "../raft/answers.ts";
-import { isForgotten } from "../raft/sessions.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
+import { nameOf } from "../../kit/log/answers.ts";
+import { isForgotten } from "../../kit/log/sessions.ts";
 import { type ServerNode, type ServerState, viewsOf } from "./words.ts";
 
 /** For what is safe to tell before this node's own log is on disk. */
@@ -19,7 +19,7 @@ export const ask = (node: ServerNode, command: Tagged, request: RequestId): void
   pass(node, { request, command });
 };
 
-const pass = (node: ServerNode, asked: Asked): void => {
+const pass = (node: ServerNode, asked: PendingRequest): void => {
   const { view, isAcknowledged } = viewsOf(node.state);
   if (isAcknowledged && view.primary !== null) node.send(view.primary, { type: "Ask", ...asked }, early);
 };
@@ -47,7 +47,7 @@ export const serves = (state: ServerState): boolean => {
   return state.view.primary === state.self && state.isReady && isAcknowledged && view.number === state.view.number;
 };
 
-export const take = (node: ServerNode, { request, command }: Asked, via: string): void => {
+export const take = (node: ServerNode, { request, command }: PendingRequest, via: string): void => {
   const { state } = node;
   if (!serves(state)) return;
   const name = nameOf(request);

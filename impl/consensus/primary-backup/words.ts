@@ -4,10 +4,10 @@ import { interval, natural } from "../../kit/fields.ts";
 import type { Node } from "../../kit/protocol.ts";
 import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
 import { type FieldTypes, schema, type Tagged, unionOf } from "../../kit/schema.ts";
-import type { Asked } from "../asking.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { raft } from "../raft/raft.ts";
-import type { RaftState } from "../raft/state.ts";
-import { wordsOf as groupWords } from "../raft/words.ts";
+import type { RaftState } from "../raft/raft.ts";
+import { wordsOf as groupWords } from "../raft/raft.ts";
 import { type View, type Views, view, viewServer } from "./view-server.ts";
 
 /** Every node has a member of the group that keeps the views. */
@@ -75,7 +75,7 @@ export interface ServerState {
 
   // Lost in a crash.
   /** Requests of this node's own clients that are not answered, by name. */
-  waiting: Record<string, Asked>;
+  waiting: Record<string, PendingRequest>;
   /** The last view that was acknowledged, as far as this node knows. */
   known: number;
 
@@ -85,7 +85,7 @@ export interface ServerState {
   /** The backup has its state. */
   isReady: boolean;
   /** What it has forwarded and not done, by number, with the node that the client asked; and the numbers by request. */
-  forwarded: Record<number, Asked & { readonly via: string }>;
+  forwarded: Record<number, PendingRequest & { readonly via: string }>;
   numbers: Record<string, number>;
   next: number;
 }

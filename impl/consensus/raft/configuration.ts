@@ -1,18 +1,8 @@
 // Who belongs to the cluster. An entry of the log may say so anew, and a node goes by the latest in its log, committed or not.
-import type { NodeId, Member as Place } from "../../runtime/core.ts";
+import type { Configuration, Member } from "../../kit/log/log.ts";
+import type { NodeId } from "../../runtime/core.ts";
 
-export interface Member extends Place {
-  /** Whoever joins has no vote until it has caught up. */
-  readonly votes: boolean;
-  /** The member that leaves once this one has a vote. */
-  readonly replaces?: NodeId | undefined;
-}
-
-export interface Configuration {
-  /** Of the entry that says it; 0 for the first members, and less as long as no disk says who they are. */
-  readonly index: number;
-  readonly members: readonly Member[];
-}
+export type { Configuration, Member };
 
 /** At least one: the last that is committed, and those after it. */
 type Configurations = readonly Configuration[];

@@ -3,7 +3,7 @@ import { dictionary } from "../../kit/fields.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { answer } from "./answers.ts";
 import { everyone, isMajority, latest, mayStand, votersOf } from "./configuration.ts";
-import { lastIndex, termAt } from "./log.ts";
+import { lastIndex, termAt } from "../../kit/log/log.ts";
 import { meet, replicate } from "./replication.ts";
 import { askAll } from "./requests.ts";
 import type { RaftNode, RaftState } from "./state.ts";

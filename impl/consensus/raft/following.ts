@@ -4,7 +4,7 @@ import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { recordOf } from "./bundle.ts";
 import type { Member } from "./configuration.ts";
 import { hear, isCurrent } from "./election.ts";
-import { beforeConflict, type Entry, termAt } from "./log.ts";
+import { beforeConflict, type Entry, termAt } from "../../kit/log/log.ts";
 import { commit } from "./replication.ts";
 import { receivedOf } from "./snapshots.ts";
 import type { RaftNode } from "./state.ts";

@@ -2,9 +2,9 @@
 import { thawed } from "../../kit/copied.ts";
 import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { isForCluster } from "./cluster-words.ts";
+import { isForCluster } from "../../kit/log/cluster-words.ts";
 import { follow } from "./election.ts";
-import { termAt } from "./log.ts";
+import { termAt } from "../../kit/log/log.ts";
 import { hasLeft, membersOf, reconfigure } from "./membership.ts";
 import { answerReads, commit, ofMajority, replicate } from "./replication.ts";
 import { forgetSnapshot } from "./snapshots.ts";

@@ -11,7 +11,7 @@ import type { Words } from "../../kit/core-of.ts";
 import type { Schema } from "../../kit/schema.ts";
 import type { Cluster, Event, HappeningName } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import type { Entry } from "./log.ts";
+import type { Entry } from "../../kit/log/log.ts";
 import type { RaftState } from "./state.ts";
 
 type Spec = ReturnType<typeof specOf>;

@@ -13,12 +13,12 @@ import type { Variants } from "../../kit/schema.ts";
 import type { Standing } from "../../runtime/status.ts";
 import { told } from "./answers.ts";
 import { readAhead, recordOf } from "./bundle.ts";
-import { type clusterCommands, type clusterResults, isForCluster } from "./cluster-words.ts";
+import { type clusterCommands, type clusterResults, isForCluster } from "../../kit/log/cluster-words.ts";
 import { everyone, firstConfiguration, latest, mayStand } from "./configuration.ts";
 import { beginTerm, countVote, isCurrent, isUpToDate, standForElection } from "./election.ts";
 import { append, takePiece } from "./following.ts";
 import { heartbeat, progress } from "./leading.ts";
-import { entriesFrom, entryAt, lastIndex, putAfter } from "./log.ts";
+import { entriesFrom, entryAt, lastIndex, putAfter } from "../../kit/log/log.ts";
 import { change } from "./membership.ts";
 import { commit, stored } from "./replication.ts";
 import { ask, askAgain, flush, isRead, take, takeRead } from "./requests.ts";
@@ -186,3 +186,6 @@ type Words<Q extends Variants, A extends Variants> = Carrying<Q, A> & {
 export const raft = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<Words<Q, A>, RaftState> => raftOf(machine) as unknown as Protocol<Words<Q, A>, RaftState>;
+
+// For protocols that embed a Raft group.
+export { type RaftState, wordsOf };

@@ -4,13 +4,14 @@ import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { plain } from "../../runtime/plain.ts";
-import { answer, applied, begun } from "./answers.ts";
-import { batchFrom } from "./batch.ts";
+import { applied } from "../../kit/log/answers.ts";
+import { answer, begun } from "./answers.ts";
+import { batchFrom } from "../../kit/log/batch.ts";
 import { hasBundles, requestsIn } from "./bundle.ts";
 import { remove } from "./by-request.ts";
 import { configurationAt, everyone, latest, votersOf } from "./configuration.ts";
-import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "./log.ts";
-import { useRing, withoutRings } from "./sessions.ts";
+import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "../../kit/log/log.ts";
+import { useRing, withoutRings } from "../../kit/log/sessions.ts";
 import { sendPiece } from "./snapshots.ts";
 import { early, type Peer, type RaftNode, type ReadIndex } from "./state.ts";
 

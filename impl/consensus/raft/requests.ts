@@ -1,54 +1,47 @@
 // Clients may ask any node: it passes their requests on to the leader, again when the leader changes.
+import { createForwarder } from "../../kit/log/forwarding.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { plain } from "../../runtime/plain.ts";
 import { answer } from "./answers.ts";
 import { bundled, recordOf } from "./bundle.ts";
 import { allIn, put, remove } from "./by-request.ts";
-import { isForCluster } from "./cluster-words.ts";
-import { lastIndex, type Requested } from "./log.ts";
+import { isForCluster } from "../../kit/log/cluster-words.ts";
+import { lastIndex, type Requested } from "../../kit/log/log.ts";
 import { replicate } from "./replication.ts";
-import { answerTo, isForgotten } from "./sessions.ts";
+import { answerTo, isForgotten } from "../../kit/log/sessions.ts";
 import { type Asked, early, type RaftNode, type Taken, type Waiting } from "./state.ts";
 
-/** Milliseconds after which a request is passed on again: the message, or the leader, may be lost. */
-const AGAIN = [500, 1_000] as const;
+const forwarder = createForwarder<RaftNode, Waiting>({
+  add: (node, waiting) => put(node.state.waiting, waiting.request, waiting),
+  list: (node) => allIn(node.state.waiting),
+  send: (node, leader, waiting) => {
+    waiting.first ??= leader;
+    const { request, command, first } = waiting;
+    node.send(leader, first === leader ? { type: "Ask", request, command } : { type: "Ask", request, command, first }, early);
+  },
+  // A request is sent again only after it has waited for a whole interval.
+  shouldRetry: (waiting) => {
+    const { isLate } = waiting;
+    waiting.isLate = true;
+    return isLate;
+  },
+});
 
-/** A client asks this node. */
-export const ask = (node: RaftNode, { request, command }: Asked): void => {
-  const { state } = node;
-  if (!state.asksAgain) node.expireIn({ type: "askAgain" }, AGAIN);
-  state.asksAgain = true;
-  const waiting = { request, command, first: state.leader, isLate: false };
-  put(state.waiting, request, waiting);
-  pass(node, waiting);
-};
+/** Takes a request from one of this node's clients. */
+export const ask = (node: RaftNode, { request, command }: Asked): void =>
+  forwarder.submit(node, { request, command, first: node.state.leader, isLate: false });
 
-const pass = (node: RaftNode, asked: Waiting): void => {
-  const { leader } = node.state;
-  if (leader === null) return;
-  asked.first ??= leader;
-  const { request, command, first } = asked;
-  node.send(leader, first === leader ? { type: "Ask", request, command } : { type: "Ask", request, command, first }, early);
-};
+/** Sends all pending requests to a new leader. */
+export const askAll: (node: RaftNode) => void = forwarder.resendAll;
 
-/** There is another leader: it knows of none of them. */
-export const askAll = (node: RaftNode): void => {
-  for (const asked of allIn(node.state.waiting)) pass(node, asked);
-};
-
+/** Drops the writes whose outcome the log has forgotten, and retries the other requests. */
 export const askAgain = (node: RaftNode, machine: AnyStateMachine): void => {
   for (const { request, command } of allIn(node.state.waiting)) {
     const isWrite = !isRead(machine, command) && !isForCluster(machine, command);
     if (isWrite && isForgotten(node.state, request)) remove(node.state.waiting, request);
   }
-  const waiting = allIn(node.state.waiting);
-  for (const asked of waiting) {
-    if (asked.isLate) pass(node, asked);
-    asked.isLate = true;
-  }
-  node.state.asksAgain = waiting.length > 0;
-  if (waiting.length > 0) node.expireIn({ type: "askAgain" }, AGAIN);
+  forwarder.retry(node);
 };
 
 /** The leader is asked to change something, by itself or by another node. */

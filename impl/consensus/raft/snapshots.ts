@@ -2,9 +2,10 @@
 import { dictionary } from "../../kit/fields.ts";
 import { appendSlice, type LongJson, lengthOfLong, parseLong, sliceLong, stringifyLong } from "../../kit/long-json.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { likewise } from "../../kit/log/prototypes.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
-import { entriesFrom, indexBefore, termAt } from "./log.ts";
-import { withoutRings } from "./sessions.ts";
+import { entriesFrom, indexBefore, termAt } from "../../kit/log/log.ts";
+import { withoutRings } from "../../kit/log/sessions.ts";
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
 
 /** What the state machine is now stands for all entries that it has applied. */
@@ -97,16 +98,6 @@ export const replace = (
   state.answered = likewise(dictionary(), answered) as RaftState["answered"];
 };
 
-/** Where the state machine began with objects that inherit nothing, it goes on with such: a key may be called `constructor`. */
-export const likewise = (first: unknown, value: unknown): unknown => {
-  if (!isObject(first) || !isObject(value) || Array.isArray(value)) return value;
-  if (Object.getPrototypeOf(first) === null) Object.setPrototypeOf(value, null);
-  for (const name of Object.keys(first)) likewise(first[name], value[name]);
-  return value;
-};
-
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
-
 // The log on disk.
 
 /** Characters in a record. */
@@ -137,3 +128,6 @@ function* piecesOf(snapshot: Pick<Piece, "term" | "index"> & LongJson): Iterable
     at += piece.length;
   }
 }
+
+// Earlier releases exported this from here.
+export { likewise };

@@ -4,7 +4,7 @@ import { interval, natural, node } from "../../kit/fields.ts";
 import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
 import { schema, unionOf } from "../../kit/schema.ts";
 import { bundleField } from "./bundle.ts";
-import { withCluster } from "./cluster-words.ts";
+import { withCluster } from "../../kit/log/cluster-words.ts";
 
 const [term, index] = [natural, natural];
 const request = z.object({ session: z.string(), seq: natural });

@@ -2,10 +2,10 @@
 import { dictionary } from "../../kit/fields.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { answerIfKnown, askAll } from "../asking.ts";
+import { answerIfKnown, logForwarder } from "../../kit/log/forwarding.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
-import { applied, nameOf } from "../raft/answers.ts";
-import { likewise } from "../raft/snapshots.ts";
+import { applied, nameOf } from "../../kit/log/answers.ts";
+import { likewise } from "../../kit/log/prototypes.ts";
 import { dropUpTo, type End, endsOf, epochAt, lastOf, type Transaction, transactionsAfter } from "./history.ts";
 import type { ZabNode, ZabState } from "./words.ts";
 
@@ -80,7 +80,7 @@ export const hearBroadcast = (node: ZabNode, leader: string): void => {
   if (state.phase === "broadcast") return;
   state.phase = "broadcast";
   state.leader = leader;
-  askAll(node);
+  logForwarder.resendAll(node);
 };
 
 /** Gives what is committed to the state machine. Says whether there was anything. */

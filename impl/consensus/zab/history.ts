@@ -1,10 +1,10 @@
 // The history of transactions. Its beginning is dropped once it is delivered: then the state machine stands for it.
 
-import type { Asked } from "../asking.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, first, isBefore, isSame } from "../ballot.ts";
 
 /** Transactions are named by their epoch and their place in the history, from 1. No two leaders have the same epoch. */
-export interface Transaction extends Asked {
+export interface Transaction extends PendingRequest {
   readonly epoch: Ballot;
 }
 

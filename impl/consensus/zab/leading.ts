@@ -1,10 +1,10 @@
 // Who leads, and what a leader does: it begins an epoch, gives the others its history, and then broadcasts transactions.
 import { constant } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
-import type { Asked } from "../asking.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, isSame } from "../ballot.ts";
-import { nameOf } from "../raft/answers.ts";
-import { fitting } from "../raft/batch.ts";
+import { nameOf } from "../../kit/log/answers.ts";
+import { fitting } from "../../kit/log/batch.ts";
 import { snapshotOf } from "./following.ts";
 import { agreement, type End, endsOf, isMoreRecent, lastOf, type Recency, transactionsAfter } from "./history.ts";
 import { type Follower, isMajority, type ZabNode, type ZabState } from "./words.ts";
@@ -131,7 +131,7 @@ export const isFollowed = (node: ZabNode): boolean => {
   return isMajority(node, heard.length);
 };
 
-export const propose = (node: ZabNode, { request, command }: Asked): void => {
+export const propose = (node: ZabNode, { request, command }: PendingRequest): void => {
   const { state, self } = node;
   const epoch = { ...state.acceptedEpoch };
   const { at: after } = lastOf(state.history);

@@ -4,7 +4,7 @@ import { interval, natural } from "../../kit/fields.ts";
 import type { Node } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { schema, type Tagged, unionOf } from "../../kit/schema.ts";
-import type { Asked } from "../asking.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, ballot } from "../ballot.ts";
 import type { History } from "./history.ts";
 
@@ -107,7 +107,7 @@ export interface ZabState {
   round: number;
   votes: string[];
   /** Requests of this node's own clients that are not answered, by name. */
-  waiting: Record<string, Asked>;
+  waiting: Record<string, PendingRequest>;
 
   // A leader's.
   followers: Record<string, Follower>;

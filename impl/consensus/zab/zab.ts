@@ -13,9 +13,9 @@ import { dictionary } from "../../kit/fields.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import { ask, askAgain } from "../asking.ts";
+import { logForwarder } from "../../kit/log/forwarding.ts";
 import { first, isBefore, isSame } from "../ballot.ts";
-import { nameOf } from "../raft/answers.ts";
+import { nameOf } from "../../kit/log/answers.ts";
 import { deliver, follows, hearBroadcast, install, report, snapshotOf, takeOver, takeSnapshot } from "./following.ts";
 import { empty, isMoreRecent, lastOf, putAfter, transactionsAfter } from "./history.ts";
 import { beat, beginEpoch, count, isFollowed, leads, look, meet, propose, recencyOf, stopLeading } from "./leading.ts";
@@ -52,7 +52,7 @@ const zabOf = (machine: AnyStateMachine) =>
         yield { type: "AcceptedEpoch", epoch: acceptedEpoch };
       },
 
-      serve: (node, command, request) => ask(node, command, request),
+      serve: (node, command, request) => logForwarder.submit(node, { request, command }),
 
       receive: {
         // Election.
@@ -127,7 +127,7 @@ const zabOf = (machine: AnyStateMachine) =>
           else look(node);
         },
         heartbeat: (node) => beat(node),
-        askAgain: (node) => askAgain(node),
+        askAgain: (node) => logForwarder.retry(node),
       },
       isServing: ({ leader }) => leader !== null,
       standing: ({ phase, leader, acceptedEpoch, delivered, followers, history }) => {

@@ -1,7 +1,7 @@
 // The leader's log on all nodes: the leader sends what a follower lacks, and the follower drops what the leader does not have.
 
-import { applied, nameOf } from "../../consensus/raft/answers.ts";
-import { beforeConflict, dropUpTo, type Entry, entriesFrom, entryAt, lastIndex, termAt } from "../../consensus/raft/log.ts";
+import { applied, nameOf } from "../../kit/log/answers.ts";
+import { beforeConflict, dropUpTo, type Entry, entriesFrom, entryAt, lastIndex, termAt } from "../../kit/log/log.ts";
 import { type LongJson, stringifyLong } from "../../kit/long-json.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";

@@ -1,6 +1,6 @@
 // Who leads. A node claims a new epoch, hears how far the others are, and appoints the most advanced one. Whoever has answered follows
 // no earlier leader any more.
-import { lastIndex, termAt } from "../../consensus/raft/log.ts";
+import { lastIndex, termAt } from "../../kit/log/log.ts";
 import { dictionary } from "../../kit/fields.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import { askAll } from "./requests.ts";

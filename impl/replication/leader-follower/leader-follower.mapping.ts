@@ -3,7 +3,7 @@
 
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
 import type { leaderFollower as specOf } from "../../../specs/replication/high-water-mark.ts";
-import { nameOf } from "../../consensus/raft/answers.ts";
+import { nameOf } from "../../kit/log/answers.ts";
 import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../../runtime/cluster.ts";

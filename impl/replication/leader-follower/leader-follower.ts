@@ -16,9 +16,9 @@
  *             message, so that it must stay below 16 MB.
  */
 
-import { nameOf } from "../../consensus/raft/answers.ts";
-import { entriesFrom, lastIndex, putAfter, termAt } from "../../consensus/raft/log.ts";
-import { likewise } from "../../consensus/raft/snapshots.ts";
+import { nameOf } from "../../kit/log/answers.ts";
+import { entriesFrom, lastIndex, putAfter, termAt } from "../../kit/log/log.ts";
+import { likewise } from "../../kit/log/prototypes.ts";
 import { dictionary } from "../../kit/fields.ts";
 import { parseLong } from "../../kit/long-json.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
@@ -51,6 +51,7 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
         log: { base: { index: 0, term: 0 }, entries: [], configurations: [] },
         ...{ committed: 0, machine: machine.initial(), answered: dictionary() },
         ...{ ...forgotten(), claim: null, waiting: dictionary() },
+        asksAgain: false,
       }),
       start: (node) => {
         if (node.state.leads) claim(node, []);

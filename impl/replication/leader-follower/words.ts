@@ -1,6 +1,6 @@
 // What the nodes of leader-follower replication say and keep, for a given state machine.
 
-import type { Log } from "../../consensus/raft/log.ts";
+import type { Log } from "../../kit/log/log.ts";
 import { dictionary, interval, natural, node as nodeName, z } from "../../kit/fields.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
@@ -136,6 +136,8 @@ export interface LeaderFollowerState {
   peers: Record<string, Peer>;
   claim: Claim | null;
   waiting: Record<string, { readonly request: RequestId; readonly command: Tagged }>;
+  /** Whether the retry timer is running. */
+  asksAgain?: boolean;
   /** Requests that are in the leader's log, but not applied yet. */
   underWay: Record<string, true>;
 }

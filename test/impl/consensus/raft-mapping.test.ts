@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
-import { lastIndex } from "../../../impl/consensus/raft/log.ts";
+import { lastIndex } from "../../../impl/kit/log/log.ts";
 import { raftMapping } from "../../../impl/consensus/raft/raft.mapping.ts";
 import { commit } from "../../../impl/consensus/raft/replication.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";

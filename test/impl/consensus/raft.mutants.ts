@@ -1,7 +1,7 @@
 // Bugs that implementations of Raft have had, made anew: each replaces handlers of ours, or what they want.
 import { answer } from "../../../impl/consensus/raft/answers.ts";
 import { latest, votersOf } from "../../../impl/consensus/raft/configuration.ts";
-import { lastIndex, termAt } from "../../../impl/consensus/raft/log.ts";
+import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { commit } from "../../../impl/consensus/raft/replication.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";

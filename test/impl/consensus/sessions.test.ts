@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { applied, begun } from "../../../impl/consensus/raft/answers.ts";
-import { answerTo, useRing, withoutRings } from "../../../impl/consensus/raft/sessions.ts";
+import { applied } from "../../../impl/kit/log/answers.ts";
+import { begun } from "../../../impl/consensus/raft/answers.ts";
+import { answerTo, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { applied } from "../../../impl/consensus/raft/answers.ts";
+import { applied } from "../../../impl/kit/log/answers.ts";
 import { constant, copied, thawed } from "../../../impl/kit/copied.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 

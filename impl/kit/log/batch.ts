@@ -1,5 +1,5 @@
 // How much of the log fits into one message.
-import { sizeOf } from "../../kit/size-of.ts";
+import { sizeOf } from "../size-of.ts";
 import { countAt, type Entry, entriesFrom, type Log, lastIndex } from "./log.ts";
 
 /** Characters of a message, roughly: in UTF-8 three times as many bytes at most, and a frame has 16 MiB. */

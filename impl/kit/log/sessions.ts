@@ -1,6 +1,6 @@
 // Which answers a replicated log remembers. It follows from the log alone, so all nodes forget the same ones at the same entry.
-import type { RequestId } from "../../kit/protocol.ts";
-import type { Tagged } from "../../kit/schema.ts";
+import type { RequestId } from "../protocol.ts";
+import type { Tagged } from "../schema.ts";
 import { dropsLate } from "../../runtime/session.ts";
 
 /** By session and number. */

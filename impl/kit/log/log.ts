@@ -1,7 +1,20 @@
 // The log in memory. Its beginning is dropped once it is committed: then the state machine stands for it.
-import type { RequestId } from "../../kit/protocol.ts";
-import type { Tagged } from "../../kit/schema.ts";
-import type { Configuration, Member } from "./configuration.ts";
+import type { RequestId } from "../protocol.ts";
+import type { Tagged } from "../schema.ts";
+import type { NodeId, Member as Place } from "../../runtime/core.ts";
+
+export interface Member extends Place {
+  /** Whoever joins has no vote until it has caught up. */
+  readonly votes: boolean;
+  /** The member that leaves once this one has a vote. */
+  readonly replaces?: NodeId | undefined;
+}
+
+export interface Configuration {
+  /** Of the entry that says it; 0 for the first members, and less as long as no disk says who they are. */
+  readonly index: number;
+  readonly members: readonly Member[];
+}
 
 export interface Entry {
   readonly term: number;

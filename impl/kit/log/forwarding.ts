@@ -1,0 +1,131 @@
+// Forwards client requests to the leader of a replicated log.
+//
+// A client may ask any node. That node keeps the request until it is answered, and sends it to the leader: at once, whenever
+// the leader changes, and on a timer, because the message or the leader may be lost. `createForwarder` holds this logic, and a
+// protocol supplies what differs. `logForwarder` is ready for protocols in which every node applies the log and answers its own
+// clients.
+import type { RequestId } from "../protocol.ts";
+import type { Tagged } from "../schema.ts";
+import { nameOf } from "./answers.ts";
+import { type Answered, isForgotten } from "./sessions.ts";
+
+/** A client's request that has no answer yet. */
+export interface PendingRequest {
+  readonly request: RequestId;
+  readonly command: Tagged;
+}
+
+type IntervalMs = readonly [min: number, max: number];
+
+const DEFAULT_RETRY_MS: IntervalMs = [500, 1_000];
+
+/** What a node needs in order to forward requests. */
+export interface ForwardingNode {
+  readonly state: {
+    /** Null while no leader is known. */
+    readonly leader: string | null;
+    /** Whether the retry timer is running. */
+    asksAgain?: boolean;
+  };
+  expireIn(timer: { readonly type: "askAgain" }, milliseconds: IntervalMs): void;
+}
+
+/** How a protocol stores and sends its pending requests. */
+export interface ForwarderOptions<N, P> {
+  readonly add: (node: N, pending: P) => void;
+  readonly list: (node: N) => readonly P[];
+  readonly send: (node: N, leader: string, pending: P) => void;
+  /** Runs before each send. Returns true if it has removed the request, which is then not sent. */
+  readonly settle?: (node: N, pending: P) => boolean;
+  /** The time between retries. The default is 500 to 1,000 ms. */
+  readonly retryMs?: (node: N) => IntervalMs;
+  /** Runs for each request when the timer fires, and says whether to send it again. By default all are sent. */
+  readonly shouldRetry?: (pending: P) => boolean;
+}
+
+/** The three events that make a node send requests to the leader. */
+export interface Forwarder<N, P> {
+  /** Call this when a client asks the node. */
+  readonly submit: (node: N, pending: P) => void;
+  /** Call this when the leader changes, since the new one knows none of the requests. */
+  readonly resendAll: (node: N) => void;
+  /** Call this when the `askAgain` timer fires. */
+  readonly retry: (node: N) => void;
+}
+
+/** Creates a protocol's forwarder. It has no state of its own, so all nodes share it. */
+export const createForwarder = <N extends ForwardingNode, P extends PendingRequest>(
+  options: ForwarderOptions<N, P>,
+): Forwarder<N, P> => {
+  const { add, list, send, settle, retryMs, shouldRetry } = options;
+
+  const startTimer = (node: N): void => {
+    node.state.asksAgain = true;
+    node.expireIn({ type: "askAgain" }, retryMs?.(node) ?? DEFAULT_RETRY_MS);
+  };
+
+  const forward = (node: N, pending: P): void => {
+    if (settle?.(node, pending)) return;
+    const { leader } = node.state;
+    if (leader !== null) send(node, leader, pending);
+  };
+
+  return {
+    submit: (node, pending) => {
+      if (!node.state.asksAgain) startTimer(node);
+      add(node, pending);
+      forward(node, pending);
+    },
+    resendAll: (node) => {
+      for (const pending of list(node)) forward(node, pending);
+    },
+    retry: (node) => {
+      for (const pending of list(node)) if (shouldRetry?.(pending) ?? true) forward(node, pending);
+      if (list(node).length > 0) startTimer(node);
+      else node.state.asksAgain = false;
+    },
+  };
+};
+
+interface WaitingNode {
+  readonly state: { readonly waiting: Record<string, PendingRequest> };
+}
+
+/** Stores pending requests in `state.waiting`, keyed by `nameOf`. */
+export const waitingByName = {
+  add: (node: WaitingNode, pending: PendingRequest): void => {
+    node.state.waiting[nameOf(pending.request)] = pending;
+  },
+  list: (node: WaitingNode): PendingRequest[] => Object.values(node.state.waiting),
+};
+
+/** Neither a forwarded request nor the result of a committed one has to wait for this node's disk. */
+const early = { early: true } as const;
+
+/** A node that applies the log itself, and so learns the results of its clients' requests. */
+export interface LogNode extends ForwardingNode {
+  readonly config: { readonly askAgain: IntervalMs };
+  readonly state: ForwardingNode["state"] & WaitingNode["state"] & { readonly answered: Answered };
+  send(to: string, message: { readonly type: "Ask" } & PendingRequest, options: typeof early): void;
+  reply(request: RequestId, result: never, options: typeof early): void;
+}
+
+/** Replies to a waiting client if its command has been applied. Returns whether the request is no longer pending. */
+export const answerIfKnown = (node: LogNode, name: string): boolean => {
+  const { waiting, answered } = node.state;
+  if (!(name in waiting)) return true;
+  const { request } = waiting[name];
+  const result = answered[request.session]?.[request.seq];
+  if (result === undefined && !isForgotten(node.state, request)) return false;
+  delete waiting[name];
+  if (result !== undefined) node.reply(request, result as never, early);
+  return true;
+};
+
+/** The forwarder of Multi-Paxos and Zab. */
+export const logForwarder: Forwarder<LogNode, PendingRequest> = createForwarder<LogNode, PendingRequest>({
+  ...waitingByName,
+  send: (node, leader, { request, command }) => node.send(leader, { type: "Ask", request, command }, early),
+  settle: (node, { request }) => answerIfKnown(node, nameOf(request)),
+  retryMs: (node) => node.config.askAgain,
+});

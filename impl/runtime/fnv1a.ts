@@ -1,0 +1,18 @@
+// The 32-bit FNV-1a hash (Fowler, Noll and Vo). Nodes store and exchange these hashes, so the results must never change.
+
+const OFFSET_BASIS = 0x811c9dc5;
+const PRIME = 0x01000193;
+
+/** Hashes the UTF-16 units of a string. Another odd multiplier gives a second hash of the same string. */
+export const fnv1a = (text: string, multiplier: number = PRIME): number => {
+  let hash = OFFSET_BASIS;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), multiplier);
+  return hash >>> 0;
+};
+
+/** Hashes the UTF-8 bytes of a string. */
+export const fnv1aUtf8 = (text: string): number => {
+  let hash = OFFSET_BASIS;
+  for (const byte of new TextEncoder().encode(text)) hash = Math.imul(hash ^ byte, PRIME);
+  return hash >>> 0;
+};
