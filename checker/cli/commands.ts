@@ -1,35 +1,15 @@
-import type {
-  CheckFlags,
-  CommonFlags,
-  ExploreFlags,
-  ListFlags,
-  MutantsFlags,
-  ReplayFlags,
-  SimulateFlags,
-  WorkerFlags,
-} from "./flags.ts";
+import type { CheckFlags, ExploreFlags, ListFlags, MutantsFlags, ReplayFlags, SimulateFlags, WorkerFlags } from "./flags.ts";
+import { type CommandRow, type CommonFlags, common } from "./nodes/command-table.ts";
+import { tuned } from "./nodes/tuned.ts";
 import {
   checkOptions,
-  common,
   exploreOptions,
   listOptions,
   mutantsOptions,
-  type OptionTable,
   replayOptions,
   simulateOptions,
   workerOptions,
 } from "./options.ts";
-import { tuned } from "./tuned.ts";
-
-/** A command of `quorate`. Its code is loaded only when it runs: help must be quick. */
-export interface CommandRow<F> {
-  /** As commander writes arguments: `[target...]`. */
-  readonly usage: string;
-  readonly says: string;
-  readonly more: string;
-  readonly options: OptionTable<F>;
-  readonly load: () => Promise<(args: readonly string[], flags: F) => Promise<number>>;
-}
 
 const TARGETS = `A target is one of these:
   protocol                 the default instances of a protocol of the catalogue

@@ -1,12 +1,9 @@
 // What the options of each command say, once they are read.
 import type { Guide } from "../simulate/guide.ts";
 import type { FormatName } from "./format-name.ts";
+import type { CommonFlags } from "./nodes/command-table.ts";
 import type { ReporterName } from "./reporter-name.ts";
 
-/** Options of every command. */
-export interface CommonFlags {
-  readonly stack?: true;
-}
 export interface ListFlags extends CommonFlags {
   readonly json?: true;
 }

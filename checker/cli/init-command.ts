@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { CommonFlags } from "./flags.ts";
+import type { CommonFlags } from "./nodes/command-table.ts";
 
 const SPEC = `import { ids, instance, mapOf, mutant, oneOf, record, spec } from "quorate";
 

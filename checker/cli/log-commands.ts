@@ -1,6 +1,7 @@
 // The commands that read what programs have recorded.
-import type { CommandRow } from "./commands.ts";
+
 import { type ConformFlags, conformOptions, type HistoryFlags, historyOptions } from "./log-options.ts";
+import type { CommandRow } from "./nodes/command-table.ts";
 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",

@@ -5,8 +5,8 @@ import { MODEL_NAMES, type Model } from "../history/models.ts";
 import type { KeyStyle } from "../history/read-history.ts";
 import { protectBigIntegers } from "../history/values.ts";
 import type { Json } from "../result.ts";
-import type { CommonFlags } from "./flags.ts";
-import { checkOptions, common, type OptionTable, positive, whole } from "./options.ts";
+import { type CommonFlags, common, type OptionTable, positive, whole } from "./nodes/command-table.ts";
+import { checkOptions } from "./options.ts";
 
 export interface HistoryFlags extends CommonFlags {
   readonly model?: Model;

@@ -1,9 +1,8 @@
-import { type Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 import { GUIDES, type Guide } from "../simulate/guide.ts";
 import { MOST_WORKERS } from "../validate-options.ts";
 import type {
   CheckFlags,
-  CommonFlags,
   ExploreFlags,
   ListFlags,
   MutantsFlags,
@@ -15,33 +14,8 @@ import type {
   WorkerFlags,
 } from "./flags.ts";
 import { formatNamed } from "./format-name.ts";
+import { type CommonFlags, common, type OptionRow, type OptionTable, positive, whole } from "./nodes/command-table.ts";
 import { reporterNamed } from "./reporter-name.ts";
-
-/** One option: how it is written, what it does, and how its text becomes a value. */
-interface OptionRow<T> {
-  readonly flags: string;
-  readonly says: string;
-  readonly parse?: (text: string, before: T | undefined) => NonNullable<T>;
-}
-
-/** The options of a command. One without a row does not compile. */
-export type OptionTable<F> = { readonly [K in keyof F]-?: OptionRow<F[K]> };
-
-export const positive =
-  (noun: string) =>
-  (text: string): number => {
-    const value = Number(text.replaceAll("_", ""));
-    if (!(value > 0) || !Number.isFinite(value)) throw new InvalidArgumentError(`Expected ${noun}.`);
-    return value;
-  };
-
-export const whole =
-  (noun: string) =>
-  (text: string): number => {
-    const value = positive(noun)(text);
-    if (!Number.isInteger(value)) throw new InvalidArgumentError(`Expected ${noun}.`);
-    return value;
-  };
 
 const seed = (text: string): number => {
   const value = Number(text);
@@ -86,10 +60,6 @@ const testRunner = (text: string): TestRunner => {
 const engine = (text: string): "compiled" | "reference" => {
   if (text === "compiled" || text === "reference") return text;
   throw new InvalidArgumentError("Allowed choices are compiled, reference.");
-};
-
-export const common: OptionTable<CommonFlags> = {
-  stack: { flags: "--stack", says: "print the stack trace of an error" },
 };
 
 export const listOptions: OptionTable<ListFlags> = {
@@ -266,11 +236,3 @@ export const exploreOptions: OptionTable<ExploreFlags> = {
   text: { flags: "--text", says: "explore in this terminal, without a browser" },
   ...common,
 };
-
-export const addOptions = <F>(command: Command, table: OptionTable<F>): Command => {
-  for (const name of Object.keys(table) as (keyof F)[]) addOption(command, table[name]);
-  return command;
-};
-
-const addOption = <T>(command: Command, { flags, says, parse }: OptionRow<T>): Command =>
-  parse === undefined ? command.option(flags, says) : command.option<T | undefined>(flags, says, parse);

@@ -1,9 +1,11 @@
 import { Console } from "node:console";
 import { Command, CommanderError } from "commander";
 import { redactSecrets } from "../../impl/runtime/redact.ts";
-import { type CommandRow, check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
+import { check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
 import { complain } from "./complain.ts";
+import { loadModule } from "./load-module.ts";
 import { conform, history } from "./log-commands.ts";
+import { addFields, addOptions, type CommandRow } from "./nodes/command-table.ts";
 import { installKit } from "./nodes/kit-protocols.ts";
 import { installKv } from "./nodes/kv-commands.ts";
 import {
@@ -18,8 +20,7 @@ import {
   status as statusOf,
   transfer,
 } from "./nodes/node-commands.ts";
-import { addOptions } from "./options.ts";
-import { query } from "./query/query-row.ts";
+import { createQueryRow } from "./query/query-row.ts";
 import { isDocument, type ReporterName } from "./reporter-name.ts";
 import { version } from "./version.ts";
 
@@ -64,9 +65,9 @@ export const run = async (argv: readonly string[]): Promise<number> => {
   install(inDoubt, listInDoubt, done);
   install(inDoubt, resolveInDoubt, done);
   program.commandsGroup("Query tables over several sites:");
-  install(program, query, done);
+  install(program, createQueryRow(loadModule), done);
   try {
-    await installKit({ running, asking }, argv, done);
+    await installKit({ running, asking, loadModule }, argv, done);
     await program.parseAsync(argv, { from: "user" });
     return status;
   } catch (error) {
@@ -77,6 +78,10 @@ export const run = async (argv: readonly string[]): Promise<number> => {
 
 const install = <F extends object>(program: Command, row: CommandRow<F>, done: (status: number) => void): void => {
   const command = program.command(row.usage).description(row.says).addHelpText("after", `\n${row.more}`);
+  // Schemas are slow to load, so only the command that is called gets the flags of its fields.
+  program.hook("preSubcommand", async (_, called) => {
+    if (called === command && row.fields) addFields(command, await row.fields());
+  });
   addOptions(command, row.options).action(async () => {
     const run = await row.load();
     const flags = command.opts<F>();

@@ -1,9 +1,9 @@
 // The program of a node that `process-cluster.ts` starts. Its argument says what to run; it sends a message when it listens.
 import { type Mistake, mutate } from "../../impl/kit/protocol.ts";
+import { protocolsIn } from "../../impl/kit/protocols-in.ts";
 import type { Schema } from "../../impl/kit/schema.ts";
 import { type StartOptions, start } from "../../impl/kit/start.ts";
 import { importModule } from "../workers/import-module.ts";
-import { protocolsIn } from "./protocols-in.ts";
 
 export interface Program {
   readonly module: string;

@@ -20,9 +20,8 @@
  * Spec:   those of its parts, named in each file.
  */
 import { z } from "zod";
-import { raft } from "../consensus/raft/raft.ts";
 import type { RaftState } from "../consensus/raft/raft.ts";
-import { wordsOf } from "../consensus/raft/raft.ts";
+import { raft, wordsOf } from "../consensus/raft/raft.ts";
 import { interval } from "../kit/fields.ts";
 import { groups } from "../kit/groups.ts";
 import type { AnyStateMachine } from "../kit/replicated.ts";

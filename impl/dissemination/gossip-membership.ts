@@ -14,8 +14,9 @@
  * Simplified: Each message carries all that its sender knows, which is some 100 bytes for each member. Dead members are pinged, too, so
  *             that both sides of a partition find each other again. Members that have left are remembered for ever.
  */
-import { clusterCommands } from "../kit/log/cluster-words.ts";
+
 import { dictionary, interval, natural, node as nodeName, z } from "../kit/fields.ts";
+import { clusterCommands } from "../kit/log/cluster-words.ts";
 import { type Node, protocol } from "../kit/protocol.ts";
 import { schema } from "../kit/schema.ts";
 import type { Member as ClusterMember } from "../runtime/core.ts";

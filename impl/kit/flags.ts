@@ -28,7 +28,9 @@ export const valueOf = (field: string, type: z.ZodType, text: string): unknown =
   const issues = readAs.map(({ error }) => error?.issues ?? []);
   const best = issues.find((some) => some.every(({ code }) => code !== "invalid_type")) ?? issues[0];
   const why = best.map(({ message }) => message).join("; ");
-  throw new RangeError(`${flagOf(field)}: ${JSON.stringify(text)} is not allowed: ${why}`);
+  const quoted = JSON.stringify(text);
+  // A schema's own message may already quote the text.
+  throw new RangeError(`${flagOf(field)}: ${why.startsWith(quoted) ? why : `${quoted} is not allowed: ${why}`}`);
 };
 
 /** The values of all flags that were given. A field that may be null is null where its flag is left out. */

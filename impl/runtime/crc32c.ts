@@ -1,6 +1,6 @@
 // CRC-32C (Castagnoli), eight bytes at a time: Kounavis and Berry, "A Systematic Approach to Building High Performance Software-Based
-// CRC Generators", 2005. The library `crc-32` is as fast, but takes no range, and a view of each frame costs as much
-// as its checksum. Tests compare the two.
+// CRC Generators", 2005. The library `crc-32` takes no range, and making a view of a short frame costs more than its
+// checksum (see docs/performance.md). Tests compare the two.
 
 const POLYNOMIAL = 0x82f63b78;
 

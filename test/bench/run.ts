@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { baseline, changeSince, machine, save } from "./baseline.ts";
+import { benchCodecs } from "./codecs.ts";
 import { checked, started } from "./command.ts";
 import { type Figures, generatedPerSecond, median, statesPerSecond } from "./figures.ts";
 import { measured, rowsBy } from "./in-turn.ts";
@@ -24,6 +25,8 @@ const { values } = parseArgs({
 });
 const seconds = Number(values.seconds);
 if (!(seconds > 0)) throw new RangeError(`--seconds: ${values.seconds} is no positive number`);
+if (values.only === "codecs" || values.only === "") console.log(`${benchCodecs()}\n`);
+if (values.only === "codecs") process.exit();
 const isForServices = values.only.startsWith("services");
 if (isForServices || values.only === "") await benchServices(values.only, seconds);
 if (isForServices) process.exit();

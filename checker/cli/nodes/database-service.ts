@@ -1,10 +1,11 @@
 // `quorate ask database`: each command is a transaction of its own, or changes the ranges.
-import { clusterCommands } from "../../../impl/kit/log/cluster-words.ts";
+
 import type { Database } from "../../../impl/database/client/open.ts";
 import { TransactionFailed } from "../../../impl/database/client/transaction-failed.ts";
 import { connectDatabase } from "../../../impl/database/connect-database.ts";
 import { row } from "../../../impl/database/words.ts";
 import { natural, type z } from "../../../impl/kit/fields.ts";
+import { clusterCommands } from "../../../impl/kit/log/cluster-words.ts";
 import type { Service } from "./kit-commands.ts";
 
 const { key } = row.shape;

@@ -9,8 +9,8 @@ import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { FieldTypes, Schema, Tagged, Variants } from "../../../impl/kit/schema.ts";
 import { sameNodes } from "../../../impl/runtime/server/settings.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
-import { addOptions, type OptionTable } from "../options.ts";
 import { asFlags } from "./as-flags.ts";
+import { addFields, addOptions, type OptionTable } from "./command-table.ts";
 import { addressIn, CLUSTER, membersOf } from "./members.ts";
 import {
   type AskFlags,
@@ -58,15 +58,6 @@ const join: OptionTable<JoinFlags> = {
     flags: "--join",
     says: "create the folder of a new node for a cluster that runs; `quorate ask … add-member` makes it a member",
   },
-};
-
-const addFields = (command: Command, fields: FieldTypes): Command => {
-  for (const [field, type] of Object.entries(fields)) {
-    const { success, data } = type.safeParse(undefined);
-    const says = type.description ?? "";
-    command.option(`${flagOf(field)} <value>`, success && data !== undefined ? `${says} (default: ${data})`.trim() : says);
-  }
-  return command;
 };
 
 /** For those that carry the key-value store. */

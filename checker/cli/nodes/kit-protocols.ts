@@ -1,27 +1,27 @@
 // The protocols declared with the kit that run as processes. Each is loaded only when it is called.
 import { resolve } from "node:path";
+import { parseArgs } from "node:util";
 import type { Command } from "commander";
+import { protocolsIn } from "../../../impl/kit/protocols-in.ts";
 import type { AnyStateMachine } from "../../../impl/kit/replicated.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { protocolsIn } from "../../kit/protocols-in.ts";
-import { loadModule } from "../load-module.ts";
+import type { LoadModule } from "./command-table.ts";
 import type { Fixed, Service } from "./kit-commands.ts";
 
 interface Row {
   readonly says: string;
   /** The protocols of the catalogue that it implements, if not the one of the same name. `quorate list` shows it beside them. */
   readonly of?: readonly string[];
-  /** Given the command line, of which `--machine` says what a replicated log carries. */
-  readonly load: (argv: readonly string[]) => Promise<unknown>;
+  /** A replicated log calls `loadMachine` for the state machine that it carries. */
+  readonly load: (loadMachine: () => Promise<AnyStateMachine>) => Promise<unknown>;
   /** How it is asked, if not by the protocol's own commands. */
   readonly service?: () => Promise<Service>;
   readonly fixed?: Fixed;
 }
 
-const machineOf = async (argv: readonly string[]): Promise<AnyStateMachine> => {
-  const at = argv.findIndex((word) => word === "--machine" || word.startsWith("--machine="));
-  if (at === -1) return (await import("../../../impl/replication/key-value.ts")).keyValue;
-  const path = argv[at].split("=")[1] ?? argv[at + 1] ?? "";
+/** Loads the state machine that `--machine` names, or else the key-value store. */
+const loadStateMachine = async (path: string | undefined, loadModule: LoadModule): Promise<AnyStateMachine> => {
+  if (path === undefined) return (await import("../../../impl/replication/key-value.ts")).keyValue;
   const machines = Object.values(await loadModule(resolve(path), process.cwd())).filter(isMachine);
   if (machines.length === 1) return machines[0];
   throw new SpecError(`--machine: ${path} exports ${machines.length} state machines, made by replicated(); expected one`);
@@ -39,27 +39,27 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
   },
   raft: {
     says: "a state machine replicated by Raft: a key-value store, or your own, given as --machine ./file.ts",
-    load: async (argv) => (await import("../../../impl/consensus/raft/raft.ts")).raft(await machineOf(argv)),
+    load: async (loadMachine) => (await import("../../../impl/consensus/raft/raft.ts")).raft(await loadMachine()),
   },
   "multi-paxos": {
     says: "a state machine replicated by Multi-Paxos, with --machine as for raft",
-    load: async (argv) =>
-      (await import("../../../impl/consensus/multi-paxos/multi-paxos.ts")).multiPaxos(await machineOf(argv)),
+    load: async (loadMachine) =>
+      (await import("../../../impl/consensus/multi-paxos/multi-paxos.ts")).multiPaxos(await loadMachine()),
   },
   zab: {
     says: "a state machine replicated by Zab, with --machine as for raft",
-    load: async (argv) => (await import("../../../impl/consensus/zab/zab.ts")).zab(await machineOf(argv)),
+    load: async (loadMachine) => (await import("../../../impl/consensus/zab/zab.ts")).zab(await loadMachine()),
   },
   "leader-follower": {
     says: "a state machine on a leader and its followers, with --machine as for raft",
     of: ["leader-follower", "read-concerns"],
-    load: async (argv) =>
-      (await import("../../../impl/replication/leader-follower/leader-follower.ts")).leaderFollower(await machineOf(argv)),
+    load: async (loadMachine) =>
+      (await import("../../../impl/replication/leader-follower/leader-follower.ts")).leaderFollower(await loadMachine()),
   },
   "primary-backup": {
     says: "a state machine on a primary and its backup, which spares replace, with --machine as for raft",
-    load: async (argv) =>
-      (await import("../../../impl/consensus/primary-backup/primary-backup.ts")).primaryBackup(await machineOf(argv)),
+    load: async (loadMachine) =>
+      (await import("../../../impl/consensus/primary-backup/primary-backup.ts")).primaryBackup(await loadMachine()),
   },
   "sloppy-quorum": {
     says: "a key-value store over data centres, in which other nodes stand in for replicas that are down",
@@ -162,7 +162,7 @@ const others: Readonly<Record<string, { readonly says: string; readonly load: ()
 };
 
 /** `quorate run ./vote.ts` */
-const ownRow = ([, path = ""]: readonly string[]): Readonly<Record<string, Row>> => {
+const ownRow = (path: string, loadModule: LoadModule): Readonly<Record<string, Row>> => {
   const load = async (): Promise<unknown> => {
     const found = protocolsIn(await loadModule(resolve(path), process.cwd()));
     if (found.length === 1) return found[0];
@@ -171,21 +171,34 @@ const ownRow = ([, path = ""]: readonly string[]): Readonly<Record<string, Row>>
   return /^[^\s-]\S*\.[cm]?[jt]s$/.test(path) ? { [path]: { says: "a protocol of your own", load } } : {};
 };
 
+/** The arguments that decide which schema is loaded. Commander parses the rest once that schema has given it the flags. */
+const parseSelection = (argv: readonly string[]): { verb: string; called: string; machine: string | undefined } => {
+  const { positionals, values } = parseArgs({ args: [...argv], options: { machine: { type: "string" } }, strict: false });
+  const [verb = "", called = ""] = positionals;
+  return { verb, called, machine: typeof values.machine === "string" ? values.machine : undefined };
+};
+
+interface KitHost {
+  readonly running: Command;
+  readonly asking: Command;
+  readonly loadModule: LoadModule;
+}
+
 /** Adds the protocol that is called, with its options; of the others the names alone. */
 export const installKit = async (
-  { running, asking }: { readonly running: Command; readonly asking: Command },
+  { running, asking, loadModule }: KitHost,
   argv: readonly string[],
   done: (status: number) => void,
 ): Promise<void> => {
-  const [verb, called] = argv;
+  const { verb, called, machine } = parseSelection(argv);
   for (const [name, { says, load }] of Object.entries(others)) {
     if (called === name && verb === "ask") (await import("./kit-commands.ts")).installAsk(asking, name, await load(), done);
     else asking.command(name).description(says);
   }
-  for (const [name, { says, load, service, fixed }] of Object.entries({ ...kitProtocols, ...ownRow(argv) })) {
+  for (const [name, { says, load, service, fixed }] of Object.entries({ ...kitProtocols, ...ownRow(called, loadModule) })) {
     if (called === name && (verb === "run" || verb === "ask")) {
       const { installAsk, installRun, serviceOf } = await import("./kit-commands.ts");
-      const protocol = (await load(argv)) as Parameters<typeof installRun>[2];
+      const protocol = (await load(() => loadStateMachine(machine, loadModule))) as Parameters<typeof installRun>[2];
       if (verb === "run") installRun(running, name, protocol, done, fixed);
       else installAsk(asking, name, service ? await service() : serviceOf(protocol), done);
     } else {

@@ -1,6 +1,6 @@
 // `quorate kv …`: what asks the key-value store that Raft or Multi-Paxos replicates.
 import type { Command } from "commander";
-import type { CommandRow } from "../commands.ts";
+import type { CommandRow } from "./command-table.ts";
 import {
   type KvCasFlags,
   type KvFlags,

@@ -1,6 +1,6 @@
 // The options of `quorate kv …`.
 import { InvalidArgumentError } from "commander";
-import { type OptionTable, positive, whole } from "../options.ts";
+import { type OptionTable, positive, whole } from "./command-table.ts";
 import { type AskFlags, askOptions } from "./node-options.ts";
 
 export const PROTOCOLS = ["raft", "multi-paxos", "zab", "primary-backup"] as const;

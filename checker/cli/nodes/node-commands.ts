@@ -1,5 +1,5 @@
 // The commands that run protocols as processes, and those that ask them.
-import type { CommandRow } from "../commands.ts";
+import type { CommandRow } from "./command-table.ts";
 import {
   type AskFlags,
   balanceOptions,
@@ -47,6 +47,7 @@ If the disk of b is lost:
 
 ${RUNNING}`,
   options: runStoreOptions,
+  fields: async () => (await import("./run-quorum-store.ts")).storeFields,
   load: async () => (await import("./run-quorum-store.ts")).runQuorumStore,
 };
 
@@ -61,6 +62,7 @@ export const runCommit: CommandRow<RunCommitFlags> = {
 
 ${RUNNING}`,
   options: runCommitOptions,
+  fields: async () => (await import("./run-two-phase-commit.ts")).commitFields,
   load: async () => (await import("./run-two-phase-commit.ts")).runTwoPhaseCommit,
 };
 

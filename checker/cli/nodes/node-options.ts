@@ -1,7 +1,6 @@
 // The options of the commands that run protocols and ask them. Addresses stay text here: what reads them is loaded with the command.
 import { InvalidArgumentError } from "commander";
-import type { CommonFlags } from "../flags.ts";
-import { common, type OptionTable, positive, whole } from "../options.ts";
+import { type CommonFlags, common, type OptionTable, positive, whole } from "./command-table.ts";
 
 export interface TlsFlags {
   readonly tlsCert?: string;
@@ -25,13 +24,11 @@ export interface RunStoreFlags extends RunFlags {
   readonly maxValue?: number;
   readonly read?: number;
   readonly write?: number;
-  /** Commander has these true where they are not denied. */
-  readonly writeBack?: boolean;
-  readonly readRepair?: boolean;
+  /** Text from `--write-back <value>`, false from `--no-write-back`, and otherwise true. */
+  readonly writeBack?: boolean | string;
+  readonly readRepair?: boolean | string;
 }
 export interface RunCommitFlags extends RunFlags {
-  readonly coordinator?: string;
-  readonly presumed?: string;
   readonly takeOver?: number;
   readonly replace?: true;
 }
@@ -115,8 +112,8 @@ const write = {
 export const runStoreOptions: OptionTable<RunStoreFlags> = {
   read,
   write,
-  writeBack: { flags: "--no-write-back", says: "a get does not wait until --write replicas have stored the value it returns" },
-  readRepair: { flags: "--no-read-repair", says: "a get does not update replicas with an older value" },
+  writeBack: { flags: "--no-write-back", says: "the same as --write-back false" },
+  readRepair: { flags: "--no-read-repair", says: "the same as --read-repair false" },
   maxValue: {
     flags: "--max-value <n>",
     says: "the longest value, in UTF-16 units, up to 5000000; the same for every node (default: 65536)",
@@ -130,14 +127,9 @@ export const runStoreOptions: OptionTable<RunStoreFlags> = {
 };
 
 export const runCommitOptions: OptionTable<RunCommitFlags> = {
-  coordinator: { flags: "--coordinator <id>", says: "the node that coordinates; all others are stores" },
-  presumed: {
-    flags: "--presumed <what>",
-    says: "the outcome presumed for a forgotten transaction: nothing, abort (default) or commit; the same for every node",
-  },
   takeOver: {
     flags: "--take-over <n>",
-    says: "number of unanswered questions after which a store in doubt takes over coordination (default: 3)",
+    says: "the same as --takes-over-after",
     parse: natural,
   },
   ...runOptions,

@@ -1,6 +1,13 @@
+import { valuesOf } from "../../../impl/kit/flags.ts";
 import { nodeOptions } from "../../../impl/kit/node-options.ts";
-import { type QuorumStoreConfig, quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";
+import type { FieldTypes } from "../../../impl/kit/schema.ts";
+import {
+  type QuorumStoreConfig,
+  type QuorumStoreOptions,
+  quorumStoreConfig,
+} from "../../../impl/replication/quorum-store/config.ts";
 import { store } from "../../../impl/replication/quorum-store/store.ts";
+import { words } from "../../../impl/replication/quorum-store/words.ts";
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import { sameNodes } from "../../../impl/runtime/server/settings.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -9,6 +16,11 @@ import { CLUSTER, membersOf } from "./members.ts";
 import type { RunStoreFlags } from "./node-options.ts";
 import { required } from "./required.ts";
 import { serve } from "./serve.ts";
+
+const { nodes: _nodes, ...settings } = words.config;
+
+/** The settings that become flags. The nodes come from `--peers`. */
+export const storeFields: FieldTypes = settings;
 
 export const runQuorumStore = async (_: readonly string[], flags: RunStoreFlags): Promise<number> => {
   const { self, nodes, peers, listen } = membersOf(flags);
@@ -27,20 +39,23 @@ export const runQuorumStore = async (_: readonly string[], flags: RunStoreFlags)
 /** So that a value fits into a frame. */
 const LONGEST_VALUE = 5_000_000;
 
-const configOf = (
-  nodes: readonly NodeId[],
-  { read, write, writeBack, readRepair, maxValue }: RunStoreFlags,
-): QuorumStoreConfig => {
-  if (maxValue !== undefined && maxValue > LONGEST_VALUE)
-    throw new SpecError(`--max-value: ${maxValue} is too long; at most ${LONGEST_VALUE} is allowed`);
+const configOf = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreConfig => {
+  const { read, write, maxValue } = flags;
+  // Commander gives booleans for --no-write-back and --no-read-repair, and the schema's parser takes text.
+  const texts = Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, String(value)]));
+  const given: Partial<QuorumStoreOptions> = asFlags(() => valuesOf(storeFields, texts));
+  const longest = maxValue ?? given.limits?.value;
+  if (longest !== undefined && longest > LONGEST_VALUE) {
+    const flag = maxValue === undefined ? "--limits" : "--max-value";
+    throw new SpecError(`${flag}: ${longest} is too long; at most ${LONGEST_VALUE} is allowed`);
+  }
   return asFlags(() =>
     quorumStoreConfig({
+      ...given,
       nodes,
       ...(read === undefined ? {} : { read }),
       ...(write === undefined ? {} : { write }),
-      ...(writeBack === undefined ? {} : { writeBack }),
-      ...(readRepair === undefined ? {} : { readRepair }),
-      ...(maxValue === undefined ? {} : { limits: { value: maxValue } }),
+      ...(maxValue === undefined ? {} : { limits: { ...given.limits, value: maxValue } }),
     }),
   );
 };

@@ -1,8 +1,10 @@
 import { replaceableCoordinator, replaceableStore } from "../../../impl/commit/two-phase-commit/commit.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import { commitSettings } from "../../../impl/commit/two-phase-commit/embedded.ts";
-import type { Presumed } from "../../../impl/commit/two-phase-commit/variants.ts";
+import { words } from "../../../impl/commit/two-phase-commit/words.ts";
+import { valuesOf } from "../../../impl/kit/flags.ts";
 import { nodeOptions } from "../../../impl/kit/node-options.ts";
+import type { FieldTypes } from "../../../impl/kit/schema.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { asFlags } from "./as-flags.ts";
@@ -11,10 +13,17 @@ import type { RunCommitFlags } from "./node-options.ts";
 import { required } from "./required.ts";
 import { serve } from "./serve.ts";
 
+const { participants: _participants, ...settings } = words.config;
+
+/** The settings that become flags. The participants come from `--peers`. */
+export const commitFields: FieldTypes = settings;
+
 export const runTwoPhaseCommit = async (_: readonly string[], flags: RunCommitFlags): Promise<number> => {
   const { self, nodes, peers, listen } = membersOf(flags);
   const data = required(flags.data, `--data data/${self}`);
-  const coordinator = required(flags.coordinator, `--coordinator ${nodes[0]}`);
+  // Commander adds the text of each schema flag to the declared flags.
+  const texts = flags as Readonly<Record<string, string | undefined>>;
+  const coordinator = required(texts.coordinator, `--coordinator ${nodes[0]}`);
   if (!nodes.includes(coordinator))
     throw new SpecError(
       `--coordinator: ${JSON.stringify(coordinator)} is not listed in --peers; ${suggestion(coordinator, nodes, "nodes")}`,
@@ -22,13 +31,11 @@ export const runTwoPhaseCommit = async (_: readonly string[], flags: RunCommitFl
   const participants = nodes.filter((node) => node !== coordinator);
   if (participants.length === 0)
     throw new SpecError(`--peers: expected at least one store beside the coordinator ${coordinator}`);
-  // What it presumes is checked there.
-  const presumed = flags.presumed as Presumed | undefined;
   const config = asFlags(() =>
     commitConfig({
+      ...valuesOf(commitFields, texts),
       coordinator,
       participants,
-      ...(presumed === undefined ? {} : { presumed }),
       ...(flags.takeOver === undefined ? {} : { takesOverAfter: flags.takeOver }),
     }),
   );

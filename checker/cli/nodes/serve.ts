@@ -3,11 +3,11 @@ import { type RunOptions, runNode, STATUS } from "../../../impl/runtime/server/r
 import type { RunningNode } from "../../../impl/runtime/server/start-node.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { LogError } from "../../../impl/runtime/wal/log-error.ts";
-import { tuneForServing } from "../tuned.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
 import { readiness } from "./readiness.ts";
 import { securityIn } from "./security-in.ts";
 import { keep, requireSame, type Settings } from "./settings.ts";
+import { tuneForServing } from "./tuned.ts";
 
 /** Runs a node as this process, says on stdout when it is ready, and gives the status to exit with once it has ended. */
 export const serve = async <P extends Protocol>(

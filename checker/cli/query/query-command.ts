@@ -6,23 +6,27 @@ import type { Step } from "../../../impl/partitioning/queries/run-plan.ts";
 import type { TablesFile } from "../../../impl/partitioning/queries/tables-file.ts";
 import { readJsonFile } from "../../../impl/partitioning/queries/text-file.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { loadModule } from "../load-module.ts";
+import type { LoadModule } from "../nodes/command-table.ts";
 import { columnsOf } from "./columns-of.ts";
 import type { QueryFlags } from "./query-options.ts";
 
-export const queryCommand = async ([sql]: readonly string[], flags: QueryFlags): Promise<number> => {
+export const queryCommand = async ([sql]: readonly string[], flags: QueryFlags, loadModule: LoadModule): Promise<number> => {
   try {
-    process.stdout.write(await answered(sql, flags));
+    process.stdout.write(await answered(sql, flags, loadModule));
     return 0;
   } catch (error) {
     throw error instanceof QueryError ? new SpecError(error.message, { cause: error }) : error;
   }
 };
 
-const answered = async (sql: string, { tables: file, site, strategy, explain, json }: QueryFlags): Promise<string> => {
+const answered = async (
+  sql: string,
+  { tables: file, site, strategy, explain, json }: QueryFlags,
+  loadModule: LoadModule,
+): Promise<string> => {
   if (file === undefined) throw new QueryError("--tables is missing: the file that declares the tables");
   const path = resolve(file);
-  const declared = await readTables(path);
+  const declared = await readTables(path, loadModule);
   const tables = await openTables(declared, { folder: dirname(path) });
   const options = { ...(site === undefined ? {} : { at: site }), ...(strategy === undefined ? {} : { strategy }) };
   try {
@@ -38,7 +42,7 @@ const answered = async (sql: string, { tables: file, site, strategy, explain, js
   }
 };
 
-const readTables = async (path: string): Promise<TablesFile> => {
+const readTables = async (path: string, loadModule: LoadModule): Promise<TablesFile> => {
   if (!/\.json$/i.test(path)) {
     const { default: whole, tables } = await loadModule(path, process.cwd());
     return (whole ?? { tables }) as TablesFile;

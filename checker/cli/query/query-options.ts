@@ -1,8 +1,7 @@
 // The options of `quorate query`.
 import { InvalidArgumentError } from "commander";
 import { STRATEGIES, type StrategyName } from "../../../impl/partitioning/queries/strategy-name.ts";
-import type { CommonFlags } from "../flags.ts";
-import { common, type OptionTable } from "../options.ts";
+import { type CommonFlags, common, type OptionTable } from "../nodes/command-table.ts";
 
 export interface QueryFlags extends CommonFlags {
   readonly tables?: string;

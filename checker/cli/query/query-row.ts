@@ -1,7 +1,8 @@
-import type { CommandRow } from "../commands.ts";
+import type { CommandRow, LoadModule } from "../nodes/command-table.ts";
 import { type QueryFlags, queryOptions } from "./query-options.ts";
 
-export const query: CommandRow<QueryFlags> = {
+/** Declares `quorate query`. */
+export const createQueryRow = (loadModule: LoadModule): CommandRow<QueryFlags> => ({
   usage: "query <sql>",
   says: "run SQL over tables whose fragments are at several sites",
   more: `The file declares the tables, their rows and their fragments. The sites are simulated: each is a part of one embedded
@@ -15,5 +16,8 @@ Exit status:
   0  the answer is on stdout
   2  an error in the tables, the query or the call`,
   options: queryOptions,
-  load: async () => (await import("./query-command.ts")).queryCommand,
-};
+  load: async () => {
+    const { queryCommand } = await import("./query-command.ts");
+    return (args, flags) => queryCommand(args, flags, loadModule);
+  },
+});

@@ -71,18 +71,19 @@ const limits = z.object({
 
 export const words = {
   config: {
-    /** It holds no accounts. */
-    coordinator: text,
+    coordinator: text.describe("the node that coordinates; all others are stores"),
     participants: distinct("there must be one store at least"),
-    presumed: presumed.default("abort"),
-    /** A store that is in doubt asks the other stores, too. */
-    cooperative: z.boolean().default(true),
-    /** A store that is in doubt, and has asked so often in vain, takes over coordination; with null none ever does. */
-    takesOverAfter: whole(0).nullable().default(3),
-    /** How often a transfer that meets a lock is tried again, before its client is told. */
-    lockedTries: whole(0).default(20),
-    milliseconds: milliseconds.prefault({}),
-    limits: limits.prefault({}),
+    presumed: presumed
+      .default("abort")
+      .describe("the outcome presumed for a forgotten transaction: nothing, abort or commit; the same for every node"),
+    cooperative: z.boolean().default(true).describe("whether a store in doubt also asks the other stores"),
+    takesOverAfter: whole(0)
+      .nullable()
+      .default(3)
+      .describe("number of unanswered questions after which a store in doubt takes over coordination; null for never"),
+    lockedTries: whole(0).default(20).describe("how often a transfer that meets a lock is retried before its client is told"),
+    milliseconds: milliseconds.prefault({}).describe("timeouts and retry intervals, as JSON"),
+    limits: limits.prefault({}).describe("limits on sizes and counts, as JSON"),
   },
   messages: {
     Prepare: { tx, low, operations: operation.array(), writers, id: text.optional(), term: term.optional() },

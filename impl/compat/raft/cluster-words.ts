@@ -1,2 +1,9 @@
 // Keeps the import path impl/consensus/raft/cluster-words working.
-export { clusterCommands, clusterResults, type ClusterCommand, type ClusterResult, withCluster, isForCluster } from "../../kit/log/cluster-words.ts";
+export {
+  type ClusterCommand,
+  type ClusterResult,
+  clusterCommands,
+  clusterResults,
+  isForCluster,
+  withCluster,
+} from "../../kit/log/cluster-words.ts";

@@ -1,2 +1,15 @@
 // Keeps the import path impl/consensus/raft/log working.
-export { type Entry, type Requested, type Log, lastIndex, entryAt, termAt, entriesFrom, countAt, indexBefore, putAfter, dropUpTo, beforeConflict } from "../../kit/log/log.ts";
+export {
+  beforeConflict,
+  countAt,
+  dropUpTo,
+  type Entry,
+  entriesFrom,
+  entryAt,
+  indexBefore,
+  type Log,
+  lastIndex,
+  putAfter,
+  type Requested,
+  termAt,
+} from "../../kit/log/log.ts";

@@ -1,2 +1,2 @@
 // Keeps the import path impl/consensus/raft/sessions working.
-export { type Answered, isForgotten, answerTo, remember, useRing, withoutRings, makeRoom } from "../../kit/log/sessions.ts";
+export { type Answered, answerTo, isForgotten, makeRoom, remember, useRing, withoutRings } from "../../kit/log/sessions.ts";

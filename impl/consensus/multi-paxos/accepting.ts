@@ -1,10 +1,10 @@
 // Phase 2: acceptors vote, and the leader counts. Requests that arrive together share their messages, but each has its own slot.
 import { constant, thawed } from "../../kit/copied.ts";
-import { SOON } from "../../kit/protocol.ts";
-import type { PendingRequest } from "../../kit/log/forwarding.ts";
-import { type Ballot, isSame } from "../ballot.ts";
 import { nameOf } from "../../kit/log/answers.ts";
 import { fitting } from "../../kit/log/batch.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
+import { SOON } from "../../kit/protocol.ts";
+import { type Ballot, isSame } from "../ballot.ts";
 import { propose } from "./leading.ts";
 import { type Entry, isMajority, type MultiPaxosNode } from "./words.ts";
 

@@ -1,11 +1,11 @@
 // Every node executes what is chosen, slot by slot, and answers its own clients.
 
 import { dictionary } from "../../kit/fields.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
-import { answerIfKnown, logForwarder, type LogNode } from "../../kit/log/forwarding.ts";
-import { type Ballot, isSame } from "../ballot.ts";
 import { applied, nameOf } from "../../kit/log/answers.ts";
+import { answerIfKnown, type LogNode, logForwarder } from "../../kit/log/forwarding.ts";
 import { likewise } from "../../kit/log/prototypes.ts";
+import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { type Ballot, isSame } from "../ballot.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "./words.ts";
 
 /** Slots between two records of what is chosen. After a restart of all nodes, the new leader proposes the later ones again. */

@@ -1,9 +1,9 @@
 // Who leads, and what a leader proposes.
 import { constant, thawed } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
+import { nameOf } from "../../kit/log/answers.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Ballot, isBefore } from "../ballot.ts";
-import { nameOf } from "../../kit/log/answers.ts";
 import { snapshotOf } from "./executing.ts";
 import type { Entry, MultiPaxosNode, MultiPaxosState, Vote } from "./words.ts";
 

@@ -10,10 +10,10 @@
  * Simplified: The members are fixed. Reads take a slot, too.
  */
 import { dictionary } from "../../kit/fields.ts";
+import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import { logForwarder } from "../../kit/log/forwarding.ts";
 import { first, isBefore, isSame } from "../ballot.ts";
 import { countVotes, gather, proposeGathered, vote } from "./accepting.ts";
 import { execute, install, learn, snapshotOf } from "./executing.ts";

@@ -1,9 +1,10 @@
 // What clients ask for. The primary does nothing, not even a read, before its backup has.
+
+import { nameOf } from "../../kit/log/answers.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
+import { isForgotten } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { PendingRequest } from "../../kit/log/forwarding.ts";
-import { nameOf } from "../../kit/log/answers.ts";
-import { isForgotten } from "../../kit/log/sessions.ts";
 import { type ServerNode, type ServerState, viewsOf } from "./words.ts";
 
 /** For what is safe to tell before this node's own log is on disk. */

@@ -12,11 +12,11 @@
  * Simplified: The nodes are fixed. Reads are operations like all others.
  */
 import { dictionary } from "../../kit/fields.ts";
+import { applied } from "../../kit/log/answers.ts";
+import { likewise } from "../../kit/log/prototypes.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Tagged, Variants } from "../../kit/schema.ts";
-import { applied } from "../../kit/log/answers.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
 import { ask, execute, passAll, take, told } from "./operations.ts";
 import { begin, groupOf, learn, takeState, tend, watch } from "./views.ts";
 import { type ServerState, viewGroup, viewsOf, wordsOf } from "./words.ts";

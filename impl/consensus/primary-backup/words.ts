@@ -1,13 +1,12 @@
 // What the servers of primary-backup replication say and know, for a given state machine.
 import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import type { Node } from "../../kit/protocol.ts";
 import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
 import { type FieldTypes, schema, type Tagged, unionOf } from "../../kit/schema.ts";
-import type { PendingRequest } from "../../kit/log/forwarding.ts";
-import { raft } from "../raft/raft.ts";
 import type { RaftState } from "../raft/raft.ts";
-import { wordsOf as groupWords } from "../raft/raft.ts";
+import { wordsOf as groupWords, raft } from "../raft/raft.ts";
 import { type View, type Views, view, viewServer } from "./view-server.ts";
 
 /** Every node has a member of the group that keeps the views. */

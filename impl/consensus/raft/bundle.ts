@@ -3,9 +3,9 @@
 import { z } from "zod";
 import { isJson, thawed } from "../../kit/copied.ts";
 import { natural } from "../../kit/fields.ts";
+import type { Entry, Requested } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { sizeOf } from "../../kit/size-of.ts";
-import type { Entry, Requested } from "../../kit/log/log.ts";
 
 /** Requests of one session that follow one another. */
 type Run = readonly [session: string, requests: (readonly [seq: number, command: Tagged])[]];

@@ -1,9 +1,9 @@
 // Who leads. A node that hears no leader first asks whether it would be elected, and only then begins a new term.
 import { dictionary } from "../../kit/fields.ts";
+import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { answer } from "./answers.ts";
 import { everyone, isMajority, latest, mayStand, votersOf } from "./configuration.ts";
-import { lastIndex, termAt } from "../../kit/log/log.ts";
 import { meet, replicate } from "./replication.ts";
 import { askAll } from "./requests.ts";
 import type { RaftNode, RaftState } from "./state.ts";

@@ -1,10 +1,11 @@
 // What a follower does with the log of its leader.
+
+import { beforeConflict, type Entry, termAt } from "../../kit/log/log.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { recordOf } from "./bundle.ts";
 import type { Member } from "./configuration.ts";
 import { hear, isCurrent } from "./election.ts";
-import { beforeConflict, type Entry, termAt } from "../../kit/log/log.ts";
 import { commit } from "./replication.ts";
 import { receivedOf } from "./snapshots.ts";
 import type { RaftNode } from "./state.ts";

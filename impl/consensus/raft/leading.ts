@@ -1,10 +1,10 @@
 // What a leader does when it is answered, and at each heartbeat.
 import { thawed } from "../../kit/copied.ts";
+import { isForCluster } from "../../kit/log/cluster-words.ts";
+import { termAt } from "../../kit/log/log.ts";
 import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { isForCluster } from "../../kit/log/cluster-words.ts";
 import { follow } from "./election.ts";
-import { termAt } from "../../kit/log/log.ts";
 import { hasLeft, membersOf, reconfigure } from "./membership.ts";
 import { answerReads, commit, ofMajority, replicate } from "./replication.ts";
 import { forgetSnapshot } from "./snapshots.ts";

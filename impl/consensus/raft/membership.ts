@@ -1,13 +1,14 @@
 // How nodes join and leave: one at a time, so that any majority before meets any after (section 4.1 of Ongaro's thesis). Whoever joins
 // has no vote until it has caught up.
-import type { Tagged } from "../../kit/schema.ts";
+
 import { nameOf } from "../../kit/log/answers.ts";
-import { answer } from "./answers.ts";
 import type { ClusterCommand, ClusterResult } from "../../kit/log/cluster-words.ts";
-import { latest, type Member, votersOf } from "./configuration.ts";
 import { indexBefore, lastIndex } from "../../kit/log/log.ts";
-import { meet, replicate } from "./replication.ts";
 import { answerTo } from "../../kit/log/sessions.ts";
+import type { Tagged } from "../../kit/schema.ts";
+import { answer } from "./answers.ts";
+import { latest, type Member, votersOf } from "./configuration.ts";
+import { meet, replicate } from "./replication.ts";
 import type { RaftNode, RaftState, Taken } from "./state.ts";
 
 type Change = Extract<ClusterCommand, { readonly type: "add-member" | "remove-member" | "replace-member" }>;

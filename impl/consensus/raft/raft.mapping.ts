@@ -8,10 +8,10 @@
 import type { raft as specOf } from "../../../specs/consensus/raft/raft.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { Words } from "../../kit/core-of.ts";
+import type { Entry } from "../../kit/log/log.ts";
 import type { Schema } from "../../kit/schema.ts";
 import type { Cluster, Event, HappeningName } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import type { Entry } from "../../kit/log/log.ts";
 import type { RaftState } from "./state.ts";
 
 type Spec = ReturnType<typeof specOf>;

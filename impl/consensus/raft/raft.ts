@@ -7,18 +7,18 @@
  * Spec:   specs/consensus/raft/, with the same names.
  */
 import { dictionary } from "../../kit/fields.ts";
+import { type clusterCommands, type clusterResults, isForCluster } from "../../kit/log/cluster-words.ts";
+import { entriesFrom, entryAt, lastIndex, putAfter } from "../../kit/log/log.ts";
 import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import type { Standing } from "../../runtime/status.ts";
 import { told } from "./answers.ts";
 import { readAhead, recordOf } from "./bundle.ts";
-import { type clusterCommands, type clusterResults, isForCluster } from "../../kit/log/cluster-words.ts";
 import { everyone, firstConfiguration, latest, mayStand } from "./configuration.ts";
 import { beginTerm, countVote, isCurrent, isUpToDate, standForElection } from "./election.ts";
 import { append, takePiece } from "./following.ts";
 import { heartbeat, progress } from "./leading.ts";
-import { entriesFrom, entryAt, lastIndex, putAfter } from "../../kit/log/log.ts";
 import { change } from "./membership.ts";
 import { commit, stored } from "./replication.ts";
 import { ask, askAgain, flush, isRead, take, takeRead } from "./requests.ts";

@@ -1,17 +1,17 @@
 // The leader sends its log to the others, and commits what a majority has on disk.
 import { constant, itself, thawed } from "../../kit/copied.ts";
+import { applied } from "../../kit/log/answers.ts";
+import { batchFrom } from "../../kit/log/batch.ts";
+import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "../../kit/log/log.ts";
+import { useRing, withoutRings } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { plain } from "../../runtime/plain.ts";
-import { applied } from "../../kit/log/answers.ts";
 import { answer, begun } from "./answers.ts";
-import { batchFrom } from "../../kit/log/batch.ts";
 import { hasBundles, requestsIn } from "./bundle.ts";
 import { remove } from "./by-request.ts";
 import { configurationAt, everyone, latest, votersOf } from "./configuration.ts";
-import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "../../kit/log/log.ts";
-import { useRing, withoutRings } from "../../kit/log/sessions.ts";
 import { sendPiece } from "./snapshots.ts";
 import { early, type Peer, type RaftNode, type ReadIndex } from "./state.ts";
 

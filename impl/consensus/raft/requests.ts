@@ -1,15 +1,16 @@
 // Clients may ask any node: it passes their requests on to the leader, again when the leader changes.
+
+import { isForCluster } from "../../kit/log/cluster-words.ts";
 import { createForwarder } from "../../kit/log/forwarding.ts";
+import { lastIndex, type Requested } from "../../kit/log/log.ts";
+import { answerTo, isForgotten } from "../../kit/log/sessions.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { plain } from "../../runtime/plain.ts";
 import { answer } from "./answers.ts";
 import { bundled, recordOf } from "./bundle.ts";
 import { allIn, put, remove } from "./by-request.ts";
-import { isForCluster } from "../../kit/log/cluster-words.ts";
-import { lastIndex, type Requested } from "../../kit/log/log.ts";
 import { replicate } from "./replication.ts";
-import { answerTo, isForgotten } from "../../kit/log/sessions.ts";
 import { type Asked, early, type RaftNode, type Taken, type Waiting } from "./state.ts";
 
 const forwarder = createForwarder<RaftNode, Waiting>({

@@ -1,11 +1,11 @@
 // A node that lacks entries which are gone gets the state instead, in pieces: each is on disk before the next is sent.
 import { dictionary } from "../../kit/fields.ts";
+import { entriesFrom, indexBefore, termAt } from "../../kit/log/log.ts";
+import { likewise } from "../../kit/log/prototypes.ts";
+import { withoutRings } from "../../kit/log/sessions.ts";
 import { appendSlice, type LongJson, lengthOfLong, parseLong, sliceLong, stringifyLong } from "../../kit/long-json.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
-import { entriesFrom, indexBefore, termAt } from "../../kit/log/log.ts";
-import { withoutRings } from "../../kit/log/sessions.ts";
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
 
 /** What the state machine is now stands for all entries that it has applied. */

@@ -1,11 +1,11 @@
 // What a node of Raft knows.
 
+import type { Log, Requested } from "../../kit/log/log.ts";
 import type { LongJson } from "../../kit/long-json.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import type { ByRequest } from "./by-request.ts";
 import type { Member } from "./configuration.ts";
-import type { Log, Requested } from "../../kit/log/log.ts";
 import type { wordsOf } from "./words.ts";
 
 /** What a leader knows of a node, itself among them. */

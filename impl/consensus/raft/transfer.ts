@@ -1,9 +1,9 @@
 // A leader lets another lead: it takes no more commands until that one has the whole log, and then has it stand for election at once
 // (section 3.10 of Ongaro's thesis).
 import type { ClusterCommand } from "../../kit/log/cluster-words.ts";
+import { lastIndex } from "../../kit/log/log.ts";
 import { latest, votersOf } from "./configuration.ts";
 import { follow } from "./election.ts";
-import { lastIndex } from "../../kit/log/log.ts";
 import { tell } from "./membership.ts";
 import { early, type RaftNode, type Taken } from "./state.ts";
 

@@ -1,10 +1,10 @@
 // What Raft's nodes say and keep, for a given state machine.
 import { z } from "zod";
 import { interval, natural, node } from "../../kit/fields.ts";
+import { withCluster } from "../../kit/log/cluster-words.ts";
 import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
 import { schema, unionOf } from "../../kit/schema.ts";
 import { bundleField } from "./bundle.ts";
-import { withCluster } from "../../kit/log/cluster-words.ts";
 
 const [term, index] = [natural, natural];
 const request = z.object({ session: z.string(), seq: natural });

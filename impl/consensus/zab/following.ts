@@ -1,11 +1,11 @@
 // What every node does with the history of its leader. The leader is one of them.
 import { dictionary } from "../../kit/fields.ts";
+import { applied, nameOf } from "../../kit/log/answers.ts";
+import { answerIfKnown, logForwarder } from "../../kit/log/forwarding.ts";
+import { likewise } from "../../kit/log/prototypes.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { answerIfKnown, logForwarder } from "../../kit/log/forwarding.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
-import { applied, nameOf } from "../../kit/log/answers.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
 import { dropUpTo, type End, endsOf, epochAt, lastOf, type Transaction, transactionsAfter } from "./history.ts";
 import type { ZabNode, ZabState } from "./words.ts";
 

@@ -1,10 +1,10 @@
 // Who leads, and what a leader does: it begins an epoch, gives the others its history, and then broadcasts transactions.
 import { constant } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
-import type { PendingRequest } from "../../kit/log/forwarding.ts";
-import { type Ballot, isSame } from "../ballot.ts";
 import { nameOf } from "../../kit/log/answers.ts";
 import { fitting } from "../../kit/log/batch.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
+import { type Ballot, isSame } from "../ballot.ts";
 import { snapshotOf } from "./following.ts";
 import { agreement, type End, endsOf, isMoreRecent, lastOf, type Recency, transactionsAfter } from "./history.ts";
 import { type Follower, isMajority, type ZabNode, type ZabState } from "./words.ts";

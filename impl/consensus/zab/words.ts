@@ -1,10 +1,10 @@
 // What the nodes of Zab say and know, for a given state machine.
 import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
+import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import type { Node } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { schema, type Tagged, unionOf } from "../../kit/schema.ts";
-import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, ballot } from "../ballot.ts";
 import type { History } from "./history.ts";
 

@@ -10,12 +10,12 @@
  * Simplified: The members are fixed. Reads are transactions, too.
  */
 import { dictionary } from "../../kit/fields.ts";
+import { nameOf } from "../../kit/log/answers.ts";
+import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import { logForwarder } from "../../kit/log/forwarding.ts";
 import { first, isBefore, isSame } from "../ballot.ts";
-import { nameOf } from "../../kit/log/answers.ts";
 import { deliver, follows, hearBroadcast, install, report, snapshotOf, takeOver, takeSnapshot } from "./following.ts";
 import { empty, isMoreRecent, lastOf, putAfter, transactionsAfter } from "./history.ts";
 import { beat, beginEpoch, count, isFollowed, leads, look, meet, propose, recencyOf, stopLeading } from "./leading.ts";

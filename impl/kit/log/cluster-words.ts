@@ -1,9 +1,9 @@
 // What a client can ask of the cluster itself, whatever state machine it carries.
 import { z } from "zod";
+import { addressOf } from "../../runtime/tcp/address.ts";
 import { node } from "../fields.ts";
 import type { AnyStateMachine } from "../replicated.ts";
 import type { Tagged, Union, Variants } from "../schema.ts";
-import { addressOf } from "../../runtime/tcp/address.ts";
 
 const isAddress = (text: string): boolean => {
   try {

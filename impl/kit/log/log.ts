@@ -1,7 +1,8 @@
 // The log in memory. Its beginning is dropped once it is committed: then the state machine stands for it.
+
+import type { NodeId, Member as Place } from "../../runtime/core.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
-import type { NodeId, Member as Place } from "../../runtime/core.ts";
 
 export interface Member extends Place {
   /** Whoever joins has no vote until it has caught up. */

@@ -1,7 +1,8 @@
 // Which answers a replicated log remembers. It follows from the log alone, so all nodes forget the same ones at the same entry.
+
+import { dropsLate } from "../../runtime/session.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
-import { dropsLate } from "../../runtime/session.ts";
 
 /** By session and number. */
 export type Answered = Record<string, Record<number, Tagged>>;

@@ -1,7 +1,8 @@
 // The keys of a store in order: by name, by the time at which they expire, and by hash. All of it follows from the keys, so it is no
 // part of the state. Each order is made when it is first needed, and then kept up to date.
-import crc32c from "crc-32/crc32c.js";
+
 import { EmptyBTree } from "sorted-btree";
+import { checksum } from "../../runtime/wal/checksum.ts";
 import type { ExpiryTime } from "./expiry-time.ts";
 
 interface Sorted {
@@ -20,7 +21,7 @@ const DIGITS = 16;
 export const timeText = (time: number): string => String(time).padStart(DIGITS, "0");
 
 /** Up to 2^32. */
-export const hashOf = (name: string): number => crc32c.buf(Buffer.from(name)) >>> 0;
+export const hashOf = (name: string): number => checksum(Buffer.from(name));
 export const hashText = (hash: number): string => String(hash).padStart(DIGITS, "0");
 
 /** What a key is sorted by. Without it, the key is not in the order. */

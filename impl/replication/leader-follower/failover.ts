@@ -1,7 +1,8 @@
 // Who leads. A node claims a new epoch, hears how far the others are, and appoints the most advanced one. Whoever has answered follows
 // no earlier leader any more.
-import { lastIndex, termAt } from "../../kit/log/log.ts";
+
 import { dictionary } from "../../kit/fields.ts";
+import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import { askAll } from "./requests.ts";
 import { copiesOf, type Replica } from "./words.ts";

@@ -3,8 +3,8 @@
 
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
 import type { leaderFollower as specOf } from "../../../specs/replication/high-water-mark.ts";
-import { nameOf } from "../../kit/log/answers.ts";
 import type { Words } from "../../kit/core-of.ts";
+import { nameOf } from "../../kit/log/answers.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../../runtime/cluster.ts";
 import { keyValue } from "../key-value.ts";

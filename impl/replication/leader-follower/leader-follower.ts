@@ -16,10 +16,10 @@
  *             message, so that it must stay below 16 MB.
  */
 
+import { dictionary } from "../../kit/fields.ts";
 import { nameOf } from "../../kit/log/answers.ts";
 import { entriesFrom, lastIndex, putAfter, termAt } from "../../kit/log/log.ts";
 import { likewise } from "../../kit/log/prototypes.ts";
-import { dictionary } from "../../kit/fields.ts";
 import { parseLong } from "../../kit/long-json.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, StateMachine } from "../../kit/replicated.ts";

@@ -5,9 +5,9 @@
  * Spec:   specs/replication/read-concerns.ts. Its write concerns "1" and "majority" are the modes `async` and `majority`.
  */
 import { createDraft } from "immer";
+import { thawed } from "../../kit/copied.ts";
 import { applied } from "../../kit/log/answers.ts";
 import { entriesFrom } from "../../kit/log/log.ts";
-import { thawed } from "../../kit/copied.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";

@@ -1,7 +1,7 @@
 // What the nodes of leader-follower replication say and keep, for a given state machine.
 
-import type { Log } from "../../kit/log/log.ts";
 import { dictionary, interval, natural, node as nodeName, z } from "../../kit/fields.ts";
+import type { Log } from "../../kit/log/log.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { schema, type Tagged, unionOf, type Variants } from "../../kit/schema.ts";

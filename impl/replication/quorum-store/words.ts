@@ -50,14 +50,17 @@ export const words = {
   config: {
     /** All replicas, this one among them. Every one coordinates, too. */
     nodes: distinct("a quorum store needs one replica at least"),
-    /** A read has what it returns stored by W replicas first, and is linearizable then, if R + W > N. */
-    writeBack: writeBack.default(true),
-    /** A read sends what it returned to the replicas that did not show it, and does not wait. */
-    readRepair: readRepair.default(true),
-    /** A node that starts asks all others for what it has missed. */
-    catchUp: z.boolean().default(true),
-    retry: retry.prefault({}),
-    limits: limits.prefault({}),
+    writeBack: writeBack
+      .default(true)
+      .describe(
+        "whether a get waits until a write quorum has stored the value it returns; with overlapping quorums this makes gets linearizable",
+      ),
+    readRepair: readRepair
+      .default(true)
+      .describe("whether a get updates, without waiting, the replicas that have an older value"),
+    catchUp: z.boolean().default(true).describe("whether a node that starts asks the others for what it has missed"),
+    retry: retry.prefault({}).describe("how long to wait for replicas and how often to retry, as JSON"),
+    limits: limits.prefault({}).describe("limits on sizes and counts, as JSON"),
   },
   messages: {
     /** What do you hold? With `claim`: take no older copy from now on. Earlier releases ignore that, and promise nothing. */

@@ -2,14 +2,16 @@
 //   8 bytes "quorate\n" | u32 format | u32 length of the identity | u32 salt | u64 number of the first record
 //   | u32 checksum of the frame before | the identity as MessagePack | u32 checksum of all that
 import { randomBytes } from "node:crypto";
-import { decode, encode } from "@msgpack/msgpack";
 import type { Lsn } from "../core.ts";
+import { pack } from "../pack.ts";
+import { unpack } from "../unpack.ts";
 import { checksum, hexOf } from "./checksum.ts";
 import type { Identity } from "./identity.ts";
 
 const MAGIC = Buffer.from("quorate\n");
 const FORMAT = 1;
 const FIXED = 32;
+const MAX_IDENTITY_DEPTH = 8;
 
 export interface SegmentHeader {
   readonly identity: Identity;
@@ -22,7 +24,7 @@ export interface SegmentHeader {
 }
 
 export const segmentHeader = (identity: Identity, firstLsn: Lsn, previous: number): [header: SegmentHeader, bytes: Buffer] => {
-  const name = encode(identity);
+  const name = pack(identity, MAX_IDENTITY_DEPTH);
   const salt = randomBytes(4).readUInt32BE();
   const bytes = Buffer.alloc(FIXED + name.length + 4);
   bytes.set(MAGIC, 0);
@@ -53,7 +55,7 @@ export const segmentHeaderIn = (bytes: Buffer): SegmentHeader | OtherFormat | st
   const format = bytes.readUInt32BE(8);
   if (format !== FORMAT) return { format };
   return {
-    identity: decode(bytes.subarray(FIXED, end)) as Identity,
+    identity: unpack(bytes.subarray(FIXED, end), MAX_IDENTITY_DEPTH) as Identity,
     firstLsn: Number(bytes.readBigUInt64BE(20)),
     previous: bytes.readUInt32BE(28),
     salt: bytes.readUInt32BE(16),

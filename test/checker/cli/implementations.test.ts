@@ -3,16 +3,17 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { implementationsOf, implemented } from "../../../checker/cli/implementations.ts";
+import { loadModule } from "../../../checker/cli/load-module.ts";
 import { kitProtocols } from "../../../checker/cli/nodes/kit-protocols.ts";
 import { runCommit, runStore } from "../../../checker/cli/nodes/node-commands.ts";
-import { query } from "../../../checker/cli/query/query-row.ts";
+import { createQueryRow } from "../../../checker/cli/query/query-row.ts";
 import { catalogue } from "../../../specs/index.ts";
 
 const TOP = resolve(import.meta.dirname, "../../..");
 const protocols = catalogue.map(({ protocol }) => protocol);
 const commands = [
   ...[...Object.keys(kitProtocols), runStore.usage, runCommit.usage].map((name) => `quorate run ${name}`),
-  `quorate ${query.usage.split(" ")[0]}`,
+  `quorate ${createQueryRow(loadModule).usage.split(" ")[0]}`,
 ];
 const { exports } = JSON.parse(readFileSync(join(TOP, "package.json"), "utf8"));
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { freeAddress } from "../../../checker/kit/free-address.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { built } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
 import { kill } from "../../impl/processes/processes.ts";
 import { folder, operated, quorate, quorateBy, ready, said } from "../../impl/processes/quorate-run.ts";
@@ -41,6 +42,10 @@ describe("what a call says that starts nothing, and its exit status", () => {
         "all",
       ],
     ],
+    [
+      "locked-tries",
+      "run two-phase-commit --id b --peers b=7001,e=7002 --data d --coordinator b --locked-tries 1.5".split(" "),
+    ],
     ["no-value", ["put", "colour"]],
     ["no-address", ["get", "colour"]],
     ["no-place", ["transfer", "--at", ":7001", "--from", "alice", "--to", "west/bob", "--amount", "1"]],
@@ -51,6 +56,11 @@ describe("what a call says that starts nothing, and its exit status", () => {
       const [status, text] = await said(...args);
       expectGolden(`cli/run-${name}`, `${text}\n--- exit ${status}\n`);
     });
+  test("--machine selects the commands, with or without an equals sign", async () => {
+    const locks = built("impl/transactions/lock-service.ts");
+    for (const machine of [["--machine", locks], [`--machine=${locks}`]])
+      expect((await said("ask", "raft", ...machine, "--help"))[1]).toMatch(/^ {2}acquire /m);
+  });
   test("no protocol: all that can run are listed", async () => {
     const [status, text] = await said("run");
     expect(status).toBe(2);

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
-import { lastIndex } from "../../../impl/kit/log/log.ts";
 import { raftMapping } from "../../../impl/consensus/raft/raft.mapping.ts";
 import { commit } from "../../../impl/consensus/raft/replication.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";
 import { configOf } from "../../../impl/kit/config-of.ts";
 import { coreOf, type Words } from "../../../impl/kit/core-of.ts";
+import { lastIndex } from "../../../impl/kit/log/log.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { keyValue } from "../../../impl/replication/key-value.ts";

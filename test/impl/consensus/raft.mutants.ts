@@ -1,10 +1,10 @@
 // Bugs that implementations of Raft have had, made anew: each replaces handlers of ours, or what they want.
 import { answer } from "../../../impl/consensus/raft/answers.ts";
 import { latest, votersOf } from "../../../impl/consensus/raft/configuration.ts";
-import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { commit } from "../../../impl/consensus/raft/replication.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";
+import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
 import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Tagged } from "../../../impl/kit/schema.ts";
 import { keyValue } from "../../../impl/replication/key-value.ts";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { applied } from "../../../impl/kit/log/answers.ts";
 import { begun } from "../../../impl/consensus/raft/answers.ts";
-import { answerTo, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
 import { natural } from "../../../impl/kit/fields.ts";
+import { applied } from "../../../impl/kit/log/answers.ts";
+import { answerTo, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 
 const counter = replicated({

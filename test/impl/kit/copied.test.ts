@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { applied } from "../../../impl/kit/log/answers.ts";
 import { constant, copied, thawed } from "../../../impl/kit/copied.ts";
+import { applied } from "../../../impl/kit/log/answers.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 
 test("a copy shares nothing that can change", () => {

@@ -1,5 +1,5 @@
-import type { Protocol } from "../../impl/kit/protocol.ts";
-import type { Schema } from "../../impl/kit/schema.ts";
+import type { Protocol } from "./protocol.ts";
+import type { Schema } from "./schema.ts";
 
 type AnyProtocol = Protocol<Schema, unknown>;
 

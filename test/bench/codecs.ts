@@ -1,0 +1,75 @@
+// Compares our MessagePack and CRC-32C with the libraries that do the same jobs, on what a Raft node sends and stores.
+import { Decoder, Encoder } from "@msgpack/msgpack";
+import crcLibrary from "crc-32/crc32c.js";
+import { crc32c, viewOf } from "../../impl/runtime/crc32c.ts";
+import { pack } from "../../impl/runtime/pack.ts";
+import { unpack } from "../../impl/runtime/unpack.ts";
+import { table } from "./table.ts";
+
+const MAX_DEPTH = 48;
+const ROUNDS = 9;
+const BYTES_PER_ROUND = 2_000_000;
+
+const requestOf = (seq: number) => ({ session: "3f9a1c0e5b7d2846", seq: 100_000 + seq });
+const putOf = (seq: number) => ({ type: "put", key: `key-${seq}`, value: String(seq).padEnd(100, "v") });
+const entriesOf = (count: number) =>
+  Array.from({ length: count }, (_, seq) => ({ term: 3, request: requestOf(seq), command: putOf(seq) }));
+
+const samples: Readonly<Record<string, object>> = {
+  reply: { type: "Answer", request: requestOf(1), result: { type: "ok" } },
+  request: { type: "Ask", request: requestOf(1), command: putOf(1) },
+  "16 entries": { type: "Entries", prevLogIndex: 123_456, entries: entriesOf(16) },
+};
+
+type Job = () => unknown;
+
+const cpuMicroseconds = (job: Job, calls: number): number => {
+  const before = process.cpuUsage();
+  for (let call = 0; call < calls; call++) job();
+  const { user, system } = process.cpuUsage(before);
+  return user + system;
+};
+
+/** The median of the library's CPU time divided by ours. The two take turns, after a round that warms them up. */
+const cpuRatio = (library: Job, ours: Job, bytes: number): string => {
+  const calls = Math.ceil(BYTES_PER_ROUND / bytes);
+  const ratios = Array.from({ length: 1 + ROUNDS }, () => cpuMicroseconds(library, calls) / cpuMicroseconds(ours, calls));
+  return ratios
+    .slice(1)
+    .sort((a, b) => a - b)
+    [ROUNDS >> 1].toFixed(2);
+};
+
+/** A table with one row for each sample. Above 1, our code is faster. */
+export const benchCodecs = (): string => {
+  const encoder = new Encoder({ ignoreUndefined: true });
+  const decoder = new Decoder();
+  const rows = Object.entries(samples).map(([name, value]) => {
+    const bytes = Buffer.from(pack(value, MAX_DEPTH));
+    const { length } = bytes;
+    // A frame is a range of a larger buffer, and the library needs a view of that range.
+    const chunk = new Uint8Array(length + 8);
+    chunk.set(bytes, 8);
+    const view = viewOf(chunk);
+    return [
+      name,
+      String(length),
+      cpuRatio(
+        () => encoder.encode(value),
+        () => pack(value, MAX_DEPTH),
+        length,
+      ),
+      cpuRatio(
+        () => decoder.decode(bytes),
+        () => unpack(bytes, MAX_DEPTH),
+        length,
+      ),
+      cpuRatio(
+        () => crcLibrary.buf(chunk.subarray(8, 8 + length)),
+        () => crc32c(view, 8, 8 + length),
+        length,
+      ),
+    ];
+  });
+  return table([["library's CPU time / ours", "bytes", "encode", "decode", "CRC-32C"], ...rows]);
+};
