@@ -5,6 +5,10 @@ import type { Protocol } from "../../impl/runtime/core.ts";
 import { textOf } from "../../impl/runtime/plain-data.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Transition, TransitionSystem } from "../explore/transition-system.ts";
+import { Budget } from "../history/budget.ts";
+import { createMachine } from "../history/machines.ts";
+import { findOrder } from "../history/order-search.ts";
+import { buildOrder, type OrderEdge } from "../history/partial-orders.ts";
 
 export interface Tagged {
   readonly type: string;
@@ -76,67 +80,31 @@ export const wrongHistory = <State>(history: readonly Seen[], model: Model<State
   return ["not linearizable:", ...(wrong ?? own).map(lineOf)].join("\n");
 };
 
-/** How the object stands, and a bit for each operation without an answer that has taken effect. */
-interface Guess<State> {
-  readonly state: State;
-  readonly used: bigint;
-}
-
-/** Of the guesses that led to the same state. Where operations commute there are thousands, and none uses less than another. */
-const MOST_COMPARED = 64;
-
-/**
- * Whether the operations can be put in an order that time allows, and in which the object gives these answers. What is left and how
- * the object stands decide the rest, so that each such situation is tried once (Lowe, "Testing for linearizability", 2017).
- */
+/** Whether the operations can be put in an order that time allows, and in which the object gives these answers. */
 const isExplained = <State>(operations: readonly Seen[], model: Model<State>): boolean => {
-  const apply = (state: State, call: Tagged) => requireSync(model.apply(state, call), "the model's apply");
-  const unanswered = operations.filter(({ result }) => result === undefined);
-  const calls = unanswered.map(({ call }) => textOf(call));
-  const tried = new Map<string, Set<bigint>>();
-  /** An operation without an answer need never take effect. So whoever has used fewer of them can do all that this guess can. */
-  const isNew = (left: string, { state, used }: Guess<State>): boolean => {
-    const situation = `${left} ${textOf(state)}`;
-    const before = tried.get(situation) ?? new Set<bigint>();
-    if (before.has(used)) return false;
-    let compared = 0;
-    for (const other of before) {
-      if ((other & ~used) === 0n) return false;
-      if (++compared === MOST_COMPARED) break;
-    }
-    tried.set(situation, before.add(used));
-    return true;
+  const results = operations.map(({ result }) => (result === undefined ? undefined : textOf(result)));
+  // An operation without an answer may take effect at any later time, so nothing has to wait for it.
+  const answered = new Map(operations.flatMap(({ id, result }, i) => (result === undefined ? [] : [[id, i]])));
+  const edges: OrderEdge[] = [];
+  operations.forEach(({ after }, to) => {
+    for (const [id, from] of answered) if (after.has(id)) edges.push([from, to]);
+  });
+  const machine = createMachine<State>({
+    initial: model.initial,
+    step: (state, i) => {
+      const next = requireSync(model.apply(state, operations[i].call), "the model's apply");
+      return results[i] === undefined || results[i] === textOf(next.result) ? next : undefined;
+    },
+    isReadOnly: () => false,
+    stateKey: textOf,
+  });
+  const problem = {
+    size: operations.length,
+    order: buildOrder(operations.length, edges),
+    optionalKind: (i: number) => (results[i] === undefined ? textOf(operations[i].call) : undefined),
+    rank: (i: number) => i,
   };
-  const search = (left: readonly Seen[], first: Guess<State>): boolean => {
-    if (left.length === 0) return true;
-    const ids = left.map(({ id }) => id).join();
-    if (!isNew(ids, first)) return false;
-    const isReady = ({ after }: Seen) => !left.some(({ id }) => after.has(id));
-    const ready = left.filter(isReady);
-    const guesses = [first];
-    for (let last = guesses.pop(); last !== undefined; last = guesses.pop()) {
-      const { state, used } = last;
-      for (const next of ready) {
-        const done = apply(state, next.call);
-        if (textOf(done.result) !== textOf(next.result)) continue;
-        const rest = left.filter((one) => one !== next);
-        if (search(rest, { state: done.state, used })) return true;
-      }
-      // All are noted before one is tried, since they use fewer than what follows them. Of equal calls one is enough.
-      const end = guesses.length;
-      const made = new Set<string>();
-      unanswered.forEach((next, i) => {
-        const bit = 1n << BigInt(i);
-        if ((used & bit) !== 0n || made.has(calls[i]) || !isReady(next)) return;
-        made.add(calls[i]);
-        const guess = { state: apply(state, next.call).state, used: used | bit };
-        if (isNew(ids, guess)) guesses.splice(end, 0, guess);
-      });
-    }
-    return false;
-  };
-  const answered = operations.filter(({ result }) => result !== undefined);
-  return search(answered, { state: model.initial, used: 0n });
+  return findOrder(problem, machine, Budget.unlimited()).kind === "order";
 };
 
 /** The history after a step of a cluster: a request begins when a node is first asked, and ends with its answer. */
