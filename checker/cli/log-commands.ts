@@ -2,6 +2,7 @@
 
 import { type ConformFlags, conformOptions, type HistoryFlags, historyOptions } from "./log-options.ts";
 import type { CommandRow } from "./nodes/command-table.ts";
+import { tuned } from "./tuned.ts";
 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",
@@ -22,7 +23,7 @@ Exit status, the first that applies to any file:
   3  incomplete: a search ran out of time, or no operation succeeded
   0  every promise holds`,
   options: historyOptions,
-  load: async () => (await import("./history-command.ts")).historyCommand,
+  load: async () => tuned((await import("./history-command.ts")).historyCommand),
 };
 
 export const conform: CommandRow<ConformFlags> = {

@@ -84,6 +84,9 @@ export const inferModel = (operations: readonly Operation[], locate: Locate): Mo
 /** Many workloads call their operations read and write, so the values must look like those of a register, too. */
 const refuseOtherWorkload = (operations: readonly Operation[], locate: Locate): void => {
   const isComposite = (value: Json | undefined) => typeof value === "object" && value !== null;
+  // The common case: some operation has a value, and none but cas has a list or a map.
+  const isPlain = ({ f, value, input }: Operation) => f === "cas" || !(isComposite(value) || isComposite(input));
+  if (operations.every(isPlain) && operations.some(({ value }) => value !== null)) return;
   const reads = operations.filter(({ f }) => READS.includes(f));
   const writes = operations.filter(({ f }) => !READS.includes(f));
   const answered = reads.filter(({ outcome }) => outcome === "ok");

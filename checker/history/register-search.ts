@@ -29,99 +29,169 @@ interface Place {
   readonly isAfterUnknown: boolean;
 }
 
-/** The steps of unknown outcome from a place, which are listed only once the certain ones have failed. */
-interface Postponed {
-  readonly postponed: Place;
-}
-
 /** The cache is emptied at about this size. That costs time, but does not change the result. */
 const MAX_CACHE_BYTES = 256 * 2 ** 20;
 const BYTES_PER_PLACE = 300;
 
-export const searchOrder = (accesses: readonly Access[], budget: Budget): Found => {
-  const certain = accesses.filter(({ of }) => of.outcome === "ok");
-  const unknown = new UnknownWrites(accesses.filter(({ of }) => of.outcome !== "ok"));
-  const seen = new Map<string, Place[]>();
-  const stack: (Place | Postponed)[] = [{ value: 0, since: -1, from: 0, beyond: [], used: [], isAfterUnknown: false }];
-  let cacheBytes = 0;
-  let stuck = certain[0];
+/** Stands for the value that a write expects, and for the one that a read writes. */
+const NONE = -1;
 
-  /** Certain operations that can take effect next: none that is left has ended before they begin. */
-  const nextOf = ({ from, beyond }: Place): { readonly next: number[]; readonly limit: Access } => {
-    const next: number[] = [];
-    let limit = certain[from];
-    for (let i = from; i < certain.length && certain[i].of.start < limit.of.end; i++) {
-      if (beyond.includes(i)) continue;
-      next.push(i);
-      if (certain[i].of.end < limit.of.end) limit = certain[i];
-    }
-    return { next: next.filter((i) => certain[i].of.start < limit.of.end), limit };
-  };
+export const searchOrder = (accesses: readonly Access[], budget: Budget): Found => new RegisterSearch(accesses).run(budget);
 
-  const pushUnknownSteps = (place: Place): void => {
-    const { next, limit } = nextOf(place);
-    const available = unknown.listAvailable(place.used, limit.of.end);
-    const expectedByCertain = new Set(next.map((i) => certain[i].reads));
-    const expectedByUnknown = new Set(available.map(({ reads }) => reads));
-    const steps = available.filter(
-      ({ reads, writes }) => writes !== place.value && (reads === undefined ? !place.isAfterUnknown : reads === place.value),
-    );
-    // A step is useful only if the very next operation expects its value. Direct ways are pushed last, and so tried first.
-    const indirect = steps.filter(({ writes }) => !expectedByCertain.has(writes) && expectedByUnknown.has(writes));
-    const direct = steps.filter(({ writes }) => expectedByCertain.has(writes));
-    direct.sort((a, b) => Number(b.reads === undefined) - Number(a.reads === undefined));
-    for (const { id, reads, writes } of [...indirect, ...direct]) {
-      const since = reads === undefined ? limit.of.end : place.since;
-      stack.push({ ...place, value: writes, since, used: insertSorted(place.used, id), isAfterUnknown: true });
-    }
-  };
+/** A place whose certain steps are being tried, and then those of unknown outcome. */
+interface Choice {
+  readonly place: Place;
+  readonly next: readonly number[];
+  /** The operation of `next` that ends first. */
+  readonly limit: number;
+  /** Certain writes that are still to be tried, last first. */
+  readonly writers: number[];
+  /** Listed only once the certain steps have failed. */
+  unknownSteps: UnknownWrite[] | undefined;
+}
 
-  for (let place = stack.pop(); place !== undefined; place = stack.pop()) {
-    if (!budget.spend()) return { kind: "unknown" };
-    if ("postponed" in place) {
-      pushUnknownSteps(place.postponed);
-      continue;
-    }
-    if (place.from === certain.length) return { kind: "order" };
-    if (isKnown(seen, place)) continue;
-    cacheBytes += BYTES_PER_PLACE + (place.isAfterUnknown ? 8 * place.used.length : 0);
-    if (cacheBytes > MAX_CACHE_BYTES) {
-      seen.clear();
-      cacheBytes = 0;
-    }
-    const { next, limit } = nextOf(place);
-    if (limit.of.end > stuck.of.end) stuck = limit;
-    const { value } = place;
-    // A read that finds its value changes nothing, and is best done at once.
-    const read = next.find((i) => certain[i].writes === undefined && certain[i].reads === value);
-    if (read !== undefined) {
-      stack.push(without(place, read, value));
-      continue;
-    }
-    if (!unknown.isEmpty) stack.push({ postponed: place });
-    // The value has to change here. Whoever compares it comes before whoever only writes, since that costs nothing; then what the
-    // operation that ends first has to find; then what ends first.
-    const writers = next.filter((i) => certain[i].writes !== undefined && (certain[i].reads ?? value) === value);
-    const wanted = limit.reads === value ? undefined : limit.reads;
-    const turn = (i: number) => (certain[i].writes === wanted ? 0 : 1) + (certain[i].reads === undefined ? 2 : 0);
-    writers.sort((one, other) => turn(other) - turn(one) || certain[other].of.end - certain[one].of.end);
-    for (const i of writers) {
-      // Nothing can come between a value and who compares it.
-      const since = certain[i].reads === undefined ? limit.of.end : place.since;
-      stack.push({ ...without(place, i, certain[i].writes as number), since });
-    }
-    // What has to come now, and could have come unseen, leaves the value to those who still want it.
-    if (limit.reads === undefined && limit.of.start < place.since)
-      stack.push(without(place, certain.indexOf(limit, place.from), value));
+class RegisterSearch {
+  private readonly certain: readonly Access[];
+  private readonly starts: Int32Array;
+  private readonly ends: Int32Array;
+  private readonly reads: Int32Array;
+  private readonly writes: Int32Array;
+  private readonly unknown: UnknownWrites;
+  private readonly cache = new Map<number, Place[]>();
+  private cacheBytes = 0;
+  private stuck = 0;
+
+  constructor(accesses: readonly Access[]) {
+    const certain = accesses.filter(({ of }) => of.outcome === "ok");
+    this.certain = certain;
+    this.starts = new Int32Array(certain.map(({ of }) => of.start));
+    this.ends = new Int32Array(certain.map(({ of }) => of.end));
+    this.reads = new Int32Array(certain.map(({ reads }) => reads ?? NONE));
+    this.writes = new Int32Array(certain.map(({ writes }) => writes ?? NONE));
+    this.unknown = new UnknownWrites(accesses.filter(({ of }) => of.outcome !== "ok"));
   }
-  return { kind: "none", stuck };
-};
 
-const without = ({ since, from, beyond, used }: Place, done: number, value: number): Place => {
-  const all = insertSorted(beyond, done);
+  run(budget: Budget): Found {
+    const choices: Choice[] = [];
+    let place: Place | undefined = { value: 0, since: -1, from: 0, beyond: [], used: [], isAfterUnknown: false };
+    while (budget.spend()) {
+      if (place) {
+        if (place.from === this.certain.length) return { kind: "order" };
+        place = this.enter(place, choices);
+      } else if (choices.length === 0) {
+        return { kind: "none", stuck: this.certain[this.stuck] };
+      } else {
+        place = this.takeStep(choices[choices.length - 1]);
+        if (!place) choices.pop();
+      }
+    }
+    return { kind: "unknown" };
+  }
+
+  /** Returns the next place if there is nothing to choose. Otherwise adds a choice, unless the search has been here. */
+  private enter(place: Place, choices: Choice[]): Place | undefined {
+    const { starts, ends, reads, writes } = this;
+    const { value, from, beyond } = place;
+    // An operation can take effect next if none that is left has ended before it began.
+    const next: number[] = [];
+    let limit = from;
+    for (let i = from, skipped = 0; i < starts.length && starts[i] < ends[limit]; i++) {
+      if (skipped < beyond.length && beyond[skipped] === i) {
+        skipped++;
+        continue;
+      }
+      // A read that finds its value changes nothing, and is best done at once.
+      if (writes[i] === NONE && reads[i] === value) return advance(place, i, value, place.since);
+      next.push(i);
+      if (ends[i] < ends[limit]) limit = i;
+    }
+    if (!this.visit(place)) return undefined;
+    if (ends[limit] > ends[this.stuck]) this.stuck = limit;
+    choices.push({ place, next, limit, writers: this.listWriters(place, next, limit), unknownSteps: undefined });
+    // What has to come now, and could have come unseen, leaves the value to those who still want it.
+    return reads[limit] === NONE && starts[limit] < place.since ? advance(place, limit, value, place.since) : undefined;
+  }
+
+  /**
+   * The value has to change here. Whoever compares it comes before whoever only writes, since that costs nothing; then what the
+   * operation that ends first has to find; then what ends first.
+   */
+  private listWriters({ value }: Place, next: readonly number[], limit: number): number[] {
+    const { ends, reads, writes } = this;
+    const wanted = reads[limit] === value ? NONE : reads[limit];
+    const turn = (i: number) => (writes[i] === wanted ? 0 : 1) + (reads[i] === NONE ? 2 : 0);
+    return next
+      .filter((i) => writes[i] !== NONE && (reads[i] === NONE || reads[i] === value))
+      .sort((a, b) => turn(b) - turn(a) || ends[b] - ends[a]);
+  }
+
+  private takeStep(choice: Choice): Place | undefined {
+    const { place, limit } = choice;
+    const writer = choice.writers.pop();
+    // Nothing can come between a value and who compares it.
+    if (writer !== undefined)
+      return advance(place, writer, this.writes[writer], this.reads[writer] === NONE ? this.ends[limit] : place.since);
+    choice.unknownSteps ??= this.listUnknownSteps(choice);
+    const step = choice.unknownSteps.pop();
+    if (!step) return undefined;
+    return {
+      value: step.writes,
+      since: step.reads === NONE ? this.ends[limit] : place.since,
+      from: place.from,
+      beyond: place.beyond,
+      used: insertSorted(place.used, step.id),
+      isAfterUnknown: true,
+    };
+  }
+
+  /** A step is useful only if the very next operation expects its value. Direct ways are listed last, and so tried first. */
+  private listUnknownSteps({ place, next, limit }: Choice): UnknownWrite[] {
+    const available = this.unknown.listAvailable(place.used, this.ends[limit]);
+    const indirect: UnknownWrite[] = [];
+    const direct: UnknownWrite[] = [];
+    for (const step of available) {
+      const { reads, writes } = step;
+      if (writes === place.value || (reads === NONE ? place.isAfterUnknown : reads !== place.value)) continue;
+      if (!next.some((i) => this.reads[i] === writes)) {
+        if (available.some((other) => other.reads === writes)) indirect.push(step);
+      } else if (reads === NONE) direct.unshift(step);
+      else direct.push(step);
+    }
+    return indirect.concat(direct);
+  }
+
+  /** Returns false if the search has been here, with no less that could have come unseen, and having assumed no more. */
+  private visit(place: Place): boolean {
+    let hash = Math.imul(place.from, 0x9e3779b1) + place.value;
+    for (const i of place.beyond) hash = Math.imul(hash, 0x01000193) ^ i;
+    // Small integers are the fastest keys of a Map.
+    hash >>= 2;
+    const visited = this.cache.get(hash);
+    if (!visited) this.cache.set(hash, [place]);
+    else if (visited.some((other) => covers(other, place))) return false;
+    else visited.push(place);
+    this.cacheBytes += BYTES_PER_PLACE + (place.isAfterUnknown ? 8 * place.used.length : 0);
+    if (this.cacheBytes > MAX_CACHE_BYTES) {
+      this.cache.clear();
+      this.cacheBytes = 0;
+    }
+    return true;
+  }
+}
+
+const covers = (earlier: Place, place: Place): boolean =>
+  earlier.value === place.value &&
+  earlier.from === place.from &&
+  earlier.since >= place.since &&
+  earlier.beyond.length === place.beyond.length &&
+  isSubset(earlier.beyond, place.beyond) &&
+  isSubset(earlier.used, place.used);
+
+const advance = ({ from, beyond, used }: Place, done: number, value: number, since: number): Place => {
+  if (done !== from) return { value, since, from, beyond: insertSorted(beyond, done), used, isAfterUnknown: false };
   let skipped = 0;
-  while (all[skipped] === from + skipped) skipped++;
-  return { value, since, from: from + skipped, beyond: all.slice(skipped), used, isAfterUnknown: false };
+  while (skipped < beyond.length && beyond[skipped] === from + 1 + skipped) skipped++;
+  return { value, since, from: from + 1 + skipped, beyond: beyond.slice(skipped), used, isAfterUnknown: false };
 };
 
 const insertSorted = (sorted: readonly number[], value: number): number[] =>
@@ -132,6 +202,7 @@ const isSubset = (part: readonly number[], whole: readonly number[]): boolean =>
   if (part.length > whole.length) return false;
   let i = 0;
   for (const member of whole) {
+    if (i === part.length) return true;
     if (member === part[i]) i++;
     else if (member > part[i]) return false;
   }
@@ -141,7 +212,7 @@ const isSubset = (part: readonly number[], whole: readonly number[]): boolean =>
 interface UnknownWrite {
   readonly id: number;
   readonly start: number;
-  readonly reads: number | undefined;
+  readonly reads: number;
   readonly writes: number;
 }
 
@@ -159,12 +230,8 @@ class UnknownWrites {
     }
     let id = 0;
     this.kinds = [...kinds.values()].map((kind) =>
-      kind.map(({ of, reads, writes = 0 }) => ({ id: id++, start: of.start, reads, writes })),
+      kind.map(({ of, reads = NONE, writes = 0 }) => ({ id: id++, start: of.start, reads, writes })),
     );
-  }
-
-  get isEmpty(): boolean {
-    return this.kinds.length === 0;
   }
 
   /** The first unused write of each kind, if it had started by `time`. */
@@ -178,14 +245,3 @@ class UnknownWrites {
     return available;
   }
 }
-
-/** Whether the search has been here, with no less that could have come unseen, and having assumed no more of what is not known. */
-const isKnown = (seen: Map<string, Place[]>, place: Place): boolean => {
-  const { value, since, from, beyond, used } = place;
-  const key = `${value},${from},${beyond.join()}`;
-  const before = seen.get(key);
-  if (!before) seen.set(key, [place]);
-  else if (before.some((other) => other.since >= since && isSubset(other.used, used))) return true;
-  else before.push(place);
-  return false;
-};

@@ -1,10 +1,13 @@
 import { expect, test } from "vitest";
-import { registersOf } from "../../../checker/history/accesses.ts";
+import { observed, registersOf } from "../../../checker/history/accesses.ts";
 import { Budget } from "../../../checker/history/budget.ts";
+import { judge } from "../../../checker/history/check-history.ts";
 import { linearizableConflict } from "../../../checker/history/linearizable.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
-import { checkHistory } from "../../../checker/index.ts";
+import { searchOrder } from "../../../checker/history/register-search.ts";
+import { type CustomModel, checkHistory, type Json } from "../../../checker/index.ts";
 import { linearizable } from "../../../specs/histories/consistency.ts";
+import { isLarge } from "../../large.ts";
 import { randomHistory } from "./random-history.ts";
 
 type Call = { readonly f: string; readonly value: unknown };
@@ -58,4 +61,26 @@ test("of many operations that are all needed, the last are shown", () => {
   const { violations } = checkHistory(history);
   expect(violations[0].why).toContain("these are the last of them");
   expect(violations[0].operations.map(({ id }) => id)).toEqual([31, 32, 30, 29, 28, 27, 26]);
+});
+
+test("the register's own search agrees with the general one on longer histories", () => {
+  const model: CustomModel<Json> = {
+    initial: null,
+    step: (state, { f, input }) => {
+      if (f === "cas") return [(input as Json[])[0] === state, (input as Json[])[1]];
+      return f === "write" ? [true, input] : [input === state, state];
+    },
+    isReadOnly: ({ f }) => f === "read",
+  };
+  const verdicts = new Set<string>();
+  for (let seed = 0; seed < Number(process.env.SEEDS ?? (isLarge ? 3_000 : 100)); seed++) {
+    const history = randomHistory(seed, { unique: false, cas: true, clients: 5, operations: 30 });
+    const { verdict } = judge(history, { model, consistency: "linearizable" }, String);
+    // Without the shortcut for stale reads, which would decide most violations.
+    const { kind } = searchOrder(observed(registersOf(history, null)[0].accesses), Budget.unlimited());
+    expect(kind, `seed ${seed}`).toBe(verdict === "holds" ? "order" : "none");
+    expect(judge(history, { consistency: "linearizable" }, String).verdict, `seed ${seed}`).toBe(verdict);
+    verdicts.add(verdict);
+  }
+  expect([...verdicts].sort()).toEqual(["holds", "violated"]);
 });
