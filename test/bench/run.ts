@@ -7,6 +7,7 @@ import { baseline, changeSince, machine, save } from "./baseline.ts";
 import { benchCodecs } from "./codecs.ts";
 import { checked, started } from "./command.ts";
 import { type Figures, generatedPerSecond, median, statesPerSecond } from "./figures.ts";
+import { benchHistories } from "./histories.ts";
 import { measured, rowsBy } from "./in-turn.ts";
 import { peersFor } from "./peers.ts";
 import { promiseOfStartUp, promisesOf } from "./promises.ts";
@@ -32,6 +33,10 @@ if (isForServices || values.only === "") await benchServices(values.only, second
 if (isForServices) process.exit();
 
 const runs = Math.max(1, Number(values.runs));
+const isForHistories = values.only.startsWith("histor");
+if (isForHistories || values.only === "") benchHistories(runs);
+if (isForHistories) process.exit();
+
 const before = baseline();
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));

@@ -1,12 +1,12 @@
 // etcd with its defaults: writes are on disk at a majority, and reads are linearizable. Its own client asks it, since a slower one would
 // take the cores from it.
 import { execFile, spawnSync } from "node:child_process";
-import { copyFileSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { freeAddress } from "../../../checker/kit/free-address.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { kill, started } from "../../impl/processes/processes.ts";
+import { buildGoProgram } from "../go-program.ts";
 import { KEYS, type Service, sum, type Timings, VALUE } from "./service.ts";
 
 const CLIENT = "go.etcd.io/etcd/client/v3@v3.6.15";
@@ -15,17 +15,8 @@ export const etcdVersion = (): string | undefined =>
   /Version: (\S+)/.exec(spawnSync("etcd", ["--version"], { encoding: "utf8" }).stdout ?? "")?.[1];
 
 /** Compiles the client; nothing where Go is missing, or cannot get the module. */
-export const etcdClient = (folder: string): string | undefined => {
-  const cwd = mkdtempSync(join(folder, "client-"));
-  copyFileSync(join(import.meta.dirname, "etcd-load.go"), join(cwd, "main.go"));
-  for (const command of ["mod init load", `get ${CLIENT}`, "build -o load ."]) {
-    const { status, stderr } = spawnSync("go", command.split(" "), { cwd, encoding: "utf8" });
-    if (status === 0) continue;
-    process.stderr.write(stderr ?? "");
-    return undefined;
-  }
-  return join(cwd, "load");
-};
+export const etcdClient = (folder: string): string | undefined =>
+  buildGoProgram(join(import.meta.dirname, "etcd-load.go"), CLIENT, folder);
 
 export const etcd = async (client: string, nodes: number, folder: string): Promise<Service> => {
   const urls = () => Promise.all(Array.from({ length: nodes }, async () => `http://${addressText(await freeAddress())}`));
