@@ -2,7 +2,7 @@
 
 import { type ConformFlags, conformOptions, type HistoryFlags, historyOptions } from "./log-options.ts";
 import type { CommandRow } from "./nodes/command-table.ts";
-import { tuned } from "./tuned.ts";
+import { tuned } from "./nodes/tuned.ts";
 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",
