@@ -94,7 +94,7 @@ export const recordInterner = (
   tag?: string,
   optionalFields: readonly string[] = [],
 ): ((values: readonly unknown[]) => object) => {
-  const sortedNames = (tag === undefined ? names : ["type", ...names]).toSorted();
+  const sortedNames = (tag === undefined ? [...names] : ["type", ...names]).sort();
   const positions = sortedNames.map((name) => names.indexOf(name));
   const shape = shapeOf(sortedNames);
   shape.optionalFields.set(tag, new Set([...(shape.optionalFields.get(tag) ?? []), ...optionalFields]));
