@@ -4,6 +4,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check.ts";
 import type { Loose } from "../model/model.ts";
 import type { CheckOptions, Result } from "../result.ts";
+import { type EngineOptions, PACE_OPTION } from "../run/engine.ts";
 import { type GeneratedMutant, generateMutants } from "./generate.ts";
 import { type Site, siteIdsIn } from "./instrument.ts";
 import { MAX_EVALUATIONS, OBSERVED, type Observations, type Probes } from "./probes.ts";
@@ -13,6 +14,12 @@ type AnyInstance = Instance<AnySpec>;
 type Callback = (...args: unknown[]) => unknown;
 
 export const DEFAULT_MAX_STATES = 200_000;
+
+/**
+ * A search starts by comparing its steps with the reference engine, which is half the cost of a small one. The original has had the
+ * full comparison, so mutants get a short one. Each new behavior of an action is still compared, and each counterexample replayed.
+ */
+const MUTANT_PACE = { comparedSteps: 100 };
 
 /** The check of an instance without any mutant. */
 interface Baseline {
@@ -103,13 +110,14 @@ export const runMutant = async (
   probes: Probes,
   options: CheckOptions,
 ): Promise<MutantOutcome> => {
+  const mutantOptions: EngineOptions = { ...options, [PACE_OPTION]: MUTANT_PACE };
   let kind: SurvivorKind = baselines.some(({ observations }) => observations.has(site.id)) ? "same-counts" : "never-run";
   let undecided: MutantOutcome | undefined;
   for (const { instance, result: original, observations } of baselines) {
     // If the change would not have altered any value in the original search, the mutant's search is the same search.
     if (!((observations.get(site.id) ?? 0) & OBSERVED[change])) continue;
     probes.activate(site.id, change);
-    const result = await check(instance, options);
+    const result = await check(instance, mutantOptions);
     const { target } = instance;
     if (probes.looped) {
       undecided ??= { outcome: "undecided", target, message: `a loop did not end after ${MAX_EVALUATIONS} evaluations` };
@@ -118,7 +126,7 @@ export const runMutant = async (
         result.stoppedBy === undefined ? (result.message ?? "incomplete") : `reached the ${result.stoppedBy} limit`;
       undecided ??= { outcome: "undecided", target, message };
     } else if (result.verdict !== original.verdict) {
-      return killedBy(result);
+      return killedBy(result, original);
     } else if (result.states > original.states || result.generated > original.generated) {
       kind = "more";
     } else if (kind !== "more" && (result.states < original.states || result.generated < original.generated)) {
@@ -129,8 +137,11 @@ export const runMutant = async (
   return undecided ?? { outcome: "survived", kind };
 };
 
-const killedBy = ({ target, verdict, properties, violations, message }: Result): MutantOutcome => {
-  const failed = Object.keys(properties).find((name) => verdict !== "verified" && properties[name].verdict === verdict);
+const killedBy = ({ target, verdict, properties, violations, message }: Result, original: Result): MutantOutcome => {
+  // A witness that is out of reach is unwitnessed in the original too, and is not the cause.
+  const failed = Object.keys(properties).find(
+    (name) => verdict !== "verified" && properties[name].verdict === verdict && original.properties[name].verdict !== verdict,
+  );
   const property = violations[0]?.property ?? failed;
   return {
     outcome: "killed",

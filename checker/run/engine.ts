@@ -1,5 +1,5 @@
 import type { Crew } from "../compile/parallel/crew.ts";
-import { PACE } from "../compile/search/pace.ts";
+import { PACE, type Pace } from "../compile/search/pace.ts";
 import type { Alone } from "../explore/alone.ts";
 import type { Search } from "../explore/search.ts";
 import type { Model } from "../model/model.ts";
@@ -15,23 +15,28 @@ export interface Engine {
   readonly ofProof?: { readonly seconds: number; readonly memory: number };
 }
 
+/** The key of an internal option of `check`, which overrides parts of the pace of a search in one thread. */
+export const PACE_OPTION: unique symbol = Symbol("pace");
+export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Pace> };
+
 /** A search by the engine asked for: the compiled one, unless another is named. Its code is loaded when it is first needed. */
 export const searchBy = async (
   engine: CheckOptions["engine"] = "compiled",
   model: Model,
   crew?: Crew,
   isCompressed = false,
+  pace: Partial<Pace> = {},
 ): Promise<Search> => {
   if (engine === "reference") return referenceSearch(model);
   const { compiledSearch } = await import("../compile/search/compiled-search.ts");
-  return compiledSearch(model, { ...PACE, isCompressed }, crew);
+  return compiledSearch(model, { ...PACE, ...pace, isCompressed }, crew);
 };
 
 /** The same, by as many threads as are asked for where they can be had. */
-export const engineFor = async (model: Model, options: CheckOptions): Promise<Engine> => {
+export const engineFor = async (model: Model, options: EngineOptions): Promise<Engine> => {
   const { engine, workers = 1 } = options;
   if (options.partialOrder) return (await import("../reduction/reduced-search.ts")).reducedSearch(model, options);
-  if (workers === 1) return { search: await searchBy(engine, model, undefined, options.compress) };
+  if (workers === 1) return { search: await searchBy(engine, model, undefined, options.compress, options[PACE_OPTION]) };
   if (engine === "reference") return { search: await searchBy(engine, model), alone: { why: "reference" } };
   const crew = await crewFor(model, options, workers);
   if ("why" in crew) return { search: await searchBy(engine, model), alone: crew };

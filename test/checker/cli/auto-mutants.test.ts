@@ -63,10 +63,10 @@ const tank = ({ size }: { size: number }) => spec({
     drain: { guard: { full: (s) => s.level >= size }, effect: (s) => drain(s) },
   },
   invariants: { fits: (s) => hasRoom(s.level, size + 1) },
-  witnesses: { filled: (s) => s.level > 0 },
+  witnesses: { flooded: (s) => s.level === 9, filled: (s) => s.level > 0 },
 });
-export const large = instance(tank, { size: 3 });
-export const small = instance(tank, { size: 1 });
+export const large = instance(tank, { size: 3 }, { outOfReach: ["flooded"] });
+export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
 `;
   let run: Awaited<ReturnType<typeof auto>>;
   beforeAll(async () => {
