@@ -30,11 +30,30 @@ export const twoReplicas = instance(
   { name: "two-replicas", default: false, symmetry: true, expect: { states: 71_334, generated: 708_887, depth: 28 } },
 );
 
+/** The smallest instance in which a second leader finds a gap. */
+export const oneAcceptor = instance(
+  multiPaxos,
+  { acceptors: 1, replicas: 1, commands: 2, slots: 2, ballots: 2, strict: true },
+  { name: "one-acceptor", expect: { states: 325, generated: 1_566, depth: 15 } },
+);
+/** With three acceptors, one can vote in a ballot for which it has made no promise. */
+export const oneSlotStrict = instance(
+  multiPaxos,
+  { acceptors: 3, replicas: 1, commands: 1, slots: 1, ballots: 2, strict: true },
+  { name: "one-slot-strict", outOfReach: ["gapFilled"], expect: { states: 2_737, generated: 16_710, depth: 18 } },
+);
+
 /** One acceptor replaces the other; its successor decides about the slot after that command. */
 export const replacement = instance(
   multiPaxos,
   { acceptors: 2, replicas: 1, commands: 3, slots: 2, ballots: 2, replacedAfter: 1 },
   { name: "replacement", outOfReach: ["gapFilled"], expect: { states: 27_185, generated: 195_944, depth: 21 } },
+);
+/** The same with a single leader. */
+export const replacementStrict = instance(
+  multiPaxos,
+  { acceptors: 2, replicas: 1, commands: 2, slots: 2, ballots: 1, replacedAfter: 1, strict: true },
+  { name: "replacement-strict", outOfReach: ["gapFilled"], expect: { states: 89, generated: 453, depth: 12 } },
 );
 /** A leader may propose in two slots at a time. */
 export const replacementAhead = instance(
@@ -149,4 +168,30 @@ export const oneByOne = mutant(twoLeaders, "a leader proposes a command when the
     },
   },
   breaks: "gapFilled",
+});
+
+export const executesProposal = mutant(oneSlotStrict, "a replica executes a command as soon as it is proposed", {
+  actions: { execute: { guard: { chosen: (s, { cmd }) => s.messages.where({ type: "2a", cmd }).length > 0 } } },
+  breaks: "executedIsChosen",
+  after: 5,
+});
+
+export const voteIsNoPromise = mutant(oneSlotStrict, "an acceptor that has voted still votes in a lower ballot", {
+  actions: {
+    phase2b: {
+      effect: (s, { acc, m }) => {
+        s.acceptor[acc].vote[m.slot].bal = m.bal;
+        s.acceptor[acc].vote[m.slot].cmd = m.cmd;
+        s.messages.add({ type: "2b", bal: m.bal, acc, slot: m.slot, cmd: m.cmd });
+      },
+    },
+  },
+  breaks: "votesAreKept",
+  after: 10,
+});
+
+export const keepsAcceptors = mutant(replacementStrict, "a leader counts the votes of acceptors that have been replaced", {
+  actions: { phase2a: { effect: (s, { bal, slot, cmd }) => s.messages.add({ type: "2a", bal, slot, cmd, members: "first" }) } },
+  breaks: "membersFollowLog",
+  after: 6,
 });

@@ -26,9 +26,11 @@ export interface MultiPaxos {
   readonly ballots: number;
   /** If given, the first command replaces one half of the acceptors by the other, this many slots after its own. */
   readonly replacedAfter?: number;
+  /** Checks further properties. They are optional because a checkpoint only opens with the properties that it was written with. */
+  readonly strict?: boolean;
 }
 
-export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, replacedAfter }: MultiPaxos) => {
+export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, replacedAfter, strict = false }: MultiPaxos) => {
   const Acceptor = ids("acceptor", acceptors);
   const Replica = ids("replica", replicas);
   const Command = ids("command", commands);
@@ -174,6 +176,17 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
 
       /** Of two replicas one has executed what the other has, and perhaps more. */
       prefixAgreement: (s) => Replica.every((one) => Replica.every((other) => agree(s.replica[one].log, s.replica[other].log))),
+
+      /** A replica executes only what is chosen in that slot. */
+      executedIsChosen: when(strict, (s) => Replica.every((r) => s.replica[r].log.every((cmd, i) => isChosen(s, i + 1, cmd)))),
+
+      /** Each proposal goes to the acceptors that the commands chosen before it have appointed. */
+      membersFollowLog: when(strict, (s) => s.messages.where({ type: "2a" }).every((m) => m.members === membersFor(s, m.slot))),
+
+      /** An acceptor remembers its latest vote in each slot, because it must report it. */
+      votesAreKept: when(strict, (s) =>
+        s.messages.where({ type: "2b" }).every(({ bal, acc, slot }) => bal <= s.acceptor[acc].vote[slot].bal),
+      ),
     },
 
     steps: {

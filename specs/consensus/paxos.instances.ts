@@ -211,3 +211,21 @@ export const neverVotes = mutant(twoBallots, "nobody votes", {
   breaks: "chosen",
   also: ["minorityOverruled"],
 });
+
+export const strict = instance(
+  paxos,
+  { acceptors: 3, values: 2, ballots: 2, strict: true },
+  { expect: { states: 3_921, generated: 22_995, depth: 17 } },
+);
+
+export const givesUp = mutant(strict, "a leader gives up when a promise reports a vote", {
+  actions: {
+    phase2a: {
+      guard: {
+        valueSafe: (s, { bal }) =>
+          Quorum.some((quorum) => quorum.every((acc) => s.messages.has({ type: "1b", bal, acc, mbal: -1, mval: null }))),
+      },
+    },
+  },
+  breaks: "chosenAgain",
+});

@@ -32,6 +32,56 @@ export const twoBusySuccessions = instance(
   },
 );
 
+/** Each of two leaders proposes one transaction. */
+export const strict = instance(
+  zab,
+  { servers: 3, proposals: [1, 1], strict: true },
+  { name: "strict", symmetry: true, bounds, expect: { states: 1_180, generated: 3_681, depth: 23 } },
+);
+/** The first leader proposes two transactions, which may arrive out of order. */
+export const strictPipeline = instance(
+  zab,
+  { servers: 3, proposals: [2, 0], strict: true },
+  { name: "strict-pipeline", symmetry: true, bounds, expect: { states: 3_479, generated: 12_437, depth: 23 } },
+);
+
+const [first, second, third] = strict.spec.state.server.keys.values;
+const inEpoch = (epoch: number) => ({ acceptedEpoch: epoch, currentEpoch: epoch, delivered: [] });
+
+/**
+ * Two histories of the same length differ. Only the first server has the transaction of epoch 0. The second leads epoch 1 without it,
+ * and alone has the transaction of that epoch. One more leader follows.
+ */
+export const strictDivergence = instance(
+  zab,
+  { servers: 3, proposals: [1, 1, 0], strict: true },
+  {
+    name: "strict-divergence",
+    default: false,
+    bounds,
+    init: {
+      server: (server) => {
+        if (server === first) return { ...inEpoch(0), history: [{ epoch: 0, number: 1 }] };
+        return { ...inEpoch(1), history: server === second ? [{ epoch: 1, number: 1 }] : [] };
+      },
+      messages: [
+        { type: "Propose", epoch: 0, number: 1 },
+        { type: "Ack", epoch: 0, number: 1, from: first },
+        { type: "NewEpoch", epoch: 1, leader: second },
+        { type: "AckEpoch", epoch: 1, from: second, currentEpoch: 0, last: { epoch: 0, number: 0 } },
+        { type: "AckEpoch", epoch: 1, from: third, currentEpoch: 0, last: { epoch: 0, number: 0 } },
+        { type: "NewLeader", epoch: 1, history: [] },
+        { type: "AckLeader", epoch: 1, from: second },
+        { type: "AckLeader", epoch: 1, from: third },
+        { type: "Propose", epoch: 1, number: 1 },
+        { type: "Ack", epoch: 1, number: 1, from: second },
+      ],
+    },
+    outOfReach: ["allDelivered"],
+    expect: { states: 2_680, generated: 7_951, depth: 17 },
+  },
+);
+
 // ZooKeeper has made both of the following mistakes: ZOOKEEPER-4646 and ZOOKEEPER-4643.
 
 export const acknowledgesEarly = mutant(twoSuccessions, "a server acknowledges a new leader before its history is on disk", {
@@ -139,4 +189,43 @@ export const waitsForAll = mutant(succession, "a leader waits for the promises o
     },
   },
   breaks: "dropped",
+});
+
+export const deliversEarly = mutant(strict, "a server delivers a transaction as soon as it has it on disk", {
+  actions: { deliver: { guard: (s, { server }) => s.server[server].delivered.length < s.server[server].history.length } },
+  breaks: "deliveredIsOnMajority",
+  after: 3,
+  also: ["totalOrder", "leaderHasDelivered", "electableHasDelivered"],
+});
+
+export const keepsOwnHistory = mutant(strict, "a server acknowledges a new leader and keeps its own history", {
+  actions: { writeEpoch: { guard: { hasHistory: () => true } } },
+  breaks: "followerHasHistory",
+  after: 7,
+  also: ["totalOrder", "deliveredIsOnMajority", "electableHasDelivered"],
+});
+
+export const proposesEarly = mutant(strict, "a leader proposes before a majority has its history", {
+  actions: { propose: { guard: { established: () => true } } },
+  breaks: "establishedBeforeProposing",
+  after: 1,
+});
+
+export const onlyFirstProposes = mutant(strict, "only the first leader proposes", {
+  actions: { propose: { guard: { established: (_, { epoch }) => epoch === 0 } } },
+  breaks: "allDelivered",
+});
+
+export const deliversBetweenWrites = mutant(strictDivergence, "a server delivers a new history before it has the new epoch", {
+  actions: {
+    deliver: {
+      guard: (s, { server }) => {
+        const { currentEpoch, history, delivered } = s.server[server];
+        return delivered.length < history.length && history[delivered.length].epoch > currentEpoch;
+      },
+    },
+  },
+  breaks: "electableHasDelivered",
+  after: 6,
+  also: ["everyoneDelivers"],
 });

@@ -13,7 +13,7 @@
  *             what it has on disk, so that a crash is a pause. Servers count acknowledgements themselves, and need no commit
  *             message. A transaction is named by its epoch and its number (its zxid). zab-recovery.ts splits the write to disk.
  */
-import { type Id, ids, listOf, mapOf, type Read, range, record, sentMessages, spec } from "../language/index.ts";
+import { type Id, ids, listOf, mapOf, type Read, range, record, sentMessages, spec, when } from "../language/index.ts";
 import { agree, isAtLeast, isPrefix } from "../prefixes.ts";
 import { quorumsOf } from "../quorums.ts";
 
@@ -21,6 +21,8 @@ export interface Zab {
   readonly servers: number;
   /** How many transactions the leader of each epoch can propose. All begin in epoch 0, with a leader and an empty history. */
   readonly proposals: readonly number[];
+  /** Checks further properties. They are optional because a checkpoint only opens with the properties that it was written with. */
+  readonly strict?: boolean;
 }
 
 type Zxid = { readonly epoch: number; readonly number: number };
@@ -30,7 +32,7 @@ const lastOf = (history: readonly Zxid[]): Zxid => history.at(-1) ?? { epoch: 0,
 const isNext = (last: Zxid, { epoch, number }: Zxid) =>
   last.epoch === epoch ? number === last.number + 1 : last.epoch < epoch && number === 1;
 
-export const plainZab = ({ servers, proposals }: Zab) => {
+export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
   const Server = ids("server", servers);
   const Epoch = range(0, proposals.length - 1);
   const NewEpoch = range(1, proposals.length - 1);
@@ -191,8 +193,46 @@ export const plainZab = ({ servers, proposals }: Zab) => {
           const older = (one: Id<"server">) => s.server[one].delivered.filter((txn) => txn.epoch < epoch);
           return !isEstablished(s, epoch) || Server.every((one) => isPrefix(older(one), history, isSame));
         }),
+
+      /** A majority has on disk all that any server has delivered. */
+      deliveredIsOnMajority: when(strict, (s) =>
+        Server.every((one) => byQuorum((other) => isPrefix(s.server[one].delivered, s.server[other].history, isSame))),
+      ),
+
+      /** Any server that could become the next leader has all that was delivered. This looks one epoch beyond the last. */
+      electableHasDelivered: when(strict, (s) =>
+        Server.every((candidate) => {
+          const isElectable = byQuorum((other) => {
+            const { currentEpoch, history } = s.server[other];
+            return isAsRecent(s.server[candidate], { currentEpoch, last: lastOf(history) });
+          });
+          return !isElectable || Server.every((one) => isPrefix(s.server[one].delivered, s.server[candidate].history, isSame));
+        }),
+      ),
+
+      /** A server that has acknowledged a leader has that leader's history, until it follows a later one. */
+      followerHasHistory: when(strict, (s) =>
+        s.messages.where({ type: "NewLeader" }).every(({ epoch, history }) =>
+          s.messages.where({ type: "AckLeader", epoch }).every(({ from }) => {
+            const follower = s.server[from];
+            return follower.acceptedEpoch > epoch || isPrefix(history, follower.history, isSame);
+          }),
+        ),
+      ),
+
+      /** A leader proposes nothing until a majority has taken over its history. */
+      establishedBeforeProposing: when(strict, (s) =>
+        s.messages.where({ type: "Propose" }).every(({ epoch }) => isEstablished(s, epoch)),
+      ),
     },
 
-    witnesses: { everyoneDelivers: (s) => Server.every((one) => s.server[one].delivered.length > 0) },
+    witnesses: {
+      everyoneDelivers: (s) => Server.every((one) => s.server[one].delivered.length > 0),
+
+      /** Some server delivers every transaction of every leader. */
+      allDelivered: when(strict, (s) =>
+        Server.some((one) => s.server[one].delivered.length === proposals.reduce((sum, each) => sum + each)),
+      ),
+    },
   });
 };

@@ -50,6 +50,11 @@ export interface Constants {
   readonly ticks?: number;
   /** How many servers are members at first; without it, all. */
   readonly members?: number;
+  /**
+   * Checks further properties, of which those about majorities need fixed membership. They are optional because a checkpoint only opens
+   * with the properties that it was written with.
+   */
+  readonly strict?: boolean;
 }
 
 /** What a server has on disk when it first starts. A crash leaves it as it is: only `volatile` goes back to what it was at first. */

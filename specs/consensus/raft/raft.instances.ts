@@ -13,6 +13,7 @@ export * from "./reads.mutants.ts";
 export * from "./replication.mutants.ts";
 export * from "./silence.mutants.ts";
 export * from "./snapshots.mutants.ts";
+export * from "./strict.mutants.ts";
 
 /** A single entry is never the older of two; and of two servers the one that is elected has every entry that the other has. */
 const oneEntry = ["olderTermCommitted"] as const;

@@ -34,7 +34,7 @@ import { jointConsensus, removal, singleServerChanges } from "./membership.ts";
 import { modelOf } from "./model.ts";
 import { pipelining } from "./pipelining.ts";
 import { couldWin, isSecure, preVote } from "./pre-vote.ts";
-import { type Constants, given } from "./raft-state.ts";
+import { type Constants, given, type ServerId } from "./raft-state.ts";
 import { readsOf } from "./reading-state.ts";
 import { readsByIndex, readsByLease } from "./reads.ts";
 import { replication } from "./replication.ts";
@@ -44,6 +44,13 @@ import { terms } from "./terms.ts";
 export const raft = (constants: Constants) => {
   const model = modelOf(constants);
   const { Server, Term, network, server, state, init, volatile } = model;
+  const strict = constants.strict ?? false;
+  const checksMajorities = strict && constants.membership === undefined;
+  const isMajority = (isFor: (j: ServerId) => boolean) => Server.count(isFor) * 2 > constants.servers;
+  /** A server in a later term no longer knows how it voted. */
+  const mayHaveVoted = (voter: { currentTerm: number; votedFor: ServerId | null }, candidate: ServerId, term: number) =>
+    voter.currentTerm > term || (voter.currentTerm === term && voter.votedFor === candidate);
+
   return spec({
     name: "raft",
 
@@ -100,6 +107,39 @@ export const raft = (constants: Constants) => {
           return saw === null || saw >= mustSee;
         }),
       ),
+
+      // The steps of the safety argument. A mistake breaks these with fewer servers and terms than it takes to break Figure 3.
+
+      /** A candidate counts only votes that were cast for it in its term. */
+      votesWereCast: when(strict, (s) =>
+        Server.every((i) => {
+          const { votesGranted, currentTerm } = s.server[i];
+          return Server.every((j) => !votesGranted.has(j) || mayHaveVoted(s.server[j], i, currentTerm));
+        }),
+      ),
+
+      /** A leader has the votes of a majority, and is in the history that `electionSafety` reads. */
+      leaderWasElected: when(checksMajorities, (s) =>
+        Server.every((i) => {
+          const { role, currentTerm } = s.server[i];
+          if (role !== "leader") return true;
+          return s.history.leaders[currentTerm].has(i) && isMajority((j) => mayHaveVoted(s.server[j], i, currentTerm));
+        }),
+      ),
+
+      /** A server that has not moved on to a later term stores what the leader believes it does. Each leader starts from zero. */
+      matchIndexIsAccurate: when(strict, (s) =>
+        Server.every((i) => {
+          const { role, currentTerm, log, matchIndex } = s.server[i];
+          if (role !== "leader") return Server.every((j) => matchIndex[j] === 0);
+          return Server.every((j) => s.server[j].currentTerm > currentTerm || agree(log, s.server[j].log, matchIndex[j]));
+        }),
+      ),
+
+      /** A majority stores all that is committed. */
+      committedIsOnMajority: when(checksMajorities, (s) =>
+        isMajority((j) => agree(s.server[j].log, s.history.committed, s.history.committed.length)),
+      ),
     },
 
     steps: {
@@ -115,6 +155,33 @@ export const raft = (constants: Constants) => {
       /** What a server takes to be committed stays in its log, whatever it forgets. */
       committedNeverChanges: (before, after) =>
         Server.every((i) => agree(before.server[i].log, after.server[i].log, before.server[i].commitIndex)),
+
+      /** A server never returns to an earlier term, and never changes its vote within a term. */
+      termAndVoteAreKept: when(strict, (before, after) =>
+        Server.every((i) => {
+          const { currentTerm, votedFor } = before.server[i];
+          if (after.server[i].currentTerm !== currentTerm) return after.server[i].currentTerm > currentTerm;
+          return votedFor === null || after.server[i].votedFor === votedFor;
+        }),
+      ),
+
+      /** Section 5.1: a message of an earlier term changes nothing in its receiver. */
+      staleMessagesAreIgnored: when(strict && !constants.preVote, (before, after, { args }) => {
+        if (!("m" in args) || args.m.term >= before.server[args.m.to].currentTerm) return true;
+        const [was, is] = [before.server[args.m.to], after.server[args.m.to]];
+        return (
+          was.role === is.role &&
+          was.votedFor === is.votedFor &&
+          was.commitIndex === is.commitIndex &&
+          agree(was.log, is.log, Math.max(was.log.length, is.log.length)) &&
+          Server.every((j) => was.nextIndex[j] === is.nextIndex[j] && was.matchIndex[j] === is.matchIndex[j])
+        );
+      }),
+
+      /** Only a restart lowers a commit index. */
+      commitIndexIsKept: when(strict, (before, after, { name }) =>
+        Server.every((i) => name === "restart" || after.server[i].commitIndex >= before.server[i].commitIndex),
+      ),
 
       /** With pre-vote, a server that a majority would not vote for brings no new term into being. */
       newTermCouldBeWon: when(constants.preVote ?? false, (before, after) =>
@@ -160,6 +227,12 @@ export const raft = (constants: Constants) => {
       leaderInTerm2: (s) => Server.some((i) => s.server[i].role === "leader" && s.server[i].currentTerm === 2),
 
       committed: (s) => s.history.committed.length > 0,
+
+      /** Two different servers have led. */
+      leaderReplaced: when(strict, (s) => Server.count((i) => Term.some((term) => s.history.leaders[term].has(i))) > 1),
+
+      /** Every server has a full log, and knows that it is committed. */
+      allCommit: when(strict, (s) => Server.every((i) => s.server[i].commitIndex === constants.entries)),
 
       /** An entry that no leader could commit by counting, in its own term or later, is committed with one that could be. */
       olderTermCommitted: (s) => s.history.committed.some((entry) => entry.term < entry.by),
