@@ -5,6 +5,7 @@ import { basename, join } from "node:path";
 import { type AnyInstance, type AnyMutant, exportsOf } from "../../checker/cli/exports.ts";
 import { catalogue } from "../../specs/index.ts";
 import type { AnySpec } from "../../specs/language/index.ts";
+import { DEFAULT_SETTINGS, readKillRates } from "./kill-rates.ts";
 import { TOP } from "./pages.ts";
 import { PURPOSES } from "./protocol-list.ts";
 
@@ -60,11 +61,30 @@ const instanceRow = ({ name, options: { expect, default: isDefault } }: AnyInsta
     expect?.breaks === undefined ? (expect?.verdict ?? "verified") : `violated: ${expect.breaks}`,
   ]);
 
+const killRates = readKillRates();
+
+const killRateText = ({ protocol, instances }: Listed): string => {
+  const rate = killRates[protocol];
+  if (rate === undefined) return "Generated mutants: not measured.";
+  const { mutants, killed, survived, undecided, maxStates } = rate;
+  const used = instances.filter(({ target }) => rate.instances.includes(target)).map(({ name }) => `\`${name}\``);
+  if (used.length < rate.instances.length)
+    throw new Error(
+      `The kill rate of ${protocol} names an instance that no longer exists. Run: node --import tsx test/docs/update-kill-rates.ts ${protocol}`,
+    );
+  const on = used.length === instances.length ? "all instances" : used.join(", ");
+  return (
+    `Generated mutants: ${killed} of ${mutants} killed (${Math.floor((100 * killed) / mutants)}%), ${survived} survived, ` +
+    `${undecided} undecided; on ${on}, with a limit of ${maxStates.toLocaleString("en")} states.`
+  );
+};
+
 const section = (each: Listed): string =>
   [
     `### ${each.protocol}`,
     `[${fileOf(each)}](../${fileOf(each)}): ${summary(each)}`,
     `Promises: ${promises(each.instances)}. Mutants: ${each.mutants.length}, each killed as it promises.`,
+    killRateText(each),
     [row(["instance", "states", "generated", "verdict"]), "|---|--:|--:|---|", ...each.instances.map(instanceRow)].join("\n"),
   ].join("\n\n");
 
@@ -72,6 +92,10 @@ const TITLE = `# The catalogue
 
 Every protocol that Quorate specifies, with its instances and what comes out of them. This page is generated: \`npm run docs\` writes it.
 \`quorate check PROTOCOL/INSTANCE\` checks one. Instances marked as large are left out of a check of everything.
+
+"Mutants" are written by hand. "Generated mutants" are those of [\`quorate mutants --auto\`](mutants.md#the-catalogue), with a limit of
+${DEFAULT_SETTINGS.maxStates.toLocaleString("en")} states for each search unless another is given. Instances above the limit were not used, and may kill more. Many survivors are
+harmless, so a rate below 100% does not by itself mean that a property is missing.
 `;
 
 export const cataloguePage = (): string =>
