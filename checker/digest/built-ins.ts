@@ -16,6 +16,22 @@ export interface BuiltIns {
   readonly patches: Readonly<Record<string, unknown>>;
 }
 
+interface Registry {
+  /** The prototypes of interned records, by their field names. */
+  readonly shapes?: ReadonlyMap<string, { readonly prototype: object }>;
+}
+
+/** The language keeps listeners and interned values in process-wide tables. Their content depends on what ran before, not on the spec. */
+const nameRegistries = (names: Map<unknown, string>): void => {
+  for (const key of Object.getOwnPropertySymbols(globalThis)) {
+    const name = Symbol.keyFor(key);
+    if (!name?.startsWith("quorate.")) continue;
+    const registry: Registry = Reflect.get(globalThis, key);
+    names.set(registry, name);
+    for (const [fields, { prototype }] of registry?.shapes ?? []) names.set(prototype, `record ${fields}`);
+  }
+};
+
 export const listBuiltIns = (): BuiltIns => {
   const names = new Map<unknown, string>();
   const patches: Record<string, unknown> = {};
@@ -43,6 +59,7 @@ export const listBuiltIns = (): BuiltIns => {
   const ofNode = { console, structuredClone, inspect, isDeepStrictEqual, assert, strictAssert: assert.strict };
   for (const [name, value] of Object.entries(ofNode)) names.set(value, name);
   for (const [name, value] of Object.entries(assert)) if (!names.has(value)) names.set(value, `assert.${name}`);
+  nameRegistries(names);
   // Code that is made at run time can reach anything.
   names.delete(Function);
   return { names, patches };
