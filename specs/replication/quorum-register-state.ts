@@ -44,6 +44,8 @@ export interface QuorumRegister {
   readonly tolerated?: number;
   /** What is asked is answered at last: what is then bound to happen. */
   readonly live?: boolean;
+  /** Every replica that crashes eventually recovers. */
+  readonly recovers?: boolean;
 }
 
 export const registerState = (constants: QuorumRegister) => {

@@ -26,6 +26,22 @@ export const liveWithCrashes = instance(
   { replicas: 3, write: 2, read: 2, crashes: true, writeBack: true, clients: [["write"], ["read"]], live: true },
   { name: "live-crashes", expect: { states: 3_456, generated: 16_473, depth: 16 } },
 );
+/** Replicas crash, and each one comes back. */
+export const liveWithRecovery = instance(
+  quorumRegister,
+  { replicas: 3, write: 2, read: 2, crashes: true, recovers: true, clients: [["write"], ["read"]], live: true },
+  { name: "live-recovery", expect: { states: 1_784, generated: 8_125, depth: 13 } },
+);
+
+export const staysDown = mutant(liveWithRecovery, "a replica that recovers does not come up", {
+  actions: { replicaRecovers: { effect: () => {} } },
+  breaks: "replicasRecover",
+  after: 1,
+});
+export const neverCrashes = mutant(liveWithRecovery, "no replica ever crashes", {
+  actions: { replicaCrashes: { when: false } },
+  breaks: "crashed",
+});
 
 export const forgottenQuestions = mutant(live, "a replica need not store what it was asked to", {
   fairness: {

@@ -20,7 +20,18 @@
  *             are those of both engines where they are small; others' of this model are not known.
  */
 import { linearizable, monotonicReads, readYourWrites, sequentiallyConsistent } from "../histories/consistency.ts";
-import { crashes, eventuallyAlways, type Id, type Read, spec, subsets, subsetsOfSize, when } from "../language/index.ts";
+import {
+  crashes,
+  eventuallyAlways,
+  forEach,
+  type Id,
+  infinitelyOften,
+  type Read,
+  spec,
+  subsets,
+  subsetsOfSize,
+  when,
+} from "../language/index.ts";
 import { type QuorumRegister, registerState } from "./quorum-register-state.ts";
 
 export const quorumRegister = (constants: QuorumRegister) => {
@@ -240,6 +251,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
       clientWritesBack: { weak: ["op"] },
       clientWritesNext: { weak: ["op"] },
       clientIsAcknowledged: { weak: ["op"] },
+      ...(constants.recovers ? { replicaRecovers: { weak: ["r"] } } : {}),
     },
 
     liveness: {
@@ -250,9 +262,18 @@ export const quorumRegister = (constants: QuorumRegister) => {
           Operation.every((op) => s.operation[op].phase === "waiting" || isDone(s, op) || isStuck(s, op)),
         ),
       ),
+
+      /** No replica stays down forever. */
+      replicasRecover: when(
+        constants.recovers ?? false,
+        forEach(Replica, (r) => infinitelyOften((s) => s.replica[r].up)),
+      ),
     },
 
     witnesses: {
+      /** A replica is down, so `replicasRecover` does not hold merely because nothing crashes. */
+      crashed: when(constants.recovers ?? false, (s) => down(s) > 0),
+
       /** A read returns what was acknowledged before it began. */
       readAcknowledged: (s) =>
         Operation.some((op) => Operation.some((other) => returned(s, op) === other && s.history.observed[op].after.has(other))),

@@ -26,6 +26,12 @@ export const liveAbort = instance(
   { participants: 2, presumed: "abort", crashes: "coordinator", live: "whenUp" },
   [24_965, 112_779, 34],
 );
+/** Here the coordinator must force an abort before it tells the participant that has not refused. */
+export const liveNothing = instance(
+  "live-coordinator-presumed-nothing",
+  { participants: 2, presumed: "nothing", crashes: "coordinator", live: "whenUp" },
+  [17_047, 65_416, 34],
+);
 export const liveCommit = instance(
   "live-coordinator-presumed-commit",
   { participants: 2, presumed: "commit", crashes: "coordinator", live: "whenUp" },
@@ -35,6 +41,13 @@ export const liveReader = instance(
   "live-coordinator-reader",
   { participants: 2, presumed: "abort", readers: 1, crashes: "coordinator", live: "whenUp" },
   [8_891, 39_769, 23],
+);
+/** A reader that has left, or has crashed and lost its state, must still answer the coordinator. */
+export const liveReaderCrashes = instance(
+  "live-reader-presumed-commit",
+  { participants: 2, presumed: "commit", readers: 1, ...whenUp },
+  [47_403, 228_564, 30],
+  { default: false },
 );
 export const liveAbort2 = instance(
   "live-2-presumed-abort",

@@ -59,6 +59,13 @@ export const commitTransfer = instance(
   [347_468, 1_724_414, 39],
   { default: false },
 );
+/** A reader must not vote once it has agreed to a new coordinator. */
+export const readerTransfer = instance(
+  "transfer-reader",
+  { participants: 2, presumed: "abort", readers: 1, crashes: "coordinator", transfer: true },
+  [47_303, 249_535, 26],
+  { default: false, outOfReach: ["agreesAgain"] },
+);
 /** The participants crash, too: what they have agreed to is not on disk. */
 export const transferCrashes = instance(
   "transfer-crashes",
