@@ -69,7 +69,8 @@ const instancesNamed = (place: Place, name: string): AnyInstance[] => {
   const { text, exports } = place;
   const found = [...exports.instances].find(([exported, instance]) => goesBy(name, exported, instance));
   // A mutant is meant only by whoever writes down the very export.
-  const instance = found?.[1] ?? exports.names.get(name);
+  // `#0` is short for `#default[0]`, in a module whose default export is an array.
+  const instance = found?.[1] ?? exports.names.get(name) ?? exports.names.get(`default[${name}]`);
   if (instance !== undefined) return [instance];
   const members = membersOfExport(exports, name);
   const instances = members.filter((member) => !isMutant(member));

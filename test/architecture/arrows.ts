@@ -61,7 +61,8 @@ export const arrows: IForbiddenRuleType[] = [
       path: "^(specs|checker|impl)/",
       pathNot: "^(checker/(vitest|kit/conformance|cluster/peers)|impl/partitioning/queries/(open-tables|sites))\\.ts$",
     },
-    { dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown"] },
+    // Only types are imported from @babel/types, which @babel/parser depends on.
+    { dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown"], pathNot: "(^|/)node_modules/@babel/types/" },
   ),
   forbid("every-import-resolves", {}, { couldNotResolve: true }),
   forbid("no-cycles", {}, { circular: true }),

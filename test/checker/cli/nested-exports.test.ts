@@ -52,6 +52,7 @@ test.each([
   ["./specs/nested.mjs#sizes", ["counter/3", "counter/9"]],
   ["./specs/nested.mjs#sizes[1]", ["counter/9"]],
   ["./specs/nested.mjs#named.deep.one", ["counter/1"]],
+  ["./default.mjs#0", ["counter/8"]],
   ["./specs/nested.mjs#named", ["counter/1"]],
 ])("the target %s", async (target, expected) => expect(await targetsOf(target)).toEqual(expected));
 
