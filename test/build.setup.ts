@@ -9,6 +9,7 @@ const folder = join(top, "node_modules/.cache/quorate");
 /** Its time is that at which the last build began. */
 const stamp = join(folder, "built");
 export const SOURCES: readonly string[] = [
+  ".build",
   "package.json",
   "tsconfig.json",
   "tsconfig.build.json",

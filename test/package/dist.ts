@@ -1,8 +1,8 @@
 // The package's `dist` with its declarations, which takes much longer than what `build.setup.ts` compiles.
 import { spawnSync } from "node:child_process";
-import { chmodSync, cpSync, mkdirSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { changed, copyPage, SOURCES, top } from "../build.setup.ts";
+import { changed, SOURCES, top } from "../build.setup.ts";
 
 /** A copy of the sources: the source maps lead to where they are compiled. */
 const copy = join(top, "node_modules/.cache/quorate/package");
@@ -19,13 +19,13 @@ export const packageDist = (): string => {
   const found = [join(top, "dist"), dist].find(isCurrent);
   if (found !== undefined) return found;
   rmSync(copy, { recursive: true, force: true });
-  mkdirSync(dist, { recursive: true });
+  mkdirSync(copy, { recursive: true });
   for (const source of SOURCES) cpSync(join(top, source), join(copy, source), { recursive: true });
   symlinkSync(join(top, "node_modules"), join(copy, "node_modules"), "dir");
-  const args = [join(top, "node_modules/typescript/bin/tsc"), "--project", "tsconfig.build.json", "--noCheck"];
-  const { status, stdout } = spawnSync(process.execPath, args, { cwd: copy, encoding: "utf8" });
-  if (status !== 0) throw new Error(`the package does not build:\n${stdout}`);
-  copyPage(dist);
-  chmodSync(join(dist, "checker/cli/main.js"), 0o755);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [".build/build.js", "--noCheck"], {
+    cwd: copy,
+    encoding: "utf8",
+  });
+  if (status !== 0) throw new Error(`the package does not build:\n${stdout}${stderr}`);
   return dist;
 };

@@ -4,7 +4,17 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
 const top = resolve(import.meta.dirname, "../..");
-const sources = ["package.json", "tsconfig.json", "tsconfig.build.json", "README.md", "LICENSE", "specs", "checker", "impl"];
+const sources = [
+  ".build",
+  "package.json",
+  "tsconfig.json",
+  "tsconfig.build.json",
+  "README.md",
+  "LICENSE",
+  "specs",
+  "checker",
+  "impl",
+];
 
 // What npm tells the scripts that it runs, this test among them, would lead an npm below to this project.
 const environment = Object.fromEntries(

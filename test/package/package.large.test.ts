@@ -4,6 +4,7 @@ import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Installed, installed, run, tsc, vitest } from "./install.ts";
+import { legacyRows } from "./legacy-table.ts";
 import { publishedSpec, userOfSpec } from "./published-spec.ts";
 import { brokenSpec, misspeltSpec, mySpec, script, testFile, tsconfig } from "./user-project.ts";
 
@@ -141,4 +142,77 @@ test.each(["module", "commonjs"])("what init writes into a package of the type %
   expect(run(project, tsc, "--project", "specs")).toEqual({ status: 0, output: "" });
   const { status, output } = run(project, process.execPath, vitest, "run");
   expect(status, output).toBe(0);
+});
+
+test("the package unpacks to less than 15 MB", () => {
+  const sizes = (readdirSync(at.package, { recursive: true }) as string[])
+    .filter((file) => !file.startsWith("node_modules"))
+    .map((file) => statSync(join(at.package, file)))
+    .filter((stat) => stat.isFile());
+  expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(15_000_000);
+});
+
+/** Options for compiling one file that uses the implementations, whose types need those of Node. */
+const withNodeTypes = [
+  ..."--ignoreConfig --strict --module nodenext --target es2023 --types node --typeRoots".split(" "),
+  resolve(import.meta.dirname, "../../node_modules/@types"),
+];
+
+test("every value of an earlier release can be imported from its path", () => {
+  write("legacy.json", JSON.stringify(legacyRows));
+  write(
+    "legacy.mjs",
+    `import { readFileSync } from "node:fs";
+    for (const { path, names } of JSON.parse(readFileSync("legacy.json", "utf8"))) {
+      const module = await import(path);
+      for (const { name, isType } of names) if (!isType && !(name in module)) console.log(path, name);
+    }`,
+  );
+  expect(run(at.project, process.execPath, "legacy.mjs")).toEqual({ status: 0, output: "" });
+});
+
+test("every name of an earlier release compiles", () => {
+  const lines = legacyRows.map(
+    ({ path, names }, row) => `export type { ${names.map(({ name }) => `${name} as ${name}_${row}`)} } from "${path}";`,
+  );
+  write("legacy.mts", lines.join("\n"));
+  // A name that a forwarding module cannot find is an error in that module's declarations, so these must not be skipped.
+  const { output } = run(at.project, tsc, ...withNodeTypes, "--noEmit", "legacy.mts");
+  rmSync(join(at.project, "legacy.mts"));
+  expect(output.split("\n").filter((line) => line.includes("error TS"))).toEqual([]);
+});
+
+test("an old path gives the same class as the entry, and a new module is private", () => {
+  write(
+    "paths.mjs",
+    `import { RequestFailed } from "quorate/kit";
+    import { RequestFailed as Old } from "quorate/impl/runtime/tcp/request-failed";
+    console.log(RequestFailed === Old, await import("quorate/impl/entries/clocks").catch(({ code }) => code));`,
+  );
+  expect(existsSync(join(at.package, "dist/impl/entries/clocks.js"))).toBe(true);
+  expect(run(at.project, process.execPath, "paths.mjs").output).toBe("true ERR_MODULE_NOT_FOUND\n");
+});
+
+test("a package can publish a service, though its inferred types come from modules that are private", () => {
+  write(
+    "service.mts",
+    `import { keyValue, raft, start } from "quorate/raft";
+    import { twoPhaseCommit } from "quorate/specs/commit/two-phase-commit";
+    export const protocol = raft(keyValue);
+    export const startNode = (data: string) => start(protocol, { data });
+    export const spec = twoPhaseCommit({ resourceManagers: 2 });`,
+  );
+  const result = run(
+    at.project,
+    tsc,
+    ...withNodeTypes,
+    "--skipLibCheck",
+    "--declaration",
+    "--outDir",
+    "service",
+    "service.mts",
+  );
+  rmSync(join(at.project, "service.mts"));
+  expect(result).toEqual({ status: 0, output: "" });
+  expect(readFileSync(join(at.project, "service/service.d.mts"), "utf8")).not.toContain("node_modules");
 });

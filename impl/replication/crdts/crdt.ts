@@ -16,3 +16,12 @@ export {
 export { type OrSet, orSet } from "./or-set.ts";
 export { type PnCounter, pnCounter } from "./pn-counter.ts";
 export { type Item, type ItemId, type Sequence, sequence } from "./sequence.ts";
+export {
+  type Entry as TextEntry,
+  type Submission as TextSubmission,
+  type TextServer,
+  type TextSite,
+  textServer,
+  textSite,
+  type Update as TextUpdate,
+} from "../operational-transform.ts";

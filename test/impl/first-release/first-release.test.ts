@@ -1,4 +1,4 @@
-// The files beside this one were written by the first release: the names that its modules exported, and simulated runs with crashes and
+// The files beside this one were written by the first release: simulated runs with crashes and
 // lost messages. A run is its configuration, and then a line for each step of a node: what it was given, and what it did.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,22 +15,6 @@ const linesOf = (file: string): string[] =>
   readFileSync(join(import.meta.dirname, file), "utf8")
     .trimEnd()
     .split("\n");
-
-const root = join(import.meta.dirname, "../../..");
-const exported = JSON.parse(readFileSync(join(root, "package.json"), "utf8")).exports;
-
-/** The source of what `quorate/impl/…` gives. */
-const sourceOf = (path: string): string =>
-  (exported[`./impl/${path}`] ?? exported["./impl/*"]).default.replace("*", path).replace(/^\.\/dist\/(.*)\.js$/, "$1.ts");
-
-test("each module under impl/ still exports its names", async () => {
-  const missing: string[] = [];
-  for (const [path, ...names] of linesOf("exports.txt").map((line) => line.split(" "))) {
-    const module = await import(join(root, sourceOf(path)));
-    missing.push(...names.filter((name) => !(name in module)).map((name) => `${path}: ${name}`));
-  }
-  expect(missing).toEqual([]);
-});
 
 const store = { core: quorumStore(), wire: storeWire, configured: quorumStoreConfig };
 // The first release did not wait for locks.

@@ -1,0 +1,39 @@
+// Builds the package into `dist/`. Arguments go to the compiler: `npm run build -- --noCheck`.
+// This is plain JavaScript, because it runs when the package is installed from git, before anything is compiled.
+import { spawnSync } from "node:child_process";
+import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { compactDeclarations } from "./declarations.js";
+import { writeForwardingModules } from "./forwarding.js";
+
+const PAGE_FOLDER = "checker/report/page";
+
+const listFiles = (folder, pattern) =>
+  readdirSync(folder, { recursive: true })
+    .filter((name) => pattern.test(name))
+    .map((name) => join(folder, name));
+
+const compile = (args) => {
+  const typescript = dirname(createRequire(import.meta.url).resolve("typescript/package.json"));
+  const command = [join(typescript, "bin/tsc"), "--project", "tsconfig.build.json", ...args];
+  const { status } = spawnSync(process.execPath, command, { stdio: "inherit" });
+  if (status !== 0) process.exit(status ?? 1);
+};
+
+const removeSourceMap = (file) => {
+  rmSync(`${file}.map`, { force: true });
+  writeFileSync(file, readFileSync(file, "utf8").replace(/\/\/# sourceMappingURL=\S+\s*$/, ""));
+};
+
+rmSync("dist", { recursive: true, force: true });
+mkdirSync("dist");
+compile(process.argv.slice(2));
+chmodSync("dist/checker/cli/main.js", 0o755);
+for (const file of listFiles(PAGE_FOLDER, /\.(js|css)$/)) copyFileSync(file, join("dist", file));
+
+// Reports quote a spec's TypeScript through its source map. The other modules keep their names and comments when they are
+// compiled, so their maps are not worth doubling the size of the package.
+for (const folder of ["dist/checker", "dist/impl"]) listFiles(folder, /\.js$/).forEach(removeSourceMap);
+listFiles("dist/specs", /\.d\.ts$/).forEach(compactDeclarations);
+writeForwardingModules();

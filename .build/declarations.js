@@ -1,0 +1,18 @@
+// The compiler writes out the inferred type of a spec again for every instance and mutant, which comes to many megabytes.
+import { readFileSync, writeFileSync } from "node:fs";
+
+/** A constant whose type spans several lines. Only its last line is not indented and ends with a semicolon. */
+const LONG_CONSTANT = /^export declare const (\w+): (.*[^;\n]\n(?:(?: .*|.*[^;\n])\n)*\S.*);$/gm;
+
+/** Replaces each repeated type in a declaration file by `typeof` the first constant that has it, and indents with tabs. */
+export const compactDeclarations = (file) => {
+  const firstWithType = new Map();
+  const text = readFileSync(file, "utf8")
+    .replace(LONG_CONSTANT, (declaration, name, type) => {
+      if (firstWithType.has(type)) return `export declare const ${name}: typeof ${firstWithType.get(type)};`;
+      firstWithType.set(type, name);
+      return declaration;
+    })
+    .replace(/^( {4})+/gm, (indentation) => "\t".repeat(indentation.length / 4));
+  writeFileSync(file, text);
+};
