@@ -1,6 +1,9 @@
 // The public interface: the language of specs, the checker, and the comparison of implementations with specs.
 export * from "../specs/language/index.ts";
-export { check } from "./check.ts";
+export { check } from "./check/check.ts";
+export { checkMutant, type MutantOptions, type MutantResult } from "./check/mutants.ts";
+export { type ReplayResult, replay } from "./check/replay.ts";
+export { type RefusedStep, type Walk, type WalkStep, walk } from "./check/walk.ts";
 export type {
   ConformOptions,
   ConformProgress,
@@ -24,18 +27,15 @@ export {
 } from "./conform/replay-tours.ts";
 export { type Tour, type Tours, tours } from "./conform/tours.ts";
 export { type Watch, watch } from "./conform/watch.ts";
-export { type Exploration, type ExploreOptions, explore, type Wrong } from "./explore/explore.ts";
-export type { Transition, TransitionSystem } from "./explore/transition-system.ts";
 export { type CustomHistoryOptions, checkHistory, type HistoryOptions, type HistoryProgress } from "./history/check-history.ts";
 export type { Consistency } from "./history/consistency.ts";
 export type { CustomModel, ModelCall } from "./history/custom-model.ts";
 export type { HistoryResult, HistoryVerdict, Violation } from "./history/history-result.ts";
-export { historyText } from "./history/history-text.ts";
 export type { Model as HistoryModel } from "./history/models.ts";
 export type { HistoryEvent, Operation as HistoryOperation } from "./history/operation.ts";
-export { checkMutant, type MutantOptions, type MutantResult } from "./mutants.ts";
-export { type ReplayResult, replay } from "./replay.ts";
+export type { Transition, TransitionSystem } from "./model/semantics/transition-system.ts";
 export { conformanceText, runText, toursText } from "./report/conformance-text.ts";
+export { historyText } from "./report/history-text.ts";
 export { resultText } from "./report/result-text.ts";
 export type {
   Because,
@@ -54,9 +54,9 @@ export type {
   TraceStep,
   Why,
 } from "./result.ts";
+export { type Exploration, type ExploreOptions, explore, type Wrong } from "./search/explore.ts";
 export { simulate } from "./simulate/simulate.ts";
 export type { SimulateOptions, SimulateProgress, SimulateResult } from "./simulate/simulate-result.ts";
 export { assertHolds, assertKilled } from "./testing/assertions.ts";
 export { specMatchers } from "./testing/matchers.ts";
 export { assertAvoids, assertBreaks, type WrittenRun } from "./testing/run-assertions.ts";
-export { type RefusedStep, type Walk, type WalkStep, walk } from "./walk.ts";

@@ -11,7 +11,8 @@ const LONG = isLarge ? 3_600_000 : 900_000;
 const alone = [
   "test/docs/**",
   "test/checker/cli/**",
-  "test/checker/workers/**",
+  "test/checker/engines/compiled/threads/workers/**",
+  "test/impl/cli/**",
   "test/impl/processes/**",
   "test/impl/runtime/adapters.test.ts",
   "test/impl/runtime/server/**",

@@ -1,10 +1,10 @@
 // `quorate mutants --auto`: generates the mutants of each spec, and lists those that no instance notices.
 import { fileURLToPath } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Site } from "../mutation/instrument.ts";
-import { displayPath, InstrumentingLoader } from "../mutation/instrumenting-loader.ts";
-import type { AutoMutantResult, AutoMutantSummary } from "../mutation/results.ts";
-import { DEFAULT_MAX_STATES, planMutants, runMutant } from "../mutation/run-mutants.ts";
+import type { Site } from "../check/mutation/instrument.ts";
+import { displayPath, InstrumentingLoader } from "../check/mutation/instrumenting-loader.ts";
+import type { AutoMutantResult, AutoMutantSummary } from "../check/mutation/results.ts";
+import { DEFAULT_MAX_STATES, planMutants, runMutant } from "../check/mutation/run-mutants.ts";
 import { autoMutantLines, autoSummaryLines } from "../report/auto-mutant-lines.ts";
 import { paintFor } from "../report/paint.ts";
 import { type Places, usualPlaces } from "./catalogue.ts";

@@ -1,5 +1,5 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { check } from "../check.ts";
+import { check } from "../check/check.ts";
 import { refuseUnknownHidden } from "../report/hidden.ts";
 import { jsonLine } from "../report/json-line.ts";
 import { asRecorded, summaryLine } from "../report/last-line.ts";

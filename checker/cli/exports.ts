@@ -1,8 +1,8 @@
 import { pathToFileURL } from "node:url";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
-import { findExportedInstances } from "../workers/exported-instances.ts";
+import { findExportedInstances } from "../loader/exported-instances.ts";
 
-export { isSpec } from "../workers/exported-instances.ts";
+export { isSpec } from "../loader/exported-instances.ts";
 
 export type AnyInstance = Instance<AnySpec>;
 export type AnyMutant = Mutant<AnySpec>;

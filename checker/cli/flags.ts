@@ -1,7 +1,8 @@
 // What the options of each command say, once they are read.
+
+import type { CommonFlags } from "../../impl/cli/command-table.ts";
 import type { Guide } from "../simulate/guide.ts";
 import type { FormatName } from "./format-name.ts";
-import type { CommonFlags } from "./nodes/command-table.ts";
 import type { ReporterName } from "./reporter-name.ts";
 
 export interface ListFlags extends CommonFlags {

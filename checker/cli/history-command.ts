@@ -1,8 +1,8 @@
 import { DEFAULT_SECONDS, type HistoryProgress, judge } from "../history/check-history.ts";
 import type { HistoryResult } from "../history/history-result.ts";
-import { historyLines } from "../history/history-text.ts";
 import { printable } from "../history/printable.ts";
 import { readHistory } from "../history/read-history.ts";
+import { historyLines } from "../report/history-text.ts";
 import { paintFor } from "../report/paint.ts";
 import { complain, errorText } from "./complain.ts";
 import type { HistoryFlags } from "./log-options.ts";

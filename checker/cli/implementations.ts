@@ -1,5 +1,5 @@
 // What runs of each protocol of the catalogue: a command, or a module to import.
-import { kitProtocols } from "./nodes/kit-protocols.ts";
+import { kitProtocols } from "../../impl/cli/kit-protocols.ts";
 
 /**
  * Implementations that `quorate run` does not know by the protocol's own name. The rows of kit-protocols.ts are added by themselves.
@@ -36,9 +36,7 @@ const others: Readonly<Record<string, readonly string[]>> = {
   raid: ["quorate/storage"],
   "shadow-copy": ["quorate/storage"],
   links: ["quorate/runtime"],
-  "logical-clocks": [
-    "quorate/clocks",
-  ],
+  "logical-clocks": ["quorate/clocks"],
 };
 
 /** The commands and modules by which a protocol of the catalogue runs; none if it is only specified. */

@@ -1,8 +1,8 @@
 // `quorate init`: a first protocol in an existing project, with its test, its type check and a job for CI. Nothing is overwritten.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { CommonFlags } from "../../impl/cli/command-table.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { CommonFlags } from "./nodes/command-table.ts";
 
 const SPEC = `import { ids, instance, mapOf, mutant, oneOf, record, spec } from "quorate";
 

@@ -1,7 +1,7 @@
 import { type AnySpec, instancesOf } from "../../specs/language/index.ts";
 import { nearest, suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { declaredOptions, sharedBounds } from "../model/declared-options.ts";
+import { declaredOptions, sharedBounds } from "../model/definition/declared-options.ts";
 import { type AnyInstance, isSpec } from "./exports.ts";
 import { goesBy, type Place } from "./place.ts";
 

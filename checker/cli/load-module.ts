@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { importModule, type Module } from "../workers/import-module.ts";
+import { importModule, type Module } from "../loader/import-module.ts";
 
 /** Imports a module by its file's path, TypeScript as well. */
 export const loadModule = async (path: string, cwd: string): Promise<Module> => {

@@ -1,8 +1,8 @@
 // The commands that read what programs have recorded.
 
+import type { CommandRow } from "../../impl/cli/command-table.ts";
+import { tuned } from "../../impl/cli/tuned.ts";
 import { type ConformFlags, conformOptions, type HistoryFlags, historyOptions } from "./log-options.ts";
-import type { CommandRow } from "./nodes/command-table.ts";
-import { tuned } from "./nodes/tuned.ts";
 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",

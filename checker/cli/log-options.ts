@@ -1,11 +1,11 @@
 // The options of the commands that read what programs have recorded.
 import { InvalidArgumentError } from "commander";
+import { type CommonFlags, common, type OptionTable, positive, whole } from "../../impl/cli/command-table.ts";
 import { type Consistency, ISOLATION_LEVELS, SESSION_GUARANTEES } from "../history/consistency.ts";
 import { MODEL_NAMES, type Model } from "../history/models.ts";
 import type { KeyStyle } from "../history/read-history.ts";
 import { protectBigIntegers } from "../history/values.ts";
 import type { Json } from "../result.ts";
-import { type CommonFlags, common, type OptionTable, positive, whole } from "./nodes/command-table.ts";
 import { checkOptions } from "./options.ts";
 
 export interface HistoryFlags extends CommonFlags {

@@ -1,6 +1,6 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { check } from "../check.ts";
-import { checkMutant, type MutantOptions } from "../mutants.ts";
+import { check } from "../check/check.ts";
+import { checkMutant, type MutantOptions } from "../check/mutants.ts";
 import { columnsOf, type Fate, fateOf, mutantLines, mutantsLine } from "../report/mutant-lines.ts";
 import { paintFor } from "../report/paint.ts";
 import { progressLine } from "../report/progress-line.ts";

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { modelOf } from "../model/model-of.ts";
+import { modelOf } from "../model/definition/model-of.ts";
 import { actionText } from "../report/value-text.ts";
 import type { Trace } from "../result.ts";
 import { runOfItf } from "../trace/itf-run.ts";

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from "commander";
+import { type CommonFlags, common, type OptionRow, type OptionTable, positive, whole } from "../../impl/cli/command-table.ts";
+import { MOST_WORKERS } from "../search/validate-options.ts";
 import { GUIDES, type Guide } from "../simulate/guide.ts";
-import { MOST_WORKERS } from "../validate-options.ts";
 import type {
   CheckFlags,
   ExploreFlags,
@@ -14,7 +15,6 @@ import type {
   WorkerFlags,
 } from "./flags.ts";
 import { formatNamed } from "./format-name.ts";
-import { type CommonFlags, common, type OptionRow, type OptionTable, positive, whole } from "./nodes/command-table.ts";
 import { reporterNamed } from "./reporter-name.ts";
 
 const seed = (text: string): number => {

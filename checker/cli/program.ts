@@ -1,13 +1,8 @@
 import { Console } from "node:console";
 import { Command, CommanderError } from "commander";
-import { redactSecrets } from "../../impl/runtime/redact.ts";
-import { check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
-import { complain } from "./complain.ts";
-import { loadModule } from "./load-module.ts";
-import { conform, history } from "./log-commands.ts";
-import { addFields, addOptions, type CommandRow } from "./nodes/command-table.ts";
-import { installKit } from "./nodes/kit-protocols.ts";
-import { installKv } from "./nodes/kv-commands.ts";
+import { addFields, addOptions, type CommandRow } from "../../impl/cli/command-table.ts";
+import { installKit } from "../../impl/cli/kit-protocols.ts";
+import { installKv } from "../../impl/cli/kv-commands.ts";
 import {
   balance,
   get,
@@ -19,8 +14,13 @@ import {
   runStore,
   status as statusOf,
   transfer,
-} from "./nodes/node-commands.ts";
-import { createQueryRow } from "./query/query-row.ts";
+} from "../../impl/cli/node-commands.ts";
+import { createQueryRow } from "../../impl/cli/query/query-row.ts";
+import { redactSecrets } from "../../impl/runtime/redact.ts";
+import { check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
+import { complain } from "./complain.ts";
+import { loadModule } from "./load-module.ts";
+import { conform, history } from "./log-commands.ts";
 import { isDocument, type ReporterName } from "./reporter-name.ts";
 import { version } from "./version.ts";
 

@@ -1,5 +1,5 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { replay } from "../replay.ts";
+import { replay } from "../check/replay.ts";
 import { around } from "../report/around.ts";
 import { refuseUnknownHidden } from "../report/hidden.ts";
 import { paintFor } from "../report/paint.ts";

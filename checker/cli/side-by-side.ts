@@ -1,11 +1,11 @@
 // Many targets are checked by all processors: this thread takes one after another, and so do others once that is worth it.
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
+import { startWorker } from "../loader/start-worker.ts";
+import { canBeSent, whereaboutsOf } from "../loader/whereabouts.ts";
 import type { Progress, Result } from "../result.ts";
-import { madeBy } from "../workers/bootstrap.ts";
-import type { FromTargetWorker, Printed, SentOptions, ToTargetWorker } from "../workers/target-messages.ts";
-import { canBeSent, whereaboutsOf } from "../workers/whereabouts.ts";
 import type { AnyInstance } from "./exports.ts";
+import type { FromTargetWorker, Printed, SentOptions, ToTargetWorker } from "./target-messages.ts";
 
 /** Milliseconds that one thread has the targets for itself: as much as it takes to begin another. */
 const ALONE = 500;
@@ -90,7 +90,7 @@ class TargetThread {
 
   constructor(job: Job) {
     this.#job = job;
-    this.#worker = madeBy({}, "target-worker");
+    this.#worker = startWorker(new URL("./target-worker.ts", import.meta.url), {});
     this.#worker.on("message", (message: FromTargetWorker) => this.#hear(message));
     this.#worker.on("error", () => this.#answer(undefined));
     this.#worker.on("exit", () => this.#answer(undefined));

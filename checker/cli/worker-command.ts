@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { startWorker } from "../cluster/work.ts";
+import { startWorker } from "../engines/cluster/work.ts";
 import { printable } from "../report/printable.ts";
 import type { WorkerFlags } from "./flags.ts";
 import { interruptible } from "./interrupt.ts";

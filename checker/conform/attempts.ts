@@ -1,7 +1,7 @@
 // Why a state that the spec may be in does not lead to what was observed.
-import type { Condition } from "../model/model.ts";
-import { argumentsToJson, stateToJson } from "../reference/state-json.ts";
-import { argumentsOf, enabled, refusal } from "../reference/step.ts";
+import type { Condition } from "../model/definition/model.ts";
+import { argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
+import { argumentsOf, enabled, refusal } from "../model/semantics/step.ts";
 import type { Attempt, Candidate, NamedStep, Refusal } from "./divergence.ts";
 import type { Wanted } from "./hinted.ts";
 import type { Observed } from "./paths.ts";

@@ -1,6 +1,6 @@
 // A run that the spec cannot follow, told in full: the steps before, and why not the last one.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { stateToJson } from "../reference/state-json.ts";
+import { stateToJson } from "../model/semantics/state-json.ts";
 import type { Json } from "../result.ts";
 import { attemptsFrom, closest } from "./attempts.ts";
 import type { Attempt, Divergence, DivergenceClass, MatchedStep, NamedStep } from "./divergence.ts";

@@ -4,7 +4,7 @@
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { keyOf } from "../reference/key-of.ts";
+import { keyOf } from "../model/semantics/key-of.ts";
 import type { ConformSystem } from "./implementation.ts";
 import type { RunReport } from "./matcher.ts";
 import type { Observed } from "./paths.ts";

@@ -5,9 +5,9 @@ import { refuseUnknown } from "../../specs/language/members.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import type { Loose, Model, ModelAction } from "../model/model.ts";
-import { showAny } from "../reference/show.ts";
-import { sourceSchema } from "../reference/step-text.ts";
+import type { Loose, Model, ModelAction } from "../model/definition/model.ts";
+import { showAny } from "../model/semantics/show.ts";
+import { sourceSchema } from "../model/semantics/step-text.ts";
 import { type Part, partsOf } from "./part.ts";
 import { NOTHING_SEEN, type Seen, seenOf } from "./seen.ts";
 

@@ -3,7 +3,7 @@
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import { showAny } from "../reference/show.ts";
+import { showAny } from "../model/semantics/show.ts";
 import type { Observed } from "./paths.ts";
 import type { Sight } from "./sight.ts";
 import type { Look } from "./tracker.ts";

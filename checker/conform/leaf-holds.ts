@@ -1,7 +1,7 @@
-import { messageSchema } from "../model/message-schema.ts";
-import type { Loose } from "../model/model.ts";
-import { isScalar, type NetworkSchema, type SetSchema } from "../model/schema.ts";
-import { keyOfValue } from "../reference/key-of.ts";
+import { messageSchema } from "../model/definition/message-schema.ts";
+import type { Loose } from "../model/definition/model.ts";
+import { isScalar, type NetworkSchema, type SetSchema } from "../model/definition/schema.ts";
+import { keyOfValue } from "../model/semantics/key-of.ts";
 import type { Leaf, Seen } from "./seen.ts";
 
 /** Whether a state, or an action's arguments, are as they were seen. */

@@ -1,8 +1,8 @@
 // Values that were not observed: what was is changed a little, to see whether anybody notices.
-import { messageSchema } from "../model/message-schema.ts";
-import type { Loose } from "../model/model.ts";
-import { isScalar, type Schema } from "../model/schema.ts";
-import { keyOfValue } from "../reference/key-of.ts";
+import { messageSchema } from "../model/definition/message-schema.ts";
+import type { Loose } from "../model/definition/model.ts";
+import { isScalar, type Schema } from "../model/definition/schema.ts";
+import { keyOfValue } from "../model/semantics/key-of.ts";
 
 /** Another value of the schema, in the form in which a view gives it; undefined where there is none, or none is known. */
 export const otherValue = (schema: Schema, value: Loose, salt: number): unknown => {

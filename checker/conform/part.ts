@@ -1,6 +1,6 @@
 // A spec's state cut into the parts that can be observed one by one, each with its path.
-import { isDense, isScalar, type ScalarSchema, type Schema, type VariantsSchema } from "../model/schema.ts";
-import { nameOf } from "../reference/show.ts";
+import { isDense, isScalar, type ScalarSchema, type Schema, type VariantsSchema } from "../model/definition/schema.ts";
+import { nameOf } from "../model/semantics/show.ts";
 
 /** A part of a state: one that is compared as a whole, or one whose parts are looked at one by one. */
 export interface Part {

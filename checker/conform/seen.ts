@@ -4,14 +4,14 @@ import { unobserved } from "../../specs/language/mapping.ts";
 import { refuseUnknown } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import { messageSchema } from "../model/message-schema.ts";
-import type { Loose } from "../model/model.ts";
-import type { NetworkSchema, Schema, SetSchema } from "../model/schema.ts";
-import { plainBag, plainChannels, plainSent, plainSet } from "../reference/collections.ts";
-import { fits } from "../reference/fits.ts";
-import { keyOfValue } from "../reference/key-of.ts";
-import { domainText, showAny } from "../reference/show.ts";
-import { canonical } from "../reference/values.ts";
+import { messageSchema } from "../model/definition/message-schema.ts";
+import type { Loose } from "../model/definition/model.ts";
+import type { NetworkSchema, Schema, SetSchema } from "../model/definition/schema.ts";
+import { plainBag, plainChannels, plainSent, plainSet } from "../model/semantics/collections.ts";
+import { fits } from "../model/semantics/fits.ts";
+import { keyOfValue } from "../model/semantics/key-of.ts";
+import { domainText, showAny } from "../model/semantics/show.ts";
+import { canonical } from "../model/semantics/values.ts";
 import type { Part } from "./part.ts";
 
 /** One part, and what was seen of it. */

@@ -1,5 +1,5 @@
 // Whether anybody looks: each field that was observed is changed, once, and the spec should no longer be able to follow.
-import type { Loose } from "../model/model.ts";
+import type { Loose } from "../model/definition/model.ts";
 import { otherValue } from "./other-value.ts";
 import type { Observed } from "./paths.ts";
 import { type Leaf, leafOf, type Seen } from "./seen.ts";

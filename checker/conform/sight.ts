@@ -2,7 +2,7 @@ import type { Happened, Mapping } from "../../specs/language/mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Loose } from "../model/model.ts";
+import type { Loose } from "../model/definition/model.ts";
 import type { Observed } from "./paths.ts";
 import { type Look, NOTHING, type Tracker } from "./tracker.ts";
 

@@ -1,10 +1,10 @@
 // The spec's states that were ever looked at, each once, with the steps that were looked for from it.
-import type { Arguments, Model, ModelAction } from "../model/model.ts";
-import { build } from "../reference/build.ts";
-import { decided } from "../reference/decided.ts";
-import { keyOf } from "../reference/key-of.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { applied, argumentsOf, enabled } from "../reference/step.ts";
+import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
+import { build } from "../model/semantics/build.ts";
+import { decided } from "../model/semantics/decided.ts";
+import { keyOf } from "../model/semantics/key-of.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Wanted } from "./hinted.ts";
 import { holds } from "./leaf-holds.ts";
 

@@ -1,12 +1,12 @@
 // A small instance's states and every step between them, within the instance's bounds.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { Reached } from "../explore/reached.ts";
-import type { Arguments } from "../model/model.ts";
-import { modelOf } from "../model/model-of.ts";
-import { Judge } from "../reference/judge.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { systemOf } from "../reference/system-of.ts";
+import type { Arguments } from "../model/definition/model.ts";
+import { modelOf } from "../model/definition/model-of.ts";
+import { Judge } from "../model/semantics/judge.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { systemOf } from "../model/semantics/system-of.ts";
+import { Reached } from "../search/reached.ts";
 
 export interface GraphEdge {
   readonly index: number;

@@ -1,4 +1,4 @@
-import type { Model } from "../model/model.ts";
+import type { Model } from "../model/definition/model.ts";
 import type { Advance } from "./tracker.ts";
 
 /** How often an action of the spec was matched by what was observed. */

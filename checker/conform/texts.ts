@@ -1,9 +1,9 @@
 // Observations and the spec's steps as JSON, for whoever reads a divergence.
-import { messageSchema } from "../model/message-schema.ts";
-import type { Arguments, Loose, ModelAction } from "../model/model.ts";
-import { toJson } from "../reference/json.ts";
-import { show, showAny } from "../reference/show.ts";
-import { argumentsToJson } from "../reference/state-json.ts";
+import { messageSchema } from "../model/definition/message-schema.ts";
+import type { Arguments, Loose, ModelAction } from "../model/definition/model.ts";
+import { toJson } from "../model/semantics/json.ts";
+import { show, showAny } from "../model/semantics/show.ts";
+import { argumentsToJson } from "../model/semantics/state-json.ts";
 import type { Json } from "../result.ts";
 import type { Difference, Fields, NamedStep } from "./divergence.ts";
 import type { Wanted } from "./hinted.ts";

@@ -1,9 +1,9 @@
 // The subset construction: the set of states that the spec may be in, after everything that was observed.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Model } from "../model/model.ts";
-import { modelOf } from "../model/model-of.ts";
-import { fieldsOf } from "../reference/conform.ts";
+import type { Model } from "../model/definition/model.ts";
+import { modelOf } from "../model/definition/model-of.ts";
+import { fieldsOf } from "../model/semantics/conform.ts";
 import { type Hinted, Hinting, type Wanted } from "./hinted.ts";
 import { holds } from "./leaf-holds.ts";
 import { fieldsOfPart, type Part, partsOf } from "./part.ts";

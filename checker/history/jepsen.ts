@@ -1,11 +1,11 @@
 // Jepsen's operations: as EDN maps (history.edn), as columns (history.txt and jepsen.log), and exported as JSON.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Line } from "../logs/read-lines.ts";
 import type { Json } from "../result.ts";
 import { EdnError, EdnReader } from "./edn.ts";
 import type { RecordedEvent } from "./history-event.ts";
 import { type Outcome, textOf } from "./operation.ts";
 import { abbreviate } from "./printable.ts";
+import type { Line } from "./read-lines.ts";
 import { showValue } from "./values.ts";
 
 export interface JepsenOperation {

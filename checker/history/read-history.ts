@@ -1,6 +1,5 @@
 // Reads a history from a file: JSON, EDN, or Jepsen's text. The beginning of the file tells which.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { jsonOf, type Line, linesOf } from "../logs/read-lines.ts";
 import { Collector } from "./collect-operations.ts";
 import { historyEvent } from "./history-event.ts";
 import {
@@ -14,6 +13,7 @@ import {
 import { looksLikeKeyPairs, readsNameKeys, splitKeyPairs } from "./key-pairs.ts";
 import type { Operation } from "./operation.ts";
 import { abbreviate } from "./printable.ts";
+import { jsonOf, type Line, linesOf } from "./read-lines.ts";
 import { RecordSplitter } from "./record-splitter.ts";
 import { normalizeValue, protectBigIntegers } from "./values.ts";
 

@@ -1,6 +1,6 @@
 // Splits JSON or EDN into its records, however they are spread over lines, and whether or not one array holds them all.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Line } from "../logs/read-lines.ts";
+import type { Line } from "./read-lines.ts";
 
 export class RecordSplitter {
   private readonly file: string;

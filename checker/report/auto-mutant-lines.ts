@@ -1,5 +1,5 @@
 // The text output of `quorate mutants --auto`.
-import type { AutoMutantResult, AutoMutantSummary, SurvivorKind } from "../mutation/results.ts";
+import type { AutoMutantResult, AutoMutantSummary, SurvivorKind } from "../check/mutation/results.ts";
 import type { Paint } from "./paint.ts";
 import { printable } from "./printable.ts";
 import { counted } from "./words.ts";

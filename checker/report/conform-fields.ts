@@ -1,5 +1,5 @@
 import type { Fields } from "../conform/divergence.ts";
-import { isScalar, type Schema, schemaOf } from "../model/schema.ts";
+import { isScalar, type Schema, schemaOf } from "../model/definition/schema.ts";
 import type { Json } from "../result.ts";
 import type { ConformSurroundings } from "./conform-surroundings.ts";
 import { sharedBy, valueText } from "./value-text.ts";

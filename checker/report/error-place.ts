@@ -7,7 +7,7 @@ const TOP = fileURLToPath(new URL("../../", import.meta.url));
 const isOurs = (path: string): boolean =>
   path.startsWith(join(TOP, "checker/")) || path.startsWith(join(TOP, "specs/language/")) || path.startsWith("node:");
 /** Behind these stands no recipe, but whoever asked for the check. */
-const ENDS = /[/\\]checker[/\\](reference[/\\]blamed|check|simulate[/\\]simulate)\.[jt]s$/;
+const ENDS = /[/\\]checker[/\\](model[/\\]semantics[/\\]blamed|check[/\\]check|simulate[/\\]simulate)\.[jt]s$/;
 
 /** Where an error came from, as a person would look it up: `lease.ts:29`; undefined where nothing tells. */
 export type FindPlace = (message: string, stack: string | undefined) => string | undefined;

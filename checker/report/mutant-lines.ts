@@ -1,5 +1,5 @@
 import { match } from "ts-pattern";
-import type { MutantResult } from "../mutants.ts";
+import type { MutantResult } from "../check/mutants.ts";
 import type { Paint } from "./paint.ts";
 import { counted } from "./words.ts";
 

@@ -1,5 +1,5 @@
+import { sourcesOf } from "../loader/source-text.ts";
 import { restored } from "./source-slice.ts";
-import { sourcesOf } from "./source-text.ts";
 
 /** A condition as its author wrote it, since what runs has been through a compiler. */
 export type Original = (condition: string) => string | undefined;

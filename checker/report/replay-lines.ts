@@ -1,4 +1,4 @@
-import type { ReplayResult } from "../replay.ts";
+import type { ReplayResult } from "../check/replay.ts";
 import type { Trace } from "../result.ts";
 import { withoutHidden } from "./hidden.ts";
 import { printable } from "./printable.ts";

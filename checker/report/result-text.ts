@@ -1,6 +1,6 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { instanceOfResult } from "../check/verdict/checked-instances.ts";
 import type { Result } from "../result.ts";
-import { instanceOfResult } from "../verdict/checked-instances.ts";
 import { around } from "./around.ts";
 import { plain } from "./paint.ts";
 import { resultLines } from "./result-lines.ts";

@@ -1,6 +1,6 @@
 // A run as a sequence diagram in the language of Mermaid, which GitHub and many editors draw.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { modelOf } from "../model/model-of.ts";
+import { modelOf } from "../model/definition/model-of.ts";
 import type { Trace } from "../result.ts";
 import { type Message, Story } from "./page/happened.ts";
 import { processesOf, shapesOf } from "./page/shape.ts";

@@ -1,8 +1,8 @@
 import { relative } from "node:path";
-import type { Loose } from "../model/model.ts";
+import { type SourceText, sourcesOf } from "../loader/source-text.ts";
+import type { Loose } from "../model/definition/model.ts";
 import { entryAt, entryText, restored } from "./source-slice.ts";
 import { callAround, type DeclaredSpec, escaped, findOwnCall, findSpecCalls, isInMutant, lineAt } from "./source-specs.ts";
-import { type SourceText, sourcesOf } from "./source-text.ts";
 
 /** A property as its author wrote it. */
 export interface PropertySource {

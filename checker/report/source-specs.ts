@@ -1,8 +1,8 @@
 // Tells apart the specs that one file declares.
 import { basename } from "node:path";
 import { DECLARED } from "../../specs/language/spec.ts";
+import type { SourceText } from "../loader/source-text.ts";
 import { entryAt } from "./source-slice.ts";
-import type { SourceText } from "./source-text.ts";
 
 /** A call of `spec({ ... })` in a source text. */
 export interface SpecCall {
@@ -29,7 +29,10 @@ export const findSpecCalls = (text: string): SpecCall[] =>
 
 /** The call that made this spec: the one on the line of its stack trace, or else the only one with its name. */
 export const findOwnCall = (spec: DeclaredSpec, source: SourceText, calls: readonly SpecCall[]): SpecCall | undefined => {
-  const line = Number.parseInt(spec[DECLARED]?.stack?.split(new RegExp(`[/\\\\]${escaped(basename(source.path))}[^:\\n]*:`))[1] ?? "", 10);
+  const line = Number.parseInt(
+    spec[DECLARED]?.stack?.split(new RegExp(`[/\\\\]${escaped(basename(source.path))}[^:\\n]*:`))[1] ?? "",
+    10,
+  );
   const possible = calls.filter(({ name }) => name === undefined || name === spec.name);
   const onLine = possible.filter(({ start }) => lineAt(source.text, start) === line);
   if (onLine.length === 1) return onLine[0];

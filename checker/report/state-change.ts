@@ -1,5 +1,5 @@
 import type { Fields } from "../../specs/language/type.ts";
-import type { Schema } from "../model/schema.ts";
+import type { Schema } from "../model/definition/schema.ts";
 import type { Json } from "../result.ts";
 import { type JsonState, schemaIn } from "./state-text.ts";
 import { elementSchema, fieldSchema, isList, isObject, same, valueText } from "./value-text.ts";

@@ -1,5 +1,5 @@
 import type { Fields } from "../../specs/language/type.ts";
-import { type Schema, schemaOf } from "../model/schema.ts";
+import { type Schema, schemaOf } from "../model/definition/schema.ts";
 import type { Json } from "../result.ts";
 import { isObject, sharedBy, valueText } from "./value-text.ts";
 

@@ -1,6 +1,6 @@
 import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
-import type { Schema } from "../model/schema.ts";
+import type { Schema } from "../model/definition/schema.ts";
 import type { AbstractFair, Because, Part, Refused, Trace, Why } from "../result.ts";
 import { indented, type Row, rows } from "./rows.ts";
 import type { PropertySource } from "./source-location.ts";

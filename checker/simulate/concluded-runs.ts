@@ -1,11 +1,11 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { blame } from "../compile/search/blame.ts";
-import { decode } from "../compile/words/decode.ts";
-import { lossyNetworksOf } from "../model/lossy-networks.ts";
-import type { Model } from "../model/model.ts";
-import { DEADLOCK } from "../model/properties.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { replay } from "../replay.ts";
+import { replay } from "../check/replay.ts";
+import { blame } from "../engines/compiled/search/blame.ts";
+import { decode } from "../engines/compiled/state/encoding/decode.ts";
+import { lossyNetworksOf } from "../model/definition/lossy-networks.ts";
+import type { Model } from "../model/definition/model.ts";
+import { DEADLOCK } from "../model/definition/properties.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
 import type { PropertyKind, PropertyResult, Trace } from "../result.ts";
 import { type Shown, traceOf } from "../trace/trace-of.ts";
 import type { RunsEnding } from "./settled-options.ts";

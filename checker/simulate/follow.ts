@@ -1,7 +1,7 @@
 // A list of steps taken again, as far as they are offered.
-import { SharedStep } from "../compile/recall/shared-step.ts";
-import type { Model } from "../model/model.ts";
-import { stepText } from "../reference/step-text.ts";
+import { SharedStep } from "../engines/compiled/memo/shared-step.ts";
+import type { Model } from "../model/definition/model.ts";
+import { stepText } from "../model/semantics/step-text.ts";
 import type { OfferedStep } from "./offered-step.ts";
 import type { Breach, Terrain } from "./terrain.ts";
 

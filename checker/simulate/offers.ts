@@ -1,12 +1,13 @@
 // The steps that a state offers, by the recipes as the compiled engine remembers them.
-import { TracedActions, type Verify } from "../compile/recall/traced-actions.ts";
-import { codedOr } from "../compile/search/coding.ts";
-import { CODED_AGAIN, PACE, WORTH_CODING } from "../compile/search/pace.ts";
-import type { Layout } from "../compile/words/layout.ts";
-import { lossCounter } from "../compile/words/losses.ts";
-import { BEFORE, CURRENT } from "../compile/words/words.ts";
-import { lossyNetworksOf } from "../model/lossy-networks.ts";
-import type { Model } from "../model/model.ts";
+
+import { CODED_AGAIN, PACE, WORTH_CODING } from "../engines/compiled/kernel/pace.ts";
+import { TracedActions, type Verify } from "../engines/compiled/memo/traced-actions.ts";
+import { codedOr } from "../engines/compiled/search/coding.ts";
+import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
+import { lossCounter } from "../engines/compiled/state/encoding/losses.ts";
+import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
+import { lossyNetworksOf } from "../model/definition/lossy-networks.ts";
+import type { Model } from "../model/definition/model.ts";
 import type { OfferedStep } from "./offered-step.ts";
 import { untracedSteps } from "./untraced-steps.ts";
 

@@ -1,13 +1,13 @@
 // What is asked of the state at hand and of the step to it, each answered once for each of the values that it reads.
 
-import { facesOf } from "../compile/faces/faces.ts";
-import { decided, type Remembered, rememberedStep, tracedPredicate } from "../compile/recall/traced-predicate.ts";
-import { tracing, tracingBefore } from "../compile/recall/tracer.ts";
-import { RefinedStep } from "../compile/refine/refined-by-steps.ts";
-import type { Layout } from "../compile/words/layout.ts";
-import { before, current } from "../compile/words/words.ts";
-import type { Model, StateProperty, StepProperty } from "../model/model.ts";
-import { DEADLOCK } from "../model/properties.ts";
+import { RefinedStep } from "../engines/compiled/memo/refinement/refined-by-steps.ts";
+import { decided, type Remembered, rememberedStep, tracedPredicate } from "../engines/compiled/memo/traced-predicate.ts";
+import { facesOf } from "../engines/compiled/state/accessors/faces.ts";
+import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
+import { before, current } from "../engines/compiled/state/encoding/words.ts";
+import { tracing, tracingBefore } from "../engines/compiled/state/tracer.ts";
+import type { Model, StateProperty, StepProperty } from "../model/definition/model.ts";
+import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PropertyKind } from "../result.ts";
 import type { OfferedStep } from "./offered-step.ts";
 

@@ -1,9 +1,9 @@
 // The steps that are offered, held against the reference engine: all at first, and then those of one state in so many.
-import { Differential, type Recorded } from "../compile/compare/differential.ts";
-import { CHOICES_PER_STEP, PACE, type Pace, TRACED_PER_STEP } from "../compile/search/pace.ts";
-import type { Layout } from "../compile/words/layout.ts";
-import { BEFORE, CURRENT } from "../compile/words/words.ts";
-import type { Model } from "../model/model.ts";
+import { Differential, type Recorded } from "../engines/compiled/cross-check/differential.ts";
+import { CHOICES_PER_STEP, PACE, type Pace, TRACED_PER_STEP } from "../engines/compiled/kernel/pace.ts";
+import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
+import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
+import type { Model } from "../model/definition/model.ts";
 import type { OfferedStep } from "./offered-step.ts";
 
 export class Sampling {

@@ -1,6 +1,6 @@
 import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { given, refuseNoLimits, refuseNoNames } from "../validate-options.ts";
+import { given, refuseNoLimits, refuseNoNames } from "../search/validate-options.ts";
 import { GUIDES, type Guide } from "./guide.ts";
 import type { SimulateOptions } from "./simulate-result.ts";
 

@@ -1,8 +1,8 @@
-import type { Model } from "../model/model.ts";
-import { build } from "../reference/build.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { argumentsFromJson, argumentsToJson, stateToJson } from "../reference/state-json.ts";
-import { applied, enabled } from "../reference/step.ts";
+import type { Model } from "../model/definition/model.ts";
+import { build } from "../model/semantics/build.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { argumentsFromJson, argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
+import { applied, enabled } from "../model/semantics/step.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import { traceOf } from "../trace/trace-of.ts";
 import type { OfferedStep } from "./offered-step.ts";

@@ -1,5 +1,5 @@
 // A run made short: steps are left out as long as it still runs into the same breach.
-import type { Model } from "../model/model.ts";
+import type { Model } from "../model/definition/model.ts";
 import { Follower, type IsWanted, type Run } from "./follow.ts";
 import type { OfferedStep } from "./offered-step.ts";
 import { type Shortcut, shortcut } from "./shortcut.ts";

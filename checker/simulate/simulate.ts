@@ -1,9 +1,9 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Model } from "../model/model.ts";
-import { modelOf } from "../model/model-of.ts";
-import { NeverCameBack, PATIENCE, patiently, Suspended } from "../run/patience.ts";
-import { MEBIBYTE, SLICE } from "../run/run-search.ts";
+import type { Model } from "../model/definition/model.ts";
+import { modelOf } from "../model/definition/model-of.ts";
+import { NeverCameBack, PATIENCE, patiently, Suspended } from "../search/patience.ts";
+import { MEBIBYTE, SLICE } from "../search/run-search.ts";
 import { type RunsEnding, type Settled, settledOptions } from "./settled-options.ts";
 import type { Shrunk } from "./shrink.ts";
 import type { SimulateOptions, SimulateResult } from "./simulate-result.ts";

@@ -1,12 +1,12 @@
 // Random runs of one model, one after the other, over packed words.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { forget } from "../compile/faces/array-faces.ts";
-import type { Pace } from "../compile/search/pace.ts";
-import { encode } from "../compile/words/encode.ts";
-import { type Layout, layoutOf } from "../compile/words/layout.ts";
-import { CURRENT } from "../compile/words/words.ts";
-import type { Model } from "../model/model.ts";
-import { DEADLOCK } from "../model/properties.ts";
+import type { Pace } from "../engines/compiled/kernel/pace.ts";
+import { forget } from "../engines/compiled/state/accessors/array-faces.ts";
+import { encode } from "../engines/compiled/state/encoding/encode.ts";
+import { type Layout, layoutOf } from "../engines/compiled/state/encoding/layout.ts";
+import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
+import type { Model } from "../model/definition/model.ts";
+import { DEADLOCK } from "../model/definition/properties.ts";
 import { Follower, type Run } from "./follow.ts";
 import { drawBy, type Guide } from "./guide.ts";
 import type { OfferedStep } from "./offered-step.ts";

@@ -1,4 +1,4 @@
-import type { Model } from "../model/model.ts";
+import type { Model } from "../model/definition/model.ts";
 
 /** Why a run ended: at its depth, where nothing more changes, where every step is cut, or in a violation. */
 export type RunEnd = "depth" | "nothing" | "bounds" | "violation";

@@ -1,9 +1,10 @@
 // What lies around a state: the steps from it are found once, and each is held against all that was promised.
-import { forget } from "../compile/faces/array-faces.ts";
-import { CODED_AGAIN, PACE } from "../compile/search/pace.ts";
-import type { Layout } from "../compile/words/layout.ts";
-import { CURRENT } from "../compile/words/words.ts";
-import type { Model } from "../model/model.ts";
+
+import { CODED_AGAIN, PACE } from "../engines/compiled/kernel/pace.ts";
+import { forget } from "../engines/compiled/state/accessors/array-faces.ts";
+import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
+import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
+import type { Model } from "../model/definition/model.ts";
 import { Distinct } from "./distinct.ts";
 import { KnownStates } from "./known-states.ts";
 import type { OfferedStep } from "./offered-step.ts";

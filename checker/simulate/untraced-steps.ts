@@ -1,14 +1,14 @@
 // Actions whose recipes cannot be remembered: their guards and effects are run, every time.
 
-import { LOADED, writeBack } from "../compile/faces/array-faces.ts";
-import { facesOf } from "../compile/faces/faces.ts";
-import { drawn, offeredBy } from "../compile/kernel/arguments-at.ts";
-import { checkedActions } from "../compile/recall/checked-actions.ts";
-import type { Layout } from "../compile/words/layout.ts";
-import { clearLosses } from "../compile/words/losses.ts";
-import { rethrowingCaught } from "../compile/words/uncatchable.ts";
-import { current, Refusal, refuseReturned } from "../compile/words/words.ts";
-import type { Model, ModelAction, Parameter } from "../model/model.ts";
+import { drawn, offeredBy } from "../engines/compiled/kernel/arguments-at.ts";
+import { checkedActions } from "../engines/compiled/memo/checked-actions.ts";
+import { LOADED, writeBack } from "../engines/compiled/state/accessors/array-faces.ts";
+import { facesOf } from "../engines/compiled/state/accessors/faces.ts";
+import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
+import { clearLosses } from "../engines/compiled/state/encoding/losses.ts";
+import { rethrowingCaught } from "../engines/compiled/state/encoding/uncatchable.ts";
+import { current, Refusal, refuseReturned } from "../engines/compiled/state/encoding/words.ts";
+import type { Model, ModelAction, Parameter } from "../model/definition/model.ts";
 import type { OfferedStep } from "./offered-step.ts";
 
 type Args = Record<string, unknown>;

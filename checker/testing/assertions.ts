@@ -1,7 +1,7 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { check } from "../check.ts";
-import { checkMutant, type MutantOptions } from "../mutants.ts";
+import { check } from "../check/check.ts";
+import { checkMutant, type MutantOptions } from "../check/mutants.ts";
 import { asRecorded } from "../report/last-line.ts";
 import { columnsOf, mutantLines } from "../report/mutant-lines.ts";
 import { plain } from "../report/paint.ts";

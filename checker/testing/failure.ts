@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { instanceOfResult } from "../check/verdict/checked-instances.ts";
 import { findingsOf } from "../report/ci/findings.ts";
 import { resultText } from "../report/result-text.ts";
 import type { Result } from "../result.ts";
-import { instanceOfResult } from "../verdict/checked-instances.ts";
 
 /** A result as the failure of a test: the counterexample as its message, at the line of the property that is broken. */
 export const failureOf = (result: Result): Error => {

@@ -1,8 +1,8 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { check } from "../check.ts";
+import { BROKEN } from "../check/also-broken.ts";
+import { check } from "../check/check.ts";
 import { resultText } from "../report/result-text.ts";
 import type { CheckOptions, Result } from "../result.ts";
-import { BROKEN } from "../verdict/also-broken.ts";
 import { failureOf } from "./failure.ts";
 
 interface Matched {

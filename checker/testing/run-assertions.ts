@@ -1,10 +1,10 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ActionsOf, PropertyOf } from "../../specs/language/instance.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Model } from "../model/model.ts";
-import { modelOf } from "../model/model-of.ts";
-import { DEADLOCK } from "../model/properties.ts";
-import { replay } from "../replay.ts";
+import { replay } from "../check/replay.ts";
+import type { Model } from "../model/definition/model.ts";
+import { modelOf } from "../model/definition/model-of.ts";
+import { DEADLOCK } from "../model/definition/properties.ts";
 import { around } from "../report/around.ts";
 import { plain } from "../report/paint.ts";
 import { replayLines } from "../report/replay-lines.ts";

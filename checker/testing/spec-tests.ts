@@ -1,10 +1,10 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { check } from "../check.ts";
-import { DEADLOCK, propertiesOf } from "../model/properties.ts";
+import { check } from "../check/check.ts";
+import { listInstances } from "../loader/exported-instances.ts";
+import { DEADLOCK, propertiesOf } from "../model/definition/properties.ts";
 import { progressLine } from "../report/progress-line.ts";
 import type { Progress, Result } from "../result.ts";
-import { listInstances } from "../workers/exported-instances.ts";
 import { assertHolds, assertKilled, assertRecorded } from "./assertions.ts";
 
 export interface SpecTestOptions {

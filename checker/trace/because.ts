@@ -1,5 +1,5 @@
 import { observing, type Quantified } from "../../specs/language/quantify.ts";
-import type { Loose } from "../model/model.ts";
+import type { Loose } from "../model/definition/model.ts";
 import type { Because, Part } from "../result.ts";
 import type { ValuesByTitle } from "./values-by-title.ts";
 

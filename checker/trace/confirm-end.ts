@@ -1,8 +1,8 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Model } from "../model/model.ts";
-import type { Judge } from "../reference/judge.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { applied, argumentsOf, enabled } from "../reference/step.ts";
+import type { Model } from "../model/definition/model.ts";
+import type { Judge } from "../model/semantics/judge.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Trace } from "../result.ts";
 import { confirmLasso } from "./confirm-lasso.ts";
 import { Differs } from "./replay-steps.ts";

@@ -1,11 +1,11 @@
 import type { Obligation } from "../../specs/language/property.ts";
-import { breaksAbstractFairness } from "../liveness/abstract-fairness.ts";
-import { Labels } from "../liveness/labels.ts";
-import type { Model } from "../model/model.ts";
-import { keyOf } from "../reference/key-of.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { applied, argumentsOf, enabled } from "../reference/step.ts";
+import type { Model } from "../model/definition/model.ts";
+import { keyOf } from "../model/semantics/key-of.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Trace } from "../result.ts";
+import { breaksAbstractFairness } from "../search/liveness/abstract-fairness.ts";
+import { Labels } from "../search/liveness/labels.ts";
 import { Differs } from "./replay-steps.ts";
 import type { Run } from "./retrace.ts";
 

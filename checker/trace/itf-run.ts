@@ -1,11 +1,11 @@
 // Imports a run in the Informal Trace Format of Apalache and Quint. The format has only states, so the steps between them are
 // found again.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Choice } from "../explore/choices.ts";
-import type { Model } from "../model/model.ts";
-import { build } from "../reference/build.ts";
-import { argumentsToJson, stateFromJson, stateToJson } from "../reference/state-json.ts";
+import type { Model } from "../model/definition/model.ts";
+import { build } from "../model/semantics/build.ts";
+import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/state-json.ts";
 import type { Json, Trace } from "../result.ts";
+import type { Choice } from "../search/choices.ts";
 import { confirmLasso } from "./confirm-lasso.ts";
 import { decodeItfValue, type ItfObject, isItfObject } from "./itf-values.ts";
 import { Differs } from "./replay-steps.ts";

@@ -1,9 +1,9 @@
 // Converts values of the Informal Trace Format to the JSON of saved traces, guided by the types of the spec. A value of the wrong
 // shape is passed on unchanged, so that reading the JSON reports it.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { isScalar, type MapSchema, type ScalarSchema, type Schema } from "../model/schema.ts";
-import { toJson } from "../reference/json.ts";
-import { nameOf } from "../reference/show.ts";
+import { isScalar, type MapSchema, type ScalarSchema, type Schema } from "../model/definition/schema.ts";
+import { toJson } from "../model/semantics/json.ts";
+import { nameOf } from "../model/semantics/show.ts";
 import type { Json } from "../result.ts";
 
 export type ItfObject = { readonly [name: string]: unknown };

@@ -1,11 +1,11 @@
-import type { Arguments, Model, ModelAction } from "../model/model.ts";
-import { build } from "../reference/build.ts";
-import type { Judge } from "../reference/judge.ts";
-import { keyOf } from "../reference/key-of.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { argumentsFromJson, argumentsToJson, stateFromJson, stateToJson } from "../reference/state-json.ts";
-import { applied, argumentsOf, refusal } from "../reference/step.ts";
-import { stepText } from "../reference/step-text.ts";
+import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
+import { build } from "../model/semantics/build.ts";
+import type { Judge } from "../model/semantics/judge.ts";
+import { keyOf } from "../model/semantics/key-of.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { argumentsFromJson, argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/state-json.ts";
+import { applied, argumentsOf, refusal } from "../model/semantics/step.ts";
+import { stepText } from "../model/semantics/step-text.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import type { Retraced, Run } from "./retrace.ts";
 

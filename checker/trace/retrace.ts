@@ -1,10 +1,10 @@
-import type { Finding } from "../explore/search.ts";
-import type { Arguments, Model, ModelAction } from "../model/model.ts";
-import { build } from "../reference/build.ts";
-import { Judge } from "../reference/judge.ts";
-import { keyOf } from "../reference/key-of.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { applied, argumentsOf, enabled } from "../reference/step.ts";
+import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
+import { build } from "../model/semantics/build.ts";
+import { Judge } from "../model/semantics/judge.ts";
+import { keyOf } from "../model/semantics/key-of.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
+import type { Finding } from "../search/search.ts";
 
 /** A step of a run, as the reference engine takes it. */
 export interface Retraced {

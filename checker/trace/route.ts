@@ -1,11 +1,11 @@
 // The path of a walk as a text that fits into an address: `rmPrepare.rmPrepare~2.tmAbort`. The number says which of the choices
 // of arguments that the action has in that state, counted from 1, which is left out. Nothing on an address's way encodes these signs.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Choice } from "../explore/choices.ts";
-import type { Model } from "../model/model.ts";
-import { build } from "../reference/build.ts";
-import { stateToJson } from "../reference/state-json.ts";
+import type { Model } from "../model/definition/model.ts";
+import { build } from "../model/semantics/build.ts";
+import { stateToJson } from "../model/semantics/state-json.ts";
 import type { TraceStep } from "../result.ts";
+import type { Choice } from "../search/choices.ts";
 import { named, Walker } from "./walker.ts";
 
 /** Each possible step with its part of a route. */

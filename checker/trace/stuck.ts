@@ -1,7 +1,7 @@
-import type { Condition, Model, ModelAction } from "../model/model.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { argumentsToJson } from "../reference/state-json.ts";
-import { argumentsOf, refusal } from "../reference/step.ts";
+import type { Condition, Model, ModelAction } from "../model/definition/model.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { argumentsToJson } from "../model/semantics/state-json.ts";
+import { argumentsOf, refusal } from "../model/semantics/step.ts";
 import type { Refused, Why } from "../result.ts";
 
 /** Why nothing of the protocol can happen: what refuses each of its actions. That the environment could go on is worth a word. */

@@ -1,8 +1,8 @@
-import { messageSchema } from "../model/message-schema.ts";
-import type { Model } from "../model/model.ts";
-import { isScalar, type ScalarSchema, type Schema } from "../model/schema.ts";
-import { toJson } from "../reference/json.ts";
-import { sourceSchema } from "../reference/step-text.ts";
+import { messageSchema } from "../model/definition/message-schema.ts";
+import type { Model } from "../model/definition/model.ts";
+import { isScalar, type ScalarSchema, type Schema } from "../model/definition/schema.ts";
+import { toJson } from "../model/semantics/json.ts";
+import { sourceSchema } from "../model/semantics/step-text.ts";
 import type { Json } from "../result.ts";
 
 /** Values as JSON, by what a quantifier over them was called: the only trace that it leaves of its domain. */

@@ -1,7 +1,7 @@
-import type { Arguments, Loose, Model } from "../model/model.ts";
-import type { PlainState } from "../reference/plain.ts";
-import { RefinementCheck } from "../reference/refinement-check.ts";
-import { stateToJson } from "../reference/state-json.ts";
+import type { Arguments, Loose, Model } from "../model/definition/model.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { RefinementCheck } from "../model/semantics/refinement-check.ts";
+import { stateToJson } from "../model/semantics/state-json.ts";
 import type { PropertyKind, Why } from "../result.ts";
 import { becauseOf } from "./because.ts";
 import { explanationsOf } from "./explanations.ts";

@@ -6,9 +6,9 @@ export {
   type QueryAnswer,
   type QueryOptions,
   type QueryPlan,
-} from "../partitioning/queries/open-tables.ts";
-export type { Move } from "../partitioning/queries/plan.ts";
-export { QueryError } from "../partitioning/queries/query-error.ts";
-export type { Ran, Step } from "../partitioning/queries/run-plan.ts";
-export type { StrategyName } from "../partitioning/queries/strategy-name.ts";
-export type { TablesFile } from "../partitioning/queries/tables-file.ts";
+} from "../services/queries/open-tables.ts";
+export type { Move } from "../services/queries/plan.ts";
+export { QueryError } from "../services/queries/query-error.ts";
+export type { Ran, Step } from "../services/queries/run-plan.ts";
+export type { StrategyName } from "../services/queries/strategy-name.ts";
+export type { TablesFile } from "../services/queries/tables-file.ts";

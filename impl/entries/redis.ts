@@ -1,4 +1,4 @@
 // `quorate/redis`: serves clients of Redis from a node of the replicated key-value store.
-export type { RedisLimits } from "../redis/limits.ts";
-export { type RedisOptions, type RedisServer, startRedis } from "../redis/start-redis.ts";
-export type { KeyValueNode } from "../redis/store.ts";
+export type { RedisLimits } from "../services/key-value/redis/limits.ts";
+export { type RedisOptions, type RedisServer, startRedis } from "../services/key-value/redis/start-redis.ts";
+export type { KeyValueNode } from "../services/key-value/redis/store.ts";

@@ -3,5 +3,5 @@ export { zab } from "../consensus/zab/zab.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { replicated } from "../kit/replicated.ts";
 export { type Started, start } from "../kit/start.ts";
-export { keyValue } from "../replication/key-value.ts";
 export { RequestFailed } from "../runtime/tcp/request-failed.ts";
+export { keyValue } from "../services/key-value/key-value.ts";

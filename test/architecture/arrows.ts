@@ -1,11 +1,13 @@
-// The arrows of the house as rules: who may import whom. Each is named by what it forbids.
+// The import rules of the project. Each rule is named for what it guarantees.
 import { builtinModules } from "node:module";
 import type { IForbiddenRuleType, IReachabilityForbiddenRuleType, IRegularForbiddenRuleType } from "dependency-cruiser";
 
-/** What must also run in a browser: the language and the core of the checker. */
-const core = "^(specs/language|checker/(model|reference|explore|trace|compile|liveness|symmetry|conform))/";
-/** Libraries that pages may load, too. */
-const libraries = "^impl/(clocks/|replication/(crdts/|operational-transform)|partitioning/(hash|consistent-hashing)\\.ts)";
+/** The language and the core of the checker, which must also run in a browser. */
+const core = "^(specs/language|checker/(model|trace|search/liveness|engines/(reference|compiled)|conform))/";
+/** The parts of those folders that start threads or read files. */
+const nodeOnly = "^checker/(engines/compiled/threads/workers|conform/logs)/";
+/** Libraries that web pages may load. */
+const libraries = "^impl/(clocks/|entries/crdt|replication/(crdts/|operational-transform)|partitioning/(hash|consistent-hashing)\\.ts)";
 const ours = "^(specs|checker|impl|test)/";
 const mapping = "^impl/.*(^|[/.])mapping\\.ts$";
 
@@ -23,7 +25,7 @@ export const arrows: IForbiddenRuleType[] = [
   forbid("specs-know-only-specs", { path: "^specs/" }, { path: ours, pathNot: "^specs/" }),
   forbid(
     "the-checker-knows-only-the-language",
-    { path: "^checker/", pathNot: "^checker/(cli|kit)/" },
+    { path: "^checker/", pathNot: "^checker/(cli|testing/protocol)/" },
     { path: ours, pathNot: "^(checker|specs/language)/" },
   ),
   forbid(
@@ -38,20 +40,21 @@ export const arrows: IForbiddenRuleType[] = [
   ),
   forbid(
     "tests-of-the-kit-know-no-protocol",
-    { path: "^checker/kit/" },
+    { path: "^checker/testing/protocol/" },
     { path: ours, pathNot: "^(checker|specs/language|impl/(kit|runtime))/" },
   ),
   forbid("implementations-know-no-checker", { path: "^impl/" }, { path: "^checker/" }),
-  forbid("only-mappings-know-specs", { path: "^impl/", pathNot: mapping }, { path: "^specs/" }),
+  forbid("only-mappings-know-specs", { path: "^impl/", pathNot: [mapping, "^impl/cli/"] }, { path: "^specs/" }),
+  forbid("the-services-command-line-knows-only-the-language", { path: "^impl/cli/" }, { path: "^specs/", pathNot: "^specs/language/" }),
   forbid("nothing-imports-tests", { path: "^(specs|checker|impl)/" }, { path: "^test/" }),
   forbid(
     "the-core-runs-in-a-browser",
-    { path: [core, libraries] },
+    { path: [core, libraries], pathNot: nodeOnly },
     { path: `^(node:|(${builtinModules.join("|")})$)`, reachable: true },
   ),
   forbid(
     "the-core-needs-only-immer-and-watr",
-    { path: core },
+    { path: core, pathNot: nodeOnly },
     { dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer"], pathNot: "(^|/)node_modules/(immer|watr)/" },
   ),
   forbid(
@@ -59,7 +62,7 @@ export const arrows: IForbiddenRuleType[] = [
     // Optional peer dependencies: vitest for tests, BullMQ and DuckDB for a cluster, PGlite for queries.
     {
       path: "^(specs|checker|impl)/",
-      pathNot: "^(checker/(vitest|kit/conformance|cluster/peers)|impl/partitioning/queries/(open-tables|sites))\\.ts$",
+      pathNot: "^(checker/(testing/vitest|testing/protocol/conformance|engines/cluster/peers)|impl/services/queries/(open-tables|sites))\\.ts$",
     },
     // Only types are imported from @babel/types, which @babel/parser depends on.
     { dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown"], pathNot: "(^|/)node_modules/@babel/types/" },

@@ -2,12 +2,15 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { cruise, type ICruiseResult } from "dependency-cruiser";
 import { arrows } from "./arrows.ts";
+import type { Import } from "./folder-cycles.ts";
 
 export interface Survey {
   /** Modules of ours that were read. None means that the parser is missing, and that silence says nothing. */
   readonly modules: number;
   /** `rule: from -> to`. */
   readonly violations: readonly string[];
+  /** Every import between two of our files. */
+  readonly imports: readonly Import[];
 }
 
 /** Follows every import of the house at `top`, those of types alone included. */
@@ -23,8 +26,13 @@ export const survey = async (top: string): Promise<Survey> => {
     enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["node", "import", "default", "types"] },
   });
   const { modules, summary } = output as ICruiseResult;
+  const isOurs = (file: string) => wings.some((wing) => file.startsWith(`${wing}/`));
+  const ours = modules.filter(({ source }) => isOurs(source));
   return {
-    modules: modules.filter(({ source }) => wings.some((wing) => source.startsWith(`${wing}/`))).length,
+    modules: ours.length,
+    imports: ours
+      .flatMap(({ source, dependencies }) => dependencies.map(({ resolved }) => ({ from: source, to: resolved })))
+      .filter(({ to }) => isOurs(to)),
     violations: summary.violations.map(({ rule, from, to }) => `${rule.name}: ${from} -> ${to}`),
   };
 };

@@ -11,7 +11,7 @@ const { engine } = await built<typeof import("../../impl/runtime/server/engine.t
 const { liveCoreOf } = await built<typeof import("../../impl/kit/core-of.ts")>("kit/core-of.js");
 const { configOf } = await built<typeof import("../../impl/kit/config-of.ts")>("kit/config-of.js");
 const { raft } = await built<typeof import("../../impl/consensus/raft/raft.ts")>("consensus/raft/raft.js");
-const { keyValue } = await built<typeof import("../../impl/replication/key-value.ts")>("replication/key-value.js");
+const { keyValue } = await built<typeof import("../../impl/services/key-value/key-value.ts")>("replication/key-value.js");
 
 const PUTS = Number(process.env.PUTS ?? 50_000);
 const nodes = ["a", "b", "c"];

@@ -1,5 +1,5 @@
-import type { Model } from "../../checker/model/model.ts";
-import { modelOf } from "../../checker/model/model-of.ts";
+import type { Model } from "../../checker/model/definition/model.ts";
+import { modelOf } from "../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../specs/index.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";
 import { instance, range, spec } from "../../specs/language/index.ts";
 import { counter, counting } from "./counter.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";
 import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
 import { ids, implies, instance, mapOf, mutant, oneOf, range, record, spec } from "../../specs/language/index.ts";

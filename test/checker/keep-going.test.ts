@@ -1,6 +1,6 @@
 // A search that goes on after violations says of every property what a search for that one alone says.
 import { describe, expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, PropertyResult } from "../../checker/result.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";
 import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";

@@ -1,13 +1,13 @@
 // A full network that drops what is sent is a bound, so every kind of search counts the steps that lose a message.
 import { describe, expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
-import { compiledSearch } from "../../checker/compile/search/compiled-search.ts";
-import type { Loose } from "../../checker/model/model.ts";
-import { modelOf } from "../../checker/model/model-of.ts";
+import { check } from "../../checker/check/check.ts";
+import { compiledSearch } from "../../checker/engines/compiled/search/compiled-search.ts";
+import type { Loose } from "../../checker/model/definition/model.ts";
+import { modelOf } from "../../checker/model/definition/model-of.ts";
 import { simulate } from "../../checker/simulate/simulate.ts";
 import { eventually, instance, loses, ordered, range, spec, unordered } from "../../specs/language/index.ts";
-import { AT_ONCE, OneThread } from "./compile/parallel/one-thread.ts";
-import { BATCHED, byCompiled, byReference, ended, PACES, UNLIMITED } from "./compile/summary.ts";
+import { BATCHED, byCompiled, byReference, ended, PACES, UNLIMITED } from "./engines/compiled/summary.ts";
+import { AT_ONCE, OneThread } from "./engines/compiled/threads/one-thread.ts";
 
 const Node = range(0, 1);
 const ROUNDS = 4;

@@ -1,6 +1,6 @@
 // Whoever reads what the state does not have is told so by name, whichever part of a spec it is, on both engines.
 import { describe, expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import {
   eventually,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
-import { checkMutant } from "../../checker/mutants.ts";
+import { check } from "../../checker/check/check.ts";
+import { checkMutant } from "../../checker/check/mutants.ts";
 import { instance, mutant, range, spec } from "../../specs/language/index.ts";
 
 const light = () =>

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
-import { replay } from "../../checker/replay.ts";
+import { check } from "../../checker/check/check.ts";
+import { replay } from "../../checker/check/replay.ts";
 import { ids, instance, listOf, mapOf, optional, range, record, spec, tuple, unordered } from "../../specs/language/index.ts";
 
 const Node = ids("node", 3);

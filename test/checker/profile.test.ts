@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import { resultText } from "../../checker/report/result-text.ts";
 import { ids, instance, mapOf, range, spec } from "../../specs/language/index.ts";
 import { queues } from "../bench/styles.specs.ts";

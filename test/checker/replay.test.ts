@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
-import { replay } from "../../checker/replay.ts";
+import { check } from "../../checker/check/check.ts";
+import { replay } from "../../checker/check/replay.ts";
 import type { Trace } from "../../checker/result.ts";
 import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";

@@ -1,6 +1,6 @@
-import { modelOf } from "../../checker/model/model-of.ts";
-import { keyOf } from "../../checker/reference/key-of.ts";
-import { referenceSearch } from "../../checker/reference/reference-search.ts";
+import { referenceSearch } from "../../checker/engines/reference/reference-search.ts";
+import { modelOf } from "../../checker/model/definition/model-of.ts";
+import { keyOf } from "../../checker/model/semantics/key-of.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
 /** Searches with the reference engine to the end, and tells what was found as a table can hold it. */

@@ -1,9 +1,9 @@
 // Equal immutable values are ===, and reflection on the state either works or is an error, in both engines.
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
-import type { Loose } from "../../checker/model/model.ts";
-import { modelOf } from "../../checker/model/model-of.ts";
+import { check } from "../../checker/check/check.ts";
+import type { Loose } from "../../checker/model/definition/model.ts";
+import { modelOf } from "../../checker/model/definition/model-of.ts";
 import {
   boolean,
   equal,
@@ -23,7 +23,7 @@ import {
   unordered,
   variants,
 } from "../../specs/language/index.ts";
-import { byCompiled, byReference, UNCOMPARED } from "./compile/summary.ts";
+import { byCompiled, byReference, UNCOMPARED } from "./engines/compiled/summary.ts";
 
 const Bit = range(0, 1);
 const modelWith = (definition: object) =>

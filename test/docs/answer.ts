@@ -1,5 +1,5 @@
 // Entries of the manual's tables: what the checker answers. A "no" links to the shortest run that shows it.
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import type { TableRuns } from "../table-runs.ts";
 

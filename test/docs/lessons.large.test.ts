@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import { exportsOf } from "../../checker/cli/exports.ts";
 import { resultText } from "../../checker/report/result-text.ts";
 import { catalogue } from "../../specs/index.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { AutoMutantResult, AutoMutantSummary } from "../../checker/mutation/results.ts";
+import type { AutoMutantResult, AutoMutantSummary } from "../../checker/check/mutation/results.ts";
 import { autoMutantLines, autoSummaryLines } from "../../checker/report/auto-mutant-lines.ts";
 import { paintFor } from "../../checker/report/paint.ts";
 import { catalogue } from "../../specs/index.ts";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { built, top } from "../build.setup.ts";
-import { realServer, startRealServer } from "../impl/redis/real-server.ts";
+import { realServer, startRealServer } from "../impl/services/key-value/redis/real-server.ts";
 import { run } from "../package/install.ts";
 import { mySpec } from "../package/user-project.ts";
 

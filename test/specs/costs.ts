@@ -1,6 +1,6 @@
 // What runs of a spec cost where nothing fails. Each action has a price, which a ghost adds up; actions without one do not happen.
 // The checker finds the end of a run, and then verifies that every run that comes to an end costs the same.
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import { type AnySpec, type Args, ghost, instance, type Read, range, spec } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 

@@ -1,6 +1,6 @@
 // The history as a spec keeps it, of a register that is used one operation at a time: it says in which order they were, and no more.
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import { linearizable } from "../../specs/histories/consistency.ts";
 import { historyOf } from "../../specs/histories/history.ts";
 import { planOf } from "../../specs/histories/plan.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import { type ListEdit, meetsListSpecification } from "../../specs/histories/list-specification.ts";
 import { instance } from "../../specs/language/index.ts";
 import { type Character, sequenceType } from "../../specs/replication/crdts/crdt-sequence.ts";

@@ -1,6 +1,6 @@
 // The catalogue checks these protocols through their variants. Each must also be whole by itself.
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import { plainPaxosCommit } from "../../specs/commit/paxos-commit.ts";
 import { plainThreePhaseCommit } from "../../specs/commit/three-phase-commit/three-phase-commit.ts";
 import { plainPrimaryBackup } from "../../specs/consensus/primary-backup.ts";

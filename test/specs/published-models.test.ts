@@ -2,7 +2,7 @@
 // published/, and have the states and depth that TLC counts. These stand in the manifest.json of each folder of tlaplus/Examples.
 // `generated` is left out: TLC counts a step once for each true disjunct.
 import { expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
+import { check } from "../../checker/check/check.ts";
 import type { CheckOptions } from "../../checker/result.ts";
 import { isLarge } from "../large.ts";
 import type { AnyInstance } from "./protocol-of.ts";

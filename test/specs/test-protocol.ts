@@ -3,10 +3,10 @@
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
-import { check } from "../../checker/check.ts";
-import { checkMutant } from "../../checker/mutants.ts";
+import { BROKEN } from "../../checker/check/also-broken.ts";
+import { check } from "../../checker/check/check.ts";
+import { checkMutant } from "../../checker/check/mutants.ts";
 import type { Result } from "../../checker/result.ts";
-import { BROKEN } from "../../checker/verdict/also-broken.ts";
 import { isLarge } from "../large.ts";
 import { type AnyInstance, type AnyMutant, protocolOf } from "./protocol-of.ts";
 

@@ -1,5 +1,5 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { modelOf } from "../../model/model-of.ts";
+import { modelOf } from "../../model/definition/model-of.ts";
 import { type Route, routeAlong } from "../../trace/route.ts";
 import { usualPlaces } from "../catalogue.ts";
 import type { AnyInstance } from "../exports.ts";

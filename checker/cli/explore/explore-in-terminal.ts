@@ -1,6 +1,6 @@
 // The same walk where there is no browser: a numbered list of what is possible, and a line that says what to do.
 import { createInterface } from "node:readline";
-import { modelOf } from "../../model/model-of.ts";
+import { modelOf } from "../../model/definition/model-of.ts";
 import { stateChange } from "../../report/state-change.ts";
 import { stateText } from "../../report/state-text.ts";
 import { actionText } from "../../report/value-text.ts";

@@ -2,7 +2,7 @@
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { modelOf } from "../../model/model-of.ts";
+import { modelOf } from "../../model/definition/model-of.ts";
 import { explorePage } from "../../report/page/explore-page.ts";
 import { sourcesOfSpec } from "../../report/page/sources.ts";
 import { follow } from "../../trace/route.ts";

@@ -2,7 +2,7 @@
 // afterwards, since a module that was imported cannot be imported anew.
 import "tsx/cjs/api";
 import "tsx/esm/api";
-import "../../compile/search/compiled-search.ts";
+import "../../engines/compiled/search/compiled-search.ts";
 import { moduleOf } from "../../report/around.ts";
 import { usualPlaces } from "../catalogue.ts";
 import { checkCommand } from "../check-command.ts";

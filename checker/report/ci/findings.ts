@@ -3,8 +3,8 @@ import { isAbsolute, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { DECLARED } from "../../../specs/language/spec.ts";
+import { BROKEN } from "../../check/also-broken.ts";
 import type { PropertyResult, Result, Trace } from "../../result.ts";
-import { BROKEN } from "../../verdict/also-broken.ts";
 import { moduleOf } from "../around.ts";
 import { placeFinder, thrownAt } from "../error-place.ts";
 import { asRecorded } from "../last-line.ts";
@@ -66,7 +66,13 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
   );
   const found = broken.map(([name, property]) => {
     const trace = violations.find((violation) => violation.property === name);
-    return finding(name, property.verdict as Finding["type"], brokenText(name, property, trace), placeOf(source(name)?.at), trace);
+    return finding(
+      name,
+      property.verdict as Finding["type"],
+      brokenText(name, property, trace),
+      placeOf(source(name)?.at),
+      trace,
+    );
   });
   const differs = mismatches.map((one) => `${one.what}: expected ${one.expected}, found ${one.found}`);
   if (found.length === 0 && verdict !== expected) differs.unshift(`the verdict is ${verdict}, and ${expected} is expected`);
@@ -75,7 +81,8 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
 
 const brokenText = (name: string, { kind, verdict, depth }: PropertyResult, trace: Trace | undefined): string => {
   if (verdict === "unwitnessed") return `no reachable state satisfies the witness ${name}`;
-  const after = depth === undefined || kind === "liveness" || trace?.loop !== undefined ? "" : ` after ${counted(depth - 1, "action")}`;
+  const after =
+    depth === undefined || kind === "liveness" || trace?.loop !== undefined ? "" : ` after ${counted(depth - 1, "action")}`;
   return verdict === "deadlocked" ? `the protocol is deadlocked${after}` : `${name} is violated${after}`;
 };
 

@@ -1,5 +1,5 @@
 // A run in the Informal Trace Format, which Apalache, Quint and the viewers and libraries made for them read.
-import type { Model } from "../../model/model.ts";
+import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { actionText } from "../value-text.ts";
 import { type TlaValue, tlaValue } from "./tla-value.ts";

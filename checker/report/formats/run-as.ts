@@ -1,5 +1,5 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { modelOf } from "../../model/model-of.ts";
+import { modelOf } from "../../model/definition/model-of.ts";
 import type { Trace } from "../../result.ts";
 import { sequenceDiagram } from "../sequence-diagram.ts";
 import { dotOf } from "./dot.ts";

@@ -1,5 +1,5 @@
 // A run as a log with vector clocks, which ShiViz draws as a space-time diagram. Its usual expression reads the log.
-import type { Model } from "../../model/model.ts";
+import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { Story } from "../page/happened.ts";
 import { processesOf, shapesOf } from "../page/shape.ts";

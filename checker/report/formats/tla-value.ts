@@ -1,6 +1,6 @@
 // Values of a state as TLA+ has them, which is what its tools read: sets, sequences, functions and records.
-import type { ScalarSchema, Schema } from "../../model/schema.ts";
-import { nameOf } from "../../reference/show.ts";
+import type { ScalarSchema, Schema } from "../../model/definition/schema.ts";
+import { nameOf } from "../../model/semantics/show.ts";
 import type { Json } from "../../result.ts";
 import { fieldSchema, isList, isObject } from "../value-text.ts";
 

@@ -1,5 +1,5 @@
 // A run as a TLA+ module that TLC plays, so that definitions of another module can be tried on its states.
-import type { Model } from "../../model/model.ts";
+import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { actionText } from "../value-text.ts";
 import { type TlaValue, tlaValue } from "./tla-value.ts";

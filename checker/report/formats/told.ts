@@ -1,4 +1,4 @@
-import type { Model } from "../../model/model.ts";
+import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { type Happened, type Message, Story } from "../page/happened.ts";
 import { processesOf, shapesOf } from "../page/shape.ts";

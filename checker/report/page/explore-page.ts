@@ -1,6 +1,6 @@
 // The page of a walk: the run so far, and below it what can be done next.
-import { build } from "../../reference/build.ts";
-import { stateToJson } from "../../reference/state-json.ts";
+import { build } from "../../model/semantics/build.ts";
+import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
 import { turns } from "../../trace/route.ts";
 import { named, type Walker } from "../../trace/walker.ts";

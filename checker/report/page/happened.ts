@@ -1,8 +1,8 @@
 // What a saved run does not say of its steps, found by taking each again: who acted, and which messages a step sent, received or lost.
-import type { Arguments, Model, ModelAction } from "../../model/model.ts";
-import type { NetworkSchema } from "../../model/schema.ts";
-import { argumentsFromJson, stateFromJson, stateToJson } from "../../reference/state-json.ts";
-import { applied, enabled } from "../../reference/step.ts";
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import type { NetworkSchema } from "../../model/definition/schema.ts";
+import { argumentsFromJson, stateFromJson, stateToJson } from "../../model/semantics/state-json.ts";
+import { applied, enabled } from "../../model/semantics/step.ts";
 import type { Json, Trace, TraceStep } from "../../result.ts";
 import { isSameJson, type Process, valueAt, without } from "./shape.ts";
 

@@ -1,12 +1,13 @@
 // All states of a small instance with the steps between them, and what every guard said on the way.
-import { choicesIn } from "../../explore/choices.ts";
-import type { Model } from "../../model/model.ts";
-import { build } from "../../reference/build.ts";
-import { Judge } from "../../reference/judge.ts";
-import { keyOf } from "../../reference/key-of.ts";
-import type { PlainState } from "../../reference/plain.ts";
-import { stateToJson } from "../../reference/state-json.ts";
+
+import type { Model } from "../../model/definition/model.ts";
+import { build } from "../../model/semantics/build.ts";
+import { Judge } from "../../model/semantics/judge.ts";
+import { keyOf } from "../../model/semantics/key-of.ts";
+import type { PlainState } from "../../model/semantics/plain.ts";
+import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
+import { choicesIn } from "../../search/choices.ts";
 import { named } from "../../trace/walker.ts";
 import { actionText } from "../value-text.ts";
 

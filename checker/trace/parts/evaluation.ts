@@ -1,5 +1,5 @@
 import type { Quantified } from "../../../specs/language/quantify.ts";
-import type { Schema } from "../../model/schema.ts";
+import type { Schema } from "../../model/definition/schema.ts";
 import type { Expression } from "./expression.ts";
 import type { Read } from "./reads.ts";
 

@@ -1,4 +1,4 @@
-import { toJson } from "../../reference/json.ts";
+import { toJson } from "../../model/semantics/json.ts";
 import type { Part } from "../../result.ts";
 import { Evaluation, type Scope } from "./evaluation.ts";
 import { type Expression, parsedFunction } from "./expression.ts";

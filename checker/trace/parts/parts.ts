@@ -1,6 +1,6 @@
 import type { Quantified } from "../../../specs/language/quantify.ts";
-import type { Loose, Model } from "../../model/model.ts";
-import type { Schema } from "../../model/schema.ts";
+import type { Loose, Model } from "../../model/definition/model.ts";
+import type { Schema } from "../../model/definition/schema.ts";
 import type { Part } from "../../result.ts";
 import { listen } from "../because.ts";
 import type { Known, Scope } from "./evaluation.ts";

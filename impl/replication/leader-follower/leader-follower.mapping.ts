@@ -7,7 +7,7 @@ import type { Words } from "../../kit/core-of.ts";
 import { nameOf } from "../../kit/log/answers.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../../runtime/cluster.ts";
-import { keyValue } from "../key-value.ts";
+import { keyValue } from "../../services/key-value/key-value.ts";
 import { leaderFollower } from "./leader-follower.ts";
 import type { LeaderFollowerState } from "./words.ts";
 

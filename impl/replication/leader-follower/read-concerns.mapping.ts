@@ -6,7 +6,7 @@ import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster, Event } from "../../runtime/cluster.ts";
-import { keyValue } from "../key-value.ts";
+import { keyValue } from "../../services/key-value/key-value.ts";
 import { clientsView } from "../planned-clients.mapping.ts";
 import { leaderFollower } from "./leader-follower.ts";
 import type { LeaderFollowerState } from "./words.ts";

@@ -3,7 +3,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { kill, started } from "../../impl/processes/processes.ts";
 import { buildGoProgram } from "../go-program.ts";

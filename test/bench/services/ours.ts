@@ -1,6 +1,6 @@
 // Our services, as `quorate run` starts them, with the library's clients.
 import { join } from "node:path";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, addressText } from "../../../impl/runtime/tcp/address.ts";
 import { askStatus } from "../../../impl/runtime/tcp/ask-status.ts";
 import { kill, type Process, started } from "../../impl/processes/processes.ts";
@@ -11,7 +11,7 @@ const { raft, connect } = await built<typeof import("../../../impl/entries/raft.
 const { multiPaxos } = await built<typeof import("../../../impl/entries/multi-paxos.ts")>("entries/multi-paxos.js");
 const { casPaxos } = await built<typeof import("../../../impl/entries/cas-paxos.ts")>("entries/cas-paxos.js");
 const { connectStore } = await built<typeof import("../../../impl/entries/quorum-store.ts")>("entries/quorum-store.js");
-const { keyValue } = await built<typeof import("../../../impl/replication/key-value.ts")>("replication/key-value.js");
+const { keyValue } = await built<typeof import("../../../impl/services/key-value/key-value.ts")>("replication/key-value.js");
 
 interface Client {
   put(command: { readonly key: string; readonly value: string }): Promise<{ readonly type: string }>;

@@ -1,6 +1,6 @@
 // How long five nodes take to answer a put, from the moment at which a majority could.
 import { setTimeout as sleep } from "node:timers/promises";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { cuttable } from "../../impl/processes/cuttable.ts";
 import { kill } from "../../impl/processes/processes.ts";
 import { clientOf, leaderAmong, nodeOf } from "./ours.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { instanceAt, whereaboutsOf } from "../../../checker/workers/whereabouts.ts";
+import { instanceAt, whereaboutsOf } from "../../../checker/loader/whereabouts.ts";
 import { lamportMutex, two } from "../../../specs/clocks/lamport-mutex.instances.ts";
 import { instance, instancesOf } from "../../../specs/language/index.ts";
 import { start, top } from "./quorate.ts";

@@ -4,9 +4,9 @@ import { basename, join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { implementationsOf, implemented } from "../../../checker/cli/implementations.ts";
 import { loadModule } from "../../../checker/cli/load-module.ts";
-import { kitProtocols } from "../../../checker/cli/nodes/kit-protocols.ts";
-import { runCommit, runStore } from "../../../checker/cli/nodes/node-commands.ts";
-import { createQueryRow } from "../../../checker/cli/query/query-row.ts";
+import { kitProtocols } from "../../../impl/cli/kit-protocols.ts";
+import { runCommit, runStore } from "../../../impl/cli/node-commands.ts";
+import { createQueryRow } from "../../../impl/cli/query/query-row.ts";
 import { catalogue } from "../../../specs/index.ts";
 
 const TOP = resolve(import.meta.dirname, "../../..");

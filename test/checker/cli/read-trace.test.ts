@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readItf, readTrace } from "../../../checker/cli/read-trace.ts";
-import { readLog } from "../../../checker/logs/read-log.ts";
+import { readLog } from "../../../checker/conform/logs/read-log.ts";
 import { folder } from "./folder.ts";
 
 const cwd = folder();

@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";

@@ -1,6 +1,6 @@
 // Targets that are checked by several threads come out as from one, in the same order.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { type Job, sideBySide } from "../../../checker/cli/side-by-side.ts";
 import type { Result } from "../../../checker/result.ts";
 import { commitsEarly, five, four, three, two } from "../../../specs/commit/two-phase-commit.instances.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type ConformSystem, conforms, instance, type Mapping, unobserved } from "../../../checker/index.ts";
-import { modelOf } from "../../../checker/model/model-of.ts";
-import { systemOf } from "../../../checker/reference/system-of.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { systemOf } from "../../../checker/model/semantics/system-of.ts";
 import { three } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
 import { isLarge } from "../../large.ts";

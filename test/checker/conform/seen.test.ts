@@ -23,8 +23,8 @@ import {
   unordered,
   variants,
 } from "../../../checker/index.ts";
-import type { Schema } from "../../../checker/model/schema.ts";
-import { fieldsOf } from "../../../checker/reference/conform.ts";
+import type { Schema } from "../../../checker/model/definition/schema.ts";
+import { fieldsOf } from "../../../checker/model/semantics/conform.ts";
 
 const Node = ids("node", 3);
 const [one, two, three] = Node.values;

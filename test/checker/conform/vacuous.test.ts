@@ -1,6 +1,7 @@
 // Runs that check nothing must not pass: callbacks that return promises, and observations that are empty.
 import { describe, expect, test } from "vitest";
 import { guidedTour } from "../../../checker/conform/guided-tour.ts";
+import { followLog } from "../../../checker/conform/logs/follow-log.ts";
 import {
   conforms,
   explore,
@@ -17,7 +18,6 @@ import {
   unobserved,
   watch,
 } from "../../../checker/index.ts";
-import { followLog } from "../../../checker/logs/follow-log.ts";
 
 const lamp = instance(
   () =>

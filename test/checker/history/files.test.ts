@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { judge } from "../../../checker/history/check-history.ts";
-import { historyText } from "../../../checker/history/history-text.ts";
 import { readHistory } from "../../../checker/history/read-history.ts";
+import { historyText } from "../../../checker/report/history-text.ts";
 
 let folder: string;
 beforeAll(() => {

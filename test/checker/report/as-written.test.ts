@@ -1,6 +1,6 @@
 // A report shows the source as its author wrote it, though what runs has been through a compiler.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { restored, unescaped } from "../../../checker/report/source-slice.ts";
 import { ids, instance, mapOf, oneOf, spec } from "../../../specs/language/index.ts";

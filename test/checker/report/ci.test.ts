@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { Ajv } from "ajv";
 import { expect, test } from "vitest";
 import { validateXML } from "xmllint-wasm";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { type Finding, findingsOf } from "../../../checker/report/ci/findings.ts";
 import { githubAnnotations } from "../../../checker/report/ci/github.ts";
 import { junitReport } from "../../../checker/report/ci/junit.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/index.ts";
 import { instancesOf, mutant, range, spec } from "../../../specs/language/index.ts";
 

@@ -1,7 +1,7 @@
 import { instance as graphviz } from "@viz-js/viz";
 import { beforeAll, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { modelOf } from "../../../checker/model/model-of.ts";
+import { check } from "../../../checker/check/check.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import { runAs } from "../../../checker/report/formats/run-as.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";

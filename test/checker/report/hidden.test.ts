@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { refuseUnknownHidden } from "../../../checker/report/hidden.ts";
 import { runLines } from "../../../checker/report/result-lines.ts";
 import { nothingKnown } from "../../../checker/report/surroundings.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { MutantResult } from "../../../checker/mutants.ts";
+import type { MutantResult } from "../../../checker/check/mutants.ts";
 import { columnsOf, type Fate, fateOf, mutantLines, mutantsLine } from "../../../checker/report/mutant-lines.ts";
 import { plain } from "../../../checker/report/paint.ts";
 import { expectGolden } from "../../golden.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { modelOf } from "../../../checker/model/model-of.ts";
+import { check } from "../../../checker/check/check.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import { graphLayout } from "../../../checker/report/page/graph-layout.ts";
 import { resultsPage } from "../../../checker/report/page/results-page.ts";
 import { stateGraph } from "../../../checker/report/page/state-graph.ts";

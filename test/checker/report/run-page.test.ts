@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { modelOf } from "../../../checker/model/model-of.ts";
+import { check } from "../../../checker/check/check.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import { Story } from "../../../checker/report/page/happened.ts";
 import { runPage } from "../../../checker/report/page/run-page.ts";
 import { processesOf, shapesOf } from "../../../checker/report/page/shape.ts";

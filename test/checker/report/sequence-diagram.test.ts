@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { sequenceDiagram } from "../../../checker/report/sequence-diagram.ts";
 import { commitsEarly } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";

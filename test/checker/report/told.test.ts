@@ -1,7 +1,7 @@
 // What a report says, and what it leaves out.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { replay } from "../../../checker/replay.ts";
+import { check } from "../../../checker/check/check.ts";
+import { replay } from "../../../checker/check/replay.ts";
 import { replayLines } from "../../../checker/report/replay-lines.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { nothingKnown } from "../../../checker/report/surroundings.ts";

@@ -1,6 +1,6 @@
 // All specs of this file have a property named `low`. A report must quote the one that was checked.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { type AnySpec, instance, range, spec } from "../../../specs/language/index.ts";
 

@@ -1,7 +1,7 @@
 // What is found: the same promises as a search finds broken, by runs that are hardly longer, and which the reference engine confirms.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { replay } from "../../../checker/replay.ts";
+import { check } from "../../../checker/check/check.ts";
+import { replay } from "../../../checker/check/replay.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import type { SimulateProgress } from "../../../checker/simulate/simulate-result.ts";
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
@@ -10,8 +10,8 @@ import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { protocolOf } from "../../specs/protocol-of.ts";
-import { refinements } from "../compile/specimens/refinements.ts";
-import { violations } from "../compile/specimens/violations.ts";
+import { refinements } from "../engines/compiled/specimens/refinements.ts";
+import { violations } from "../engines/compiled/specimens/violations.ts";
 
 const mutants = [paxos, twoPhaseCommit, raft].flatMap((exported) => protocolOf(exported).mutants);
 

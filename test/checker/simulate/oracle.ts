@@ -1,10 +1,10 @@
 // What random runs come to, computed exactly on the reference engine: the oracle of what is drawn.
-import { modelOf } from "../../../checker/model/model-of.ts";
-import { build } from "../../../checker/reference/build.ts";
-import { Judge } from "../../../checker/reference/judge.ts";
-import { keyOf } from "../../../checker/reference/key-of.ts";
-import type { PlainState } from "../../../checker/reference/plain.ts";
-import { applied, argumentsOf, enabled } from "../../../checker/reference/step.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { build } from "../../../checker/model/semantics/build.ts";
+import { Judge } from "../../../checker/model/semantics/judge.ts";
+import { keyOf } from "../../../checker/model/semantics/key-of.ts";
+import type { PlainState } from "../../../checker/model/semantics/plain.ts";
+import { applied, argumentsOf, enabled } from "../../../checker/model/semantics/step.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 
 interface Step {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { replay } from "../../../checker/replay.ts";
+import { replay } from "../../../checker/check/replay.ts";
 import type { Guide } from "../../../checker/simulate/guide.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import type { SimulateResult } from "../../../checker/simulate/simulate-result.ts";
@@ -9,8 +9,8 @@ import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance, oneOf, range, spec } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { endless, erroneous, good } from "../cli/specs/counters.ts";
-import { UNSTEADY } from "../compile/constructs/unsteady.ts";
-import { serversWith } from "../compile/specimens/servers.ts";
+import { UNSTEADY } from "../engines/compiled/constructs/unsteady.ts";
+import { serversWith } from "../engines/compiled/specimens/servers.ts";
 import { expectedOf } from "./oracle.ts";
 
 /** All that does not depend on the clock. */

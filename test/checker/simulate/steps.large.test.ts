@@ -1,19 +1,19 @@
 // Every step that is offered, of every state that is met, is one that the reference engine takes, and none is missing.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { modelOf } from "../../../checker/model/model-of.ts";
+import { check } from "../../../checker/check/check.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import { Simulator } from "../../../checker/simulate/simulator.ts";
 import { catalogue } from "../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
-import { instanceOf, plans } from "../compile/random/plan.ts";
-import { nested } from "../compile/specimens/maps.ts";
-import { networks } from "../compile/specimens/networks.ts";
-import { parameters } from "../compile/specimens/parameters.ts";
-import { sets } from "../compile/specimens/sets.ts";
-import { values } from "../compile/specimens/values.ts";
-import { wideNetworks } from "../compile/specimens/wide-networks.ts";
+import { instanceOf, plans } from "../engines/compiled/random/plan.ts";
+import { nested } from "../engines/compiled/specimens/maps.ts";
+import { networks } from "../engines/compiled/specimens/networks.ts";
+import { parameters } from "../engines/compiled/specimens/parameters.ts";
+import { sets } from "../engines/compiled/specimens/sets.ts";
+import { values } from "../engines/compiled/specimens/values.ts";
+import { wideNetworks } from "../engines/compiled/specimens/wide-networks.ts";
 
 const ALL = { comparedSteps: Number.POSITIVE_INFINITY, comparedStates: 1, codedFirst: 1, siftedFrom: 0 };
 const SOME = { ...ALL, comparedSteps: 0, comparedStates: 7 };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import "../../../checker/vitest.ts";
+import "../../../checker/testing/vitest.ts";
 import { assertHolds } from "../../../checker/testing/assertions.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { nine, sticks, three } from "./lamp.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { testFile } from "../../../checker/report/formats/test-file.ts";
 import { assertAvoids, assertBreaks, type WrittenRun } from "../../../checker/testing/run-assertions.ts";
 import { commitsUnasked, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
-import { mutex } from "../liveness/mutex.ts";
+import { mutex } from "../search/liveness/mutex.ts";
 import { sticks } from "./lamp.ts";
 
 const run = {

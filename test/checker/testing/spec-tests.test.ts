@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { assertHolds, assertKilled } from "../../../checker/testing/assertions.ts";
 import { type SpecTestOptions, specTests } from "../../../checker/testing/spec-tests.ts";
-import { testSpecs } from "../../../checker/vitest.ts";
+import { testSpecs } from "../../../checker/testing/vitest.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";
 import * as lamp from "./lamp.ts";
 

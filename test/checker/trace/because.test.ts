@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../checker/model/model-of.ts";
-import { type NetworkSchema, type SetSchema, schemaOf } from "../../../checker/model/schema.ts";
-import { plainSent, plainSet } from "../../../checker/reference/collections.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { type NetworkSchema, type SetSchema, schemaOf } from "../../../checker/model/definition/schema.ts";
+import { plainSent, plainSet } from "../../../checker/model/semantics/collections.ts";
 import { becauseOf } from "../../../checker/trace/because.ts";
 import { valuesByTitle } from "../../../checker/trace/values-by-title.ts";
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { explanationsOf } from "../../../checker/trace/explanations.ts";
 import { explain, ids, instance, listOf, spec } from "../../../specs/language/index.ts";

@@ -18,7 +18,7 @@ import {
   subsets,
   variants,
 } from "../../../checker/index.ts";
-import { modelOf } from "../../../checker/model/model-of.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import { runAs } from "../../../checker/report/formats/run-as.ts";
 import { actionText } from "../../../checker/report/value-text.ts";
 import { type Itf, runOfItf } from "../../../checker/trace/itf-run.ts";

@@ -1,9 +1,9 @@
 // A trace from a file may be cut short or edited by hand: whatever it has become, it can be read and printed, or is refused in words.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import type { Loose } from "../../../checker/model/model.ts";
-import { replay } from "../../../checker/replay.ts";
+import { check } from "../../../checker/check/check.ts";
+import { replay } from "../../../checker/check/replay.ts";
+import type { Loose } from "../../../checker/model/definition/model.ts";
 import { replayLines } from "../../../checker/report/replay-lines.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { malformed } from "../../../checker/trace/malformed.ts";

@@ -1,6 +1,6 @@
 // Which part of a property is false, and for which values.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { boolean, ids, instance, mapOf, range, record, setOf, spec } from "../../../specs/language/index.ts";
 

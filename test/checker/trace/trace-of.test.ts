@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../checker/model/model-of.ts";
-import { systemOf } from "../../../checker/reference/system-of.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { systemOf } from "../../../checker/model/semantics/system-of.ts";
 import { retrace } from "../../../checker/trace/retrace.ts";
 import { traceOf } from "../../../checker/trace/trace-of.ts";
 import { instance } from "../../../specs/language/index.ts";

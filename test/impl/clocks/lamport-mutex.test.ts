@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { lamportMutexMapping } from "../../../impl/clocks/lamport-mutex.mapping.ts";
 import { type LamportMutexState, lamportMutex } from "../../../impl/clocks/lamport-mutex.ts";
 import { lamportMutex as spec } from "../../../specs/clocks/lamport-mutex.ts";

@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { paxosCommitMapping } from "../../../impl/commit/paxos-commit.mapping.ts";
 import { paxosCommit } from "../../../impl/commit/paxos-commit.ts";
 import { paxosCommit as spec } from "../../../specs/commit/paxos-commit-faults.ts";

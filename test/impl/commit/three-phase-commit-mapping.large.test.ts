@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { threePhaseCommitMapping } from "../../../impl/commit/three-phase-commit/three-phase-commit.mapping.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import { threePhaseCommit as spec } from "../../../specs/commit/three-phase-commit/non-blocking.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Script } from "../../../checker/kit/scripts.ts";
-import { trials } from "../../../checker/kit/trials.ts";
+import type { Script } from "../../../checker/testing/protocol/scripts.ts";
+import { trials } from "../../../checker/testing/protocol/trials.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-commit/words.ts";
 import { type Conformance, conformance } from "../kit/conformance.ts";

@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { bullyMapping } from "../../../impl/consensus/leader-election/bully.mapping.ts";
 import { type BullyState, bullyElection } from "../../../impl/consensus/leader-election/bully.ts";
 import { asynchronousBully as spec } from "../../../specs/consensus/leader-election/asynchronous-bully.ts";

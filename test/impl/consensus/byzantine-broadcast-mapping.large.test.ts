@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { byzantineBroadcastMapping } from "../../../impl/consensus/byzantine-broadcast.mapping.ts";
 import { byzantineBroadcast } from "../../../impl/consensus/byzantine-broadcast.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";

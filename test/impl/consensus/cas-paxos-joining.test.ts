@@ -2,8 +2,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
-import { isLinearizable } from "../../../checker/kit/histories.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";

@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { casPaxosMapping } from "../../../impl/consensus/cas-paxos.mapping.ts";
 import { casPaxos as spec } from "../../../specs/consensus/cas-paxos.ts";
 import { register, registerCommand } from "../kit/register.ts";

@@ -1,7 +1,7 @@
 // Three nodes over TCP under load, one of which is in trouble. The others go on, and each request counts once.
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";

@@ -1,9 +1,9 @@
-import { alone } from "../../../checker/kit/alone.ts";
+import { alone } from "../../../checker/testing/protocol/alone.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
 import { stand } from "../../../impl/consensus/multi-paxos/leading.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";
 import { beat, begin, logScripts } from "./log-scripts.ts";

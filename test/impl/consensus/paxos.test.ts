@@ -1,5 +1,5 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
-import type { Model, Tagged } from "../../../checker/kit/histories.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
+import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
 import { first } from "../../../impl/consensus/ballot.ts";
 import { paxosMapping } from "../../../impl/consensus/paxos.mapping.ts";
 import { paxos } from "../../../impl/consensus/paxos.ts";

@@ -1,14 +1,10 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { execute } from "../../../impl/consensus/primary-backup/operations.ts";
-import {
-  primaryBackupMapping,
-  type Types,
-  viewServerOf,
-} from "../../../impl/consensus/primary-backup/primary-backup.mapping.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import type { ServerNode } from "../../../impl/consensus/primary-backup/words.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
 import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { primaryBackupMapping, type Types, viewServerOf } from "../../../impl/services/key-value/primary-backup.mapping.ts";
 import { primaryBackup as spec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 

@@ -1,8 +1,8 @@
-import { alone } from "../../../checker/kit/alone.ts";
+import { alone } from "../../../checker/testing/protocol/alone.ts";
 import { execute, serves } from "../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import type { ServerNode, ServerState } from "../../../impl/consensus/primary-backup/words.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";
 import { scripts } from "./primary-backup.scripts.ts";

@@ -7,7 +7,7 @@ import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts"
 import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
 import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Tagged } from "../../../impl/kit/schema.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import type { Mutant } from "../kit/conformance.ts";
 
 export const right = raft(keyValue) as unknown as Protocol<Schema, RaftState>;

@@ -1,6 +1,6 @@
 // Runs of Raft in which a mistake would show. With nodes a, b and c, unless it says otherwise.
 
-import type { Said, Scripted } from "../../../checker/kit/scripts.ts";
+import type { Said, Scripted } from "../../../checker/testing/protocol/scripts.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { batchScripts } from "./raft-batches.scripts.ts";

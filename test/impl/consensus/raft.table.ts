@@ -1,7 +1,7 @@
-import { alone } from "../../../checker/kit/alone.ts";
+import { alone } from "../../../checker/testing/protocol/alone.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import type { Conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";
 import { scripts } from "./raft.scripts.ts";

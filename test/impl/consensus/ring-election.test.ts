@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { ringMapping } from "../../../impl/consensus/leader-election/ring.mapping.ts";
 import { type RingState, ringElection } from "../../../impl/consensus/leader-election/ring.ts";
 import { ringElection as spec } from "../../../specs/consensus/leader-election/ring.ts";

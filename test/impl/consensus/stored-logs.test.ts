@@ -10,7 +10,7 @@ import { raft } from "../../../impl/consensus/raft/raft.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
 
 type Called = Readonly<Record<string, (command?: object) => Promise<unknown>>>;

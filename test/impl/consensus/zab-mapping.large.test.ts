@@ -1,8 +1,8 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
-import { zabMapping } from "../../../impl/consensus/zab/zab.mapping.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { zabMapping } from "../../../impl/services/key-value/zab.mapping.ts";
 import { zab as spec } from "../../../specs/consensus/zab-recovery.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 

@@ -1,10 +1,10 @@
-import { alone } from "../../../checker/kit/alone.ts";
+import { alone } from "../../../checker/testing/protocol/alone.ts";
 import { first } from "../../../impl/consensus/ballot.ts";
 import { lastOf } from "../../../impl/consensus/zab/history.ts";
 import { beginEpoch } from "../../../impl/consensus/zab/leading.ts";
 import type { ZabNode, ZabState } from "../../../impl/consensus/zab/words.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";
 import { scripts } from "./zab.scripts.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type GossipMembershipState, gossipMembership } from "../../../impl/dissemination/gossip-membership.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";

@@ -1,5 +1,5 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
-import type { Script, Scripted } from "../../../checker/kit/scripts.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
+import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
 import { gossipMapping } from "../../../impl/dissemination/gossip.mapping.ts";
 import { type GossipState, gossip, itemOf } from "../../../impl/dissemination/gossip.ts";
 import type { Draw } from "../../../impl/runtime/simulator/tape.ts";

@@ -1,7 +1,7 @@
 // `quorate/conformance`, with the protocol before the table.
-import { conformance as tested } from "../../../checker/kit/conformance.ts";
-import type { Mutant as AnyMutant, Table } from "../../../checker/kit/table.ts";
-import type { Simulated } from "../../../checker/kit/trials.ts";
+import { conformance as tested } from "../../../checker/testing/protocol/conformance.ts";
+import type { Mutant as AnyMutant, Table } from "../../../checker/testing/protocol/table.ts";
+import type { Simulated } from "../../../checker/testing/protocol/trials.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 

@@ -1,6 +1,6 @@
 // A protocol whose node b loses its disk at some moment, and takes its place again: what clients saw, for a seed.
 
-import type { Seen } from "../../../checker/kit/histories.ts";
+import type { Seen } from "../../../checker/testing/protocol/histories.ts";
 import { configOf } from "../../../impl/kit/config-of.ts";
 import { liveCoreOf } from "../../../impl/kit/core-of.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";

@@ -1,4 +1,4 @@
-import type { Model } from "../../../checker/kit/histories.ts";
+import type { Model } from "../../../checker/testing/protocol/histories.ts";
 
 /** For protocols that do not promise linearizability: `wrong` and `unsettled` say what must hold of them. */
 export const noObject: Model<null> = {

@@ -1,5 +1,5 @@
 // Registers with compare-and-set: what one does when it is used alone, and commands for random runs.
-import type { Model } from "../../../checker/kit/histories.ts";
+import type { Model } from "../../../checker/testing/protocol/histories.ts";
 import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
 
 type Value = string | null;

@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 
 const folder = (): string => {
   const made = mkdtempSync(join(tmpdir(), "quorate-start-"));

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { conformance } from "../../../checker/kit/conformance.ts";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
-import type { Model, Tagged } from "../../../checker/kit/histories.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
 import { connectRouter, hashPartitioning, slotOf, start } from "../../../impl/entries/hash-partitioning.ts";
 import { hashPartitioningMapping } from "../../../impl/partitioning/hash-partitioning/hash-partitioning.mapping.ts";
 import { placeOf } from "../../../impl/partitioning/hash-partitioning/words.ts";

@@ -1,11 +1,11 @@
 // A bank of two stores whose processes are killed, and what its clients know of it.
 
 import { expect, onTestFinished } from "vitest";
-import { CLUSTER } from "../../../checker/cli/nodes/members.ts";
+import { CLUSTER } from "../../../impl/cli/members.ts";
 import type { Outcome, Result } from "../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/protocol.ts";
 import { isResult } from "../../../impl/commit/two-phase-commit/wire.ts";
-import { twoPhaseCommit } from "../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { type Client, connect } from "../../../impl/runtime/tcp/client.ts";
 

@@ -2,7 +2,7 @@
 import { cpSync, lstatSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { connectCommit } from "../../../impl/entries/two-phase-commit.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";

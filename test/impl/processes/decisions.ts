@@ -1,8 +1,8 @@
 // What the logs of a bank's sites say was decided.
-import { CLUSTER } from "../../../checker/cli/nodes/members.ts";
+import { CLUSTER } from "../../../impl/cli/members.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/protocol.ts";
 import { keyOf } from "../../../impl/commit/two-phase-commit/transaction-id.ts";
-import { twoPhaseCommit } from "../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { openLog } from "../../../impl/runtime/wal/open-log.ts";
 import { SITES, type Site } from "./bank.ts";
 

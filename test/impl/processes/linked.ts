@@ -1,6 +1,6 @@
 // Nodes as an operator starts them, each of whose links to another can be cut, frozen and mended.
 import { join } from "node:path";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, addressText } from "../../../impl/runtime/tcp/address.ts";
 import { type Relay, relay } from "../runtime/tcp/relay.ts";
 import { kill, type Process } from "./processes.ts";

@@ -1,13 +1,13 @@
 // A state that is longer than a frame must reach a node that fell behind, and survive a restart of all nodes.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { connect } from "../../../impl/kit/client.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { kill } from "./processes.ts";
 import { folder, quorate, ready } from "./quorate-run.ts";
 

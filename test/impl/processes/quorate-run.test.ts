@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { isLarge } from "../../large.ts";
 import { until } from "../until.ts";

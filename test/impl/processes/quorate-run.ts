@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, addressOf, addressText } from "../../../impl/runtime/tcp/address.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { called } from "../../checker/cli/called.ts";

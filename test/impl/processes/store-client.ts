@@ -1,6 +1,6 @@
 import { onTestFinished } from "vitest";
-import { CLUSTER } from "../../../checker/cli/nodes/members.ts";
-import { quorumStore } from "../../../impl/compat/quorum-store/quorum-store.ts";
+import { CLUSTER } from "../../../impl/cli/members.ts";
+import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import type { QuorumStore } from "../../../impl/replication/quorum-store/protocol.ts";
 import { isBound, isResult } from "../../../impl/replication/quorum-store/wire.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";

@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { consistencyLevelsMapping } from "../../../impl/replication/sloppy-quorum/consistency-levels.mapping.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import { type ConsistencyLevels, consistencyLevels, type Level } from "../../../specs/replication/consistency-levels.ts";

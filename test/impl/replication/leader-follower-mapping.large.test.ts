@@ -1,7 +1,7 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { leaderFollowerMapping } from "../../../impl/replication/leader-follower/leader-follower.mapping.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { leaderFollower as spec } from "../../../specs/replication/high-water-mark.ts";
 
 const put = { type: "put", key: "k", value: "v" } as const;

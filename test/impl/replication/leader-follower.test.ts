@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { alone } from "../../../checker/kit/alone.ts";
-import { freeAddress } from "../../../checker/kit/free-address.ts";
+import { alone } from "../../../checker/testing/protocol/alone.ts";
+import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import type { LeaderFollowerState, wordsOf } from "../../../impl/replication/leader-follower/words.ts";
 import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { anyCommand } from "../consensus/any-command.ts";
 import { conformance } from "../kit/conformance.ts";
 

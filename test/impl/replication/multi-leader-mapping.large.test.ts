@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { multiLeaderMapping } from "../../../impl/replication/multi-leader.mapping.ts";
 import { multiLeader } from "../../../impl/replication/multi-leader.ts";
 import { multiLeader as spec } from "../../../specs/replication/multi-leader.ts";

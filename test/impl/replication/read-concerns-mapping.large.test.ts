@@ -1,10 +1,10 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
-import type { Followed } from "../../../checker/kit/followed.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
+import type { Followed } from "../../../checker/testing/protocol/followed.ts";
 import type { Mistake } from "../../../impl/kit/protocol.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { readConcernsMapping } from "../../../impl/replication/leader-follower/read-concerns.mapping.ts";
 import type { LeaderFollowerState } from "../../../impl/replication/leader-follower/words.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { type ReadConcerns, readConcerns } from "../../../specs/replication/read-concerns.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 

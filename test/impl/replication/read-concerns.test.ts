@@ -1,10 +1,10 @@
 // What each read concern of leader-follower replication sees of one write, as it spreads or is lost.
 import { expect, test } from "vitest";
-import { played, type Said, type Script } from "../../../checker/kit/scripts.ts";
+import { played, type Said, type Script } from "../../../checker/testing/protocol/scripts.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import { keyValue } from "../../../impl/replication/key-value.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { noObject } from "../kit/no-object.ts";
 
 type Run = Script<Schema, unknown>;

@@ -1,4 +1,4 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { hashRing } from "../../../impl/partitioning/consistent-hashing.ts";
 import { sloppyQuorumMapping } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.mapping.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";

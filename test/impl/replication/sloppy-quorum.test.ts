@@ -1,5 +1,5 @@
 import { describe } from "vitest";
-import type { Model } from "../../../checker/kit/histories.ts";
+import type { Model } from "../../../checker/testing/protocol/histories.ts";
 import { hashRing } from "../../../impl/partitioning/consistent-hashing.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import type { SloppyQuorumState, words } from "../../../impl/replication/sloppy-quorum/words.ts";

@@ -1,4 +1,4 @@
-import { type Exploration, explore } from "../../../checker/explore/explore.ts";
+import { type Exploration, explore } from "../../../checker/search/explore.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import { system } from "../../../impl/runtime/system.ts";
 import type { SystemOptions, SystemTransition } from "../../../impl/runtime/system-options.ts";

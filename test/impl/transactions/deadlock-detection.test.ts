@@ -1,6 +1,6 @@
-import { conformance } from "../../../checker/kit/conformance.ts";
-import type { Scripted } from "../../../checker/kit/scripts.ts";
-import type { Simulated } from "../../../checker/kit/trials.ts";
+import { conformance } from "../../../checker/testing/protocol/conformance.ts";
+import type { Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Simulated } from "../../../checker/testing/protocol/trials.ts";
 import { deadlockDetectionMapping } from "../../../impl/transactions/deadlock-detection.mapping.ts";
 import { type DeadlockDetectionState, deadlockDetection } from "../../../impl/transactions/deadlock-detection.ts";
 import { lockManager } from "../../../impl/transactions/lock-manager.ts";

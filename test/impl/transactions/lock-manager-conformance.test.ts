@@ -1,7 +1,7 @@
 // Transactions that lock through the lock manager, in every interleaving, follow the spec of two-phase locking.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
-import type { TransitionSystem } from "../../../checker/explore/transition-system.ts";
+import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import {
   type LockingRun,
   type LockingStep,

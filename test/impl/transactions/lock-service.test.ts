@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { alone } from "../../../checker/kit/alone.ts";
+import { alone } from "../../../checker/testing/protocol/alone.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";

@@ -1,7 +1,7 @@
 // Transactions on the versioned store, in every interleaving, follow the spec of snapshot isolation.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
-import type { TransitionSystem } from "../../../checker/explore/transition-system.ts";
+import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import {
   type SnapshotRun,
   type SnapshotStep,

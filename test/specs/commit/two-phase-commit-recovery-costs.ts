@@ -1,5 +1,5 @@
 // What each variant costs where nothing fails, as the checker counts it: not one entry is calculated.
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { type CostConstants, type Costs, costInstance } from "../../../specs/commit/two-phase-commit-recovery/costs.ts";
 
 export interface CostRow extends Costs, Omit<CostConstants, "costs"> {}

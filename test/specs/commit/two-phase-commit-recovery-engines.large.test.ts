@@ -1,7 +1,7 @@
 // What the tests of every protocol leave out of two-phase commit with recovery: both engines on all that is small, and what
 // each variant gets by with.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import { recoveredCoordinator, recoveredParticipant } from "../../../specs/commit/two-phase-commit-recovery/recovery.ts";
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";

@@ -1,6 +1,6 @@
 // The exercises: a transfer traced through two-phase commit, and what becomes of those whom the coordinator has left alone.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { traceLines } from "../../../checker/report/trace-lines.ts";
 import {
   type CoordinatorStanding,

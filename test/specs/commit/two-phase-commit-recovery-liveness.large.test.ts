@@ -1,6 +1,6 @@
 // What is bound to happen in two-phase commit with recovery, what it takes, and the run in which it does not: two-phase commit blocks.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { traceLines } from "../../../checker/report/trace-lines.ts";
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { expectGolden } from "../../golden.ts";

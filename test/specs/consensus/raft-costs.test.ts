@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { MutantResult } from "../../../checker/mutants.ts";
+import type { MutantResult } from "../../../checker/check/mutants.ts";
 import { costTable, withoutSeconds } from "./raft-costs.ts";
 
 const result: MutantResult = {

@@ -1,6 +1,6 @@
 // What it costs to notice each mistake in raft, as a table. How long a search takes is another matter on every machine and in
 // every hour, so that the seconds are written down and not compared.
-import type { MutantResult } from "../../../checker/mutants.ts";
+import type { MutantResult } from "../../../checker/check/mutants.ts";
 
 const HEAD = `What it costs to notice each mistake in raft: the search for the broken property alone, by the compiled engine, on one thread.
 A violation is found on its shortest run, of so many actions; that a witness is never reached takes the search of everything.

@@ -1,6 +1,6 @@
 // What the tests of every protocol leave out of raft: both engines on all that is small, down to the states themselves.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 

@@ -1,6 +1,6 @@
 // The exercise of five servers: its three answers, as the checker gives them.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { aComesBack, aStaysDown } from "../../../specs/consensus/raft/exercise.ts";
 
 type Property = (typeof aStaysDown.spec.properties)[number];

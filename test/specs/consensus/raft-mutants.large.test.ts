@@ -1,7 +1,7 @@
 // Every mistake in raft, and what it costs to notice it.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { checkMutant, type MutantResult } from "../../../checker/mutants.ts";
+import { check } from "../../../checker/check/check.ts";
+import { checkMutant, type MutantResult } from "../../../checker/check/mutants.ts";
 import type { Result } from "../../../checker/result.ts";
 import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 import { expectGolden } from "../../golden.ts";

@@ -1,7 +1,7 @@
 // Raft once it has settled: what ranks of terms are good for, what fairness is needed, and how a cluster fails to elect a leader.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
-import { checkMutant } from "../../../checker/mutants.ts";
+import { check } from "../../../checker/check/check.ts";
+import { checkMutant } from "../../../checker/check/mutants.ts";
 import { traceLines } from "../../../checker/report/trace-lines.ts";
 import * as numbered from "../../../specs/consensus/raft-stable/numbered-terms.ts";
 import * as stable from "../../../specs/consensus/raft-stable/raft-stable.instances.ts";

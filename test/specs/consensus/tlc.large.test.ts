@@ -2,8 +2,8 @@
 // its guard true. Counted its way, ours are its published counts. They stand in the manifest.json of two folders of
 // tlaplus/Examples: specifications/Paxos and specifications/PaxosHowToWinATuringAward.
 import { expect, test } from "vitest";
-import { modelOf } from "../../../checker/model/model-of.ts";
-import { searchBy } from "../../../checker/run/engine.ts";
+import { searchBy } from "../../../checker/check/engine.ts";
+import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as voting from "../../../specs/consensus/voting.instances.ts";
 import type { AnyInstance } from "../protocol-of.ts";

@@ -1,7 +1,7 @@
 // What a finite model can say of Fischer, Lynch and Paterson's theorem ("Impossibility of Distributed Consensus with One Faulty
 // Process", JACM 32(2), 1985): at every bound on ballots there is a run that spends them all and has decided nothing.
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { paxos } from "../../../specs/consensus/paxos.ts";
 import { voting } from "../../../specs/consensus/voting.ts";
 import { instance } from "../../../specs/language/index.ts";

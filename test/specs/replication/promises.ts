@@ -1,5 +1,5 @@
 // The tables of what clients can rely on: each entry is decided by the checker.
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import type { TableRuns } from "../../table-runs.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 

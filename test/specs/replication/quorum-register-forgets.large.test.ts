@@ -1,6 +1,6 @@
 // Clients that start over, a write only as long as it has no version: nothing that is promised needs them not to.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
 

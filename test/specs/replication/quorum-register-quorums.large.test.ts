@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import * as overlap from "../../../specs/replication/quorum-overlap.instances.ts";
 import * as register from "../../../specs/replication/quorum-register.instances.ts";

@@ -1,5 +1,5 @@
 // What each choice of quorums is good for, as the checker decides it: not one entry is calculated.
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { quorumOverlap } from "../../../specs/replication/quorum-overlap.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";

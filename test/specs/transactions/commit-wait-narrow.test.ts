@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import { narrow } from "../../../specs/transactions/commit-wait.instances.ts";
 
 test("an interval that is too narrow breaks external consistency", async () => {

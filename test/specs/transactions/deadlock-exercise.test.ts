@@ -1,6 +1,6 @@
 // The exercise of three transactions that deadlock over two nodes: the cycle, and each victim that breaks it.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import { circle, victim1, victim2, victim3 } from "../../../specs/transactions/deadlock-detection.instances.ts";
 import type { DeadlockDetection } from "../../../specs/transactions/deadlock-detection.ts";

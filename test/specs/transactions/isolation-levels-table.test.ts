@@ -1,8 +1,8 @@
 // Which isolation level allows which anomaly, as the checker decides it.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check.ts";
+import { check } from "../../../checker/check/check.ts";
+import { instanceOfResult } from "../../../checker/check/verdict/checked-instances.ts";
 import type { Result } from "../../../checker/result.ts";
-import { instanceOfResult } from "../../../checker/verdict/checked-instances.ts";
 import type { IsolationLevel } from "../../../specs/histories/isolation.ts";
 import * as levels from "../../../specs/transactions/isolation-levels.instances.ts";
 import type { IsolationLevels } from "../../../specs/transactions/isolation-levels.ts";

@@ -1,5 +1,5 @@
 // One account at each of the stores b and c: what they do when one client uses them alone, and commands for random runs.
-import type { Model } from "../../../../checker/kit/histories.ts";
+import type { Model } from "../../../../checker/testing/protocol/histories.ts";
 import type { Command } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { Draw } from "../../../../impl/runtime/simulator/tape.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { CommitRecord, Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { twoPhaseCommit } from "../../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { aborted, ack, committed, inquiry, no, Site, told, transfer, tx, vote } from "./transcript.ts";
 
 const asked = (presumed: Presumed, more = {}) => {

@@ -1,4 +1,4 @@
-import type { Mutant } from "../../../../checker/kit/table.ts";
+import type { Mutant } from "../../../../checker/testing/protocol/table.ts";
 import { commit } from "../../../../impl/commit/two-phase-commit/commit.ts";
 import type { Site } from "../../../../impl/commit/two-phase-commit/state.ts";
 

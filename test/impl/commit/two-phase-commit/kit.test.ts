@@ -1,4 +1,4 @@
-import { conformance } from "../../../../checker/kit/conformance.ts";
+import { conformance } from "../../../../checker/testing/protocol/conformance.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
 import { commitConstants, twoPhaseCommitMapping } from "../../../../impl/commit/two-phase-commit/mapping.ts";
 import { flat } from "../../../../impl/commit/two-phase-commit/state.ts";

@@ -4,7 +4,7 @@ import type { CommitConfig } from "../../../../impl/commit/two-phase-commit/conf
 import type { Command, Message, Result } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
-import { twoPhaseCommit } from "../../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Cluster, Envelope } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
 import { type Driver, plainDriver } from "../../../../impl/runtime/driver.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { type CommitNodeOptions, startCommitNode } from "../../../../impl/commit/two-phase-commit/embedded.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 

@@ -2,7 +2,7 @@
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { replayTours } from "../../../../checker/conform/replay-tours.ts";
 import { type Tours, tours } from "../../../../checker/conform/tours.ts";
-import { explore } from "../../../../checker/explore/explore.ts";
+import { explore } from "../../../../checker/search/explore.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import type { Commit } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";

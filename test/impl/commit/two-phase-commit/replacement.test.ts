@@ -7,7 +7,7 @@ import type { Message } from "../../../../impl/commit/two-phase-commit/messages.
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { replacementMapping } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
 import { PRESUMED, type Presumed, variants } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { twoPhaseCommit } from "../../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit-replacement.ts";
 import { instance } from "../../../../specs/language/index.ts";

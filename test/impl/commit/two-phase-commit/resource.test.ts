@@ -1,6 +1,6 @@
 // A store whose data is in the hands of a resource manager, with real nodes: orders there, accounts elsewhere.
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { type ResourceManager, type StartedCommitNode, startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
 import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";

@@ -5,7 +5,7 @@ import type { Transfer } from "../../../../impl/commit/two-phase-commit/messages
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { twoPhaseCommit } from "../../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { system } from "../../../../impl/runtime/system.ts";
 import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system-options.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";

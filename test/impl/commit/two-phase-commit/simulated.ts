@@ -4,7 +4,7 @@ import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { twoPhaseCommit } from "../../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Observer, Outcome, Simulation } from "../../../../impl/runtime/simulator/simulation.ts";

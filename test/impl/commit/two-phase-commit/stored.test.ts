@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 

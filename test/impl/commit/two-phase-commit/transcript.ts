@@ -11,7 +11,7 @@ import type {
 } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { keyOf, type TransactionId } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
-import { twoPhaseCommit } from "../../../../impl/compat/two-phase-commit/two-phase-commit.ts";
+import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Effect, Input } from "../../../../impl/runtime/core.ts";
 import { effectLine } from "../../effect-line.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { gCounter, lwwRegister, orSet, pnCounter, sequence } from "../../../../impl/replication/crdts/crdt.ts";
+import { gCounter, lwwRegister, orSet, pnCounter, sequence } from "../../../../impl/entries/crdt.ts";
 import { broken, laws } from "./replicated.ts";
 import { counter, growing, register, set, text } from "./types.ts";
 

@@ -8,7 +8,7 @@ import {
   pnCounter,
   type Sequence,
   sequence,
-} from "../../../../impl/replication/crdts/crdt.ts";
+} from "../../../../impl/entries/crdt.ts";
 import { type AnySpec, instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
 import { crdtCounter } from "../../../../specs/replication/crdts/crdt-counter.ts";
 import { crdtRegister } from "../../../../specs/replication/crdts/crdt-register.ts";

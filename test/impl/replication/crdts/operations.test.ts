@@ -1,7 +1,6 @@
 // Replicas that send operations, which arrive in any order and any number of times.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
-import { numberOf } from "../../../../impl/replication/crdts/by-operations.ts";
 import {
   type Operation,
   type OpSet,
@@ -11,7 +10,8 @@ import {
   opSet,
   type Replica,
   type Updated,
-} from "../../../../impl/replication/crdts/crdt.ts";
+} from "../../../../impl/entries/crdt.ts";
+import { numberOf } from "../../../../impl/replication/crdts/by-operations.ts";
 import { type Draw, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { crdtOperations } from "../../../../specs/replication/crdts/crdt-operations.ts";

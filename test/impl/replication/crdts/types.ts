@@ -11,7 +11,7 @@ import {
   pnCounter,
   type Sequence,
   sequence,
-} from "../../../../impl/replication/crdts/crdt.ts";
+} from "../../../../impl/entries/crdt.ts";
 import type { DataType } from "./replicated.ts";
 
 const sum = (numbers: readonly number[]) => numbers.reduce((sum, number) => sum + number, 0);

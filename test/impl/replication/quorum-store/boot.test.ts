@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { digestOf } from "../../../../impl/replication/quorum-store/digest.ts";
 import type { StoreRecord } from "../../../../impl/replication/quorum-store/messages.ts";

@@ -1,6 +1,12 @@
 // Changes that depend on the value, deletions and plain writes, of the same keys and through different nodes, while much goes wrong.
-import { continued, isLinearizable, type Model, type Seen, type Tagged } from "../../../../checker/kit/histories.ts";
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import {
+  continued,
+  isLinearizable,
+  type Model,
+  type Seen,
+  type Tagged,
+} from "../../../../checker/testing/protocol/histories.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";

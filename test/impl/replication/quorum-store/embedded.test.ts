@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { connectStore, startStore } from "../../../../impl/entries/quorum-store.ts";
 
 const folder = (): string => {

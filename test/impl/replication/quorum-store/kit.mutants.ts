@@ -1,4 +1,4 @@
-import type { Mutant } from "../../../../checker/kit/table.ts";
+import type { Mutant } from "../../../../checker/testing/protocol/table.ts";
 import type { Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 

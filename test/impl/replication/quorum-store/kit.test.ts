@@ -1,4 +1,4 @@
-import { conformance, type Model } from "../../../../checker/kit/conformance.ts";
+import { conformance, type Model } from "../../../../checker/testing/protocol/conformance.ts";
 import { shownTo } from "../../../../impl/kit/shown.mapping.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { type Plan, quorumStoreMapping, registerConstants } from "../../../../impl/replication/quorum-store/mapping.ts";

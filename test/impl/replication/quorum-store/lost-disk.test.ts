@@ -1,6 +1,6 @@
 // A disk is lost while others go on. Histories are judged by the property that the specs of registers promise.
 import { expect, test } from "vitest";
-import { liveQuorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { liveQuorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../../checker/report/conformance-text.ts";
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { registerConstants } from "../../../../impl/replication/quorum-store/mapping.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";

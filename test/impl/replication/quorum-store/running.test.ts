@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { heldOf } from "../../../../impl/replication/quorum-store/copies.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";

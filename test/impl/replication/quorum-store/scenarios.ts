@@ -1,6 +1,6 @@
 // Small clusters, all of whose runs can be explored: what clients ask of whom, and what may befall the nodes.
 
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { type QuorumStoreOptions, quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { quorumStoreMapping, registerConstants } from "../../../../impl/replication/quorum-store/mapping.ts";
 import type { Keyed } from "../../../../impl/replication/quorum-store/messages.ts";

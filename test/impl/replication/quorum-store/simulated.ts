@@ -1,6 +1,6 @@
 // Clusters in virtual time, with faults: what their clients are told, and what happens in them, held against what is promised.
 
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { type QuorumStoreOptions, quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import type { Command } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";

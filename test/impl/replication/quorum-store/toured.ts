@@ -4,7 +4,7 @@
  * asks itself first, and does not have stored what it knows to be stored.
  */
 import type { Driver } from "../../../../checker/conform/replay-tours.ts";
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import type { OperationView, Plan, Register } from "../../../../impl/replication/quorum-store/mapping.ts";
 import { type Planned, planned } from "../../../../impl/replication/quorum-store/planned.mapping.ts";

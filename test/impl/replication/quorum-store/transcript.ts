@@ -1,6 +1,6 @@
 // A node of the quorum store alone: what it is told, and what it then wants done, in lines.
 
-import { quorumStore } from "../../../../impl/compat/quorum-store/quorum-store.ts";
+import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { type QuorumStoreOptions, quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import type {
   Command,

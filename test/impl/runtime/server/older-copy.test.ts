@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
 import { type Standing, start } from "../../../../impl/kit/start.ts";
 import { startStore } from "../../../../impl/replication/quorum-store/embedded.ts";

@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from "vitest";
-import { statusText } from "../../../../checker/cli/nodes/status.ts";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { statusText } from "../../../../impl/cli/status.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
-import { keyValue } from "../../../../impl/replication/key-value.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
 import { askStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
+import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { until } from "../../until.ts";
 

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { askStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
 import { securityOf } from "../../../../impl/runtime/tcp/security.ts";
-import { served } from "../../redis/served.ts";
+import { served } from "../../services/key-value/redis/served.ts";
 import { authority } from "./certificates.ts";
 import { client, parrot } from "./parrots.ts";
 

@@ -1,6 +1,6 @@
 import { connect as connectTls } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
 import { connect } from "../../../../impl/kit/client.ts";
 import { start } from "../../../../impl/kit/start.ts";

@@ -24,9 +24,9 @@ import { replicated } from "../../../../impl/kit/replicated.ts";
 import type { Schema, Tagged } from "../../../../impl/kit/schema.ts";
 import { sizeOf } from "../../../../impl/kit/size-of.ts";
 import { start } from "../../../../impl/kit/start.ts";
-import { keyValue } from "../../../../impl/replication/key-value.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/record-codec.ts";
+import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 
 // Snapshots take the form for states that exceed a string, whatever their size.

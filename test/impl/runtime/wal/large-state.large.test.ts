@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/kit/free-address.ts";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { natural, z } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/replicated.ts";

@@ -1,0 +1,228 @@
+import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { isWorker } from "../engines/compiled/threads/workers/is-worker.ts";
+import type { Model } from "../model/definition/model.ts";
+import { modelOf } from "../model/definition/model-of.ts";
+import type { CheckOptions, ClusterOptions, Result } from "../result.ts";
+import type { KeptSearch } from "../search/checkpoint/kept-search.ts";
+import { PATIENCE } from "../search/patience.ts";
+import { type Decided, runLiveness, UNDECIDED } from "../search/run-liveness.ts";
+import { type Ending, runSearch } from "../search/run-search.ts";
+import type { Search, Searched } from "../search/search.ts";
+import { validateOptions } from "../search/validate-options.ts";
+import { traceOf } from "../trace/trace-of.ts";
+import { type Engine, engineFor } from "./engine.ts";
+import { checkedOf } from "./verdict/checked-instances.ts";
+import { concluded } from "./verdict/concluded.ts";
+import { propertyResults } from "./verdict/property-results.ts";
+
+type AnyInstance = Instance<AnySpec>;
+
+/**
+ * Checks every reachable state of an instance. It never throws: an error is a result with the verdict `"error"`.
+ *
+ * ```ts
+ * const result = await check(instance(lock, { nodes: 3 }));
+ * expect(result.verdict, resultText(result)).toBe("verified");
+ * ```
+ */
+export const check = async (instance: AnyInstance, options: CheckOptions = {}): Promise<Result> =>
+  checkedOf(await resultFor(instance, options), instance);
+
+const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<Result> => {
+  // The module that a worker imports may itself say what is to be checked: that is under way.
+  if (isWorker()) return new Promise(() => {});
+  let model: Model;
+  let engine: Engine;
+  try {
+    validateOptions(options);
+    model = modelOf(instance, options.properties, options.symmetry);
+    refuseHash(model, options);
+    if (options.cluster !== undefined) return await decidedByCluster(model, options.cluster, options);
+    engine = await engineFor(model, options);
+  } catch (error) {
+    return failed(emptyResult(instance, options), error);
+  }
+  const { search } = engine;
+  let kept: KeptSearch | undefined;
+  try {
+    kept = await keptSearch(search, model, options);
+    // Not spread: an error's stack, which is not for printing, would be lost.
+    return Object.assign(
+      await decided(model, engine, options, kept),
+      workersOf(engine, options),
+      engine.reduction ? { partialOrder: engine.reduction() } : {},
+      kept ? { checkpoint: kept.report() } : {},
+      profileOf(search, options),
+    );
+  } catch (error) {
+    if (kept !== undefined) throw error;
+    return failed(emptyResult(instance, options), error);
+  } finally {
+    await search.end?.();
+  }
+};
+
+const keptSearch = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
+  if (checkpoint === undefined) return undefined;
+  const { KeptSearch } = await import("../search/checkpoint/kept-search.ts");
+  const { mutant } = mutantOf(model.instance);
+  return new KeptSearch(search, model, checkpoint, mutant === undefined ? model.target : `${model.target} ${mutant}`);
+};
+
+const MOST_PROFILED = 5;
+
+const profileOf = (search: Search, { profile }: CheckOptions): Pick<Result, "profile" | "width"> => {
+  if (!profile) return {};
+  const costs = [...(search.costs?.() ?? [])].sort((one, other) => other.milliseconds - one.milliseconds);
+  return {
+    ...(search.width && { width: search.width() }),
+    profile: costs.slice(0, MOST_PROFILED).map(({ of, milliseconds, learnt, isRemembered }) => ({
+      of,
+      seconds: Number((milliseconds / 1_000).toFixed(3)),
+      ways: learnt,
+      remembered: isRemembered,
+    })),
+  };
+};
+
+const decided = async (model: Model, engine: Engine, options: CheckOptions, kept?: KeptSearch): Promise<Result> => {
+  const { search, ofProof = { seconds: 0, memory: 0 } } = engine;
+  const left = {
+    ...options,
+    ...(options.seconds !== undefined && { seconds: options.seconds - ofProof.seconds }),
+    ...(options.memory !== undefined && { memory: options.memory - ofProof.memory }),
+  };
+  const { ending: searched, seconds } = await runSearch(search, left, PATIENCE, () => kept?.attend());
+  kept?.end(searched);
+  const live = searched === "exhausted" ? await runLiveness(model, search, seconds, left) : UNDECIDED;
+  const ending = searched === "exhausted" ? live.ending : searched;
+  return judged(model, search, { ending, live, seconds: ofProof.seconds + seconds + live.seconds, searched }, options);
+};
+
+const decidedByCluster = async (model: Model, cluster: ClusterOptions, options: CheckOptions): Promise<Result> => {
+  const { coordinate } = await import("../engines/cluster/coordinate.ts");
+  const { search, ending, seconds } = await coordinate(model, cluster, options);
+  return judged(model, search, { ending, live: UNDECIDED, seconds, searched: ending }, options);
+};
+
+const judged = (model: Model, search: Searched, ended: Ended, options: CheckOptions): Result => {
+  const { ending, live } = ended;
+  const result = resultOf(model, search, ended);
+  if (typeof ending === "object" && search.findings.length === 0)
+    return failed({ ...result, ...ranInto(model, search, ending.thrown) }, ending.thrown);
+  if (ending === "exhausted" && search.states === 0) return failed(result, nothingWithin(model, search));
+  try {
+    return {
+      ...result,
+      ...concluded(model, search, { ...live, ending, findings: [...search.findings, ...live.findings] }, options),
+    };
+  } catch (error) {
+    return failed(result, error);
+  }
+};
+
+/** What was not looked at must not count as verified. */
+const nothingWithin = ({ target }: Model, { cut }: Searched): SpecError => {
+  const bounds = Object.entries(cut).flatMap(([name, times]) => (times > 0 ? [`${name} cuts off ${times}`] : []));
+  return new SpecError(
+    `${target}: no initial state is within the bounds (${bounds.join(", ")}), so that there was nothing to check. Bounds must hold in some initial state.`,
+  );
+};
+
+/** Which state stands for its orbit is the engine's choice. */
+const refuseHash = ({ symmetric }: Model, { hash }: CheckOptions): void => {
+  if (hash && symmetric.length > 0)
+    throw new SpecError("the hash of all states is not told with symmetry. Leave the one or the other out.");
+};
+
+const emptyResult = (instance: AnyInstance, { engine = "compiled" }: CheckOptions): Result => ({
+  schema: 1,
+  verdict: "error",
+  expected: instance?.options?.expect?.verdict ?? "verified",
+  target: instance?.target ?? "unknown",
+  ...mutantOf(instance),
+  engine,
+  states: 0,
+  generated: 0,
+  depth: 0,
+  cut: {},
+  seconds: 0,
+  statesPerSecond: 0,
+  generatedPerSecond: 0,
+  bytesPerState: 0,
+  properties: {},
+  actions: {},
+  violations: [],
+  mismatches: [],
+});
+
+const mutantOf = (instance: AnyInstance): { readonly mutant?: string } => {
+  const { mutant } = (instance ?? {}) as Partial<Mutant<AnySpec>>;
+  return mutant === undefined ? {} : { mutant };
+};
+
+interface Ended {
+  readonly ending: Ending;
+  /** How the search of the states ended. A limit may still come afterwards, while liveness is decided. */
+  readonly searched: Ending;
+  readonly live: Decided;
+  readonly seconds: number;
+}
+
+/** The counts of a search, as far as it came. */
+const resultOf = (model: Model, search: Searched, { ending, searched, live, seconds }: Ended): Result => {
+  // An error may show that the spec is not deterministic, and then the search has proven nothing.
+  const isComplete = searched === "exhausted" && typeof ending !== "object";
+  const { engine, states, generated, depth, cut, taken, bytes } = search;
+  const rate = (count: number) => (seconds > 0 ? Math.round(count / seconds) : 0);
+  return {
+    ...emptyResult(model.instance, { engine }),
+    ...symmetricOf(model, search),
+    states,
+    generated,
+    depth,
+    cut: { ...cut },
+    seconds,
+    statesPerSecond: rate(states),
+    generatedPerSecond: rate(generated),
+    bytesPerState: states > 0 ? Math.round(bytes / states) : 0,
+    properties: propertyResults(model, search, isComplete, live),
+    actions: { ...taken },
+  };
+};
+
+/** How many have searched, where more than one were asked for. */
+const workersOf = ({ search, alone }: Engine, { workers = 1 }: CheckOptions): Pick<Result, "workers"> => {
+  if (workers === 1) return {};
+  const { threads, alone: why } = search.threads ?? { threads: 1, alone };
+  return { workers: { asked: workers, used: threads, ...(why === undefined ? {} : { alone: why }) } };
+};
+
+const symmetricOf = ({ symmetric }: Model, { perRepresentative, sampled = [] }: Searched): Pick<Result, "symmetric"> => {
+  if (symmetric.length === 0) return {};
+  const ids = symmetric.map(({ title }) => title);
+  const cost = perRepresentative === undefined ? {} : { microseconds: Number(perRepresentative.toFixed(2)) };
+  return { symmetric: { ids, ...cost, ...(sampled.length > 0 ? { sampled } : {}) } };
+};
+
+/** The run to the state at which the spec turned out to be wrong, where the search knows it. */
+const ranInto = (model: Model, search: Searched, thrown: unknown): Partial<Result> => {
+  if (!search.failure || !(thrown instanceof SpecError)) return {};
+  try {
+    return { violations: [traceOf(model, search.failure.run(), { verdict: "error", error: thrown.message })] };
+  } catch {
+    // Where no run can be shown the message must do.
+    return {};
+  }
+};
+
+const failed = (result: Result, error: unknown): Result => {
+  const said = error instanceof Error ? error.message : String(error);
+  const message = error instanceof SpecError ? said : `unexpected ${error instanceof Error ? error.name : "error"}: ${said}`;
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+  // For whoever asks where it was thrown; of no interest to whoever prints the result.
+  return Object.defineProperty({ ...result, verdict: "error" as const, message }, "stack", {
+    value: (cause as Error)?.stack ?? said,
+  });
+};

@@ -1,0 +1,53 @@
+import { PACE, type Pace } from "../engines/compiled/kernel/pace.ts";
+import type { Crew } from "../engines/compiled/threads/crew.ts";
+import { referenceSearch } from "../engines/reference/reference-search.ts";
+import type { Model } from "../model/definition/model.ts";
+import type { Alone, CheckOptions, Reduction } from "../result.ts";
+import type { Search } from "../search/search.ts";
+
+/** A search, and why it is by one thread though more were asked for, where that is known from the start. */
+export interface Engine {
+  readonly search: Search;
+  readonly alone?: Alone;
+  reduction?(): Reduction;
+  /** What it took to prove the reduction sound, or to give that up, in the units of the limits. */
+  readonly ofProof?: { readonly seconds: number; readonly memory: number };
+}
+
+/** The key of an internal option of `check`, which overrides parts of the pace of a search in one thread. */
+export const PACE_OPTION: unique symbol = Symbol("pace");
+export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Pace> };
+
+/** A search by the engine asked for: the compiled one, unless another is named. Its code is loaded when it is first needed. */
+export const searchBy = async (
+  engine: CheckOptions["engine"] = "compiled",
+  model: Model,
+  crew?: Crew,
+  isCompressed = false,
+  pace: Partial<Pace> = {},
+): Promise<Search> => {
+  if (engine === "reference") return referenceSearch(model);
+  const { compiledSearch } = await import("../engines/compiled/search/compiled-search.ts");
+  return compiledSearch(model, { ...PACE, ...pace, isCompressed }, crew);
+};
+
+/** The same, by as many threads as are asked for where they can be had. */
+export const engineFor = async (model: Model, options: EngineOptions): Promise<Engine> => {
+  const { engine, workers = 1 } = options;
+  if (options.partialOrder) return (await import("../engines/reduction/reduced-search.ts")).reducedSearch(model, options);
+  if (workers === 1) return { search: await searchBy(engine, model, undefined, options.compress, options[PACE_OPTION]) };
+  if (engine === "reference") return { search: await searchBy(engine, model), alone: { why: "reference" } };
+  const crew = await crewFor(model, options, workers);
+  if ("why" in crew) return { search: await searchBy(engine, model), alone: crew };
+  return { search: await searchBy(engine, model, crew) };
+};
+
+const crewFor = async (model: Model, { properties, symmetry }: CheckOptions, workers: number): Promise<Crew | Alone> => {
+  const { canBeSent, whereaboutsOf } = await import("../loader/whereabouts.ts");
+  const where = whereaboutsOf(model.instance);
+  if (where === undefined) return { why: "unaddressed" };
+  if (!canBeSent(where)) return { why: "uncloneable" };
+  const { ThreadCrew } = await import("../engines/compiled/threads/workers/thread-crew.ts");
+  const { stampSpec } = await import("../loader/digest/spec-stamp.ts");
+  return new ThreadCrew(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });
+};

@@ -1,0 +1,111 @@
+// Loads a spec with its source instrumented. The spec and the project files that it imports become one bundle; packages and Quorate
+// itself stay outside it.
+import { existsSync } from "node:fs";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname, join, relative, sep } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { build, type Plugin } from "esbuild";
+import type { Module } from "../../loader/import-module.ts";
+import { instrument, PROBES, type Site } from "./instrument.ts";
+import { Probes } from "./probes.ts";
+
+const IS_BUILT = !import.meta.url.endsWith(".ts");
+/** The folder with the running `checker/` and `specs/`. */
+const CODE_ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+/** The folder with the TypeScript of `specs/`, which the package ships beside `dist/`. */
+const SOURCE_ROOT = IS_BUILT ? dirname(CODE_ROOT) : CODE_ROOT;
+
+const pathWithin = (root: string, file: string): string => relative(root, file).split(sep).join("/");
+
+/** Decides which file stands for an import, and whether it is bundled. The catalogue is bundled from its TypeScript, for its lines. */
+const route = (file: string): { readonly path: string; readonly external: boolean } => {
+  const own = pathWithin(SOURCE_ROOT, file).replace(/^dist\//, "");
+  if (/^(checker|impl|specs\/language)\//.test(own)) {
+    return { path: join(CODE_ROOT, own.replace(/\.[jt]s$/, IS_BUILT ? ".js" : ".ts")), external: true };
+  }
+  if (own.startsWith("specs/")) {
+    const source = join(SOURCE_ROOT, own.replace(/\.js$/, ".ts"));
+    return { path: existsSync(source) ? source : file, external: false };
+  }
+  return { path: file, external: file.split(sep).includes("node_modules") };
+};
+
+/** The path to show for a source file: the catalogue's from the package, and all others from `cwd`. */
+export const displayPath = (file: string, cwd: string): string => {
+  const own = pathWithin(SOURCE_ROOT, file);
+  return own.startsWith("specs/") ? own : pathWithin(cwd, file);
+};
+
+export class InstrumentingLoader {
+  readonly probes = new Probes();
+  /** The sites of all files that were loaded, indexed by id. */
+  readonly sites: Site[] = [];
+  readonly #instrumented = new Map<string, string>();
+  readonly #modules = new Map<string, Promise<Module>>();
+
+  load(file: string): Promise<Module> {
+    const { path } = route(file);
+    const module = this.#modules.get(path) ?? this.#bundleAndImport(path);
+    this.#modules.set(path, module);
+    return module;
+  }
+
+  async #bundleAndImport(entry: string): Promise<Module> {
+    const { outputFiles } = await build({
+      entryPoints: [entry],
+      bundle: true,
+      write: false,
+      format: "esm",
+      platform: "node",
+      target: `node${process.versions.node}`,
+      // Resolve packages as Node does, and keep every import.
+      conditions: [],
+      mainFields: ["main"],
+      ignoreAnnotations: true,
+      logLevel: "silent",
+      plugins: [this.#plugin()],
+      banner: {
+        js: `const { ${PROBES}, ${PROBES}Meta, require } = globalThis[Symbol.for(import.meta.url.split("/").at(-2))];`,
+      },
+    });
+    const folder = await mkdtemp(join(tmpdir(), "quorate-mutants-"));
+    const key = Symbol.for(folder.split(sep).at(-1)!);
+    try {
+      const bundle = join(folder, "spec.mjs");
+      await writeFile(bundle, outputFiles[0].text);
+      Reflect.set(globalThis, key, { [PROBES]: this.probes, [`${PROBES}Meta`]: importMeta, require: createRequire(entry) });
+      const module: Module = await import(pathToFileURL(bundle).href);
+      // A CommonJS file has its exports in the default export.
+      const isCommonJs = Object.keys(module).join() === "default" && !Object.hasOwn(Object(module.default), "kind");
+      return isCommonJs ? { ...(module.default as Module) } : module;
+    } finally {
+      Reflect.deleteProperty(globalThis, key);
+      await rm(folder, { recursive: true, force: true });
+    }
+  }
+
+  #plugin(): Plugin {
+    return {
+      name: "quorate-mutants",
+      setup: (bundler) => {
+        bundler.onResolve({ filter: /./ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
+          if (pluginData === "resolving" || kind === "entry-point") return undefined;
+          const found = await bundler.resolve(path, { kind, importer, resolveDir, pluginData: "resolving" });
+          if (found.errors.length > 0 || found.external) return undefined;
+          const routed = route(found.path);
+          return routed.external && kind !== "require-call" ? { ...routed, path: pathToFileURL(routed.path).href } : routed;
+        });
+        bundler.onLoad({ filter: /\.[cm]?[jt]s$/ }, async ({ path }) => {
+          const source = await readFile(path, "utf8");
+          const contents = this.#instrumented.get(path) ?? instrument(path, source, this.sites);
+          this.#instrumented.set(path, contents);
+          return { contents, loader: path.endsWith("ts") ? "ts" : "js" };
+        });
+      },
+    };
+  }
+}
+
+const importMeta = (url: string) => ({ url, filename: fileURLToPath(url), dirname: dirname(fileURLToPath(url)) });

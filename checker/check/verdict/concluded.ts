@@ -1,0 +1,104 @@
+import type { Model } from "../../model/definition/model.ts";
+import { hashOf } from "../../model/semantics/hash-of.ts";
+import { keyOf } from "../../model/semantics/key-of.ts";
+import type { PlainState } from "../../model/semantics/plain.ts";
+import type { CheckOptions, Result, Trace, Verdict } from "../../result.ts";
+import type { Ending } from "../../search/run-search.ts";
+import type { Finding, Searched } from "../../search/search.ts";
+import { traceOf } from "../../trace/trace-of.ts";
+import { strengthOf } from "./strength-of.ts";
+
+type Conclusion = Pick<Result, "verdict"> & Partial<Result>;
+
+/** How it ended, and what was found, in the order in which it is told. */
+interface Ended {
+  readonly ending: Ending;
+  readonly findings: readonly Finding[];
+  /** Of liveness: what should lead to something, and held in no state. */
+  readonly premisesNeverHeld: readonly string[];
+}
+
+/** The verdict on a search that came to some end, and what goes with it. A violation stands, whatever came after it. */
+export const concluded = (model: Model, search: Searched, ended: Ended, options: CheckOptions): Conclusion => ({
+  ...verdictOf(model, search, ended, options),
+  ...(options.hash && search.stored ? { stateHash: hashOf(keysOf(model, search.stored())) } : {}),
+});
+
+const verdictOf = (model: Model, search: Searched, ended: Ended, options: CheckOptions): Conclusion => {
+  const { ending, findings, premisesNeverHeld } = ended;
+  if (findings.length > 0) {
+    const violations = (options.all ? findings : findings.slice(0, 1)).map((finding) => violation(model, finding));
+    const { property } = findings[0];
+    return {
+      verdict: verdictOn(findings[0]),
+      violations,
+      ...stopped(ending),
+      ...compared(model, search, ending, options, property),
+    };
+  }
+  const { outOfReach = [] } = model.instance.options;
+  const beyond = outOfReach.find((name) => search.witnessed.has(name));
+  if (beyond !== undefined) return reachedBeyond(model, search, beyond);
+  if (ending !== "exhausted") return { verdict: "incomplete", ...stopped(ending) };
+  const missing = model.witnesses.find(({ name }) => !search.witnessed.has(name) && !outOfReach.includes(name))?.name;
+  const verdict = missing === undefined ? "verified" : "unwitnessed";
+  const strength = strengthOf(model, search, premisesNeverHeld);
+  return { verdict, strength, ...compared(model, search, ending, options, missing) };
+};
+
+const verdictOn = ({ kind }: Finding): Verdict => (kind === "deadlock" ? "deadlocked" : "violated");
+
+const violation = (model: Model, finding: Finding): Trace => {
+  const { kind, property, loop } = finding;
+  const lasso = loop === undefined ? {} : { lasso: finding };
+  return traceOf(model, finding.run(), { verdict: verdictOn(finding), kind, property, ...lasso });
+};
+
+/** A witness that the instance declares out of its reach, and that was reached: the instance is wrong. */
+const reachedBeyond = (model: Model, search: Searched, property: string): Conclusion => {
+  const run = search.witnessed.get(property)?.run() ?? [];
+  return {
+    verdict: "error",
+    message: `${model.target} declares the witness ${property} out of reach, and ${run.length - 1} actions reach it. Take it off outOfReach.`,
+    violations: [traceOf(model, run, { verdict: "error", kind: "witness", property })],
+  };
+};
+
+const CAME_FIRST = {
+  states: "the limit on states came first: raise it, or bound the instance further",
+  memory: "the limit on memory came first: raise it, or bound the instance further",
+  time: "the limit on seconds came first: raise it, or bound the instance further",
+  interrupted: "it was interrupted",
+} as const;
+
+const stopped = (ending: Ending): Partial<Result> => {
+  if (typeof ending === "object")
+    return { message: ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown) };
+  if (ending === "exhausted" || ending === "violated") return {};
+  return { stoppedBy: ending, message: CAME_FIRST[ending] };
+};
+
+/** What differs from what the instance records; a call with limits or properties of its own may find others. */
+const compared = (
+  { instance }: Model,
+  search: Searched,
+  ending: Ending,
+  options: CheckOptions,
+  broken: string | undefined,
+): Partial<Result> => {
+  const { states, memory, seconds, properties, symmetry, keepGoing } = options;
+  const isOwn = [states, memory, seconds, properties, symmetry, keepGoing].some((option) => option !== undefined);
+  if (isOwn || options.partialOrder || (ending !== "exhausted" && ending !== "violated")) return {};
+  const expect = instance.options.expect ?? {};
+  const counts = (["states", "generated", "depth"] as const).flatMap((what) => {
+    const [expected, found] = [expect[what], search[what]];
+    return expected === undefined || expected === found ? [] : [{ what, expected, found }];
+  });
+  // That nothing is broken is for the verdict to say.
+  const isAnother = expect.breaks !== undefined && broken !== undefined && expect.breaks !== broken;
+  return { mismatches: isAnother ? [{ what: "breaks", expected: expect.breaks, found: broken }, ...counts] : counts };
+};
+
+function* keysOf({ variables }: Model, states: Iterable<PlainState>): Iterable<string> {
+  for (const state of states) yield keyOf(variables, state);
+}

@@ -1,0 +1,24 @@
+import type { Model } from "../../model/definition/model.ts";
+import type { PlainState } from "../../model/semantics/plain.ts";
+import { mappingsNeverChanged, neverChanged } from "../../model/symmetry/never-changed.ts";
+import type { Strength } from "../../result.ts";
+import type { Coverage, Searched } from "../../search/search.ts";
+
+/** How much an exhausted search says, and its liveness. */
+export const strengthOf = (model: Model, search: Searched, unledTo: readonly string[]): Strength => {
+  const coverage = search.coverage();
+  return {
+    actionsNeverTaken: Object.entries(search.taken)
+      .filter(([, times]) => times === 0)
+      .map(([name]) => name),
+    ...coverage,
+    premisesNeverHeld: [...coverage.premisesNeverHeld, ...unledTo],
+    ...(model.symmetric.length > 0 ? upToSymmetry(model, coverage, search.stateAt(0)) : {}),
+    witnesses: Object.fromEntries([...search.witnessed].map(([name, { depth }]) => [name, depth - 1])),
+  };
+};
+
+const upToSymmetry = (model: Model, coverage: Coverage, one: PlainState): Partial<Strength> => ({
+  variablesNeverChanged: neverChanged(model, coverage.variablesNeverChanged, one),
+  mappingsNeverChanged: mappingsNeverChanged(model, coverage.mappingsNeverChanged, one),
+});

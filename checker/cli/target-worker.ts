@@ -1,0 +1,38 @@
+// A thread that checks whole targets, one after another, each by itself.
+import { parentPort } from "node:worker_threads";
+import { check } from "../check/check.ts";
+import { instanceAt, type Whereabouts } from "../loader/whereabouts.ts";
+import type { FromTargetWorker, Printed, SentOptions, ToTargetWorker } from "./target-messages.ts";
+
+const say = (message: FromTargetWorker) => parentPort!.postMessage(message);
+let controller = new AbortController();
+
+/** What is printed in a thread would come at any time: it is handed over with the result. */
+let printed: [to: "stdout" | "stderr", text: string][] = [];
+for (const to of ["stdout", "stderr"] as const) {
+  process[to].write = ((text: string | Uint8Array) => {
+    printed.push([to, typeof text === "string" ? text : Buffer.from(text).toString()]);
+    return true;
+  }) as typeof process.stdout.write;
+}
+
+const take = async (where: Whereabouts, options: SentOptions): Promise<FromTargetWorker> => {
+  const instance = await instanceAt(where).catch(() => undefined);
+  if (instance === undefined) return { kind: "unfound" };
+  // What the module printed when it was imported was seen when the command imported it.
+  printed = [];
+  const onProgress = (progress: Parameters<NonNullable<Parameters<typeof check>[1]>["onProgress"] & {}>[0]) =>
+    say({ kind: "progress", progress });
+  const result = await check(instance, { ...options, signal: controller.signal, onProgress });
+  const { stack } = result as { readonly stack?: string };
+  return { kind: "checked", result, stack, printed: printed satisfies Printed };
+};
+
+parentPort!.on("message", async (message: ToTargetWorker) => {
+  if (message.kind === "abort") {
+    controller.abort();
+    return;
+  }
+  controller = controller.signal.aborted ? controller : new AbortController();
+  say(await take(message.where, message.options));
+});

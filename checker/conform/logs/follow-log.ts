@@ -1,0 +1,58 @@
+// One log, whose lines are in the order in which things happened: followed in constant memory.
+
+import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { coverageOf, SAMPLES } from "../coverage.ts";
+import { Follower } from "../follower.ts";
+import { NOTHING, Tracker } from "../tracker.ts";
+import type { Logged } from "./log-event.ts";
+import type { LogOptions, LogResult } from "./log-result.ts";
+import { Observer } from "./observer.ts";
+
+const WINDOW = 50;
+
+export const followLog = async (
+  instance: Instance<AnySpec>,
+  batches: AsyncIterable<readonly Logged[]>,
+  { window = WINDOW, ...options }: LogOptions,
+): Promise<LogResult> => {
+  const tracker = new Tracker(instance, options);
+  const follower = new Follower(tracker, window);
+  const observer = new Observer(tracker);
+  /** The last lines: a step that was looked at again may turn out to be the wrong one. */
+  let recent: Logged[] = [];
+  let omitted = 0;
+  let first: Logged | undefined;
+
+  const take = (logged: Logged): boolean => {
+    if (!first) {
+      first = logged;
+      follower.begin(logged.event.start ? observer.start(logged) : NOTHING);
+      if (logged.event.start && logged.event.does === undefined) return follower.outcome.verdict === "conforms";
+    }
+    recent.push(logged);
+    if (recent.length > 4 * window) {
+      omitted += 2 * window;
+      recent = recent.slice(2 * window);
+    }
+    return follower.follow(observer.step(logged)).verdict === "conforms";
+  };
+
+  reading: for await (const batch of batches) for (const logged of batch) if (!take(logged)) break reading;
+  const { outcome, tally } = follower;
+  const common = { schema: 1 as const, target: tracker.model.target, ...coverageOf(tracker, follower, SAMPLES) };
+  if (outcome.verdict === "conforms") {
+    const isEmpty = tally.empty;
+    return {
+      ...common,
+      verdict: isEmpty ? "inconclusive" : "conforms",
+      steps: follower.steps,
+      ...(isEmpty ? { because: "no action of the spec was ever matched to an observation, so nothing was checked" } : {}),
+    };
+  }
+  const { divergence } = outcome;
+  const steps = divergence.omitted + divergence.run.length;
+  const at = recent[steps - omitted] ?? first;
+  return { ...common, verdict: outcome.verdict, steps, divergence, ...(at ? { at: lineOf(at) } : {}) };
+};
+
+export const lineOf = ({ file, line, text }: Logged) => ({ file, line, text });

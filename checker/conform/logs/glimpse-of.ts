@@ -1,0 +1,78 @@
+// Parts of a state or of arguments, from JSON to the spec's own values: ids by name, maps by the names of their keys.
+import { suggestion } from "../../../specs/language/nearest.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { messageSchema } from "../../model/definition/message-schema.ts";
+import type { Loose } from "../../model/definition/model.ts";
+import { oncePer } from "../../model/definition/once-per.ts";
+import { isScalar, type MapSchema, type ScalarSchema, type Schema } from "../../model/definition/schema.ts";
+import { fromJson, toJson } from "../../model/semantics/json.ts";
+import { nameOf } from "../../model/semantics/show.ts";
+import type { Json } from "../../result.ts";
+
+type Fields = { readonly [name: string]: Json };
+
+/** What is not a value of its domain stays as it is: then the spec can have no such state, and the report says why. */
+export const glimpseOf = (schema: Schema, json: Json, place: string): unknown => {
+  if (isScalar(schema)) return valueOf(schema, json);
+  switch (schema.kind) {
+    case "record":
+    case "ghost":
+      return isObject(json) ? fieldsFrom(schema.fields, json, place) : json;
+    case "variants":
+      return isObject(json) ? { ...json, ...fieldsFrom(schema.shapes[String(json.type)] ?? {}, json, place) } : json;
+    case "map":
+      return isObject(json) ? byKey(schema, json, place) : json;
+    case "set":
+    case "network": {
+      const of = schema.kind === "set" ? schema.of : messageSchema(schema);
+      const all = (values: Json) => (Array.isArray(values) ? values.map((value) => valueOf(of, value)) : values);
+      if (!isObject(json)) return all(json);
+      return Object.fromEntries(Object.entries(json).map(([asked, values]) => [asked, all(values)]));
+    }
+    default:
+      return isObject(json) ? json : valueOf(schema, json);
+  }
+};
+
+/** Fields that the schema does not have stay, and are refused by whoever reads them. */
+export const fieldsFrom = (schemas: Readonly<Record<string, Schema>>, given: Fields, place: string): Record<string, unknown> =>
+  Object.fromEntries(
+    Object.entries(given).map(([name, value]) => {
+      const schema = Object.hasOwn(schemas, name) ? schemas[name] : undefined;
+      return [name, schema ? glimpseOf(schema, value, `${place}.${name}`) : value];
+    }),
+  );
+
+const byKey = ({ keys, values }: MapSchema, given: Fields, place: string): object => {
+  const known = new Map(keys.values.map((key) => [nameOf(keys, key), key]));
+  return Object.fromEntries(
+    Object.entries(given).map(([name, value]) => {
+      const key = known.get(name);
+      if (key === undefined) throw new SpecError(`${place} has no "${name}"; ${suggestion(name, [...known.keys()], "keys")}`);
+      return [key as string, glimpseOf(values, value, `${place}[${name}]`)];
+    }),
+  );
+};
+
+/** The values of a domain by their text in JSON: a log names the same ones over and over. */
+const namesOf = oncePer(
+  (schema: ScalarSchema) => new Map(schema.values.map((value) => [JSON.stringify(toJson(schema, value as Loose)), value])),
+);
+
+const valueOf = (schema: Schema, json: Json): unknown => {
+  if (isScalar(schema)) {
+    const text = JSON.stringify(json);
+    const known = namesOf(schema);
+    if (known.has(text)) return known.get(text);
+    // Ids are numbers inside, and a number in a log names none.
+    return typeof json === "number" && schema.kind !== "range" ? text : json;
+  }
+  try {
+    return fromJson(schema, json);
+  } catch (error) {
+    if (!(error instanceof SpecError)) throw error;
+    return `${JSON.stringify(json)}`;
+  }
+};
+
+const isObject = (json: Json): json is Fields => typeof json === "object" && json !== null && !Array.isArray(json);

@@ -1,0 +1,59 @@
+// One line of a program's log: what the program says that it did, and as much as it likes of the state.
+import { suggestion } from "../../../specs/language/nearest.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { Json } from "../../result.ts";
+
+type Fields = { readonly [name: string]: Json };
+
+/** An action of the spec, with as many of its arguments as are known. */
+export type LoggedHint =
+  | string
+  | { readonly action: string; readonly args?: Fields }
+  | { readonly inOrder: readonly LoggedHint[] };
+
+export interface LogEvent {
+  /** What it is to the spec: one of its actions, one of several, or "stutter" for nothing. Without it: any one action, or nothing. */
+  readonly does?: LoggedHint | readonly LoggedHint[];
+  /** Of the one action that is named. */
+  readonly args?: Fields;
+  /** Parts of the spec's state. */
+  readonly before?: Fields;
+  readonly after?: Fields;
+  /** Who logged it, where the lines of several nodes are in one file. */
+  readonly node?: string | number;
+  /** On any clock: of two nodes' events, the earlier is tried first. It decides nothing. */
+  readonly time?: number;
+  /** What reports call it. */
+  readonly event?: string;
+  /** Of a first line: parts of the initial state. */
+  readonly start?: Fields;
+}
+
+/** An event, and where it stands. */
+export interface Logged {
+  readonly event: LogEvent;
+  readonly file: string;
+  readonly line: number;
+  readonly text: string;
+}
+
+const FIELDS = ["does", "args", "before", "after", "node", "time", "event", "start", "extra"];
+const OBJECTS = ["args", "before", "after", "start"] as const;
+
+/** @throws SpecError that says what is wrong with it. */
+export const logEvent = (given: unknown, place: string): LogEvent => {
+  const wrong = (message: string) => new SpecError(`${place}: ${message}`);
+  if (!isObject(given)) throw wrong(`expected an object such as {"does":"commit","after":{...}}`);
+  for (const name in given)
+    if (!FIELDS.includes(name))
+      throw wrong(`unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`);
+  for (const name of OBJECTS) if (given[name] !== undefined && !isObject(given[name])) throw wrong(`${name} is no object`);
+  const event = given as LogEvent;
+  if (event.args !== undefined && typeof event.does !== "string")
+    throw wrong('args belong to one action. Name it in does, or give each of several its own: {"action":...,"args":{...}}.');
+  if (event.time !== undefined && typeof event.time !== "number") throw wrong("time is no number");
+  return event;
+};
+
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);

@@ -1,0 +1,111 @@
+// The coordinator's breadth-first search: for each depth a round of jobs that expand, and a round of jobs that merge.
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { PlainState } from "../../model/semantics/plain.ts";
+import type { CheckOptions } from "../../result.ts";
+import type { Ending } from "../../search/run-search.ts";
+import type { Coverage, Finding, Searched } from "../../search/search.ts";
+import { decode } from "../compiled/state/encoding/decode.ts";
+import { Depths } from "./depths.ts";
+import { conditionsOf, type Expander } from "./expander.ts";
+import type { Dispatch, End, Expanded, Report } from "./jobs.ts";
+import { JointCoverage } from "./joint-coverage.ts";
+import type { Store } from "./store.ts";
+
+export class ClusterSearch implements Searched {
+  readonly engine = "compiled";
+  generated = 0;
+  readonly cut: Record<string, number> = {};
+  readonly taken: Record<string, number> = {};
+  readonly findings: Finding[] = [];
+  readonly witnessed = new Map<string, { readonly depth: number; run(): PlainState[] }>();
+  sampled: readonly string[] = [];
+  failure: Searched["failure"];
+  readonly #expander: Expander;
+  readonly #store: Store;
+  readonly #depths: Depths;
+  readonly #coverage = new JointCoverage();
+  #initial: Int32Array = new Int32Array(0);
+
+  constructor(expander: Expander, store: Store, batch: number) {
+    this.#expander = expander;
+    this.#store = store;
+    this.#depths = new Depths(batch);
+  }
+
+  /** What was counted and found stands when this throws. */
+  async run(dispatch: Dispatch, { keepGoing, states = Number.POSITIVE_INFINITY }: CheckOptions): Promise<Ending> {
+    for (let depth = 1; ; depth++) {
+      await this.#store.beginDepth(depth);
+      const witnessed = this.#expander.stepper.model.witnesses.map(({ name }) => this.witnessed.has(name));
+      const expanded = depth === 1 ? [await this.#begin()] : await dispatch(this.#depths.expansions(witnessed));
+      for (const { report } of expanded) await this.#hear(report);
+      this.#depths.add(await dispatch(this.#depths.merges(expanded)));
+      await this.#store.endDepth(depth);
+      if (this.findings.length > 0 && !keepGoing) return "violated";
+      if (this.queue === 0) return "exhausted";
+      if (this.states > states) return "states";
+    }
+  }
+
+  async #begin(): Promise<Expanded> {
+    const initial = this.#expander.begin();
+    this.#initial = initial.words;
+    return { ...(await this.#store.write(1, 0, initial)), report: initial.report };
+  }
+
+  /** Reports come in the order of their states, so the first violation of a property is the one that a single thread finds. */
+  async #hear(report: Report): Promise<void> {
+    this.generated += report.generated;
+    for (const what of ["cut", "taken"] as const) {
+      const counts = this[what];
+      for (const [name, n] of Object.entries(report[what])) counts[name] = n + (Object.hasOwn(counts, name) ? counts[name] : 0);
+    }
+    this.sampled = [...new Set([...this.sampled, ...report.sampled])];
+    this.#coverage.add(report);
+    for (const { kind, property, ...end } of report.found) {
+      if (this.witnessed.has(property) || this.findings.some((known) => known.property === property)) continue;
+      const run = await this.#runTo(end, kind === "step" ? property : undefined);
+      const isRefinement = this.#expander.stepper.model.steps.some(({ name, refines }) => refines && name === property);
+      if (kind === "witness") this.witnessed.set(property, run);
+      else this.findings.push({ kind: isRefinement ? "refinement" : kind, property, ...run });
+    }
+    this.findings.sort((one, other) => one.depth - other.depth);
+    if (report.failure === undefined) return;
+    this.failure = await this.#runTo(report.failure);
+    throw new SpecError(report.failure.message);
+  }
+
+  async #runTo({ id, last }: End, violated?: string): Promise<Pick<Finding, "depth" | "run">> {
+    const states: Int32Array[] = last === undefined ? [] : [Int32Array.from(last)];
+    for (let depth = this.#depths.sizes.length, at = id; depth > 0; depth--) {
+      const { words, parents } = await this.#store.read({ files: this.#depths.filesAt(depth), rows: 1 }, [at, at + 1]);
+      states.unshift(words);
+      at = parents[0];
+    }
+    return { depth: states.length, run: () => this.#expander.runOf(states, violated) };
+  }
+
+  get states(): number {
+    return this.#depths.states;
+  }
+  get depth(): number {
+    return this.#depths.sizes.filter((size) => size > 0).length;
+  }
+  get queue(): number {
+    return this.#depths.sizes.at(-1) ?? 0;
+  }
+  get growth(): number | undefined {
+    const before = this.#depths.sizes.at(-2);
+    return before === undefined ? undefined : this.queue / before;
+  }
+  /** On disk. */
+  get bytes(): number {
+    return this.#depths.bytes;
+  }
+  coverage(): Coverage {
+    return this.#coverage.of(conditionsOf(this.#expander.stepper.model));
+  }
+  stateAt(_first: 0): PlainState {
+    return decode(this.#expander.stepper.layout.root, this.#initial);
+  }
+}

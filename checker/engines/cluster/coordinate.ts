@@ -1,0 +1,69 @@
+// One check on a cluster, from the first refusal to the removal of its folder.
+import { randomUUID } from "node:crypto";
+import { mkdir, rm } from "node:fs/promises";
+import { resolve } from "node:path";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { Model } from "../../model/definition/model.ts";
+import type { CheckOptions, ClusterOptions, Stop } from "../../result.ts";
+import { type Ending, progressOf } from "../../search/run-search.ts";
+import type { Searched } from "../../search/search.ts";
+import { ClusterSearch } from "./cluster-search.ts";
+import { Database } from "./database.ts";
+import { Expander } from "./expander.ts";
+import { openQueue } from "./job-queue.ts";
+import { planOf, writePlan } from "./plan.ts";
+import { refuseForCluster } from "./refusals.ts";
+import { Store } from "./store.ts";
+
+/** A batch has at most so many states, and so many words. */
+const BATCH_STATES = 2 ** 17;
+const BATCH_WORDS = 2 ** 20;
+const BETWEEN_LOOKS = 100;
+
+interface Coordinated {
+  readonly search: Searched;
+  readonly ending: Ending;
+  readonly seconds: number;
+}
+
+export const coordinate = async (model: Model, cluster: ClusterOptions, options: CheckOptions): Promise<Coordinated> => {
+  refuseForCluster(model, cluster, options);
+  const plan = planOf(model, options);
+  const { redis, store, onNotice = () => {} } = cluster;
+  const name = `search-${randomUUID()}`;
+  const folder = resolve(store, name);
+  const stop = new AbortController();
+  const undo: (() => unknown)[] = [];
+  try {
+    const database = await Database.open();
+    undo.push(() => database.close());
+    await mkdir(folder, { recursive: true }).catch(({ code }: NodeJS.ErrnoException) => {
+      throw new SpecError(`cannot write into the store ${store} (${code}). Name a folder that all machines can write.`);
+    });
+    undo.push(() =>
+      rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => onNotice(`cannot remove ${folder}`)),
+    );
+    await writePlan(folder, plan);
+    const queue = await openQueue(redis, name, stop.signal, onNotice);
+    undo.push(queue.close);
+
+    const batch = Math.min(BATCH_STATES, Math.ceil(BATCH_WORDS / plan.width));
+    const search = new ClusterSearch(new Expander(model), new Store(database, folder, plan.width), batch);
+    const began = performance.now();
+    const seconds = () => (performance.now() - began) / 1_000;
+    const look = () => {
+      if (options.signal?.aborted) stop.abort("interrupted" satisfies Stop);
+      if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY)) stop.abort("time" satisfies Stop);
+      options.onProgress?.(progressOf(search, seconds()));
+    };
+    const timer = setInterval(look, BETWEEN_LOOKS);
+    undo.push(() => clearInterval(timer));
+    look();
+    const ending = await search
+      .run(queue.dispatch, options)
+      .catch((thrown: unknown): Ending => (thrown === stop.signal.reason ? (thrown as Stop) : { thrown }));
+    return { search, ending, seconds: seconds() };
+  } finally {
+    for (const step of undo.reverse()) await step();
+  }
+};

@@ -1,0 +1,142 @@
+// The compiled engine, one batch at a time. Between batches it forgets all states, and keeps what it has learnt of the recipes.
+
+import type { Model } from "../../model/definition/model.ts";
+import type { PlainState } from "../../model/semantics/plain.ts";
+import { NeverCameBack, patiently, Suspended } from "../../search/patience.ts";
+import { SLICE } from "../../search/run-search.ts";
+import { PACE, type Pace } from "../compiled/kernel/pace.ts";
+import { constantMappings } from "../compiled/memo/refinement/constant-mappings.ts";
+import { RefinedStep, refinedBySteps } from "../compiled/memo/refinement/refined-by-steps.ts";
+import { Beginning, type Tell } from "../compiled/search/beginning.ts";
+import { blame } from "../compiled/search/blame.ts";
+import { cutBy, takenBy } from "../compiled/search/counted.ts";
+import { coverageOf } from "../compiled/search/coverage.ts";
+import { Findings } from "../compiled/search/findings.ts";
+import { haltedAt } from "../compiled/search/halted.ts";
+import { listening } from "../compiled/search/listening.ts";
+import { Runs } from "../compiled/search/runs.ts";
+import { Stepper } from "../compiled/search/stepper.ts";
+import { forget } from "../compiled/state/accessors/array-faces.ts";
+import { CURRENT } from "../compiled/state/encoding/words.ts";
+import type { End, Report, States, Successors } from "./jobs.ts";
+
+export class Expander {
+  readonly stepper: Stepper;
+  readonly #runs: Runs;
+  readonly #refined: readonly RefinedStep[];
+  readonly #findings = new Findings(() => []);
+  readonly #witnessed = new Map<string, number>();
+  /** Of the batch at hand, whose states are the first in the kernel. */
+  #ids: Float64Array = new Float64Array(0);
+
+  constructor(declared: Model, pace: Pace = PACE) {
+    const model = refinedBySteps(declared);
+    const heard = { found: this.#found, findings: this.#findings, witnessed: this.#witnessed };
+    this.stepper = new Stepper(model, pace, listening(model, { ...heard, kernel: () => this.stepper.kernel, level: () => 0 }));
+    this.#runs = new Runs(this.stepper.kernel, this.stepper.layout, this.stepper.symmetry);
+    this.#refined = RefinedStep.among(model.steps);
+  }
+
+  readonly #found: Tell = (kind, property, place, state, ordinal, last) =>
+    this.#findings.add({ kind, property, depth: 1, order: [this.stepper.kernel.head, ordinal, place], state, last });
+
+  /** The initial states. Only before any batch. */
+  begin(): Successors {
+    const beginning = new Beginning(this.stepper.model, this.#found);
+    const failure = this.#failureOf(() => patiently(() => beginning.go(this.stepper, this.#refined)));
+    return this.#successors(this.#report(beginning, failure));
+  }
+
+  /** After a failure the expander must not be used again. */
+  expand({ words, ids }: States, witnessed: readonly boolean[]): Successors {
+    const { kernel, layout, model } = this.stepper;
+    const width = layout.words;
+    this.#ids = ids;
+    kernel.clear(witnessed);
+    for (let state = 0; state < ids.length; state++) {
+      for (let word = 0; word < width; word++) CURRENT[word] = words[state * width + word];
+      if (!kernel.start().isNew) throw new Error("a state is twice in one depth");
+    }
+    // What these states violate was reported when they were found.
+    this.#findings.restore({ told: 0, found: [] });
+    this.#witnessed.clear();
+    const slice = () => {
+      const until = performance.now() + SLICE;
+      do this.stepper.expand(ids.length);
+      while (kernel.head < ids.length && performance.now() < until);
+    };
+    const failure = this.#failureOf(() => {
+      while (kernel.head < ids.length) patiently(slice);
+    });
+    return this.#successors(this.#report({ dealt: 0, cut: model.within.map(() => 0) }, failure));
+  }
+
+  /** The run along these states. Its last step violates the step property, if one is named. */
+  runOf(states: readonly Int32Array[], violated?: string): PlainState[] {
+    return this.stepper.symmetry?.run(states, violated) ?? states.map((words) => this.#runs.decoded(words));
+  }
+
+  #failureOf(work: () => void): Report["failure"] {
+    try {
+      work();
+      return undefined;
+    } catch (error) {
+      forget();
+      if (error instanceof Suspended) throw error;
+      const { model, kernel } = this.stepper;
+      const isExpanded = this.#ids.length > 0;
+      const end = isExpanded ? { id: this.#ids[kernel.head] } : { id: -1, last: [...kernel.words()] };
+      const { place, state } = haltedAt(model, kernel, this.#runs, isExpanded);
+      if (error instanceof NeverCameBack) return { ...end, message: `${place} ${error.message}` };
+      return { ...end, message: blame(error, model, place, state(), isExpanded).message };
+    }
+  }
+
+  #endAt(state: number, last?: readonly number[]): End {
+    const { kernel } = this.stepper;
+    if (state < this.#ids.length) return { id: this.#ids[state] ?? -1, ...(last && { last }) };
+    kernel.load(state);
+    return { last: [...kernel.words()], id: this.#ids[kernel.parentOf(state)] ?? -1 };
+  }
+
+  #report(initial: Pick<Beginning, "dealt" | "cut">, failure: Report["failure"]): Report {
+    const { model, layout, kernel, view, sampled } = this.stepper;
+    const violations = [...this.#findings.saved(Number.POSITIVE_INFINITY).found]
+      .sort(({ order: a }, { order: b }) => a[0] - b[0] || a[1] - b[1] || a[2] - b[2])
+      .map(({ kind, property, state, last }) => ({ kind, property, ...this.#endAt(state, last) }));
+    const witnesses = [...this.#witnessed].map(([property, at]) => ({
+      kind: "witness" as const,
+      property,
+      ...this.#endAt(at),
+    }));
+    const report = {
+      generated: [...kernel.taken, ...kernel.allowCut].reduce((sum, n) => sum + n, initial.dealt),
+      taken: takenBy(model, kernel),
+      cut: cutBy(model, kernel, initial.cut),
+      found: [...violations, ...witnesses],
+      falsified: conditionsOf(model).filter((_, i) => kernel.falsified[i] === 1),
+      sampled,
+    };
+    if (failure !== undefined) return { ...report, failure };
+    if (kernel.count === 0) return report;
+    const mappingsNeverChanged = constantMappings(this.#refined, kernel, view);
+    return { ...report, coverage: { ...coverageOf(model, layout, kernel), mappingsNeverChanged } };
+  }
+
+  #successors(report: Report): Successors {
+    const { kernel, layout } = this.stepper;
+    const [first, width] = [this.#ids.length, layout.words];
+    const parents = new Float64Array(kernel.count - first);
+    const words = new Int32Array(parents.length * width);
+    for (let state = 0; state < parents.length; state++) {
+      parents[state] = first === 0 ? -1 : this.#ids[kernel.parentOf(first + state)];
+      kernel.load(first + state);
+      for (let word = 0; word < width; word++) words[state * width + word] = CURRENT[word];
+    }
+    return { words, parents, report };
+  }
+}
+
+/** `action` or `action.condition`, in declared order. */
+export const conditionsOf = ({ actions }: Model): string[] =>
+  actions.flatMap(({ name, conditions }) => conditions.map((one) => (one.name === undefined ? name : `${name}.${one.name}`)));

@@ -1,0 +1,77 @@
+// What a search is about. It is in the store and not in Redis, since it names a module that workers will run.
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import { join, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { deserialize, serialize } from "node:v8";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { compareWithStamp, type SpecStamp, stampSpec } from "../../loader/digest/spec-stamp.ts";
+import { sourcesOf } from "../../loader/source-text.ts";
+import { canBeSent, instanceAt, type Whereabouts, whereaboutsOf } from "../../loader/whereabouts.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { modelOf } from "../../model/definition/model-of.ts";
+import type { CheckOptions } from "../../result.ts";
+import { layoutOf } from "../compiled/state/encoding/layout.ts";
+import { fingerprintOf } from "../compiled/state/fingerprint.ts";
+
+export interface Plan {
+  readonly where: Whereabouts;
+  /** The module, from the coordinator's working folder. */
+  readonly path: string;
+  readonly properties: readonly string[] | undefined;
+  readonly symmetry: boolean | undefined;
+  /** Words in a state. */
+  readonly width: number;
+  readonly digest: string;
+  /** Covers what the text of the files does not: packages, import aliases and environment variables. */
+  readonly stamp: SpecStamp | undefined;
+}
+
+/** Of the model's outline, and of the text of its module and of the engine, with what these import by relative paths. */
+const digestOf = (model: Model, module: string): string => {
+  const hash = createHash("sha256").update(fingerprintOf(model, layoutOf(model.variables)));
+  const engine = import.meta.url.replace(/plan(\.\w+)$/, "cluster-search$1");
+  for (const url of [module, engine]) for (const { text } of sourcesOf(url, Number.POSITIVE_INFINITY)) hash.update(text);
+  return hash.digest("hex");
+};
+
+export const planOf = (model: Model, { properties, symmetry }: CheckOptions): Plan => {
+  const where = whereaboutsOf(model.instance);
+  if (where === undefined)
+    throw new SpecError(
+      `${model.target} has no address that workers could import. Make it with instancesOf(import.meta.url), and export it.`,
+    );
+  if (!canBeSent(where))
+    throw new SpecError(`${model.target} has a function among its constants, which cannot be sent to workers.`);
+  const path = relative(process.cwd(), fileURLToPath(where.module));
+  const stamp = stampSpec(model);
+  const width = layoutOf(model.variables).words;
+  return { where, path, properties, symmetry, width, digest: digestOf(model, where.module), stamp };
+};
+
+/** The model of a plan, from this machine's files. Throws if these are not the coordinator's. */
+export const modelBy = async ({ where, path, properties, symmetry, digest, stamp }: Plan): Promise<Model> => {
+  const module = existsSync(path) ? pathToFileURL(resolve(path)).href : where.module;
+  const model = modelOf(await instanceAt({ ...where, module }), properties, symmetry);
+  const difference = compareWithStamp(model, stamp);
+  if (digestOf(model, module) !== digest)
+    throw new Error(
+      `its ${path}, a file that this imports, or its Quorate differs from the coordinator's. Give every machine the same files.`,
+    );
+  if (difference !== undefined)
+    throw new Error(
+      `its spec differs from the coordinator's: ${difference}. Give every machine the same packages and environment variables.`,
+    );
+  return model;
+};
+
+/** Not as JSON, which would change constants such as Infinity. */
+export const writePlan = (folder: string, plan: Plan): Promise<void> => writeFile(join(folder, "plan"), serialize(plan));
+
+export const readPlan = async (folder: string): Promise<Plan> => {
+  const bytes = await readFile(join(folder, "plan")).catch(({ code }: NodeJS.ErrnoException) => {
+    throw new Error(`it cannot read ${folder} (${code}). --store must be the same shared folder on every machine.`);
+  });
+  return deserialize(bytes);
+};

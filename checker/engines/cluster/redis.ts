@@ -1,0 +1,44 @@
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { Job } from "./jobs.ts";
+import { ioRedis, type Redis } from "./peers.ts";
+import { hidePassword, parseRedisAddress } from "./redis-address.ts";
+
+/** The number is the version of the jobs and of the store. */
+export const QUEUE = "quorate-1";
+
+export interface Queued {
+  /** The name of the search's folder in the store. */
+  readonly search: string;
+  readonly job: Job;
+}
+
+/** Replaces an error of the Redis client, which may hold the password in its message or as an argument of the failed command. */
+export const redactRedisError = (error: unknown, address: string): SpecError =>
+  error instanceof SpecError
+    ? error
+    : new SpecError(
+        `a request to Redis failed: ${hidePassword(error instanceof Error ? error.message : String(error), address)}`,
+      );
+
+const SECONDS_TO_CONNECT = 10;
+
+/** Throws if Redis does not answer now. Later it connects again for as long as it takes. No message has the password. */
+export const connectTo = async (address: string, say: (line: string) => void): Promise<Redis> => {
+  const { label, options } = parseRedisAddress(address);
+  const redis = new (await ioRedis()).Redis({ ...options, maxRetriesPerRequest: null });
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    await new Promise((resolve, reject) => {
+      redis.once("ready", resolve).on("error", reject);
+      timer = setTimeout(() => reject(new Error(`no answer in ${SECONDS_TO_CONNECT} seconds`)), SECONDS_TO_CONNECT * 1_000);
+    });
+  } catch (error) {
+    redis.disconnect();
+    const { message, code } = error as NodeJS.ErrnoException;
+    throw new SpecError(`cannot connect to Redis at ${label}: ${hidePassword(message, address) || code}`);
+  } finally {
+    clearTimeout(timer);
+  }
+  const watch = () => redis.once("reconnecting", () => say(`lost Redis at ${label}; waiting for it`));
+  return watch().on("ready", watch);
+};

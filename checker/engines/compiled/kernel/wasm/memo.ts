@@ -1,0 +1,124 @@
+// A hash table that the module reads and JavaScript fills. An answer that was found by reading only bits under the masks is the
+// answer for every key that agrees on those bits. Masks only grow, so entries never become wrong.
+import { popCount } from "../../memo/pop-count.ts";
+import { graft, type Path } from "./graft.ts";
+import type { Heap } from "./heap.ts";
+import { keyWord, MEMO, type Plan, ROWS, rowBytes } from "./plan.ts";
+
+/** Masks by word. Words from MOST_WORDS on are those of the state before the step. */
+export type Reads = ReadonlyMap<number, number>;
+
+/** What a key consists of: a state; a state, the one before it and the step's tag; or a message. */
+export type KeyKind = "state" | "step" | "message";
+
+const FIRST_BITS = 6;
+/** A table of this size is emptied when it is full: what is asked next is mostly like what was asked last. */
+const MOST_BYTES = { state: 2 ** 25, step: 2 ** 25, message: 2 ** 22 } as const;
+const FULL = 0.4;
+
+export class Memo {
+  readonly address: number;
+  readonly #heap: Heap;
+  readonly #plan: Plan;
+  readonly #keyWords: number;
+  readonly #mostBytes: number;
+  #table = 0;
+  #bits = 0;
+  #entries = 0;
+  /** Whether the masks have grown since the module chose the free entry. */
+  #isWider = false;
+
+  constructor(heap: Heap, plan: Plan, kind: KeyKind, number: number) {
+    this.#heap = heap;
+    this.#plan = plan;
+    this.#mostBytes = MOST_BYTES[kind];
+    this.#keyWords = 2 * { state: plan.lanes, step: 2 * plan.lanes + 1, message: 1 }[kind];
+    this.address = heap.allocate(MEMO.masks + 4 * this.#keyWords);
+    heap.write(this.address + MEMO.number, number);
+    this.becomeTable();
+  }
+
+  /** The answer at hand depends on these bits of a word. */
+  readonly dependsOn = (mask: number, word: number): void => {
+    const { ints } = this.#heap;
+    const at = ((this.address + MEMO.masks) >> 2) + keyWord(this.#plan, word);
+    if ((mask & ~ints[at]) === 0) return;
+    ints[at] |= mask;
+    this.#heap.write(this.address + MEMO.stillFor, 0);
+    this.#heap.write(this.address + MEMO.rowFor, 0);
+    this.#isWider = true;
+  };
+
+  /** Stores the answer for the key at hand, in the free entry that the module came to. */
+  keep(entry: number, answer: number): void {
+    if (this.#isWider) {
+      this.#isWider = false;
+      return;
+    }
+    const { ints } = this.#heap;
+    const key = this.#plan.at.key >> 2;
+    const masks = (this.address + MEMO.masks) >> 2;
+    ints[entry >> 2] = answer;
+    for (let i = 0; i < this.#keyWords; i++) ints[(entry >> 2) + 2 + i] = ints[key + i] & ints[masks + i];
+    if (++this.#entries > FULL * (1 << this.#bits)) this.#makeRoom();
+  }
+
+  get isTree(): boolean {
+    return this.#bits === 0;
+  }
+
+  get bitsRead(): number {
+    const masks = (this.address + MEMO.masks) >> 2;
+    return this.#heap.ints.subarray(masks, masks + this.#keyWords).reduce((bits, mask) => bits + popCount(mask), 0);
+  }
+
+  /** A tree is better than a table for what reads many bits in all, but few for each answer. */
+  becomeTree(): void {
+    this.#bits = 0;
+    this.#heap.write(this.address + MEMO.table, 0);
+    this.#heap.write(this.address + MEMO.shift, 0);
+    this.#heap.write(this.address + MEMO.rows, 0);
+  }
+
+  becomeTable(): void {
+    this.#entries = 0;
+    this.#newTable(FIRST_BITS);
+  }
+
+  /** Puts rows before a table of steps, once it has so many bytes. */
+  addRows(from: number): void {
+    const at = this.address + MEMO.rows;
+    if (this.isTree || this.#bytesOf(this.#bits) < from || this.#heap.ints[at >> 2] !== 0) return;
+    const { lanes } = this.#plan;
+    const bytes = ((8 * (lanes + 1)) << ROWS.changeBits) + (rowBytes(lanes) << ROWS.bits);
+    if (this.#heap.canSpare(bytes)) this.#heap.write(at, this.#heap.allocate(bytes));
+  }
+
+  keepInTree(path: Path | undefined, answer: number): void {
+    if (path !== undefined) graft(this.#heap, this.#plan, this.address + MEMO.table, path, answer);
+  }
+
+  #bytesOf(bits: number): number {
+    return (4 * (2 + this.#keyWords)) << bits;
+  }
+
+  #makeRoom(): void {
+    const larger = this.#bytesOf(this.#bits + 2);
+    const [from, end] = [this.#table, this.#table + this.#bytesOf(this.#bits)];
+    if (larger <= this.#mostBytes && this.#heap.canSpare(larger)) {
+      this.#newTable(this.#bits + 2);
+      this.#heap.rehash(this.address, from, end, this.#bytesOf(0));
+    } else {
+      this.#entries = 0;
+      this.#heap.ints.fill(0, from >> 2, end >> 2);
+    }
+  }
+
+  #newTable(bits: number): void {
+    this.#table = this.#heap.allocate(this.#bytesOf(bits));
+    this.#bits = bits;
+    this.#heap.write(this.address + MEMO.table, this.#table);
+    this.#heap.write(this.address + MEMO.end, this.#table + this.#bytesOf(bits));
+    this.#heap.write(this.address + MEMO.shift, 32 - bits);
+  }
+}

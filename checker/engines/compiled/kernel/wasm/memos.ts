@@ -1,0 +1,200 @@
+// All memos of a module, and what answers when one of them has no entry.
+import type { Model } from "../../../../model/definition/model.ts";
+import { type Question, STEP_WORD } from "../../memo/question.ts";
+import type { SharedStep } from "../../memo/shared-step.ts";
+import type { TracedActions } from "../../memo/traced-actions.ts";
+import { BEFORE, CURRENT } from "../../state/encoding/words.ts";
+import type { Pace } from "../pace.ts";
+import type { Questions } from "../questions.ts";
+import { grouped } from "./groups.ts";
+import type { Heap } from "./heap.ts";
+import { type Kind, predicates, roots } from "./kinds.ts";
+import { type KeyKind, Memo } from "./memo.ts";
+import { ANSWER, keyWord, LIST, MEMO, type Plan } from "./plan.ts";
+import { type Placed, StepRecords } from "./step-records.ts";
+
+interface Group<T = unknown> {
+  readonly memo: Memo;
+  readonly kind: Kind<T>;
+  readonly members: readonly T[];
+  /** Where the list of memos that it is in begins. */
+  readonly list: number;
+  /** What its misses have cost since so many states were expanded. */
+  asked: number;
+  since: number;
+}
+
+/** A memo is judged when its misses have cost so many questions. It fails if that took fewer states than this for each question. */
+const ASKED_ON_TRIAL = 16_384;
+const STATES_PER_QUESTION = 2;
+/** A smaller table mostly lies in the cache. */
+const ROWS_FROM = 2 ** 22;
+
+const PROPERTIES = [LIST.steps, LIST.inside, LIST.outside, LIST.terminal];
+
+/** The module numbers the messages of an ordered network queue by queue. */
+const rankIn = (network: Plan["networks"][number], number: number): number => {
+  if (network.kind === "slots") return number;
+  const [size] = network.queued.codec.sizes;
+  return network.queued.rankOf(Math.floor(number / size), number % size);
+};
+
+export class Memos {
+  readonly #heap: Heap;
+  readonly #plan: Plan;
+  readonly #ways: TracedActions["ways"];
+  readonly #steps: StepRecords;
+  readonly #roots: Kind<Placed>;
+  readonly #groups: Group[] = [];
+  readonly #onTrial = new Set<Group>();
+  readonly #trial: number;
+  readonly #narrowBits: number;
+  readonly #rowsFrom: number;
+  #expanded = 0;
+  /** What misses have cost, in questions: look-ups of a recipe or a property in JavaScript. */
+  asked = 0;
+
+  constructor(heap: Heap, plan: Plan, model: Model, ways: TracedActions["ways"], pace: Pace) {
+    this.#trial = pace.askedOnTrial ?? ASKED_ON_TRIAL;
+    this.#narrowBits = pace.narrowBits ?? 0;
+    this.#rowsFrom = pace.rowsFrom ?? ROWS_FROM;
+    this.#heap = heap;
+    this.#plan = plan;
+    this.#ways = ways;
+    heap.clear();
+    for (const list of Object.values(LIST)) heap.write(list, 0);
+    this.#steps = new StepRecords(heap, plan, model);
+    this.#roots = roots(this.#steps, "drawn");
+    const listed = ways.flatMap((way, action) =>
+      way && "listed" in way
+        ? way.listed.map((root, i) => ({ root, position: plan.firstPosition[action] + i, stride: 0 }))
+        : [],
+    );
+    this.#addGrouped(LIST.listed, roots(this.#steps, "listed"), listed);
+    for (const network of plan.networks.toReversed()) this.#add(LIST.drawn, this.#messagesOf(network), [network]);
+  }
+
+  /** Adds the memos of properties and bounds. */
+  ask({ allow, steps, within, outside, terminal }: Questions): void {
+    for (const bound of allow.toReversed()) this.#add(LIST.allow, this.#predicates("step", ANSWER.fails), [bound]);
+    for (const bound of within.toReversed()) this.#add(LIST.within, this.#predicates("state", ANSWER.fails), [bound]);
+    this.#addGrouped(LIST.steps, this.#predicates("step"), steps);
+    this.#addGrouped(LIST.outside, this.#predicates("state"), outside);
+    this.#add(LIST.terminal, this.#predicates("state"), [terminal]);
+  }
+
+  /** Replaces what is asked of states within the bounds. */
+  askInside(questions: readonly Question[]): void {
+    this.#heap.write(LIST.inside, 0);
+    this.#addGrouped(LIST.inside, this.#predicates("state"), questions);
+  }
+
+  /** The steps that the module knows, by their tags. */
+  get steps(): readonly SharedStep[] {
+    return this.#steps.byTag;
+  }
+
+  /** Runs the module with no property to look up. */
+  unchecked<T>(run: () => T): T {
+    const firsts = PROPERTIES.map((list) => this.#heap.ints[list >> 2]);
+    for (const list of PROPERTIES) this.#heap.write(list, 0);
+    try {
+      return run();
+    } finally {
+      for (const [i, list] of PROPERTIES.entries()) this.#heap.write(list, firsts[i]);
+    }
+  }
+
+  /** Answers for the key at hand. */
+  miss(number: number, entry: number): number {
+    const group = this.#groups[number];
+    const { memo, kind, members } = group;
+    const { ints } = this.#heap;
+    const { at, words, lanes } = this.#plan;
+    for (let i = 0; i < words; i++) CURRENT[i] = ints[(at.key >> 2) + i];
+    if (kind.key === "step") for (let i = 0; i < words; i++) BEFORE[i] = ints[(at.key >> 2) + 2 * lanes + i];
+    const answer = kind.answer(members, memo);
+    if (answer === ANSWER.unknown) return answer;
+    if (memo.isTree) memo.keepInTree(kind.pathOf?.(members[0]), answer);
+    else memo.keep(entry, answer);
+    if (group.list === LIST.steps) memo.addRows(this.#rowsFrom);
+    const cost = kind.costOf(members, memo);
+    this.asked += cost;
+    group.asked += cost;
+    if (group.asked >= this.#trial) this.#onTrial.add(group);
+    return answer;
+  }
+
+  /** After the module has expanded so many more states: splits the groups that miss too often, down to single trees. */
+  review(expanded: number): void {
+    this.#expanded += expanded;
+    for (const group of this.#onTrial) {
+      const { memo, kind, members, asked, since } = group;
+      [group.asked, group.since] = [0, this.#expanded];
+      // A predicate may have outgrown its tree meanwhile.
+      if (memo.isTree && !kind.canLeaveTable?.(members[0])) memo.becomeTable();
+      if (memo.isTree || asked * STATES_PER_QUESTION <= this.#expanded - since) continue;
+      if (members.length > 1) this.#split(group);
+      else if (memo.bitsRead > this.#narrowBits && kind.canLeaveTable?.(members[0])) memo.becomeTree();
+    }
+    this.#onTrial.clear();
+  }
+
+  #split({ memo, kind, members, list }: Group): void {
+    const { ints } = this.#heap;
+    let link = list;
+    while (ints[link >> 2] !== memo.address) link = ints[link >> 2] + MEMO.next;
+    this.#heap.write(link, ints[(memo.address + MEMO.next) >> 2]);
+    const ordered = grouped(members, kind.readsOf, 0);
+    const parts = ordered.length > 1 ? ordered : ordered[0].map((member) => [member]);
+    const half = parts.length >> 1;
+    for (const part of [parts.slice(0, half), parts.slice(half)]) this.#add(list, kind, part.flat());
+  }
+
+  #addGrouped<T>(list: number, kind: Kind<T>, members: readonly T[]): void {
+    for (const group of grouped(members, kind.readsOf, 0.5)) this.#add(list, kind, group);
+  }
+
+  /** Puts a memo at the front of a list. */
+  #add<T>(list: number, kind: Kind<T>, members: readonly T[]): void {
+    const memo = new Memo(this.#heap, this.#plan, kind.key, this.#groups.length);
+    this.#groups.push({ memo, kind, members, list, asked: 0, since: this.#expanded });
+    this.#heap.write(memo.address + MEMO.next, this.#heap.ints[list >> 2]);
+    this.#heap.write(list, memo.address);
+  }
+
+  /** The answer for a message is where the list of its memos begins. */
+  #messagesOf(network: Plan["networks"][number]): Kind<unknown> {
+    const lists = new Map<number, number>();
+    return {
+      key: "message",
+      readsOf: () => new Map(),
+      costOf: () => 1,
+      answer: (_, memo) => {
+        const rank = rankIn(network, CURRENT[0] - 1);
+        memo.dependsOn(-1, 0);
+        if (!lists.has(rank)) {
+          const list = this.#heap.allocate(8);
+          this.#addGrouped(list, this.#roots, this.#drawing(network, rank));
+          lists.set(rank, list);
+        }
+        return lists.get(rank)!;
+      },
+    };
+  }
+
+  #drawing(network: Plan["networks"][number], rank: number): Placed[] {
+    return this.#ways.flatMap((way, action) => {
+      if (way === undefined || !("drawn" in way)) return [];
+      const { place, first, end, most, after, of } = way.drawn;
+      if (place !== network || rank < first || rank >= end) return [];
+      const positionOf = (i: number) => this.#plan.firstPosition[action] + Math.floor(i / after) * most * after + (i % after);
+      return of(rank).map((root, i) => ({ root, position: positionOf(i), stride: after }));
+    });
+  }
+
+  #predicates(key: KeyKind, ifFalse: number = ANSWER.unknown): Kind<Question> {
+    const tag = (this.#plan.at.key >> 2) + keyWord(this.#plan, STEP_WORD);
+    return predicates(key, ifFalse, () => (key === "step" ? this.#steps.byTag[this.#heap.ints[tag]] : undefined));
+  }
+}

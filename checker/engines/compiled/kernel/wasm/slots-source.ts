@@ -1,0 +1,68 @@
+// Sorted slots in WebAssembly: the same `putRank` and `takeRank` as in faces/slots.ts.
+import type { Field } from "../../state/encoding/allocator.ts";
+import type { SlotsPlace } from "../../state/encoding/layout.ts";
+import { OPERATION, type Plan, VERB } from "./plan.ts";
+import { add, load, locals, readField, set, unless, when, whileTrue, writeField } from "./wat.ts";
+
+const LOST = 2;
+
+/**
+ * `$operate` edits the unpacked slots, which end with a zero. A member is its rank plus one; `copy` is what one more copy adds to
+ * a slot, 0 in a set. It returns 0 if the slots are full and that is an error, and `LOST` if they are full and the message is dropped.
+ */
+export const operateSource = ({ at }: Plan): string => `
+  (func $operate (param $operation i32) (param $rankBits i32) (param $copy i32) (param $room i32) (result i32)
+    ${locals("i32", ["member", "verb", "mask", "slot", "each", "held", "isThere"])}
+    ${set("member", load("@operation", OPERATION.member))}
+    ${set("verb", load("@operation", OPERATION.verb))}
+    ${set("mask", "(i32.shr_u #-1 (i32.sub #32 @rankBits))")}
+    ${set("slot", `(local.tee $each #${at.slots})`)}
+    ${whileTrue(
+      `(local.tee $held ${load("@each")})`,
+      `${add("each", 4)}
+      ${set("slot", "(select @each @slot (i32.lt_u (i32.and @held @mask) @member))")}
+      ${set("room", "(i32.sub @room (i32.add #1 (select (i32.shr_u @held @rankBits) #0 @copy)))")}`,
+    )}
+    ${set("isThere", `(i32.eq (i32.and (local.tee $held ${load("@slot")}) @mask) @member)`)}
+    ${when(
+      `(i32.eq @verb #${VERB.take})`,
+      `${unless("@isThere", "(return #1)")}
+      ${when("(i32.ne @held @member)", "(i32.store @slot (i32.sub @held @copy)) (return #1)")}
+      ${whileTrue(load("@slot"), `(i32.store @slot ${load("@slot", 4)}) ${add("slot", 4)}`)}
+      (return #1)`,
+    )}
+    ${when("(i32.and @isThere (i32.eqz @copy))", "(return #1)")}
+    ${when("(i32.le_s @room #0)", `(return (select #${LOST} #0 (i32.eq @verb #${VERB.putOrLose})))`)}
+    ${when("@isThere", "(i32.store @slot (i32.add @held @copy)) (return #1)")}
+    ${whileTrue("@member", `${set("held", load("@slot"))} (i32.store @slot @member) ${set("member", "@held")} ${add("slot", 4)}`)}
+    #1)`;
+
+const wholeSlot = (fields: readonly Field[]): Field => ({
+  ...fields[0],
+  width: fields.reduce((sum, { width }) => sum + width, 0),
+});
+
+/** Applies the operations from `$operation` on to the successor, as long as they are on this place. */
+const placeSource = ({ at, lossy }: Plan, { schema, slots, counted, atMost }: SlotsPlace, place: number): string => {
+  const fields = slots.map(wholeSlot);
+  const rankBits = slots[0]?.[0].width ?? 1;
+  const isHere = `(i32.and (i32.ne @operation #0) (i32.eq ${load("@operation", OPERATION.place)} #${place}))`;
+  const network = lossy.indexOf(schema);
+  const noteLoss = when(`(i32.eq @operated #${LOST})`, set("losses", `(i32.or @losses #${1 << network})`));
+  return when(
+    isHere,
+    `${fields.map((field, i) => `(i32.store #${at.slots + 4 * i} ${readField("s", field)})`).join(" ")}
+    (i32.store #${at.slots + 4 * atMost} #0)
+    ${whileTrue(
+      isHere,
+      `(br_if $leave (i32.eqz (local.tee $operated (call $operate @operation #${rankBits} #${counted ? 1 << rankBits : 0} #${atMost}))))
+      ${network < 0 ? "" : noteLoss}
+      ${set("operation", load("@operation", OPERATION.next))}`,
+    )}
+    ${fields.map((field, i) => writeField("s", field, load(`#${at.slots + 4 * i}`))).join(" ")}`,
+  );
+};
+
+/** Applies the list of operations in `$operation` to the successor. */
+export const operationsSource = (plan: Plan): string =>
+  whileTrue("@operation", plan.slots.map((slots, place) => placeSource(plan, slots, place)).join("\n"));

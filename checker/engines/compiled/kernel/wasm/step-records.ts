@@ -1,0 +1,133 @@
+// The leaves of decision trees, written into the module's memory as lists of steps.
+import type { Model } from "../../../../model/definition/model.ts";
+import type { Leaf, Operation } from "../../memo/decision-tree.ts";
+import type { Root } from "../../memo/roots.ts";
+import type { SharedStep } from "../../memo/shared-step.ts";
+import type { Heap } from "./heap.ts";
+import { ANSWER, CELL, ENABLED, MOST_USUAL, OPERATION, type Plan, STEP, VERB } from "./plan.ts";
+
+/** A root, with its place in the declared order of steps. */
+export interface Placed {
+  readonly root: Root;
+  readonly position: number;
+  readonly stride: number;
+}
+
+interface Written {
+  readonly address: number;
+  /** The lists that begin with this step, by their rest. */
+  readonly lists: Map<number, number>;
+}
+
+export class StepRecords {
+  readonly #heap: Heap;
+  readonly #plan: Plan;
+  readonly #model: Model;
+  readonly #byLeaf = new Map<Leaf, Written>();
+  /** Many leaves of a tree do the same. */
+  readonly #byEffect = new Map<string, Written>();
+  readonly #tags = new Map<SharedStep, number>();
+  readonly #enabled = new Map<number, number>();
+  readonly byTag: SharedStep[] = [];
+
+  constructor(heap: Heap, plan: Plan, model: Model) {
+    this.#heap = heap;
+    this.#plan = plan;
+    this.#model = model;
+    heap.ints.fill(0, plan.at.usual >> 2, (plan.at.usual >> 2) + plan.positions);
+  }
+
+  /** The list of this step and then the rest; unknown if the module cannot take the step. */
+  prepend({ root, position, stride }: Placed, leaf: Leaf, rest: number): number {
+    const step = this.#byLeaf.get(leaf) ?? this.#written(root, leaf);
+    if (step === undefined) return ANSWER.unknown;
+    const known = step.lists.get(rest);
+    if (known !== undefined) return known;
+    const cell = this.#cell(step.address, rest, position, stride);
+    step.lists.set(rest, cell);
+    return cell;
+  }
+
+  /** A list of steps that draw no message, as an `ENABLED` record. */
+  enabled(list: number): number {
+    const known = this.#enabled.get(list);
+    if (known !== undefined) return known;
+    const { ints } = this.#heap;
+    const record = this.#heap.allocate(ENABLED.bytes);
+    let others: number = ANSWER.noSteps;
+    for (let cell = list; cell !== ANSWER.noSteps; cell = ints[(cell + CELL.next) >> 2]) {
+      const position = ints[(cell + CELL.position) >> 2];
+      const step = ints[(cell + CELL.step) >> 2];
+      if (this.#isUsual(step, position)) ints[((record + ENABLED.usual) >> 2) + (position >> 5)] |= 1 << position;
+      else others = this.#cell(step, others, position, 0);
+    }
+    this.#heap.write(record + ENABLED.others, others);
+    this.#enabled.set(list, record);
+    return record;
+  }
+
+  #isUsual(step: number, position: number): boolean {
+    if (position >= MOST_USUAL) return false;
+    const { ints } = this.#heap;
+    const { usual, steps } = this.#plan.at;
+    if (ints[(usual >> 2) + position] === 0) ints[(usual >> 2) + position] = ints[(steps >> 2) + position] = step;
+    return ints[(usual >> 2) + position] === step;
+  }
+
+  #cell(step: number, next: number, position: number, stride: number): number {
+    const cell = this.#heap.allocate(CELL.bytes);
+    this.#heap.write(cell + CELL.step, step);
+    this.#heap.write(cell + CELL.next, next);
+    this.#heap.write(cell + CELL.position, position);
+    this.#heap.write(cell + CELL.stride, stride);
+    return cell;
+  }
+
+  #written({ action, step }: Root, leaf: Leaf): Written | undefined {
+    if (leaf.operations.some(({ rank }) => rank === undefined)) return undefined;
+    const tag = this.#tags.get(step) ?? this.byTag.push(step) - 1;
+    this.#tags.set(step, tag);
+    const operations = leaf.operations.map(({ place, verb, rank }) => [this.#plan.slots.indexOf(place), verb, rank]);
+    const effect = JSON.stringify([tag, leaf.writes, operations, this.#lossBits(leaf)]);
+    const written = this.#byEffect.get(effect) ?? { address: this.#write(action, tag, leaf), lists: new Map() };
+    this.#byEffect.set(effect, written);
+    this.#byLeaf.set(leaf, written);
+    return written;
+  }
+
+  #lossBits({ losses = [] }: Leaf): number {
+    return losses.reduce((bits, network) => bits | (1 << this.#plan.lossy.indexOf(network)), 0);
+  }
+
+  #write(action: number, tag: number, leaf: Leaf): number {
+    const { writes, operations } = leaf;
+    const heap = this.#heap;
+    const { at, lanes, words } = this.#plan;
+    const step = heap.allocate(STEP.lanes + 16 * lanes);
+    const first = operations.reduceRight((next, operation) => this.#writeOperation(operation, next), 0);
+    heap.write(step + STEP.counter, at.counters + 4 * action);
+    heap.write(step + STEP.isLive, this.#model.actions[action].environment ? 0 : 1);
+    heap.write(step + STEP.action, action);
+    heap.write(step + STEP.tag, tag);
+    heap.write(step + STEP.operations, first);
+    heap.write(step + STEP.losses, this.#lossBits(leaf));
+    const kept = (word: number) => step + STEP.lanes + 16 * (word >> 1) + 4 * (word & 1);
+    for (let word = 0; word < words; word++) heap.write(kept(word), -1);
+    for (const { word, mask, value } of writes) {
+      // A field of no bits may lie behind the last word.
+      if (mask === 0) continue;
+      heap.write(kept(word), ~mask);
+      heap.write(kept(word) + 8, value);
+    }
+    return step;
+  }
+
+  #writeOperation({ place, verb, rank, losesNewest }: Operation, next: number): number {
+    const operation = this.#heap.allocate(OPERATION.bytes);
+    this.#heap.write(operation + OPERATION.place, this.#plan.slots.indexOf(place));
+    this.#heap.write(operation + OPERATION.verb, verb === "put" && losesNewest ? VERB.putOrLose : VERB[verb]);
+    this.#heap.write(operation + OPERATION.member, rank! + 1);
+    this.#heap.write(operation + OPERATION.next, next);
+    return operation;
+  }
+}

@@ -1,0 +1,55 @@
+// Shorthands for the text format of WebAssembly: `@x` is the value of the local `$x`, and `#7` is the 32-bit constant 7.
+import type { Field } from "../../state/encoding/allocator.ts";
+
+export const spelledOut = (text: string): string =>
+  text.replace(/@(\w+)/g, "(local.get $$$1)").replace(/#(-?\d+)/g, "(i32.const $1)");
+
+export const times = (count: number, text: (i: number) => string): string[] => Array.from({ length: count }, (_, i) => text(i));
+
+export const locals = (type: "i32" | "i64", names: readonly string[]): string =>
+  names.map((name) => `(local $${name} ${type})`).join(" ");
+
+export const fold = (operator: string, terms: readonly string[]): string =>
+  terms.reduce((left, right) => `(${operator} ${left} ${right})`);
+
+export const load = (base: string, offset = 0): string => `(i32.load offset=${offset} ${base})`;
+export const load64 = (base: string, offset = 0): string => `(i64.load offset=${offset} ${base})`;
+export const set = (local: string, value: string): string => `(local.set $${local} ${value})`;
+export const add = (local: string, amount: number): string => set(local, `(i32.add @${local} #${amount})`);
+export const when = (condition: string, body: string): string => `(if ${condition} (then ${body}))`;
+export const unless = (condition: string, body: string): string => when(`(i32.eqz ${condition})`, body);
+export const whileTrue = (condition: string, body: string): string => `(loop (if ${condition} (then ${body} (br 1))))`;
+
+/** Writes lanes one after another. */
+export const storeLanes = (base: string, offset: number, lanes: readonly string[]): string =>
+  lanes.map((lane, i) => `(i64.store offset=${offset + 8 * i} ${base} ${lane})`).join(" ");
+
+/** Whether two rows of lanes are equal. */
+export const same = (one: readonly string[], other: (lane: number) => string): string => {
+  const differences = one.map((lane, i) => `(i64.xor ${lane} ${other(i)})`);
+  return `(i64.eqz ${fold("i64.or", differences)})`;
+};
+
+/** 2^64 divided by the golden ratio (Knuth, TAOCP 3, section 6.4). */
+export const GOLDEN = 0x9e3779b97f4a7c15n;
+
+/** A hash of 32 bits, of which the highest are the best. */
+export const hash = (lanes: readonly string[]): string => {
+  const products = lanes.map((lane, i) => `(i64.mul ${lane} (i64.const ${BigInt.asIntN(64, GOLDEN ** BigInt(i + 1))}))`);
+  return `(i32.wrap_i64 (i64.shr_u ${fold("i64.add", products)} (i64.const 32)))`;
+};
+
+const shiftInLane = ({ word, shift }: Field): number => 32 * (word & 1) + shift;
+
+/** A field of the state whose lanes are the locals `state0`, `state1`, ... */
+export const readField = (state: string, field: Field): string =>
+  field.width === 0
+    ? "#0"
+    : `(i32.and (i32.wrap_i64 (i64.shr_u @${state}${field.word >> 1} (i64.const ${shiftInLane(field)}))) #${(2 ** field.width - 1) | 0})`;
+
+export const writeField = (state: string, field: Field, value: string): string => {
+  const lane = `${state}${field.word >> 1}`;
+  const others = BigInt.asIntN(64, ~(BigInt(2 ** field.width - 1) << BigInt(shiftInLane(field))));
+  const bits = `(i64.shl (i64.extend_i32_u ${value}) (i64.const ${shiftInLane(field)}))`;
+  return set(lane, `(i64.or (i64.and @${lane} (i64.const ${others})) ${bits})`);
+};

@@ -1,0 +1,103 @@
+// Actions that refuse to depend on a ghost, or on which object stands for an argument. The checks are part of the effect, so a
+// traced one is remembered together with all that they read, and every step of the search is covered.
+import { SpecError } from "../../../../specs/language/spec-error.ts";
+import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
+import { answered } from "../../../model/semantics/answered.ts";
+import { stepText } from "../../../model/semantics/step-text.ts";
+import { GHOST_ACCESS } from "../state/accessors/ghost-stores.ts";
+import { encode } from "../state/encoding/encode.ts";
+import type { Layout } from "../state/encoding/layout.ts";
+import { ghostBitsOf } from "../state/encoding/masks.ts";
+import type { Store } from "../state/encoding/words.ts";
+import { hasRead, tracing } from "../state/tracer.ts";
+import { EffectRunner } from "./effect-runner.ts";
+
+/** The model's actions, to be run on the faces over this store. */
+export const checkedActions = (model: Model, layout: Layout, store: Store): readonly ModelAction[] => {
+  const ghostBits = ghostBitsOf(layout);
+  return model.actions.map((action) => {
+    const checked = withIdentityCheck(model, action, new EffectRunner(layout.words, store === tracing));
+    return ghostBits === undefined ? checked : withGhostCheck(model, checked, layout, store, ghostBits);
+  });
+};
+
+/** The most histories that one step is tried with. */
+const MAX_HISTORIES = 64;
+
+/**
+ * An effect that has read a ghost runs again with the history of the initial state, and must do the same to all other variables.
+ * So it does the same with any two histories. If it throws with that history, the next one in a list takes its place.
+ */
+const withGhostCheck = (
+  model: Model,
+  action: ModelAction,
+  layout: Layout,
+  store: Store,
+  ghostBits: Int32Array,
+): ModelAction => {
+  const runner = new EffectRunner(layout.words, store === tracing);
+  const histories: Int32Array[] = [];
+  const load = (history: Int32Array) => {
+    for (let word = 0; word < ghostBits.length; word++)
+      if (ghostBits[word] !== 0) store.write(word, 0, ghostBits[word], history[word] & ghostBits[word]);
+  };
+  const effect: ModelAction["effect"] = (draft, args) => {
+    GHOST_ACCESS.wasRead = false;
+    runner.run(action.effect, draft, args);
+    if (!(store === tracing ? hasRead(ghostBits) : GHOST_ACCESS.wasRead)) return;
+    if (histories.length === 0) histories.push(initialWords(model, layout));
+    for (const history of histories) {
+      // The bare effect, because a rerun within a rerun would trace the other history as if it were the state's.
+      const other = runner.rerun(model.actions[action.index].effect, draft, args, () => load(history));
+      if (other === undefined) continue;
+      if (runner.agree(runner.outcome(), other, ghostBits)) return;
+      throw dependsOnGhost(`${stepText(model, action, args)}: what it does`);
+    }
+    if (histories.length < MAX_HISTORIES) histories.push(runner.before.slice());
+  };
+  return { ...action, effect };
+};
+
+const initialWords = ({ initials }: Model, { root, words }: Layout): Int32Array => {
+  const initial = new Int32Array(words);
+  encode(root, initials[0], initial, words, "init");
+  return initial;
+};
+
+export const dependsOnGhost = (what: string): SpecError =>
+  new SpecError(
+    `${what} depends on a ghost. With the history of another state it would be otherwise: effects write ghosts and properties read them, and nothing that the protocol does may depend on them.`,
+  );
+
+/** A listed argument that was interned is no longer === the author's constant. An action that would notice is refused. */
+const withIdentityCheck = (model: Model, action: ModelAction, runner: EffectRunner): ModelAction => {
+  const replaced = action.parameters.flatMap(({ name, source }) =>
+    source.kind === "domain" && source.originals ? [{ name, originals: source.originals }] : [],
+  );
+  if (replaced.length === 0) return action;
+  const originalsOf = (args: Arguments): Arguments =>
+    Object.fromEntries(
+      replaced.flatMap(({ name, originals }) => (originals.has(args[name]) ? [[name, originals.get(args[name])]] : [])),
+    );
+  const withOriginals = (args: Arguments): Arguments => ({ ...args, ...originalsOf(args) });
+  const withCopies = (args: Arguments): Arguments => ({ ...args, ...structuredClone(originalsOf(args)) });
+  const refuse = (args: Arguments): never => {
+    throw new SpecError(
+      `${stepText(model, action, args)} compares ${replaced.map(({ name }) => name).join(" or ")} by identity with an object from the parameter's array. The action is given the checker's own copy of that value, so compare with equal(a, b).`,
+    );
+  };
+  const conditions = action.conditions.map(({ name, holds }) => ({
+    name,
+    holds: (seen: unknown, args: Arguments) => {
+      if (answered(() => holds(seen, withOriginals(args))) !== answered(() => holds(seen, withCopies(args)))) refuse(args);
+      return holds(seen, args);
+    },
+  }));
+  const effect: ModelAction["effect"] = (draft, args) => {
+    runner.run(action.effect, draft, args);
+    const a = runner.rerun(action.effect, draft, withOriginals(args));
+    const b = runner.rerun(action.effect, draft, withCopies(args));
+    if (a === undefined || b === undefined ? a !== b : !runner.agree(a, b)) refuse(args);
+  };
+  return { ...action, conditions, effect };
+};

@@ -1,0 +1,21 @@
+// What a kernel has counted, by name.
+import { lossyNetworksOf } from "../../../model/definition/lossy-networks.ts";
+import type { Model } from "../../../model/definition/model.ts";
+import type { Kernel } from "../kernel/kernel.ts";
+
+type Counts = Readonly<Record<string, number>>;
+
+export const takenBy = ({ actions }: Model, { taken }: Kernel): Counts =>
+  Object.fromEntries(actions.map(({ name, index }) => [name, taken[index]]));
+
+/** How often each bound has cut the search, initial states included. */
+export const cutBy = (
+  { within, allow, variables }: Model,
+  { withinCut, allowCut }: Kernel,
+  initialCut: readonly number[],
+): Counts =>
+  Object.fromEntries([
+    ...within.map(({ name }, i) => [name, withinCut[i] + initialCut[i]]),
+    ...allow.map(({ name }, i) => [name, allowCut[i]]),
+    ...lossyNetworksOf(variables).map(({ name }, i) => [name, withinCut[within.length + i]]),
+  ]);

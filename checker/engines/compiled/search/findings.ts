@@ -1,0 +1,88 @@
+import { DEADLOCK } from "../../../model/definition/properties.ts";
+import type { PlainState } from "../../../model/semantics/plain.ts";
+import type { PropertyKind } from "../../../result.ts";
+import type { Finding } from "../../../search/search.ts";
+
+/** Where a violation was found: a run to a stored state, and one more state when the last step led beyond it. */
+export interface Found {
+  readonly kind: PropertyKind;
+  readonly property: string;
+  /** States on the run. */
+  readonly depth: number;
+  /** The state being expanded, the step's place among those from it, and the property's among all: the declared order. */
+  readonly order: readonly [expanded: number, ordinal: number, property: number];
+  readonly state: number;
+  readonly last: Int32Array | undefined;
+}
+
+export interface SavedFindings {
+  readonly told: number;
+  readonly found: readonly (Omit<Found, "last"> & { readonly last?: readonly number[] | undefined })[];
+}
+
+export const deadlockIn = (state: number, depth: number): Found => ({
+  kind: "deadlock",
+  property: DEADLOCK,
+  depth,
+  order: [state, 0, 0],
+  state,
+  last: undefined,
+});
+
+/** The run to a stored state, and one more if there is one: a step that violates this property. */
+type RunTo = (state: number, last: Int32Array | undefined, violated: string | undefined) => PlainState[];
+
+const precedes = (one: Found, other: Found): boolean => {
+  if (one.depth !== other.depth) return one.depth < other.depth;
+  for (let i = 0; i < one.order.length; i++) if (one.order[i] !== other.order[i]) return one.order[i] < other.order[i];
+  return false;
+};
+
+/** The least violation of each property. A state's new successors are asked after all its steps, so a later one may be less. */
+export class Findings {
+  readonly #least = new Map<string, Found>();
+  /** How many properties were violated when it was told to go on. */
+  #told = 0;
+  readonly #run: RunTo;
+
+  constructor(run: RunTo) {
+    this.#run = run;
+  }
+
+  /** Whether a property is violated that was not when the search was told to go on. */
+  get areNew(): boolean {
+    return this.#least.size > this.#told;
+  }
+
+  goOn(): void {
+    this.#told = this.#least.size;
+  }
+
+  /** Those that were found before this state was expanded, as JSON can hold them. */
+  saved(head: number): SavedFindings {
+    const found = [...this.#least.values()].filter(({ order }) => order[0] < head);
+    return { told: this.#told, found: found.map((one) => ({ ...one, last: one.last && [...one.last] })) };
+  }
+
+  /** Puts these in place of all others. */
+  restore({ told, found }: SavedFindings): void {
+    this.#least.clear();
+    for (const one of found) this.add({ ...one, last: one.last && Int32Array.from(one.last) });
+    this.#told = Math.min(told, this.#least.size);
+  }
+
+  add(found: Found): void {
+    const known = this.#least.get(found.property);
+    if (!known || precedes(found, known)) this.#least.set(found.property, found);
+  }
+
+  sorted(): Finding[] {
+    const found = [...this.#least.values()].sort((one, other) => (precedes(one, other) ? -1 : 1));
+    return found.map(({ kind, property, depth, state, last }) => ({
+      kind,
+      property,
+      depth,
+      run: () => this.#run(state, last, kind === "step" ? property : undefined),
+    }));
+  }
+}

@@ -1,0 +1,81 @@
+// The graph that liveness is decided on. The search keeps no steps, so each state is expanded once more, in batches where it can be.
+
+import type { Arguments } from "../../../model/definition/model.ts";
+import { GraphBuilder } from "../../../search/liveness/state-graph.ts";
+import type { LabelOf } from "../../../search/search.ts";
+import type { Batches } from "../kernel/batch-source.ts";
+import { uncounted } from "../kernel/counts.ts";
+import { MOST_SUCCESSORS } from "../kernel/wasm/plan.ts";
+import type { SharedStep } from "../memo/shared-step.ts";
+import type { Stepper } from "./stepper.ts";
+
+const STATES_BETWEEN_PAUSES = 256;
+
+const newState = (): Error => new Error("internal error: a search that is through has found a new state.");
+
+/** The graph of all states of a search that is through. What the kernel has counted stays as it is. */
+export function* graphOf(stepper: Stepper, labelOf: LabelOf): Generator<GraphBuilder, GraphBuilder> {
+  const { kernel } = stepper;
+  const { count } = kernel;
+  const initial: number[] = [];
+  for (let state = 0; state < count && kernel.parentOf(state) < 0; state++) initial.push(state);
+  const builder = new GraphBuilder(initial);
+  const rows = new Rows(stepper, labelOf, builder);
+  for (let from = 0; from < count; from += STATES_BETWEEN_PAUSES) {
+    // A limit may end the check at any pause, so the counts must be right there.
+    uncounted(kernel, () => rows.add(from, Math.min(count, from + STATES_BETWEEN_PAUSES)));
+    yield builder;
+  }
+  if (kernel.count !== count) throw newState();
+  return builder;
+}
+
+class Rows {
+  readonly #stepper: Stepper;
+  readonly #labelOf: LabelOf;
+  readonly #builder: GraphBuilder;
+  readonly #targets = new Int32Array(MOST_SUCCESSORS);
+  /** The labels of these steps, by tag: to find one takes longer than to take the step. */
+  #steps: readonly SharedStep[] = [];
+  #labels: number[] = [];
+
+  constructor(stepper: Stepper, labelOf: LabelOf, builder: GraphBuilder) {
+    this.#stepper = stepper;
+    this.#labelOf = labelOf;
+    this.#builder = builder;
+  }
+
+  add(from: number, to: number): void {
+    const { kernel, batching } = this.#stepper;
+    const { batches } = batching;
+    for (let state = from; state < to; state++) {
+      if (batches !== undefined) state += this.#addBatch(batches, state, to);
+      if (state === to) return;
+      kernel.steps(state, (target, action, args) => this.#builder.step(target, this.#labelOf(action, args as Arguments)));
+      this.#builder.end();
+    }
+  }
+
+  /** Returns how many of the states it has added. */
+  #addBatch(batches: Batches, from: number, to: number): number {
+    const expanded = batches.expandAgain(from, to);
+    const { successors, returned, parents, tags, steps } = batches;
+    if (steps !== this.#steps) [this.#steps, this.#labels] = [steps, []];
+    this.#stepper.kernel.placesOf(successors, returned, this.#targets);
+    for (let parent = 0, i = 0; parent < expanded; parent++) {
+      for (; i < returned && parents[i] === parent; i++) {
+        if (this.#targets[i] < 0) throw newState();
+        this.#builder.step(this.#targets[i], this.#labels[tags[i]] ?? this.#newLabel(tags[i]));
+      }
+      this.#builder.end();
+    }
+    return expanded;
+  }
+
+  #newLabel(tag: number): number {
+    const { name, args } = this.#steps[tag];
+    const action = this.#stepper.model.actions.findIndex((action) => action.name === name);
+    this.#labels[tag] = this.#labelOf(action, args);
+    return this.#labels[tag];
+  }
+}

@@ -1,0 +1,196 @@
+// What expands states in one thread: the kernel, what is remembered of the recipes, and what holds both against the reference.
+import { hasLiveness } from "../../../model/definition/liveness-names.ts";
+import type { Model } from "../../../model/definition/model.ts";
+import { Differential, type Recorded } from "../cross-check/differential.ts";
+import { type Kernel, kernelOf } from "../kernel/kernel.ts";
+import type { Listener } from "../kernel/listener.ts";
+import { CHOICES_PER_STEP, type Pace, STATES_BETWEEN_CLOCKS, TRACED_PER_STEP } from "../kernel/pace.ts";
+import { Batching } from "../kernel/wasm/batching.ts";
+import { MOST_STATES } from "../kernel/wasm/plan.ts";
+import type { Meter } from "../memo/meter.ts";
+import { TracedActions } from "../memo/traced-actions.ts";
+import { facesOf } from "../state/accessors/faces.ts";
+import { type Layout, layoutOf } from "../state/encoding/layout.ts";
+import { current } from "../state/encoding/words.ts";
+import { Symmetry } from "../symmetry/symmetry.ts";
+import { Coding } from "./coding.ts";
+
+export class Stepper {
+  readonly model: Model;
+  readonly layout: Layout;
+  readonly symmetry: Symmetry | undefined;
+  readonly kernel: Kernel;
+  readonly view: Readonly<Record<string, unknown>>;
+  readonly #differential: Differential;
+  readonly #traced: TracedActions;
+  readonly batching: Batching;
+  /** What the whole search may take. */
+  mostBytes = Number.POSITIVE_INFINITY;
+  readonly #coding: Coding;
+  readonly #pace: Pace;
+  readonly #recorded: Recorded[] = [];
+  #compared = 0;
+  /** Milliseconds that went into comparing what is new, as each thread has to before it is fast. */
+  warmUp = 0;
+  #isWarmingUp = false;
+  /** States expanded here, and how many were when some were last compared. */
+  #expanded = 0;
+  #lastCompared = 0;
+
+  constructor(model: Model, pace: Pace, listener: Listener, isShared = false) {
+    this.model = model;
+    this.#pace = pace;
+    this.layout = layoutOf(model.variables);
+    this.symmetry = Symmetry.of(model, this.layout);
+    const isIndexed = hasLiveness(model);
+    const { siftedFrom, isCompressed = false } = pace;
+    const table = { isIndexed, canonical: this.symmetry?.put, isShared, isCompressed, siftedFrom };
+    this.kernel = kernelOf(model, this.layout, this.#heard(listener), table, this.symmetry?.alike);
+    this.view = facesOf(this.layout.root, current).view;
+    this.#differential = new Differential(model, this.layout, this.symmetry);
+    this.#traced = new TracedActions(
+      model,
+      this.layout,
+      this.kernel,
+      (...step) => this.#warmingUp(() => this.#differential.compareLearned(...step)),
+      this.symmetry?.alike,
+    );
+    this.#coding = new Coding(this.kernel, this.#traced, pace.codedFirst);
+    const batchedFrom = (this.symmetry === undefined ? pace.batchedFrom : undefined) ?? Number.POSITIVE_INFINITY;
+    this.batching = new Batching({ model, layout: this.layout, kernel: this.kernel, traced: this.#traced, pace }, batchedFrom);
+  }
+
+  #attend(): void {
+    this.batching.attend(this.#expanded, this.mostBytes);
+    this.#coding.attend(this.#expanded, this.batching.isOn);
+  }
+
+  #heard(listener: Listener): Listener {
+    const record: Listener["record"] = (action, args) =>
+      void this.#recorded.push({ action, args: args as Recorded["args"], words: this.kernel.words() });
+    return { ...listener, record };
+  }
+
+  /** From now on another is told. */
+  listenTo(listener: Listener): void {
+    this.kernel.window?.listenTo(this.#heard(listener));
+  }
+
+  /** Expands some states before `end`, as the next ones of the search. */
+  expand(end: number): void {
+    const { kernel } = this;
+    const { head, isHalfExpanded } = kernel;
+    this.#attend();
+    const trusted = isHalfExpanded ? 1 : this.#trusted;
+    if (trusted > 0) kernel.run(Math.min(this.#atATime, trusted), end);
+    else this.#compare(head, () => kernel.runRecorded());
+    this.#expanded += kernel.head - head;
+  }
+
+  /** Expands states in a window: their candidates lie from `at` on, before `end`. Gives the place behind them, or -1. */
+  survey(from: number, to: number, at: number, end: number): number {
+    const window = this.kernel.window!;
+    let next = at;
+    for (let state = from; state < to && next >= 0; ) {
+      this.#attend();
+      const trusted = this.#trusted;
+      const until = Math.min(to, state + Math.max(1, Math.min(this.#atATime, trusted)));
+      if (trusted > 0) next = window.survey(state, until, next, end);
+      else
+        this.#compare(state, () => {
+          next = window.surveyRecorded(state, next, end);
+        });
+      this.#expanded += until - state;
+      state = until;
+    }
+    return next;
+  }
+
+  /** Takes all steps from a state that is expanded already, to know its like; a number that tells what they were. */
+  rehearse(state: number): number {
+    const window = this.kernel.window!;
+    this.#attend();
+    let tried = 0;
+    if (this.#trusted > 0) tried = window.tried(state);
+    else
+      this.#compare(state, () => {
+        tried = window.triedRecorded(state);
+      });
+    this.#expanded++;
+    return tried;
+  }
+
+  /** Of a search up to symmetry: the properties and actions that were held to treat ids alike on samples only. */
+  get sampled(): readonly string[] {
+    if (this.symmetry === undefined) return [];
+    const { actions, spec } = this.model;
+    if (this.symmetry.alike === undefined) return [...actions.map(({ name }) => name), ...spec.properties];
+    const untraced = this.model.actions.filter((_, action) => this.#traced.ways[action] === undefined).map(({ name }) => name);
+    return [...new Set([...untraced, ...this.symmetry.alike.sampled])];
+  }
+
+  /** What each action took, and each property and bound. */
+  get costs(): readonly Meter[] {
+    return [...this.#traced.meters, ...this.kernel.predicateMeters()];
+  }
+
+  get width(): { readonly bytes: number; readonly variables: Readonly<Record<string, number>> } {
+    const each = this.model.variables.map((variable) => [variable.name, Math.ceil(layoutOf([variable]).bits / 8)]);
+    return { bytes: 4 * this.layout.words, variables: Object.fromEntries(each) };
+  }
+
+  get #atATime(): number {
+    return this.batching.isOn ? MOST_STATES : STATES_BETWEEN_CLOCKS;
+  }
+
+  /** How many states may go uncompared. */
+  get #trusted(): number {
+    return this.#isTrusted ? Math.max(0, this.#pace.comparedStates - (this.#expanded - this.#lastCompared)) : 0;
+  }
+
+  get #isTrusted(): boolean {
+    const { comparedSteps } = this.#pace;
+    return (
+      this.#compared + this.#comparedExchanged >= (this.#traced.areAllTraced ? comparedSteps / TRACED_PER_STEP : comparedSteps)
+    );
+  }
+
+  /** With ids exchanged. */
+  get #comparedExchanged(): number {
+    return this.symmetry === undefined ? 0 : effort(this.symmetry.compared);
+  }
+
+  #compare(state: number, expand: () => void): void {
+    this.#recorded.length = 0;
+    this.kernel.load(state);
+    const parent = this.kernel.words();
+    const comparing = () => {
+      expand();
+      const choices = this.#differential.compare(parent, this.#recorded);
+      this.#compared += effort({ states: 1, steps: this.#recorded.length, choices });
+    };
+    if (this.#isTrusted) comparing();
+    else this.#warmingUp(comparing);
+    this.#lastCompared = this.#expanded;
+  }
+
+  #warmingUp(run: () => void): void {
+    if (this.#isWarmingUp) return run();
+    const began = performance.now();
+    this.#isWarmingUp = true;
+    try {
+      run();
+    } finally {
+      this.#isWarmingUp = false;
+      this.warmUp += performance.now() - began;
+    }
+  }
+}
+
+/** What was compared, in steps. */
+const effort = ({ states, steps, choices }: Symmetry["compared"]): number =>
+  states + steps + Math.floor(choices / CHOICES_PER_STEP);
+
+/** Partial order reduction brings a stepper of its own. */
+export type StepperOf = (...given: ConstructorParameters<typeof Stepper>) => Stepper;
+export const usualStepper: StepperOf = (...given) => new Stepper(...given);

@@ -1,0 +1,41 @@
+// What a recipe puts into slots or takes out, told so that it can be compared with ids swapped.
+import { messageSchema } from "../../../model/definition/message-schema.ts";
+import type { Schema } from "../../../model/definition/schema.ts";
+import { exchangedTextOf } from "../../../model/symmetry/exchanged-text.ts";
+import { NOBODY } from "../../../model/symmetry/permutation.ts";
+import { permutedValue } from "../../../model/symmetry/permuted-value.ts";
+import type { Leaf, Operation } from "../memo/decision-tree.ts";
+import type { Swap } from "./swaps.ts";
+
+export interface SlotsChange {
+  readonly verb: Operation["verb"];
+  readonly schema: Schema;
+  readonly value: unknown;
+  readonly losesNewest: boolean;
+  /** All bits of the slots. */
+  readonly bits: Int32Array;
+}
+
+const NOTHING: readonly SlotsChange[] = [];
+
+export const changesOf = ({ operations }: Leaf, words: number): readonly SlotsChange[] =>
+  operations.length === 0
+    ? NOTHING
+    : operations.map(({ place: { schema }, verb, value, losesNewest, writes }) => {
+        const bits = new Int32Array(words);
+        for (const { word, mask } of writes) bits[word] |= mask;
+        return { verb, schema: schema.kind === "set" ? schema.of : messageSchema(schema), value, losesNewest, bits };
+      });
+
+export const swappedChange = (change: SlotsChange, { permutation, mask }: Swap): SlotsChange => {
+  const bits = new Int32Array(change.bits.length);
+  mask(change.bits, bits);
+  return { ...change, value: permutedValue(change.schema, change.value, permutation), bits };
+};
+
+/** In any order, unless the newest is lost where there is no room. */
+export const textOfChanges = (changes: readonly SlotsChange[]): string => {
+  if (changes.length === 0) return "";
+  const texts = changes.map(({ verb, schema, value, bits }) => `${verb} ${bits} ${exchangedTextOf(schema, value, NOBODY)}`);
+  return (changes.some(({ losesNewest }) => losesNewest) ? texts : texts.sort()).join("; ");
+};

@@ -1,0 +1,50 @@
+import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
+import { sourceSchema } from "../../../model/semantics/step-text.ts";
+import { exchangedTextOf } from "../../../model/symmetry/exchanged-text.ts";
+import { NOBODY } from "../../../model/symmetry/permutation.ts";
+import { permutedArguments } from "../../../model/symmetry/permuted-arguments.ts";
+import type { Step } from "../memo/equivariance.ts";
+import { SharedStep } from "../memo/shared-step.ts";
+import type { Swap } from "./swaps.ts";
+
+/** Steps with ids swapped in their arguments: one object for each, so that they can be compared. */
+export class SwappedSteps {
+  readonly #actions: ReadonlyMap<string, ModelAction>;
+  readonly #byText = new Map<string, Step>();
+  readonly #known = new WeakMap<Step, Step>();
+  readonly #swapped = new WeakMap<Step, Map<Swap, Step>>();
+
+  constructor({ actions }: Model) {
+    this.#actions = new Map(actions.map((action) => [action.name, action]));
+  }
+
+  /** The one object for this step. */
+  of(step: Step): Step {
+    const known = this.#known.get(step);
+    if (known) return known;
+    const text = this.#text(step);
+    const first = this.#byText.get(text) ?? step;
+    this.#byText.set(text, first);
+    this.#known.set(step, first);
+    return first;
+  }
+
+  #text({ name, args }: Step): string {
+    const { parameters } = this.#actions.get(name)!;
+    const given = args as Arguments;
+    return [name, ...parameters.map(({ name, source }) => exchangedTextOf(sourceSchema(source), given[name], NOBODY))].join(
+      "|",
+    );
+  }
+
+  swapped(step: Step, swap: Swap): Step {
+    const known = this.#swapped.get(step) ?? new Map<Swap, Step>();
+    this.#swapped.set(step, known);
+    const before = known.get(swap);
+    if (before) return before;
+    const args = permutedArguments(this.#actions.get(step.name)!, step.args as Arguments, swap.permutation);
+    const image = this.of(new SharedStep(step.name, args));
+    known.set(swap, image);
+    return image;
+  }
+}

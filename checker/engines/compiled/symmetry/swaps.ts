@@ -1,0 +1,104 @@
+// Two ids that are swapped, and what that does to a state's words and to masks of them.
+import type { ScalarSchema } from "../../../model/definition/schema.ts";
+import { exchangesOf } from "../../../model/symmetry/exchange.ts";
+import type { Permutation } from "../../../model/symmetry/permutation.ts";
+import type { Layout } from "../state/encoding/layout.ts";
+import { type Exchanger, exchangerBy } from "./exchanger.ts";
+import { BitsLeaf, bitsOf } from "./leaves.ts";
+import { type IdPlace, placesOf } from "./places.ts";
+import { SymmetricIds } from "./values.ts";
+
+export interface Swap {
+  readonly permutation: Permutation;
+  /** Which ids, for messages. */
+  readonly said: string;
+  /** Writes the words of a state with the ids swapped. */
+  readonly state: Exchanger;
+  /** The same for a mask of such words, which must be whole. */
+  readonly mask: Exchanger;
+  /** The bits that go elsewhere. */
+  readonly moved: Int32Array;
+}
+
+/** The swaps of any two ids of one domain. Ids go by number, over all symmetric domains. */
+export class Swaps {
+  readonly domainOf: Int32Array;
+  readonly words: number;
+  /** The bits of values that hold ids. */
+  readonly holdIds: Int32Array;
+  readonly #places: readonly IdPlace[];
+  readonly #symmetric: SymmetricIds;
+  readonly #exchangerOf: (permutation: Permutation) => Exchanger;
+  readonly #permutations = new Map<number, { readonly permutation: Permutation; readonly said: string }>();
+  readonly #known = new Map<number, Swap>();
+  /** The bits of a value that holds ids belong together: by bit, the masks of all of them. */
+  readonly #together = new Map<number, readonly { readonly word: number; readonly mask: number }[]>();
+
+  constructor(layout: Layout, domains: readonly ScalarSchema[], exchangerOf: (permutation: Permutation) => Exchanger) {
+    this.words = layout.words;
+    this.holdIds = new Int32Array(layout.words);
+    this.#symmetric = new SymmetricIds(domains);
+    this.domainOf = this.#symmetric.domainOf;
+    this.#places = placesOf(layout, this.#symmetric);
+    this.#exchangerOf = exchangerOf;
+    for (const { permutation, said } of exchangesOf(domains)) {
+      const moved = [...this.#symmetric.imagesBy(permutation)].flatMap((image, id) => (image === id ? [] : [id]));
+      this.#permutations.set(this.#key(moved[0], moved[1]), { permutation, said });
+    }
+    for (const { leaves } of this.#places) {
+      for (const { leaf } of leaves) if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny) this.#join(bitsOf(leaf));
+    }
+  }
+
+  #join(bits: readonly number[]): void {
+    const masks = new Map<number, number>();
+    for (const bit of bits) masks.set(bit >>> 5, (masks.get(bit >>> 5) ?? 0) | (1 << (bit & 31)));
+    const all = [...masks].map(([word, mask]) => ({ word, mask }));
+    for (const { word, mask } of all) this.holdIds[word] |= mask;
+    for (const bit of bits) this.#together.set(bit, all);
+  }
+
+  #key(one: number, other: number): number {
+    return one * this.domainOf.length + other;
+  }
+
+  /** Of two ids of one domain, the lower one first. */
+  of(one: number, other: number): Swap {
+    const key = this.#key(one, other);
+    const known = this.#known.get(key);
+    if (known) return known;
+    const { permutation, said } = this.#permutations.get(key)!;
+    const swap = { permutation, said, state: this.#exchangerOf(permutation), ...this.#bitsMovedBy(permutation) };
+    this.#known.set(key, swap);
+    return swap;
+  }
+
+  #bitsMovedBy(permutation: Permutation): Pick<Swap, "mask" | "moved"> {
+    const images = this.#symmetric.imagesBy(permutation);
+    const bits = new Map<number, number>();
+    for (const { leaves } of this.#places) {
+      for (const { leaf, keys } of leaves) {
+        const to = leaves[this.#symmetric.placeOf(keys, images)].leaf;
+        const there =
+          leaf instanceof BitsLeaf
+            ? leaf.all().map((value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0])
+            : bitsOf(to);
+        bitsOf(leaf).forEach((bit, i) => void bits.set(bit, there[i]));
+      }
+    }
+    const moved = new Int32Array(this.words);
+    for (const [from, to] of bits) if (from !== to) moved[from >>> 5] |= 1 << (from & 31);
+    return { mask: exchangerBy({ images, bits, renamed: [], moved: [] }, this.words), moved };
+  }
+
+  /** Adds to a mask the other bits of each value that holds ids and of which it has some. */
+  makeWhole(mask: Int32Array): void {
+    if (this.#together.size === 0) return;
+    for (let word = 0; word < mask.length; word++) {
+      for (let rest = mask[word]; rest !== 0; rest &= rest - 1) {
+        const others = this.#together.get(word * 32 + 31 - Math.clz32(rest & -rest));
+        for (const other of others ?? []) mask[other.word] |= other.mask;
+      }
+    }
+  }
+}

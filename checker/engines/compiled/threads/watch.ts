@@ -1,0 +1,33 @@
+import type { Listener } from "../kernel/listener.ts";
+import { forget } from "../state/accessors/array-faces.ts";
+import type { Mishap } from "./crew.ts";
+
+/** Hears of what is unusual in a window, and keeps no more than that: the search itself will come to it again, alone. */
+export class Watch {
+  isUnusual = false;
+  readonly mishaps: Mishap[] = [];
+  readonly #note = (): void => {
+    this.isUnusual = true;
+  };
+  readonly listener: Listener = {
+    invariantViolated: this.#note,
+    stepViolated: this.#note,
+    outsideViolated: this.#note,
+    deadlocked: this.#note,
+    witnessed: this.#note,
+    record: () => {},
+  };
+
+  /** Whether something unusual happens meanwhile. An error is unusual, and is kept with the state that it is met by. */
+  during(run: () => void, by: number): boolean {
+    this.isUnusual = false;
+    try {
+      run();
+    } catch (error) {
+      forget();
+      this.isUnusual = true;
+      this.mishaps.push({ state: by, error });
+    }
+    return this.isUnusual;
+  }
+}

@@ -1,0 +1,276 @@
+// A search by several threads, window by window. A window is a run of states of one depth; its chunks are dealt with by whoever is
+// free, and stored in the order in which one thread would have stored them. The first thread stores chunks early, while the others
+// still survey, which costs no more than in a search alone. All threads store the rest: they claim it by regions of the index, and
+// then settle it. At the first chunk in which anything unusual happens a window ends, and what it did there is undone: the search
+// deals with that chunk alone, and so tells of it as ever.
+
+import { clearCounts, countsOf, uncounted } from "../kernel/counts.ts";
+import type { Memory, WindowKernel } from "../kernel/window-kernel.ts";
+import type { Stepper } from "../search/stepper.ts";
+import { grownCapacity } from "../state/store/arena-source.ts";
+import { REGIONS } from "../state/store/table-source.ts";
+import { anotherModel } from "./another-model.ts";
+import { AT, type Board, CHUNK, type Duty, TRIED, wonIn } from "./board.ts";
+import type { Crew, Mishap } from "./crew.ts";
+import { Part } from "./part.ts";
+import type { Watch } from "./watch.ts";
+
+/** What a search allows a window: so many states, and as many bytes for their table and images as there are and may come. */
+export interface Room {
+  readonly states: number;
+  /** They get fewer during a window, as memos grow. */
+  bytes(): number;
+}
+
+const isSame = (one: Memory, other: Memory) =>
+  one.arena === other.arena && one.parents === other.parents && one.table === other.table;
+
+export class Windows {
+  readonly #stepper: Stepper;
+  readonly #window: WindowKernel;
+  readonly #crew: Crew;
+  readonly #board: Board;
+  readonly #watch: Watch;
+  readonly #part: Part;
+  readonly #restore: () => void;
+  #memory: Memory;
+  /** A chunk for each thread. */
+  readonly #least: number;
+  #states: number;
+  #until = 0;
+  /** Before this state the search goes on alone. */
+  #aloneUntil = 0;
+  #running: Generator<void, void> | undefined;
+  readonly #mishaps: Mishap[] = [];
+  opened = 0;
+
+  /** `restore` has the search hear of its own steps again; one thread expands so many states in a millisecond. */
+  constructor(stepper: Stepper, crew: Crew, board: Board, watch: Watch, restore: () => void, perMillisecond: number) {
+    this.#stepper = stepper;
+    this.#window = stepper.kernel.window!;
+    this.#crew = crew;
+    this.#board = board;
+    this.#watch = watch;
+    this.#restore = restore;
+    this.#part = new Part(stepper, board, 0, watch);
+    this.#memory = this.memory;
+    this.#least = crew.pace.statesPerChunk * board.extent.threads;
+    this.#states = Math.max(
+      this.#least,
+      Math.min(crew.pace.firstWindow, Math.floor(perMillisecond * crew.pace.longWindow * board.extent.threads)),
+    );
+  }
+
+  /** All that threads share of what is found. */
+  get memory(): Memory {
+    return this.#window.memory;
+  }
+
+  get until(): number {
+    return this.#board.control[AT.to];
+  }
+
+  get isOpen(): boolean {
+    return this.#running !== undefined;
+  }
+
+  /** Opens a window on the states at hand, if one is worth it. */
+  open(end: number, witnessed: readonly boolean[], room: Room): boolean {
+    const { head, isHalfExpanded } = this.#stepper.kernel;
+    if (isHalfExpanded || head < this.#aloneUntil) return false;
+    this.settleMishaps();
+    if (end - head < this.#crew.pace.leastWindow) return false;
+    const { mostChunks, statesPerChunk } = this.#board.extent;
+    const states = Math.min(this.#states, mostChunks * statesPerChunk, end - head);
+    this.#board.witnessed.set(witnessed.map(Number));
+    this.opened++;
+    this.#running = this.#go(head, head + states, room);
+    return true;
+  }
+
+  /** Goes on with the window that is open. */
+  go(until: number): void {
+    this.#until = until;
+    if (this.#running?.next().done) this.#running = undefined;
+  }
+
+  /** What went wrong in a window must go wrong again, or it hangs on something other than the state. */
+  settleMishaps(): void {
+    const { head } = this.#stepper.kernel;
+    this.#mishaps.push(...this.#watch.mishaps.splice(0), ...this.#crew.mishaps());
+    const passed = this.#mishaps.find(({ state }) => state < head);
+    if (passed) throw passed.error;
+  }
+
+  *#go(from: number, to: number, room: Room): Generator<void, void> {
+    const { control, extent } = this.#board;
+    const { kernel } = this.#stepper;
+    const began = performance.now();
+    const stored = kernel.count;
+    const chunks = Math.ceil((to - from) / extent.statesPerChunk);
+    Object.assign(control, { [AT.from]: from, [AT.to]: to, [AT.chunks]: chunks, [AT.stored]: stored });
+    Object.assign(control, { [AT.early]: 0, [AT.storedEarly]: stored, [AT.mostEarly]: this.#mostEarly(room) });
+    control[AT.unusual] = chunks;
+    control[AT.window]++;
+    yield* this.#all("survey", chunks);
+    yield* this.#try(control[AT.unusual]);
+    yield* this.#claim(Math.min(chunks, control[AT.unusual]), room);
+    const settled = this.#keep(room);
+    yield* this.#all("settle", settled);
+    this.#commit(this.#clear(Math.min(settled, control[AT.unusual]), settled), from, to);
+    this.#resize(performance.now() - began, kernel.head - from, to - from);
+    // Now, so that the next window can store early.
+    Object.assign(control, { [AT.from]: kernel.head, [AT.stored]: kernel.count, [AT.storedEarly]: kernel.count });
+    yield* this.#grow(kernel.count, room);
+  }
+
+  /** How many states there may be through chunks that are stored early. The arena may grow once for them; the index does not. */
+  #mostEarly(room: Room): number {
+    const capacity = this.#window.memory.parents.length;
+    const fitting = [grownCapacity(capacity), capacity].find((states) => this.#bytesFor(states) <= room.bytes());
+    return Math.min(room.states, fitting ?? 0);
+  }
+
+  /** Has all threads take the same steps: what comes of them must be the same. */
+  *#try(kept: number): Generator<void, void> {
+    if (kept === 0) return;
+    yield* this.#all("try", kept);
+    const { tried } = this.#board;
+    for (let i = TRIED; i < tried.length; i++) {
+      if (tried[i] !== tried[i % TRIED]) throw anotherModel(this.#stepper.model);
+    }
+  }
+
+  /** Has all threads do something about the first chunks, and does its own share. */
+  *#all(duty: Duty, kept: number): Generator<void, void> {
+    const { control } = this.#board;
+    control[AT.kept] = kept;
+    control[AT.cursor] = control[AT.early];
+    this.#renew();
+    this.#crew.give(duty);
+    for (let isThrough = this.#own(duty, "do"); !isThrough; isThrough = this.#own(duty, "resume")) yield;
+    while (!this.#crew.areThrough(this.#until)) yield;
+  }
+
+  /** Whether its share is done. The search may be asked, or ended, before the window is through: what it tells is as it was before. */
+  #own(duty: Duty, how: "do" | "resume"): boolean {
+    const { control } = this.#board;
+    const { kernel } = this.#stepper;
+    const isThrough = uncounted(kernel, () => {
+      if (duty === "survey") clearCounts(kernel);
+      return this.#part[how](duty, this.#until);
+    });
+    this.#window.stand(control[AT.stored], control[AT.from]);
+    this.#restore();
+    return isThrough;
+  }
+
+  #renew(): void {
+    const { memory } = this;
+    if (isSame(memory, this.#memory)) return;
+    this.#memory = memory;
+    this.#crew.renew(memory);
+  }
+
+  /** Has the candidates put into the index. Few of them may be new: it is made larger for all only when there was no room. */
+  *#claim(surveyed: number, room: Room): Generator<void, void> {
+    const { control, chunks, extent } = this.#board;
+    const [early, stored] = [control[AT.early], control[AT.storedEarly]];
+    this.#board.candidates.wonBefore.fill(0, early * extent.threads, (early + 1) * extent.threads);
+    let candidates = 0;
+    for (let row = early * CHUNK.numbers; row < surveyed * CHUNK.numbers; row += CHUNK.numbers)
+      candidates += chunks[row + CHUNK.end] - chunks[row + CHUNK.begin];
+    for (const expected of [stored, stored + candidates]) {
+      const kept = (yield* this.#grow(expected, room)) ? surveyed : early;
+      control[AT.crowded] = 0;
+      yield* this.#all("claim", kept);
+      if (control[AT.crowded] === 0) return;
+      this.#clear(early, kept);
+    }
+    control[AT.kept] = early;
+  }
+
+  /** Makes the index large enough for so many states; false if that would take more room than there is. */
+  *#grow(states: number, room: Room): Generator<void, boolean> {
+    const former = this.#window.memory.table;
+    while (this.#window.needsTable(states) && this.#stepper.kernel.bytes(states) + this.#window.tableGrowth() <= room.bytes())
+      this.#window.widerTable();
+    this.#board.control[AT.formerRegion] = former.length / REGIONS;
+    if (former !== this.#window.memory.table) yield* this.#all("fill", 0);
+    return !this.#window.needsTable(states);
+  }
+
+  /** Says where the new states of each chunk are stored. How many chunks fit. */
+  #keep(room: Room): number {
+    const { control, chunks } = this.#board;
+    const claimed = control[AT.kept];
+    let base = control[AT.storedEarly];
+    let fits = control[AT.early];
+    for (; fits < claimed; fits++) {
+      chunks[fits * CHUNK.numbers + CHUNK.base] = base;
+      const next = base + wonIn(this.#board, fits);
+      if (next > room.states || this.#bytesFor(next) > room.bytes()) break;
+      base = next;
+    }
+    if (this.#window.needsArena(base)) this.#window.widerArena(base);
+    return this.#clear(fits, claimed);
+  }
+
+  /** What is allocated with room for so many states. */
+  #bytesFor(stored: number): number {
+    const { arena, parents } = this.#window.memory;
+    let capacity = parents.length;
+    while (stored > capacity) capacity = grownCapacity(capacity);
+    const wider = (capacity - parents.length) * (arena.length / parents.length + 1) * 4;
+    return this.#stepper.kernel.bytes(stored) + wider;
+  }
+
+  /** Undoes the chunks between; gives the first of them. */
+  #clear(kept: number, claimed: number): number {
+    if (kept < claimed) this.#window.clear(kept, claimed);
+    return kept;
+  }
+
+  /** The first chunks have become part of the search. */
+  #commit(kept: number, from: number, to: number): void {
+    const { control, chunks, counts, extent } = this.#board;
+    const { kernel } = this.#stepper;
+    const stored =
+      kept > control[AT.early]
+        ? chunks[(kept - 1) * CHUNK.numbers + CHUNK.base] + wonIn(this.#board, kept - 1)
+        : control[AT.storedEarly];
+    for (let chunk = 0; chunk < kept; chunk++) {
+      let at = chunk * extent.counts;
+      for (const counted of countsOf(kernel)) for (let i = 0; i < counted.length; i++) counted[i] += counts[at++];
+    }
+    if (kept > 0) this.#noteFlags();
+    const head = Math.min(to, from + kept * extent.statesPerChunk);
+    this.#window.stand(stored, head);
+    this.#window.sees(this.#board.witnessed);
+    if (kept < control[AT.chunks]) this.#forget();
+    this.#aloneUntil = kept < control[AT.chunks] ? Math.min(to, head + extent.statesPerChunk) : head;
+  }
+
+  /** What was met in chunks that were undone is not stored. */
+  #forget(): void {
+    const { control } = this.#board;
+    control[AT.since] = control[AT.window] + 1;
+    this.#window.remembers(control[AT.since], control[AT.since]);
+  }
+
+  #noteFlags(): void {
+    const { flags, extent } = this.#board;
+    const { falsified, evaluated, premisesHeld } = this.#stepper.kernel;
+    for (let thread = 0; thread < extent.threads; thread++) {
+      let at = thread * extent.flags;
+      for (const noted of [falsified, evaluated, premisesHeld]) for (let i = 0; i < noted.length; i++) noted[i] |= flags[at++];
+    }
+  }
+
+  #resize(milliseconds: number, dealtWith: number, states: number): void {
+    if (dealtWith < states) this.#states = Math.max(this.#least, dealtWith);
+    else if (states < this.#states) return;
+    else if (milliseconds < this.#crew.pace.shortWindow) this.#states *= 2;
+    else if (milliseconds > this.#crew.pace.longWindow) this.#states = Math.max(this.#least, this.#states >>> 1);
+  }
+}

@@ -1,0 +1,35 @@
+// What a search and its workers say to each other, beside what lies on the board.
+
+import type { SpecStamp } from "../../../../loader/digest/spec-stamp.ts";
+import type { Whereabouts } from "../../../../loader/whereabouts.ts";
+import type { Invitation } from "../crew.ts";
+import type { SentMemory } from "./sent-memory.ts";
+
+/** What a worker is to build. */
+export interface Task {
+  readonly where: Whereabouts;
+  readonly properties: readonly string[] | undefined;
+  readonly symmetry: boolean | undefined;
+  readonly stamp?: SpecStamp | undefined;
+  readonly thread: number;
+  /** Milliseconds that a duty may take. */
+  readonly patience: number;
+}
+
+/** An error's class is lost on its way: whether it is the spec's is said beside it. */
+export interface Told {
+  readonly message: string;
+  readonly isOfSpec: boolean;
+}
+
+export type FromWorker =
+  | { readonly kind: "built"; readonly fingerprint: string }
+  | { readonly kind: "unbuilt"; readonly message: string }
+  | { readonly kind: "rehearsed"; readonly numbers: readonly number[] }
+  | { readonly kind: "sampled"; readonly names: readonly string[] }
+  | { readonly kind: "stuck" }
+  | { readonly kind: "mishap"; readonly state: number; readonly error: Told };
+
+export type ToWorker =
+  | { readonly kind: "join"; readonly invitation: Omit<Invitation, "memory">; readonly memory: SentMemory }
+  | { readonly kind: "memory"; readonly memory: SentMemory };

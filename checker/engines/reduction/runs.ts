@@ -1,0 +1,129 @@
+// Recipes and predicates, run over the engine's tracing faces, with what they read and write told in cells.
+
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { positionOf } from "../../model/definition/positions.ts";
+import { checkedActions } from "../compiled/memo/checked-actions.ts";
+import type { Root } from "../compiled/memo/roots.ts";
+import { decided } from "../compiled/memo/traced-predicate.ts";
+import { forget, LOADED, writeBack } from "../compiled/state/accessors/array-faces.ts";
+import { facesOf } from "../compiled/state/accessors/faces.ts";
+import { type Slots, slotsAt } from "../compiled/state/accessors/slots.ts";
+import type { Layout, SlotsPlace } from "../compiled/state/encoding/layout.ts";
+import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
+import { rethrowingCaught, UNCATCHABLE } from "../compiled/state/encoding/uncatchable.ts";
+import { CURRENT, current, Refusal, refuseReturned, WORDS } from "../compiled/state/encoding/words.ts";
+import { type Bits, type SlotsOperation, traced, tracing, tracingBefore, Untraceable } from "../compiled/state/tracer.ts";
+import { ACTIVE, type Assignment, INACTIVE, type Outcome, type Run } from "./cases.ts";
+import type { Cells } from "./cells.ts";
+import { Unproven } from "./unproven.ts";
+
+/** Whether a message that a step receives is there, and the cell that tells. */
+export interface Gate {
+  readonly cell: number;
+  isOpen(): boolean;
+}
+
+/** An error is an outcome like any other: it counts only if the search reaches it. */
+const outcomeOf = (name: string, isActive: () => boolean): Outcome => {
+  try {
+    return rethrowingCaught(isActive) ? ACTIVE : INACTIVE;
+  } catch (error) {
+    forget();
+    UNCATCHABLE.error = undefined;
+    if (error instanceof Untraceable) throw new Unproven(`${name} reads a set or a network after it has changed it`);
+    return { ...ACTIVE, failure: { error } };
+  }
+};
+
+export class Runs {
+  readonly #cells: Cells;
+  readonly #width: number;
+  readonly #faces: ReturnType<typeof facesOf>;
+  readonly #actions: readonly ModelAction[];
+  readonly #before: unknown;
+  readonly #slots = new Map<SlotsPlace, Slots>();
+
+  constructor(model: Model, layout: Layout, cells: Cells) {
+    const { root, words } = layout;
+    this.#actions = checkedActions(model, layout, tracing);
+    this.#cells = cells;
+    this.#width = words;
+    this.#faces = facesOf(root, tracing);
+    this.#before = facesOf(root, tracingBefore).view;
+  }
+
+  /** Active where the predicate gives that answer. */
+  ofPredicate(name: string, answer: boolean, holds: (state: unknown, before: unknown) => boolean): Run {
+    return () => {
+      const { result, reads } = traced(undefined, () =>
+        outcomeOf(name, () => decided(holds(this.#faces.view, this.#before)) === answer),
+      );
+      return { reads: this.#cells.deciding(reads, WORDS), outcome: result };
+    };
+  }
+
+  ofStep(action: ModelAction, root: Root, gates: readonly Gate[]): Run {
+    const gated = gates.map(({ cell }) => cell);
+    return () => {
+      const closed = gates.findIndex((gate) => !gate.isOpen());
+      if (closed >= 0) return { reads: gated.slice(0, closed + 1), outcome: INACTIVE };
+      const words = CURRENT.slice(0, this.#width);
+      clearLosses();
+      const trace = traced(root.drawn, () =>
+        outcomeOf(action.name, () => this.#take(this.#actions[action.index], root.step.args)),
+      );
+      const written = [
+        ...trace.writes.flatMap(({ word, mask }) => this.#cells.at(word, mask)),
+        ...trace.operations.flatMap(({ place }) =>
+          place.slots.slice(0, 1).flatMap(([{ word, shift }]) => this.#cells.at(word, 1 << shift)),
+        ),
+      ].sort((one, other) => one - other);
+      let outcome = trace.result === ACTIVE ? outcomeOf(action.name, () => this.#operate(trace.operations)) : trace.result;
+      if (outcome === ACTIVE)
+        outcome = {
+          isActive: true,
+          writes: [...new Set(written)].map((cell): Assignment => [cell, this.#cells.all[cell].read(CURRENT)]),
+          ...(LOSSES.size === 0 ? {} : { losses: [...LOSSES] }),
+        };
+      CURRENT.set(words);
+      // The new value of a cell that is written in part depends on the old one.
+      const edited = written.filter((cell) => !this.#isReplaced(cell, trace.writes));
+      return { reads: [...gated, ...this.#cells.deciding(trace.reads, words), ...edited], outcome };
+    };
+  }
+
+  #isReplaced(cell: number, writes: readonly Bits[]): boolean {
+    return this.#cells.all[cell].parts.every((part) =>
+      writes.some(({ word, mask }) => word === part.word && (part.mask & ~mask) === 0),
+    );
+  }
+
+  #take({ upon, parameters, conditions, effect }: ModelAction, args: Arguments): boolean {
+    const { seen: view, draft } = this.#faces;
+    const earlier: Record<string, unknown> = {};
+    for (const { name, source } of parameters) {
+      if (source.kind === "from") {
+        const offered = Array.from(source.from(view, Object.freeze({ ...earlier })), (value) => positionOf(source.of, value));
+        if (offered.includes(-1)) throw new Refusal(`parameter ${name} was offered a value outside its domain`);
+        if (!offered.includes(positionOf(source.of, args[name]))) return false;
+      }
+      earlier[name] = args[name];
+    }
+    if (!conditions.every(({ holds }) => decided(holds(upon === undefined ? view : view[upon], args)))) return false;
+    const returned = effect(upon === undefined ? draft : draft[upon], args);
+    if (returned !== undefined) refuseReturned(returned);
+    if (LOADED.length !== 0) writeBack();
+    return true;
+  }
+
+  #operate(operations: readonly SlotsOperation[]): true {
+    for (const { place, verb, value } of operations) {
+      if (!this.#slots.has(place)) this.#slots.set(place, slotsAt(place, current).slots);
+      const mayLose = place.schema.kind === "network" && place.schema.whenFull === "loseNewest";
+      if (this.#slots.get(place)![verb](value) || verb === "take") continue;
+      if (!mayLose) throw new Refusal("full");
+      LOSSES.add(place.schema);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,75 @@
+// A transition is an action with its arguments. Those that receive from a bag or a queue are found as their messages are.
+
+import type { ModelAction } from "../../model/definition/model.ts";
+import { type DrawnRoots, drawnRoots, listedRoots, type Root } from "../compiled/memo/roots.ts";
+import { slotsAt } from "../compiled/state/accessors/slots.ts";
+import { readField } from "../compiled/state/encoding/fields.ts";
+import type { Layout } from "../compiled/state/encoding/layout.ts";
+import { CURRENT, current } from "../compiled/state/encoding/words.ts";
+import { Cases } from "./cases.ts";
+import type { Cells } from "./cells.ts";
+import type { Gate, Runs } from "./runs.ts";
+import { Unproven } from "./unproven.ts";
+
+export interface Transition {
+  readonly action: ModelAction;
+  readonly step: Root["step"];
+  readonly cases: Cases;
+}
+
+/** A bag or one queue, and the ranks of the messages that it offers in the state at hand. */
+interface Channel {
+  readonly cell: number;
+  ranks(): number[];
+}
+
+const channelsOf = ({ place }: DrawnRoots, cells: Cells): Channel[] => {
+  if (place.kind === "queues") {
+    return place.queues.map(({ length, items }, queue) => ({
+      cell: cells.at(length.word, 1 << length.shift)[0],
+      ranks: () => (readField(CURRENT, length) > 0 ? [place.queued.rankOf(queue, readField(CURRENT, items[0][0]))] : []),
+    }));
+  }
+  const { slots } = slotsAt(place, current);
+  const [[{ word, shift }]] = place.slots;
+  return [
+    { cell: cells.at(word, 1 << shift)[0], ranks: () => Array.from({ length: slots.distinct }, (_, i) => slots.rankAt!(i)) },
+  ];
+};
+
+/** Gives the action's transitions for the values that are known by then, in the order in which the engines take them. */
+export const transitionsOf = (action: ModelAction, layout: Layout, cells: Cells, runs: Runs): (() => readonly Transition[]) => {
+  const made = new Map<Root, Transition>();
+  const transition = (root: Root, gates: readonly Gate[]): Transition => {
+    if (!made.has(root))
+      made.set(root, { action, step: root.step, cases: new Cases(action.name, cells, runs.ofStep(action, root, gates)) });
+    return made.get(root)!;
+  };
+
+  const gateOf = ({ word, bit }: Root["present"][number]): Gate => ({
+    cell: cells.at(word, bit)[0],
+    isOpen: () => (CURRENT[word] & bit) !== 0,
+  });
+  const listed = listedRoots(action, layout)?.map((root) => transition(root, root.present.map(gateOf)));
+  if (listed !== undefined) return () => listed;
+
+  const drawn = drawnRoots(action, layout);
+  if (drawn === undefined) throw new Unproven(`${action.name} has too many choices of arguments`);
+  const channels = channelsOf(drawn, cells);
+  const messagesIn = ({ cell, ranks }: Channel) => {
+    const offered = new Set<number>();
+    for (let value = 0; value < cells.all[cell].size; value++) {
+      cells.all[cell].write(CURRENT, value);
+      for (const rank of ranks()) if (rank >= drawn.first && rank < drawn.end) offered.add(rank);
+    }
+    return [...offered]
+      .sort((a, b) => a - b)
+      .map((rank) => ({ roots: drawn.of(rank), gate: { cell, isOpen: () => ranks().includes(rank) } }));
+  };
+  return () => {
+    const messages = channels.flatMap(messagesIn);
+    return Array.from({ length: drawn.before }, (_, i) => i * drawn.after).flatMap((first) =>
+      messages.flatMap(({ roots, gate }) => roots.slice(first, first + drawn.after).map((root) => transition(root, [gate]))),
+    );
+  };
+};

@@ -1,0 +1,67 @@
+// Identifies a spec by its code and by everything that the code can reach. Two specs with the same digest behave the same in every
+// state, however they are searched. The converse does not hold: renaming a helper changes the digest, too.
+import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { listBuiltIns } from "./built-ins.ts";
+import { Inspector } from "./inspector.ts";
+import { UnhashableError, ValueHasher } from "./value-hasher.ts";
+
+export type SpecDigest =
+  /** A hash for each part of the spec, by its name in messages. */
+  | { readonly parts: Readonly<Record<string, string>> }
+  /** Why the spec has no digest. */
+  | { readonly unknown: string };
+
+/** Call it before the search starts, since a helper that keeps a cache changes while it runs. */
+export const digestSpec = (model: Model): SpecDigest => {
+  let inspector: Inspector | undefined;
+  const parts: Record<string, string> = {};
+  let current = "the spec";
+  try {
+    inspector = new Inspector();
+    const { names, patches } = listBuiltIns();
+    const hasher = new ValueHasher(inspector, names);
+    for (const [name, value] of [...listParts(model), ["a patch to a built-in object", patches] as const]) {
+      current = name;
+      parts[name] = hasher.hash(value);
+    }
+    return { parts };
+  } catch (error) {
+    if (error instanceof UnhashableError) return { unknown: `${current} uses ${error.message}` };
+    return { unknown: `${current} cannot be inspected: ${error instanceof Error ? error.message : String(error)}` };
+  } finally {
+    inspector?.close();
+  }
+};
+
+/** Why two specs may behave differently. Undefined only if they certainly behave the same. */
+export const describeChange = (before: SpecDigest, now: SpecDigest): string | undefined => {
+  if ("unknown" in now) return `edits cannot be ruled out, since ${now.unknown}`;
+  if ("unknown" in before) return `edits cannot be ruled out, since ${before.unknown}`;
+  const names = Object.keys({ ...now.parts, ...before.parts });
+  const changed = names.find((name) => before.parts[name] !== now.parts[name]);
+  return changed === undefined ? undefined : `${changed}, or something that it uses, has changed`;
+};
+
+type Part = readonly [name: string, value: unknown];
+
+/** Liveness and fairness are left out: one thread decides them after the search, and nothing about them is stored. */
+const listParts = (model: Model): Part[] => {
+  const { spec, invariants, steps, witnesses, within, allow } = model;
+  const predicates = (kind: string, all: readonly { readonly name: string; readonly holds: unknown }[]) =>
+    all.map(({ name, holds }): Part => [`the ${kind} ${name}`, holds]);
+  return [
+    ["the type of the state", spec.state],
+    ...model.actions.map(({ name }): Part => [`the action ${name}`, spec.actions[name]]),
+    ...predicates("invariant", invariants),
+    ...predicates("step property", steps),
+    ...predicates("witness", witnesses),
+    ...predicates("bound", [...within, ...allow]),
+    ...model.refinements.map(({ name, of, mapping }): Part => [`the refinement ${name}`, [mapping, behaviourOf(of)]]),
+    ["terminal", model.terminal],
+    ["the list of symmetric ids", model.symmetric],
+  ];
+};
+
+/** What a refinement is checked against. */
+const behaviourOf = ({ spec, options }: Instance<AnySpec>): unknown => [spec.state, options.init ?? spec.init, spec.actions];

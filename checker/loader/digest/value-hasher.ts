@@ -1,0 +1,144 @@
+// Hashes a value with everything that it can reach, including the text of functions and the variables that they capture.
+import { createHash } from "node:crypto";
+import util, { types } from "node:util";
+import { DECLARED } from "../../../specs/language/spec.ts";
+import { isNative } from "./built-ins.ts";
+import { findFreeVariables, IMPORT, THIS } from "./free-variables.ts";
+import type { Inspector, Scope } from "./inspector.ts";
+
+/** Each object that needs the inspector takes about 0.2 ms. */
+const MAX_INSPECTED = 50_000;
+
+/** Instances of these have no hidden state but their entries. */
+const PLAIN_PROTOTYPES: readonly unknown[] = [null, Object.prototype, Array.prototype, Map.prototype, Set.prototype];
+
+/** The value depends on something whose behaviour cannot be read. The message completes the sentence "It uses ...". */
+export class UnhashableError extends Error {}
+
+/** An object that has yet to be hashed, and the variable through which it was first reached. */
+interface Pending {
+  readonly value: object;
+  readonly variable: string | undefined;
+}
+
+type Entry = readonly [label: unknown, value: unknown, variable?: string];
+
+/** An object that was reached before counts only by its number, so a digest depends on the earlier ones of the same hasher. */
+export class ValueHasher {
+  readonly #inspector: Inspector;
+  readonly #builtIns: ReadonlyMap<unknown, string>;
+  readonly #numbers = new Map<unknown, number>();
+  readonly #freeVariables = new Map<string, string[][] | undefined>();
+  #inspected = 0;
+
+  constructor(inspector: Inspector, builtIns: ReadonlyMap<unknown, string>) {
+    this.#inspector = inspector;
+    this.#builtIns = builtIns;
+  }
+
+  hash(root: unknown): string {
+    const hash = createHash("sha256");
+    const queue: Pending[] = [];
+    hash.update(this.#token(root, undefined, queue));
+    for (const pending of queue) {
+      let text = "\n";
+      for (const [label, value, variable = pending.variable] of this.#entries(pending))
+        text += `${this.#token(label, variable, queue)}=${this.#token(value, variable, queue)},`;
+      hash.update(text);
+    }
+    return hash.digest("hex").slice(0, 32);
+  }
+
+  /** The text that stands for a value. An object that is seen for the first time is queued. */
+  #token(value: unknown, variable: string | undefined, queue: Pending[]): string {
+    if (typeof value === "string") return JSON.stringify(value);
+    if (typeof value === "bigint") return `${value}n`;
+    if (Object.is(value, -0)) return "-0";
+    const isObject = typeof value === "function" || (typeof value === "object" && value !== null);
+    if (!isObject && typeof value !== "symbol") return String(value);
+    const builtIn = this.#builtIns.get(value);
+    if (builtIn !== undefined) return `<${builtIn}>`;
+    if (!this.#numbers.has(value)) {
+      this.#numbers.set(value, this.#numbers.size);
+      if (isObject) queue.push({ value: value as object, variable });
+    }
+    return `${isObject ? "" : JSON.stringify(String(value))}@${this.#numbers.get(value)}`;
+  }
+
+  *#entries({ value, variable }: Pending): Generator<Entry> {
+    // Looking at a proxy in any other way would run its traps.
+    if (types.isProxy(value)) return yield* this.#readHidden(value);
+    if (value === globalThis || value === process || value === process.env || types.isGeneratorObject(value))
+      throw new UnhashableError(variable ?? "state outside the spec");
+    const prototype = Object.getPrototypeOf(value);
+    yield ["[[Prototype]]", prototype];
+    if (typeof value === "function") yield* this.#functionEntries(value, variable);
+    else if (types.isTypedArray(value)) return yield ["[[Elements]]", value.join()];
+    else if (types.isRegExp(value)) yield ["[[Pattern]]", String(value)];
+    else if (!PLAIN_PROTOTYPES.includes(prototype)) yield* this.#readHidden(value);
+    if (types.isMap(value) || types.isSet(value)) yield* (value as Map<unknown, unknown>).entries();
+    for (const key of Reflect.ownKeys(value)) {
+      if (isSourceLocation(value, key)) continue;
+      const property = Object.getOwnPropertyDescriptor(value, key)!;
+      yield [key, "value" in property ? property.value : { get: property.get, set: property.set }];
+    }
+  }
+
+  *#functionEntries(value: object, variable: string | undefined): Generator<Entry> {
+    const hidden = new Map(this.#readHidden(value));
+    if (hidden.has("[[TargetFunction]]")) return yield* hidden;
+    const scopes = hidden.get("[[Scopes]]") as readonly Scope[] | undefined;
+    const through = variable === undefined ? "" : ` (through ${variable})`;
+    if (isNative(value) || scopes === undefined) throw new UnhashableError(`native code${through}`);
+    hidden.delete("[[Scopes]]");
+    yield* hidden;
+    const source = Function.prototype.toString.call(value);
+    yield ["[[Source]]", source.replaceAll("\r\n", "\n")];
+    if (!this.#freeVariables.has(source)) this.#freeVariables.set(source, findFreeVariables(source, this.#inspector));
+    const paths = this.#freeVariables.get(source);
+    if (paths === undefined) throw new UnhashableError(`a function that cannot be parsed${through}`);
+    for (const [name, ...properties] of paths) {
+      if (name === THIS) throw new UnhashableError(`"this" in an arrow function${through}`);
+      if (name === IMPORT) throw new UnhashableError(`import.meta or import()${through}`);
+      const scope = Array.from(scopes).find(({ object }) => name in object);
+      const [path, used] = narrow(name, scope?.object[name], properties);
+      yield [path, used, variable ?? path];
+    }
+  }
+
+  #readHidden(value: object): [string, unknown][] {
+    if (++this.#inspected > MAX_INSPECTED)
+      throw new UnhashableError(`more than ${MAX_INSPECTED} functions and class instances`);
+    return this.#inspector.readHidden(value);
+  }
+}
+
+/** Where a spec or an instance was declared. It differs between machines, and the search does not depend on it. */
+const isSourceLocation = (holder: object, key: PropertyKey): boolean =>
+  key === DECLARED || (key === "address" && Object.getOwnPropertyDescriptor(holder, "kind")?.value === "instance");
+
+/** Of a module or of `process.env`, a function depends only on the members that it names. */
+const narrow = (name: string, variable: unknown, properties: readonly string[]): [path: string, value: unknown] => {
+  let path = name;
+  let value = variable;
+  for (const property of properties) {
+    if (!isNamespace(value)) break;
+    const member = Reflect.get(value, property);
+    if (mayReadReceiver(member)) break;
+    path += `.${property}`;
+    value = member;
+  }
+  return [path, value];
+};
+
+const isNamespace = (value: unknown): value is object => {
+  if (typeof value !== "object" || value === null || types.isProxy(value)) return false;
+  if (value === globalThis || value === process || value === process.env || value === util) return true;
+  return Reflect.get(value, Symbol.toStringTag) === "Module" || Object.hasOwn(value, "__esModule");
+};
+
+const mayReadReceiver = (member: unknown): boolean => {
+  if (typeof member !== "function") return false;
+  const source = Function.prototype.toString.call(member);
+  return !/^class\b/.test(source) && /\bthis\s*[.[?,;)}]/.test(source);
+};

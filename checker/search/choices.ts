@@ -1,0 +1,92 @@
+// What can be done in a state, and what refuses the rest: what somebody who steps through a spec by hand is offered.
+import { SpecError } from "../../specs/language/spec-error.ts";
+import type { Arguments, Model, ModelAction, Parameter } from "../model/definition/model.ts";
+import type { Judge } from "../model/semantics/judge.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { applied, argumentsOf, refusal } from "../model/semantics/step.ts";
+
+/** A step that can be taken now. */
+export interface Choice {
+  readonly action: ModelAction;
+  readonly args: Arguments;
+  readonly after: PlainState;
+}
+
+/** A step that cannot be taken now, and why. */
+export interface Obstacle {
+  readonly action: ModelAction;
+  /** Absent where there are no arguments to choose from. */
+  readonly args?: Arguments;
+  /** The named condition of the guard that is false. */
+  readonly condition?: string;
+  /** The source of that condition, as compiled. */
+  readonly text?: string;
+  /** In words, to follow the action's name: `everyonePrepared does not hold`. */
+  readonly reason: string;
+}
+
+export interface Choices {
+  readonly possible: readonly Choice[];
+  readonly refused: readonly Obstacle[];
+}
+
+/** Takes each step with each choice of arguments, in declared order. Bounds of the instance refuse steps, too. */
+export const choicesIn = (model: Model, judge: Judge, state: PlainState, actions = model.actions): Choices => {
+  const outside = judge.outside(state);
+  if (outside !== undefined) {
+    const reason = `the state is outside the bound ${outside}, where nothing is explored`;
+    return { possible: [], refused: actions.map((action) => ({ action, reason })) };
+  }
+  const possible: Choice[] = [];
+  const refused: Obstacle[] = [];
+  for (const action of actions) {
+    try {
+      const offered = argumentsOf(model, action, state);
+      if (offered.length === 0) refused.push({ action, reason: nothingFor(model, action, state) });
+      for (const args of offered) {
+        const found = tried(model, judge, state, action, args);
+        if ("after" in found) possible.push(found);
+        else refused.push(found);
+      }
+    } catch (error) {
+      refused.push({ action, reason: errorOf(error) });
+    }
+  }
+  return { possible, refused };
+};
+
+const tried = (model: Model, judge: Judge, state: PlainState, action: ModelAction, args: Arguments): Choice | Obstacle => {
+  try {
+    const condition = refusal(model, action, state, args);
+    if (condition !== undefined) {
+      const { name, holds } = condition;
+      const reason = `${name ?? "its guard"} does not hold`;
+      return { action, args, ...(name === undefined ? {} : { condition: name }), text: String(holds), reason };
+    }
+    const after = applied(model, action, state, args);
+    const bound = judge.refused(state, after, { name: action.name, args });
+    return bound === undefined ? { action, args, after } : { action, args, reason: `the bound ${bound} does not allow it` };
+  } catch (error) {
+    return { action, args, reason: errorOf(error) };
+  }
+};
+
+/** A mistake of the spec is one more reason why a step cannot be taken. */
+const errorOf = (error: unknown): string => {
+  if (error instanceof SpecError) return error.message;
+  throw error;
+};
+
+/** Which parameter has no value: the first that has none, given what those before it can be. */
+const nothingFor = (model: Model, action: ModelAction, state: PlainState): string => {
+  const { parameters } = action;
+  const at = parameters.findIndex(
+    (_, i) => argumentsOf(model, { ...action, parameters: parameters.slice(0, i + 1) }, state).length === 0,
+  );
+  return missing(parameters[at]);
+};
+
+const missing = ({ name, source }: Parameter): string =>
+  source.kind === "drawn"
+    ? `${source.variable} holds no ${source.tag ?? "message"} to receive`
+    : `there is nothing to choose for ${name}`;

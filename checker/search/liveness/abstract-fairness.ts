@@ -1,0 +1,121 @@
+// The fairness of a refined spec, as a set of promises about the runs of the spec that refines it. As in TLA+, an abstract action is
+// enabled where the abstract spec could take it, and is taken by any step that changes the abstract state in the same way.
+import type { Arguments, Model, ModelAction, Refinement } from "../../model/definition/model.ts";
+import { keyOf } from "../../model/semantics/key-of.ts";
+import type { PlainState } from "../../model/semantics/plain.ts";
+import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
+import { argumentsToJson } from "../../model/semantics/state-json.ts";
+import { applied, argumentsOf, enabled } from "../../model/semantics/step.ts";
+import type { AbstractFair } from "../../result.ts";
+import { Labels } from "./labels.ts";
+import type { Promised } from "./question.ts";
+
+/** Estimates of heap use, for the memory limit. */
+const BYTES_PER_IMAGE = 400;
+const BYTES_PER_STEP = 150;
+
+/** A state of the abstract spec. */
+interface Image {
+  /** The fairness constraints that it enables. Undefined until a concrete state maps to it. */
+  enabled?: Set<number>;
+  /** The constraints that the step to each successor falls under. */
+  readonly steps: Map<Image, Set<number>>;
+}
+
+export class AbstractFairness {
+  readonly #check: RefinementCheck;
+  readonly #labels: Labels;
+  readonly #imagesByKey = new Map<string, Image>();
+  /** By concrete state. */
+  readonly #images: Image[] = [];
+  readonly #descriptions: AbstractFair[] = [];
+  bytes = 0;
+
+  constructor(model: Model, refinement: Refinement) {
+    this.#check = new RefinementCheck(model, refinement);
+    this.#labels = new Labels(this.#check.other);
+  }
+
+  /** Adds a concrete state. States are numbered in the order in which they are added. */
+  add(state: PlainState): void {
+    const abstract = this.#check.image(state);
+    const image = this.#intern(abstract);
+    if (image.enabled === undefined) this.#expand(image, abstract);
+    this.#images.push(image);
+    this.bytes += 8;
+  }
+
+  /** The constraints that some added state enables. Others cannot be broken. */
+  get constraints(): readonly AbstractFair[] {
+    return this.#descriptions;
+  }
+
+  /** Weak fairness is "disabled or taken, again and again". Strong fairness is "disabled for good, or taken again and again". */
+  promiseOf(constraint: number): Promised {
+    const images = this.#images;
+    return {
+      kind: this.#descriptions[constraint].fairness === "weak" ? "infinitelyOften" : "eventuallyAlways",
+      raised: new Uint8Array(images.length).fill(1),
+      met: Uint8Array.from(images, (image) => Number(!image.enabled!.has(constraint))),
+      isMetByStep: (from, to) => images[from].steps.get(images[to])?.has(constraint) ?? false,
+    };
+  }
+
+  #intern(state: PlainState): Image {
+    const key = keyOf(this.#check.other.variables, state);
+    let image = this.#imagesByKey.get(key);
+    if (image === undefined) {
+      image = { steps: new Map() };
+      this.#imagesByKey.set(key, image);
+      this.bytes += BYTES_PER_IMAGE + key.length;
+    }
+    return image;
+  }
+
+  #expand(image: Image, state: PlainState): void {
+    const { other } = this.#check;
+    image.enabled = new Set();
+    for (const action of other.actions) {
+      if (!other.fairness.some(({ actions }) => actions.some((fair) => fair.action === action.index))) continue;
+      for (const args of argumentsOf(other, action, state)) {
+        if (!enabled(other, action, state, args)) continue;
+        const successor = this.#intern(applied(other, action, state, args));
+        // A step that changes nothing does not count for fairness.
+        if (successor === image) continue;
+        const constraints = image.steps.get(successor) ?? new Set();
+        image.steps.set(successor, constraints);
+        this.bytes += BYTES_PER_STEP;
+        const label = this.#labels.of(action.index, args);
+        for (const constraint of this.#labels.fairness().constraintsOf[label]) {
+          constraints.add(constraint);
+          image.enabled.add(constraint);
+          this.#descriptions[constraint] ??= this.#describe(constraint, action, args);
+        }
+      }
+    }
+  }
+
+  #describe(constraint: number, action: ModelAction, args: Arguments): AbstractFair {
+    const { other } = this.#check;
+    const { kind, actions } = this.#labels.declarationOf(constraint);
+    const { by } = actions.find((fair) => fair.action === action.index)!;
+    const json = argumentsToJson(action, args);
+    return {
+      of: other.spec.name,
+      fairness: kind,
+      actions: actions.map((fair) => other.actions[fair.action].name),
+      args: Object.fromEntries(by.map(({ name }) => [name, json[name]])),
+    };
+  }
+}
+
+/** Whether a run that goes round these states for ever is unfair in the abstract spec. The last state equals the first. */
+export const breaksAbstractFairness = (model: Model, refinement: Refinement, round: readonly PlainState[]): boolean => {
+  const fairness = new AbstractFairness(model, refinement);
+  for (const state of round) fairness.add(state);
+  return fairness.constraints.some(({ fairness: kind }, constraint) => {
+    const { met, isMetByStep } = fairness.promiseOf(constraint);
+    const isTaken = round.some((_, i) => i > 0 && isMetByStep!(i - 1, i));
+    return !isTaken && (kind === "weak" ? !met.includes(1) : met.includes(0));
+  });
+};

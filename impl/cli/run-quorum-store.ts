@@ -1,0 +1,64 @@
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { valuesOf } from "../kit/flags.ts";
+import { nodeOptions } from "../kit/node-options.ts";
+import type { FieldTypes } from "../kit/schema.ts";
+import { type QuorumStoreConfig, type QuorumStoreOptions, quorumStoreConfig } from "../replication/quorum-store/config.ts";
+import { store } from "../replication/quorum-store/store.ts";
+import { words } from "../replication/quorum-store/words.ts";
+import type { NodeId } from "../runtime/core.ts";
+import { sameNodes } from "../runtime/server/settings.ts";
+import { asFlags } from "./as-flags.ts";
+import { CLUSTER, membersOf } from "./members.ts";
+import type { RunStoreFlags } from "./node-options.ts";
+import { required } from "./required.ts";
+import { serve } from "./serve.ts";
+
+const { nodes: _nodes, ...settings } = words.config;
+
+/** The settings that become flags. The nodes come from `--peers`. */
+export const storeFields: FieldTypes = settings;
+
+export const runQuorumStore = async (_: readonly string[], flags: RunStoreFlags): Promise<number> => {
+  const { self, nodes, peers, listen } = membersOf(flags);
+  const data = required(flags.data, `--data data/${self}`);
+  const config = configOf(nodes, flags);
+  warnIfApart(config);
+  const cluster = flags.cluster ?? CLUSTER;
+  const replace = flags.replace ?? false;
+  if (replace && nodes.length === 1)
+    throw new SpecError("--replace: there is no other node to get the lost values from; start anew with --initialise");
+  const initialise = replace || (flags.initialise ?? false);
+  const options = nodeOptions(store, { config, cluster, self, peers, listen, data, initialise, replace });
+  return serve(options, sameNodes(nodes), flags);
+};
+
+/** So that a value fits into a frame. */
+const LONGEST_VALUE = 5_000_000;
+
+const configOf = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreConfig => {
+  const { read, write, maxValue } = flags;
+  // Commander gives booleans for --no-write-back and --no-read-repair, and the schema's parser takes text.
+  const texts = Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, String(value)]));
+  const given: Partial<QuorumStoreOptions> = asFlags(() => valuesOf(storeFields, texts));
+  const longest = maxValue ?? given.limits?.value;
+  if (longest !== undefined && longest > LONGEST_VALUE) {
+    const flag = maxValue === undefined ? "--limits" : "--max-value";
+    throw new SpecError(`${flag}: ${longest} is too long; at most ${LONGEST_VALUE} is allowed`);
+  }
+  return asFlags(() =>
+    quorumStoreConfig({
+      ...given,
+      nodes,
+      ...(read === undefined ? {} : { read }),
+      ...(write === undefined ? {} : { write }),
+      ...(maxValue === undefined ? {} : { limits: { ...given.limits, value: maxValue } }),
+    }),
+  );
+};
+
+const warnIfApart = ({ nodes, read, write }: QuorumStoreConfig): void => {
+  if (read + write > nodes.length) return;
+  process.stderr.write(
+    `quorate: --read ${read} and --write ${write} of ${nodes.length} nodes need have none in common: a get may miss the latest put\n`,
+  );
+};

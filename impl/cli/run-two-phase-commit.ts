@@ -1,0 +1,48 @@
+import { suggestion } from "../../specs/language/nearest.ts";
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { replaceableCoordinator, replaceableStore } from "../commit/two-phase-commit/commit.ts";
+import { commitConfig } from "../commit/two-phase-commit/config.ts";
+import { commitSettings } from "../commit/two-phase-commit/embedded.ts";
+import { words } from "../commit/two-phase-commit/words.ts";
+import { valuesOf } from "../kit/flags.ts";
+import { nodeOptions } from "../kit/node-options.ts";
+import type { FieldTypes } from "../kit/schema.ts";
+import { asFlags } from "./as-flags.ts";
+import { CLUSTER, membersOf } from "./members.ts";
+import type { RunCommitFlags } from "./node-options.ts";
+import { required } from "./required.ts";
+import { serve } from "./serve.ts";
+
+const { participants: _participants, ...settings } = words.config;
+
+/** The settings that become flags. The participants come from `--peers`. */
+export const commitFields: FieldTypes = settings;
+
+export const runTwoPhaseCommit = async (_: readonly string[], flags: RunCommitFlags): Promise<number> => {
+  const { self, nodes, peers, listen } = membersOf(flags);
+  const data = required(flags.data, `--data data/${self}`);
+  // Commander adds the text of each schema flag to the declared flags.
+  const texts = flags as Readonly<Record<string, string | undefined>>;
+  const coordinator = required(texts.coordinator, `--coordinator ${nodes[0]}`);
+  if (!nodes.includes(coordinator))
+    throw new SpecError(
+      `--coordinator: ${JSON.stringify(coordinator)} is not listed in --peers; ${suggestion(coordinator, nodes, "nodes")}`,
+    );
+  const participants = nodes.filter((node) => node !== coordinator);
+  if (participants.length === 0)
+    throw new SpecError(`--peers: expected at least one store beside the coordinator ${coordinator}`);
+  const config = asFlags(() =>
+    commitConfig({
+      ...valuesOf(commitFields, texts),
+      coordinator,
+      participants,
+      ...(flags.takeOver === undefined ? {} : { takesOverAfter: flags.takeOver }),
+    }),
+  );
+  const cluster = flags.cluster ?? CLUSTER;
+  const replace = flags.replace ?? false;
+  const initialise = replace || (flags.initialise ?? false);
+  const protocol = self === coordinator ? replaceableCoordinator : replaceableStore;
+  const options = nodeOptions(protocol, { config, cluster, self, peers, listen, data, initialise, replace });
+  return serve(options, commitSettings(config), flags);
+};

@@ -1,0 +1,105 @@
+import type { Protocol } from "../runtime/core.ts";
+import { type RunOptions, runNode, STATUS } from "../runtime/server/run-node.ts";
+import type { RunningNode } from "../runtime/server/start-node.ts";
+import { addressText } from "../runtime/tcp/address.ts";
+import { LogError } from "../runtime/wal/log-error.ts";
+import type { RunFlags, TlsFlags } from "./node-options.ts";
+import { readiness } from "./readiness.ts";
+import { securityIn } from "./security-in.ts";
+import { keep, requireSame, type Settings } from "./settings.ts";
+import { tuneForServing } from "./tuned.ts";
+
+/** Runs a node as this process, says on stdout when it is ready, and gives the status to exit with once it has ended. */
+export const serve = async <P extends Protocol>(
+  options: RunOptions<P>,
+  settings: Settings,
+  flags: Pick<RunFlags, "metrics" | keyof TlsFlags>,
+  started: (node: RunningNode<P>) => void = () => undefined,
+): Promise<number> => {
+  const { core, self, data, peers, isJoining = false } = options;
+  const { metrics } = flags;
+  const security = securityIn(flags);
+  requireSame(data, settings);
+  let at: string | undefined;
+  let isReady = false;
+  // Peers may take a node before it has heard them all, and runs.
+  const announce = (): void => {
+    if (isReady && at !== undefined) process.stdout.write(`${core.name} ${self} is ready at ${at}\n`);
+  };
+  const state = readiness(
+    // The others refuse whoever is no member yet.
+    isJoining ? [] : Object.keys(peers).filter((peer) => peer !== self),
+    {
+      ready: () => {
+        isReady = true;
+        announce();
+      },
+      refused: (why) => void process.stderr.write(`quorate: ${self} is not ready: every other node refuses it: ${why}\n`),
+    },
+  );
+  const onEvent: RunOptions<P>["onEvent"] = (event) => {
+    options.onEvent?.(event);
+    // Such a node starts anew or fails, and says so itself.
+    if (event.kind !== "unreachable" || !event.refusal?.isOlder) state.event(event);
+  };
+  const explained = (error: unknown): string =>
+    options.replace && error instanceof LogError && error.code === "already-initialised"
+      ? `--replace needs an empty folder, and ${data} holds a log. If that is an older copy, move it away. If the node has been ` +
+        "started with --replace on this folder before, leave the flag out."
+      : explain(error, core.ifLost ?? (core.replacing && REPLACE));
+  const status = await runNode<P>({ ...options, security, onEvent, explain: explained }, (node) => {
+    tuneForServing();
+    if (metrics !== undefined) void measure(node, metrics);
+    keep(data, settings);
+    at = addressText(node.address);
+    started(node);
+    announce();
+    state.listening(PATIENCE_MS);
+  });
+  // As with every other command, what went wrong is 2.
+  return status === STATUS.failed ? 2 : status;
+};
+
+/** A port that is taken is no reason for a node to stop. */
+const measure = async <P extends Protocol>(node: RunningNode<P>, port: number): Promise<void> => {
+  try {
+    const { serveMetrics } = await import("../runtime/server/metrics.ts");
+    const metrics = await serveMetrics(node, port);
+    process.stderr.write(`quorate: metrics are at http://127.0.0.1:${metrics.port}/metrics\n`);
+    void node.ended.then(metrics.close);
+  } catch (error) {
+    process.stderr.write(`quorate: --metrics: ${error instanceof Error ? error.message : String(error)}\n`);
+  }
+};
+
+/** Peers that neither answer nor refuse by then are away. */
+const PATIENCE_MS = 1000;
+
+/** Why it could not start, and what to do, in words of the command line. */
+const explain = (error: unknown, ifLost: string | undefined): string => {
+  const said = error instanceof Error ? error.message : String(error);
+  if (error instanceof LogError) {
+    const isLost = error.code === "corrupt" || error.code === "not-initialised";
+    return [said, adviceOn[error.code], isLost ? ifLost : undefined].filter((part) => part !== undefined).join(" ");
+  }
+  const { code = "" } = error as NodeJS.ErrnoException;
+  const advice = adviceOnListening[code];
+  return advice === undefined ? said : `${said}: ${advice}`;
+};
+
+const REPLACE =
+  "(If the node's disk was lost, start it once on an empty folder with --replace: it gets from the others what it has lost.)";
+
+const adviceOn: Partial<Record<LogError["code"], string>> = {
+  "not-initialised": "(--initialise has it initialised.)",
+  "already-initialised": "(Leave --initialise out.)",
+};
+
+const adviceOnListening: Readonly<Record<string, string>> = {
+  EADDRINUSE:
+    "another process listens there. Stop it, or give this node another address: in --peers, at every node; or by --listen, if " +
+    "the others reach it elsewhere. (Leave --initialise out next time: its folder has been made.)",
+  EADDRNOTAVAIL: "this machine has no such address. Give one of its own by --listen.",
+  EACCES: "this process may not listen there. Ports above 1023 need no rights.",
+  ENOTFOUND: "there is no such host. Give an address of this machine, such as 127.0.0.1:7001.",
+};

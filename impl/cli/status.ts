@@ -1,0 +1,62 @@
+// How nodes are: the same for every protocol.
+import type { NodeStatus } from "../runtime/status.ts";
+import { askStatus } from "../runtime/tcp/ask-status.ts";
+import { addressIn } from "./members.ts";
+import type { StatusFlags } from "./node-options.ts";
+import { required } from "./required.ts";
+import { DONE, NOT_KNOWN } from "./say.ts";
+import { securityIn } from "./security-in.ts";
+
+export const statusCommand = async (_: readonly string[], flags: StatusFlags): Promise<number> => {
+  const { at, timeout = 10, json } = flags;
+  const security = securityIn(flags);
+  const addresses = required(at, "--at 127.0.0.1:7001")
+    .split(",")
+    .map((one) => addressIn("--at", one.trim()));
+  const answers = await Promise.allSettled(addresses.map((address) => askStatus(address, timeout * 1000, security)));
+  const told = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+  if (json) for (const status of told) process.stdout.write(`${JSON.stringify(status)}\n`);
+  else if (told.length > 0) process.stdout.write(`${told.map(statusText).join("\n\n")}\n`);
+  for (const answer of answers)
+    if (answer.status === "rejected") process.stderr.write(`quorate: ${(answer.reason as Error).message}\n`);
+  return told.length === answers.length ? DONE : NOT_KNOWN;
+};
+
+export const statusText = (status: NodeStatus): string => {
+  const { node, protocol, version, cluster, address, role = "node", also = {}, log, requests, seconds, peers } = status;
+  const others = Object.entries(also).map(([name, value]) => `${name} ${value}`);
+  const pending = log.last - log.durable;
+  const rows = [
+    ["role", [role, ...others].join(", ")],
+    ["log", `${log.last} records${pending > 0 ? `, ${pending} of them not on disk yet` : ""}`],
+    ["disk", bytesText(log.bytes)],
+    ["requests", `${requests.taken} taken, ${requests.answered} answered; ${requests.clients} clients`],
+    ["running for", durationText(seconds)],
+  ];
+  const peerRows = Object.entries(peers).map(([peer, { address, connected, waiting, dropped, behind, silentSeconds }]) => {
+    const state = connected ? "connected" : "not connected";
+    const silent = silentSeconds === undefined ? "-" : durationText(silentSeconds);
+    return [peer, address, state, behind === undefined ? "-" : String(behind), String(waiting), String(dropped), silent];
+  });
+  const head = `${node} at ${address}: ${protocol} ${version}, cluster ${cluster}`;
+  const table =
+    peerRows.length === 0 ? [] : columns([["peer", "address", "state", "behind", "waiting", "dropped", "silent"], ...peerRows]);
+  return [head, ...columns(rows), ...table].join("\n");
+};
+
+const columns = (rows: readonly (readonly string[])[]): string[] => {
+  const widths = rows[0].map((_, i) => Math.max(...rows.map((row) => row[i].length)));
+  return rows.map((row) => `  ${row.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`.trimEnd());
+};
+
+const bytesText = (bytes: number): string => {
+  const units = ["bytes", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(bytes, 1)) / 10));
+  return `${power === 0 ? bytes : (bytes / 1024 ** power).toFixed(1)} ${units[power]}`;
+};
+
+const durationText = (seconds: number): string => {
+  const [days, hours, minutes] = [seconds / 86_400, (seconds / 3600) % 24, (seconds / 60) % 60].map(Math.floor);
+  if (days > 0) return `${days} d ${hours} h`;
+  return hours > 0 ? `${hours} h ${minutes} min` : minutes > 0 ? `${minutes} min ${seconds % 60} s` : `${seconds} s`;
+};

@@ -1,0 +1,27 @@
+// `quorate/crdt`: replicated data types. Their states, or their operations, can arrive in any order, any number of times.
+
+export type { Operation, Replica, Updated } from "../replication/crdts/by-operations.ts";
+export { type GCounter, gCounter } from "../replication/crdts/g-counter.ts";
+export { type LwwRegister, lwwRegister } from "../replication/crdts/lww-register.ts";
+export {
+  type OpCounter,
+  type OpRegister,
+  type OpSequence,
+  type OpSet,
+  opCounter,
+  opRegister,
+  opSequence,
+  opSet,
+} from "../replication/crdts/operation-types.ts";
+export { type OrSet, orSet } from "../replication/crdts/or-set.ts";
+export { type PnCounter, pnCounter } from "../replication/crdts/pn-counter.ts";
+export { type Item, type ItemId, type Sequence, sequence } from "../replication/crdts/sequence.ts";
+export {
+  type Entry as TextEntry,
+  type Submission as TextSubmission,
+  type TextServer,
+  type TextSite,
+  textServer,
+  textSite,
+  type Update as TextUpdate,
+} from "../replication/operational-transform.ts";

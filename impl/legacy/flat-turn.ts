@@ -1,0 +1,109 @@
+// The quorum store and two-phase commit export cores with a flat state. `exports` in package.json gives the modules of `impl/legacy/`
+// the paths that programs import.
+import { itself } from "../kit/copied.ts";
+import { MAX_FRAGMENT_SIZE } from "../kit/fragments.ts";
+import { splitRecord } from "../kit/large-records.ts";
+import { type Memory, noRequests } from "../kit/memory.ts";
+import { type AnyHandlers, Runner } from "../kit/runner.ts";
+import type { Tagged } from "../kit/schema.ts";
+import { sizeOf } from "../kit/size-of.ts";
+import type { Effect, Input, Lsn, Protocol } from "../runtime/core.ts";
+
+type Flat = Readonly<Pick<Memory<unknown>, "config" | "self" | "lsn" | "durable" | "discarded">>;
+export type Writable<T> = { -readonly [K in keyof T]: T[K] };
+
+/** Both protocols remember requests themselves, so this stays empty. */
+const requests = noRequests();
+
+/**
+ * The kit's runner on a flat state: one object, with the protocol's fields and the kit's. The state that is given stays as it is,
+ * unless `tables` is null. Handlers get copies of these tables, which costs far less than a draft.
+ */
+export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runner<Writable<S>> {
+  declare readonly effects: Effect<P>[];
+  protected readonly memory: Memory<Writable<S>>;
+  readonly #before: S;
+  readonly #tables: readonly (keyof S)[];
+
+  constructor(handlers: object, before: S, tables: readonly (keyof S)[] | null) {
+    const { config, self, lsn, durable, discarded } = before;
+    const state: Writable<S> = tables ? { ...before } : before;
+    for (const name of tables ?? []) state[name] = copyOf(before[name]);
+    const memory = { config, self, state, lsn, durable, discarded, checkpoint: 0, rewriting: null, toItself: [], requests };
+    super(handlers as AnyHandlers<Writable<S>>, memory, itself);
+    this.memory = memory;
+    this.#before = before;
+    this.#tables = tables ?? [];
+  }
+
+  override get config(): S["config"] {
+    return this.state.config;
+  }
+  get lsn(): Lsn {
+    return this.memory.lsn;
+  }
+  set lsn(lsn: Lsn) {
+    this.memory.lsn = lsn;
+  }
+  override get durable(): Lsn {
+    return this.memory.durable;
+  }
+  override set durable(lsn: Lsn) {
+    this.memory.durable = lsn;
+  }
+
+  /** A part of the state, to be changed and put back. */
+  own<T extends object>(part: T): Writable<T> {
+    return this.state === this.#before ? part : copyOf(part);
+  }
+
+  override take(input: Input<Protocol>): void {
+    if (input.kind === "choice") this.reject(this.self, `nothing was to be chosen: ${input.label}`);
+    super.take(input);
+  }
+
+  /** Each call is an effect of its own. */
+  override log(given: Iterable<Tagged>): void {
+    const records = [...given].flatMap((record) =>
+      sizeOf(record) > MAX_FRAGMENT_SIZE ? splitRecord(record, MAX_FRAGMENT_SIZE) : record,
+    );
+    if (records.length > 0) this.effects.push({ kind: "append", lsn: this.lsn + 1, records });
+    this.lsn += records.length;
+  }
+
+  protected abstract discardAfter(first: Lsn, last: Lsn): Lsn;
+
+  override checkpoint(): void {
+    const { lsn, discarded } = this.memory;
+    super.checkpoint();
+    const upTo = this.memory.discarded;
+    if (upTo === discarded) return;
+    this.state.discarded = upTo;
+    this.effects.splice(-1, 1, { kind: "discard", upTo, after: this.discardAfter(lsn + 1, this.lsn) });
+  }
+
+  /** What has not changed is the same object as before. */
+  step(): { readonly state: S; readonly effects: readonly Effect<P>[] } {
+    const { effects } = this;
+    const before = this.#before;
+    // The turn keeps its own tables, so it never edits those of the earlier state.
+    const state = this.state === before ? this.state : { ...this.state };
+    state.lsn = this.lsn;
+    state.durable = this.durable;
+    for (const name of this.#tables) if (isAlike(state[name], before[name])) state[name] = before[name];
+    return { state: state === before || isAlike(state, before) ? before : state, effects };
+  }
+}
+
+const copyOf = <T>(table: T): T => (Array.isArray(table) ? ([...table] as T) : { ...table });
+
+const isAlike = <T>(one: T, other: T): boolean => {
+  for (const name in one) if (one[name] !== other[name]) return false;
+  return Object.keys(one as object).length === Object.keys(other as object).length;
+};
+
+/** Makes something once for each set of rules. */
+export const byRules = <R extends object, T>(make: (rules: R) => T): ((rules: R) => T) => {
+  const made = new WeakMap<R, T>();
+  return (rules) => made.get(rules) ?? made.set(rules, make(rules)).get(rules)!;
+};

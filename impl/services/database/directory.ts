@@ -1,0 +1,117 @@
+/**
+ * The directory of the database, replicated by Raft: what isolation it promises, which shard has which range of keys, and the time that
+ * commits are numbered by.
+ *
+ * Spec: specs/partitioning/range-partitioning.ts, the directory. There it sees at once that a range was taken. Here it is told, and
+ *       until then the range has a `source`, its shard before.
+ */
+import { z } from "zod";
+import { natural } from "../../kit/fields.ts";
+import { replicated } from "../../kit/replicated.ts";
+import { type OwnedRange, rangeTable } from "../../partitioning/range-table.ts";
+import { epoch, key } from "./words.ts";
+
+export type Isolation = "serializable" | "snapshot";
+
+export interface ShardRange extends OwnedRange {
+  /** The shard that still has to hand it over, or the owner itself if nobody had it before; null once the owner has it. */
+  readonly source: number | null;
+}
+
+interface Directory {
+  isolation: Isolation;
+  shards: number;
+  /** Empty until the database is founded. */
+  ranges: readonly ShardRange[];
+  /** The number of the last commit, with snapshot isolation. */
+  time: number;
+}
+
+const isolationField = z.enum(["serializable", "snapshot"]);
+const range = z.object({ from: key, owner: natural, epoch, source: natural.nullable() });
+
+/** The first table: each shard has a part of the alphabet. */
+const firstRanges = (shards: number): ShardRange[] =>
+  Array.from({ length: shards }, (_, owner) => ({
+    from: owner === 0 ? "" : String.fromCharCode(97 + Math.floor((26 * owner) / shards)),
+    ...{ owner, epoch: 1, source: owner },
+  }));
+
+const tableOf = ({ isolation, shards, ranges }: Directory) => ({
+  ...({ type: "table", isolation, shards } as const),
+  ranges: ranges.map((one) => ({ ...one })),
+});
+
+export const directory = replicated({
+  name: "directory",
+  commands: {
+    /** Each node asks for it whenever it starts. The first one decides. */
+    found: { isolation: isolationField, shards: natural },
+    table: {},
+    /** The number of the last commit: a snapshot. */
+    now: {},
+    /** A number for the next commit. */
+    tick: {},
+    split: { key },
+    merge: { key },
+    /** Gives the range that starts at the key to a shard. */
+    move: { key, to: natural },
+    /** The owner has taken the range. */
+    settled: { key, epoch },
+  },
+  results: {
+    table: { isolation: isolationField, shards: natural, ranges: z.array(range) },
+    time: { time: natural },
+    /** Nothing was changed. */
+    impossible: { why: z.string() },
+  },
+  reads: ["table", "now"],
+  initial: (): Directory => ({ isolation: "serializable", shards: 0, ranges: [], time: 0 }),
+  apply: {
+    found: (directory, { isolation, shards }) => {
+      if (directory.ranges.length === 0) Object.assign(directory, { isolation, shards, ranges: firstRanges(shards) });
+      return tableOf(directory);
+    },
+    table: tableOf,
+    now: ({ time }) => ({ type: "time", time }),
+    tick: (directory) => ({ type: "time", time: ++directory.time }),
+    split: (directory, { key }) => {
+      // Before the database is founded there is no range.
+      if (rangeTable.rangeOf(directory.ranges, key)?.source !== null) return underWay(key);
+      directory.ranges = rangeTable.split(directory.ranges, key);
+      return tableOf(directory);
+    },
+    merge: (directory, { key }) => {
+      const { ranges } = directory;
+      const place = ranges.findIndex(({ from }) => from === key);
+      if (place < 1) return impossible(`no two ranges meet at ${JSON.stringify(key)}`);
+      const [left, right] = [ranges[place - 1], ranges[place]];
+      if (left.source !== null || right.source !== null) return underWay(key);
+      if (left.owner !== right.owner)
+        return impossible(`the ranges before and after ${JSON.stringify(key)} are in different shards`);
+      directory.ranges = rangeTable.merge(ranges, key);
+      return tableOf(directory);
+    },
+    move: (directory, { key, to }) => {
+      const { ranges, shards } = directory;
+      const found = ranges.find(({ from }) => from === key);
+      if (found === undefined) return impossible(`no range starts at ${JSON.stringify(key)}; split there first`);
+      if (to >= shards) return impossible(`there is no shard ${to}; the last one is ${shards - 1}`);
+      if (found.owner === to) return tableOf(directory);
+      if (found.source !== null) return underWay(key);
+      directory.ranges = rangeTable
+        .move(ranges, key, to)
+        .map((one) => (one.from === key ? { ...one, source: found.owner } : one));
+      return tableOf(directory);
+    },
+    settled: (directory, { key, epoch }) => {
+      directory.ranges = directory.ranges.map((one) =>
+        one.from === key && one.epoch === epoch ? { ...one, source: null } : one,
+      );
+      return tableOf(directory);
+    },
+  },
+});
+
+const impossible = (why: string): { type: "impossible"; why: string } => ({ type: "impossible", why });
+const underWay = (key: string) => impossible(`the range of ${JSON.stringify(key)} is being moved`);

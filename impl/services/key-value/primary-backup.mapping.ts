@@ -1,0 +1,93 @@
+// The servers' disks, the view server and what one client was told, seen as specs/consensus/primary-backup-faults.ts.
+// The spec starts in view 1, of the first two nodes. A server that is down is one that takes no steps.
+import type { primaryBackup as primaryBackupSpec } from "../../../specs/consensus/primary-backup-faults.ts";
+import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
+import { primaryBackup } from "../../consensus/primary-backup/primary-backup.ts";
+import type { View, Views } from "../../consensus/primary-backup/view-server.ts";
+import { type ServerState, viewsOf } from "../../consensus/primary-backup/words.ts";
+import type { Words } from "../../kit/core-of.ts";
+import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
+import type { RequestId } from "../../kit/protocol.ts";
+import type { Cluster, Event } from "../../runtime/cluster.ts";
+import { keyValue } from "./key-value.ts";
+
+const store = primaryBackup(keyValue);
+
+type Spec = ReturnType<typeof primaryBackupSpec>;
+export type Types = Words<typeof store.schema, ServerState>;
+
+interface Scene {
+  readonly nodes: readonly string[];
+  /** Of one key. Each `put` has a value of its own. */
+  readonly requests: readonly (RequestId & { readonly command: Types["command"] })[];
+}
+
+/** The view server, as the member of its group that has come furthest knows it. */
+export const viewServerOf = ({ nodes }: Cluster<Types>): Views => {
+  const states = Object.values(nodes).flatMap((host) => (host.up ? [host.core.state] : []));
+  return viewsOf(states.reduce((one, other) => (other.views.commitIndex > one.views.commitIndex ? other : one)));
+};
+
+export const primaryBackupMapping = (
+  { spec }: Instance<Spec>,
+  { nodes, requests }: Scene,
+): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  const ids = spec.state.server.keys.values;
+  const ops = spec.state.operation.keys.values;
+  const statesOf = onDisks(store, nodes);
+  const idOf = (node: string | null) => (node === null ? null : ids[nodes.indexOf(node)]);
+  const viewOf = ({ number, primary, backup }: View) =>
+    ({ type: "View", number, primary: idOf(primary), backup: idOf(backup) }) as const;
+  const opOf = ({ session, seq }: RequestId) => ops[requests.findIndex((one) => one.session === session && one.seq === seq)];
+  const writeOf = (value: string | null) =>
+    value === null ? null : ops[requests.findIndex(({ command }) => command.type === "put" && command.value === value)];
+  const resultOf = ({ command, result }: Cluster<Types>["replies"][number]) => {
+    if (result.type !== "value") throw new Error(`a client was told ${result.type}, which the spec does not have`);
+    return command.type === "put" ? ({ type: "Written" } as const) : ({ type: "Value", value: writeOf(result.value) } as const);
+  };
+
+  return {
+    view: (cluster) => {
+      const states = statesOf(cluster);
+      const { view: latest, isAcknowledged } = viewServerOf(cluster);
+      const results = new Map(cluster.replies.map((reply) => [opOf(reply), resultOf(reply)]));
+      return {
+        viewServer: {
+          replicasUp: 1,
+          view: viewOf(latest.number === 0 ? { number: 1, primary: nodes[0], backup: nodes[1] } : latest),
+          isAcknowledged: isAcknowledged || latest.number <= 1,
+        },
+        server: (id) => {
+          const { self, view, answered } = states[ids.indexOf(id)];
+          // A spare can learn of a view that is over, and late messages still reach the servers of such a view.
+          const hasRole = view.primary === self || view.backup === self;
+          const log = requests.filter(({ session, seq }) => answered[session]?.[seq] !== undefined).map(opOf);
+          return {
+            up: true,
+            view: hasRole ? viewOf(view) : unobserved,
+            log: hasRole && view.number === latest.number ? log : unobserved,
+            isReady: unobserved,
+            accepted: unobserved,
+          };
+        },
+        operation: (op) => {
+          if (results.has(op)) return "done";
+          return cluster.requests.some((request) => opOf(request) === op) ? unobserved : "waiting";
+        },
+        faultsLeft: 0,
+        viewFaultsLeft: 0,
+        history: {
+          observed: (op) => ({
+            client: unobserved,
+            call: unobserved,
+            after: unobserved,
+            result: results.get(op) ?? unobserved,
+          }),
+        },
+      };
+    },
+    actions: { ...diskSteps, request: () => ["invoke", "stutter"], deliver: () => unobserved },
+    // A new primary answers at once what it has done as the backup. In the spec it forwards that again.
+    hidden: ["forward", "answer"],
+  };
+};

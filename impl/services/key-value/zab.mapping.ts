@@ -1,0 +1,44 @@
+// The disks of the nodes, before any snapshot, seen as specs/consensus/zab-recovery.ts. What they have delivered is not on disk.
+// An epoch of the spec is a round, so this is for runs in which each round has one leader.
+import type { zab as specOf } from "../../../specs/consensus/zab-recovery.ts";
+import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
+import { isSame } from "../../consensus/ballot.ts";
+import type { ZabState } from "../../consensus/zab/words.ts";
+import { zab } from "../../consensus/zab/zab.ts";
+import type { Words } from "../../kit/core-of.ts";
+import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
+import type { Cluster, Event } from "../../runtime/cluster.ts";
+import { keyValue } from "./key-value.ts";
+
+const store = zab(keyValue);
+
+type Spec = ReturnType<typeof specOf>;
+type Types = Words<typeof store.schema, ZabState>;
+
+export const zabMapping = ({ spec }: Instance<Spec>, nodes: readonly string[]): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  const ids = spec.state.server.keys.values;
+  const statesOf = onDisks(store, nodes);
+  return {
+    view: (cluster) => {
+      const states = statesOf(cluster);
+      return {
+        server: (id) => {
+          const { acceptedEpoch, currentEpoch, history } = states[ids.indexOf(id)];
+          return {
+            acceptedEpoch: acceptedEpoch.round,
+            currentEpoch: currentEpoch.round,
+            history: history.transactions.map(({ epoch }, i, all) => ({
+              epoch: epoch.round,
+              number: i + 1 - all.findIndex((one) => isSame(one.epoch, epoch)),
+            })),
+            delivered: [],
+          };
+        },
+        messages: unobserved,
+      };
+    },
+    actions: diskSteps,
+    hidden: ["newEpoch", "newLeader", "propose", "ack"],
+    maxHidden: 2,
+  };
+};

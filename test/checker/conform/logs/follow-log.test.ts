@@ -1,0 +1,165 @@
+import { expect, test } from "vitest";
+import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
+import { interleave } from "../../../../checker/conform/logs/interleave.ts";
+import type { LogEvent } from "../../../../checker/conform/logs/log-event.ts";
+import { filesPool, nodesPool } from "../../../../checker/conform/logs/pool.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { boolean, ids, instance, mapOf, record, setOf, spec } from "../../../../specs/language/index.ts";
+import { randomOf } from "../../history/random-history.ts";
+import { inBatches, logged, randomRun } from "./logs.ts";
+
+const three = instance(twoPhaseCommit, { resourceManagers: 3 });
+
+test("what a run of the spec logs is followed, whatever it leaves out", async () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const random = randomOf(seed);
+    const events = randomRun(three, 30, random).map(({ does, args, after = {} }): LogEvent => {
+      const some = Object.fromEntries(Object.entries(after).filter(() => random(2) === 0));
+      return { ...(random(4) === 0 ? {} : { does, ...(random(2) === 0 ? { args } : {}) }), after: some } as LogEvent;
+    });
+    const result = await followLog(three, inBatches(logged(events)), {});
+    expect(result, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
+  }
+});
+
+test("one event less, or another value, is found at its line", async () => {
+  const events = [
+    { does: "rmPrepare", args: { rm: "rm1" } },
+    { does: "rmPrepare", args: { rm: "rm2" } },
+    { does: "rmPrepare", args: { rm: "rm3" } },
+    ...["rm1", "rm2", "rm3"].map((rm) => ({ does: "tmReceivePrepared", args: { rm } })),
+    { does: "tmCommit", after: { tm: { state: "committed" } } },
+  ] satisfies LogEvent[];
+  const of = (changed: readonly LogEvent[]) => followLog(three, inBatches(logged(changed)), {});
+  expect(await of(events)).toMatchObject({ verdict: "conforms", steps: 7 });
+  expect(await of(events.toSpliced(4, 1))).toMatchObject({
+    verdict: "diverges",
+    steps: 5,
+    at: { file: "run.ndjson", line: 6 },
+    divergence: {
+      class: "guard-false",
+      closest: [{ attempts: [{ outcome: { refusals: [{ condition: "everyonePrepared" }] } }] }],
+    },
+  });
+  expect(await of(events.with(6, { does: "tmCommit", after: { tm: { state: "aborted" } } }))).toMatchObject({
+    verdict: "diverges",
+    divergence: { class: "post-mismatch" },
+  });
+  expect(await of([{ does: "stutter" }])).toMatchObject({ verdict: "inconclusive" });
+});
+
+/** Which process a step of the spec belongs to, as its own log would have it. */
+const nodeOf = ({ does, args = {} }: LogEvent): string => {
+  if (String(does).startsWith("tm")) return "tm";
+  return String(args.rm);
+};
+/** Only what the node knows of itself. */
+const locally = (event: LogEvent): LogEvent => {
+  const node = nodeOf(event);
+  const { rm, tm } = event.after as { rm: Record<string, never>; tm: never };
+  return { ...event, node, after: node === "tm" ? { tm } : { rm: { [node]: rm[node] } } };
+};
+
+test("logs of several nodes are followed in any order that fits", async () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const events = randomRun(three, 40, randomOf(seed)).map(locally);
+    const files = ["rm3", "tm", "rm1", "rm2"].map((node) => events.filter((event) => event.node === node));
+    const all = await interleave(three, filesPool(files.map((own, i) => inBatches(logged(own, `${i}`)))), {});
+    expect(all, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
+    // In one file, each node's lines late by another time.
+    const late = events.map((event, i) => ({ event, at: i + { tm: 0, rm1: 9, rm2: 4, rm3: 14 }[event.node as "tm"] }));
+    const mixed = late.sort((one, other) => one.at - other.at).map(({ event }) => event);
+    const one = await interleave(three, nodesPool(inBatches(logged(mixed))), {});
+    expect(one, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
+  }
+});
+
+test("what is missing in one log is blamed, and what waits for it is named", async () => {
+  const rm = (name: string): LogEvent[] => [
+    { does: "rmPrepare", args: { rm: name } },
+    { does: "rmReceiveCommit", args: { rm: name } },
+  ];
+  const tm = (...names: string[]): LogEvent[] => [
+    ...names.map((name) => ({ does: "tmReceivePrepared", args: { rm: name } })),
+    { does: "tmCommit" },
+  ];
+  const of = (...logs: LogEvent[][]) =>
+    interleave(three, filesPool(logs.map((log, i) => inBatches(logged(log, `${i}.ndjson`)))), {});
+  expect(await of(tm("rm1", "rm2", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({ verdict: "conforms", steps: 10 });
+  expect(await of(tm("rm1", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
+    verdict: "diverges",
+    steps: 5,
+    at: { file: "0.ndjson", line: 3 },
+    waiting: [
+      { file: "1.ndjson", line: 2 },
+      { file: "2.ndjson", line: 2 },
+      { file: "3.ndjson", line: 2 },
+    ],
+  });
+});
+
+/** Nodes that wake and sleep as they like, and write one after the other, with a lock. It never ends. */
+const writers = instance(
+  (constants: { nodes: number }) => {
+    const Node = ids("node", constants.nodes);
+    return spec({
+      name: "writers",
+      state: { node: mapOf(Node, record({ awake: boolean })), holds: setOf(Node) },
+      init: { node: { awake: false }, holds: [] },
+      actions: {
+        turn: {
+          params: { n: Node },
+          guard: (s, { n }) => !s.holds.has(n),
+          effect: (s, { n }) => {
+            s.node[n].awake = !s.node[n].awake;
+          },
+        },
+        lock: {
+          params: { n: Node },
+          guard: { awake: (s, { n }) => s.node[n].awake, free: (s) => s.holds.size === 0 },
+          effect: (s, { n }) => {
+            s.holds.add(n);
+          },
+        },
+        unlock: {
+          params: { n: Node },
+          guard: (s, { n }) => s.holds.has(n),
+          effect: (s, { n }) => {
+            s.holds.remove(n);
+          },
+        },
+      },
+    });
+  },
+  { nodes: 4 },
+);
+
+test("long logs are followed in memory that does not grow, and a mistake far on is found", async () => {
+  const events = randomRun(writers, 10_000, randomOf(1)).map(
+    (event): LogEvent => ({ does: event.does as string, args: event.args ?? {} }),
+  );
+  const alone = await followLog(writers, inBatches(logged(events), 500), {});
+  expect(alone).toMatchObject({ verdict: "conforms", steps: 10_000 });
+
+  const files = (all: readonly LogEvent[]) =>
+    filesPool(
+      ["node1", "node2", "node3", "node4"].map((node) =>
+        inBatches(
+          logged(
+            all.filter(({ args }) => args?.n === node),
+            node,
+          ),
+        ),
+      ),
+    );
+  expect(await interleave(writers, files(events), {})).toMatchObject({ verdict: "conforms", steps: 10_000 });
+
+  // Somebody forgets to unlock.
+  const at = events.findIndex(({ does }, i) => i > 8_000 && does === "unlock");
+  const node = events[at].args?.n;
+  const next = events.slice(at).findIndex(({ does }) => does === "lock");
+  expect(next).toBeGreaterThan(0);
+  const result = await interleave(writers, files(events.toSpliced(at, 1)), {});
+  expect(result.verdict).toBe("diverges");
+  expect([result.at, ...(result.waiting ?? [])].map((line) => line?.file)).toContain(node);
+});

@@ -1,0 +1,38 @@
+// Logs of random runs of a spec, as a program that keeps to it would write them.
+import type { LogEvent, Logged } from "../../../../checker/conform/logs/log-event.ts";
+import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { build } from "../../../../checker/model/semantics/build.ts";
+import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/state-json.ts";
+import { applied, argumentsOf, enabled } from "../../../../checker/model/semantics/step.ts";
+import type { Json } from "../../../../checker/result.ts";
+import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
+
+/** So many steps of a run, each with the whole state after it. */
+export const randomRun = (instance: Instance<AnySpec>, steps: number, random: (below: number) => number): LogEvent[] => {
+  const model = modelOf(instance, []);
+  let state = build(model.variables, model.initials[0], "init");
+  const events: LogEvent[] = [];
+  while (events.length < steps) {
+    const possible = model.actions.flatMap((action) =>
+      argumentsOf(model, action, state)
+        .filter((args) => enabled(model, action, state, args))
+        .map((args) => ({ action, args })),
+    );
+    if (possible.length === 0) break;
+    const { action, args } = possible[random(possible.length)];
+    state = applied(model, action, state, args);
+    events.push({
+      does: action.name,
+      args: argumentsToJson(action, args) as { readonly [name: string]: Json },
+      after: stateToJson(model.variables, state),
+    });
+  }
+  return events;
+};
+
+export const logged = (events: readonly LogEvent[], file = "run.ndjson"): Logged[] =>
+  events.map((event, i) => ({ event, file, line: i + 1, text: JSON.stringify(event) }));
+
+export async function* inBatches(events: readonly Logged[], size = 7): AsyncGenerator<readonly Logged[]> {
+  for (let i = 0; i < events.length; i += size) yield events.slice(i, i + size);
+}

@@ -1,0 +1,72 @@
+// A cluster without Redis: real files, and two workers in this process that take the jobs of a round from the last to the first.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ClusterSearch } from "../../../../checker/engines/cluster/cluster-search.ts";
+import type { Database } from "../../../../checker/engines/cluster/database.ts";
+import { doJob } from "../../../../checker/engines/cluster/do-job.ts";
+import { Expander } from "../../../../checker/engines/cluster/expander.ts";
+import type { Answer, Job } from "../../../../checker/engines/cluster/jobs.ts";
+import { Store } from "../../../../checker/engines/cluster/store.ts";
+import { compiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import type { Model } from "../../../../checker/model/definition/model.ts";
+import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
+import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
+import type { CheckOptions } from "../../../../checker/result.ts";
+import { type Ending, runSearch } from "../../../../checker/search/run-search.ts";
+import type { Searched } from "../../../../checker/search/search.ts";
+import { BATCHED, PACES } from "../compiled/summary.ts";
+
+const told = (model: Model, search: Searched, ending: Ending) => {
+  const keys = (run: readonly PlainState[] = []) => run.map((state) => keyOf(model.variables, state));
+  if (typeof ending === "object") return { ending: String(ending.thrown), run: keys(search.failure?.run()) };
+  const { states, generated, depth, cut, taken } = search;
+  return {
+    ...{ ending, states, generated, depth, cut, taken },
+    findings: search.findings.map(({ run, ...finding }) => ({ ...finding, run: keys(run()) })),
+    witnessed: [...search.witnessed].map(([name, witness]) => [name, witness.depth, keys(witness.run())]),
+    coverage: states > 0 && search.coverage(),
+  };
+};
+
+export const byOneThread = async (model: Model, options: CheckOptions = {}) => {
+  const search = compiledSearch(model);
+  return told(model, search, (await runSearch(search, options)).ending);
+};
+
+interface Options extends CheckOptions {
+  readonly batch: number;
+  readonly beforeJob?: (job: Job, folder: string) => void;
+}
+
+export const byCluster = async (database: Database, model: Model, { batch, beforeJob, ...options }: Options) => {
+  // A name that SQL, patterns and partitions would each misread.
+  const folder = mkdtempSync(join(tmpdir(), "w0=quorate's [store]-"));
+  const own = new Expander(model);
+  const store = new Store(database, folder, own.stepper.layout.words);
+  const workers: (Expander | undefined)[] = [];
+  let turn = 0;
+  const attempt = async (job: Job) => {
+    const worker = job.kind === "expand" ? turn++ % 2 : 0;
+    workers[worker] ??= new Expander(model, worker === 0 ? BATCHED.batched : PACES["never compared"]);
+    const answer = await doJob(job, store, workers[worker]);
+    if ("report" in answer && answer.report.failure) workers[worker] = undefined;
+    return JSON.parse(JSON.stringify(answer));
+  };
+  const dispatch = async <J extends Job>(jobs: readonly J[]) => {
+    const answers: Answer<J>[] = [];
+    for (const job of [...jobs].reverse()) {
+      beforeJob?.(job, folder);
+      // Some answers are lost.
+      if (turn % 5 === 4) await attempt(job);
+      answers.unshift(await attempt(job));
+    }
+    return answers;
+  };
+  try {
+    const search = new ClusterSearch(own, store, batch);
+    return told(model, search, await search.run(dispatch, options).catch((thrown: unknown) => ({ thrown })));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+};

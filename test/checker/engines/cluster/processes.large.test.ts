@@ -1,0 +1,122 @@
+// The two commands as processes, with a Redis of their own.
+import { cpSync, existsSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { built } from "../../../build.setup.ts";
+import { answers, realServer, startRealServer } from "../../../impl/services/key-value/redis/real-server.ts";
+import { folder } from "../../cli/folder.ts";
+import { type Ended, quorate, start } from "../../cli/quorate.ts";
+
+const base = folder();
+
+/** The first worker that comes to x = 3 while the file `fatal` is there is killed in the middle of its job. */
+const GRID = `import { existsSync, rmSync } from "node:fs";
+import { instance, range, spec } from ${JSON.stringify(built("specs/language/index.ts"))};
+import { most } from "./most.mjs";
+const die = () => { rmSync("fatal"); process.kill(process.pid, "SIGKILL"); };
+const grid = () => spec({
+  name: "grid",
+  state: { x: range(0, 5), y: range(0, 5) },
+  init: { x: 0, y: 0 },
+  actions: {
+    right: { effect: (s) => { if (s.x === 3 && existsSync("fatal")) die(); s.x = (s.x + 1) % 6; } },
+    up: { effect: (s) => { s.y = (s.y + 1) % 6; } },
+  },
+  invariants: { near: (s) => s.x + s.y <= most },
+});
+export const one = instance(grid, {});
+`;
+
+const allow = (cwd: string, most: number) => writeFileSync(join(cwd, "most.mts"), `export const most = ${most};`);
+
+const told = ({ status, stdout }: Ended) => {
+  const { seconds, statesPerSecond, generatedPerSecond, bytesPerState, ...result } = JSON.parse(stdout);
+  return { status, ...result };
+};
+
+const says = ({ child }: ReturnType<typeof start>, text: string) =>
+  new Promise<void>((resolve) => child.stderr!.on("data", (chunk) => String(chunk).includes(text) && resolve()));
+
+const project = async () => {
+  const redis = await startRealServer(realServer!);
+  onTestFinished(() => redis.close());
+  const cwd = mkdtempSync(join(base, "project-"));
+  writeFileSync(join(cwd, "grid.mts"), GRID);
+  allow(cwd, 10);
+  const store = join(cwd, "store");
+  const flags = ["--cluster", `redis://${redis.address.host}:${redis.address.port}`, "--store", store];
+  return {
+    ...{ redis, cwd, store },
+    worker: (at = cwd, ...args: string[]) => start(at, "worker", ...flags, ...args),
+    check: (...args: string[]) => start(cwd, "check", "--json", ...flags, ...args),
+    alone: async (...args: string[]) => told(await quorate(cwd, "check", "--json", ...args)),
+  };
+};
+
+describe.skipIf(realServer === undefined)("with a server of Redis", () => {
+  test("two workers tell what one thread tells, leave no files, and end when they are asked to", async () => {
+    const { worker, check, alone, store } = await project();
+    const workers = [worker(), worker()];
+    for (const args of [["two-phase-commit/8"], ["two-phase-commit", "--constants", '{"resourceManagers":4}']])
+      expect(told(await check(...args).ended)).toEqual({ ...(await alone(...args)), verdict: "verified" });
+    expect(readdirSync(store)).toEqual([]);
+    for (const { child, ended } of workers) {
+      child.kill("SIGTERM");
+      expect((await ended).status).toBe(0);
+    }
+  });
+
+  test("another worker does the job of one that was killed, and sees a spec that was edited since", async () => {
+    const { worker, check, alone, cwd } = await project();
+    writeFileSync(join(cwd, "fatal"), "");
+    const checking = check("grid.mts");
+    expect((await worker().ended).status).toBe(null);
+    expect(existsSync(join(cwd, "fatal"))).toBe(false);
+    worker();
+    expect(told(await checking.ended)).toEqual({ ...(await alone("grid.mts")), states: 36 });
+    allow(cwd, 7);
+    expect(told(await check("grid.mts").ended)).toEqual({ ...(await alone("grid.mts")), verdict: "violated" });
+  });
+
+  test("jobs that Redis has lost are handed out again", async () => {
+    const { worker, check, redis } = await project();
+    const checking = check("grid.mts");
+    await says(checking, "waiting for a worker");
+    await answers(redis.address, [["FLUSHALL"], ["CLIENT", "KILL", "TYPE", "normal"]]);
+    worker();
+    expect(told(await checking.ended)).toMatchObject({ verdict: "verified", states: 36 });
+  });
+
+  test("a worker in a copy of the project takes part, unless a file differs", async () => {
+    const { worker, check, cwd } = await project();
+    cpSync(cwd, `${cwd}-copy`, { recursive: true });
+    worker(`${cwd}-copy`);
+    expect(told(await check("grid.mts").ended).verdict).toBe("verified");
+    allow(cwd, 7);
+    expect(told(await check("grid.mts").ended)).toMatchObject({ status: 2, message: expect.stringContaining("differs from") });
+  });
+
+  test("a worker with another store is an error", async () => {
+    const { worker, check, cwd } = await project();
+    worker(cwd, "--store", "elsewhere");
+    expect(told(await check("grid.mts").ended)).toMatchObject({ status: 2, message: expect.stringContaining("shared folder") });
+  });
+
+  test("the limit on time holds without a worker, and Ctrl-C without Redis", async () => {
+    const { check, redis } = await project();
+    expect(told(await check("grid.mts", "--time", "0.2").ended)).toMatchObject({ status: 3, stoppedBy: "time" });
+    const checking = check("grid.mts");
+    await says(checking, "waiting for a worker");
+    await Promise.all([says(checking, "lost Redis"), redis.close()]);
+    checking.child.kill("SIGINT");
+    expect(told(await checking.ended)).toMatchObject({ status: 3, stoppedBy: "interrupted" });
+  });
+
+  test("a wrong password is an error that does not show it", async () => {
+    const { check, redis } = await project();
+    const { host, port } = redis.address;
+    const { stdout, stderr } = await check("grid.mts", "--cluster", `redis://ann:sesame@${host}:${port}`).ended;
+    expect(stdout).toContain(`cannot connect to Redis at ${host}:${port}`);
+    expect(stdout + stderr).not.toContain("sesame");
+  });
+});

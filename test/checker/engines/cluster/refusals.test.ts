@@ -1,0 +1,51 @@
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { peer } from "../../../../checker/engines/cluster/peers.ts";
+import type { CheckOptions } from "../../../../checker/result.ts";
+import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
+import { boolean, eventually, instance, instancesOf, spec } from "../../../../specs/language/index.ts";
+import { folder } from "../../cli/folder.ts";
+
+const cluster = { redis: "no address", store: folder() };
+const two = instancesOf(import.meta.url)(twoPhaseCommit, { resourceManagers: 2 });
+const refusal = (said: string) => ({ verdict: "error", states: 0, message: expect.stringContaining(said) });
+const file = join(folder(), "file");
+writeFileSync(file, "");
+
+test.for<[string, CheckOptions]>([
+  ["the reference engine", { engine: "reference" }],
+  ["combined with workers", { workers: 2 }],
+  ["combined with memory", { memory: 100 }],
+  ["combined with hash", { hash: true }],
+  ["combined with checkpoint", { checkpoint: "kept" }],
+  ["needs an address and a folder", { cluster: { ...cluster, store: "" } }],
+  ["cannot write into the store", { cluster: { ...cluster, store: file } }],
+  ["no address of Redis", {}],
+])("%s", async ([said, options]) => {
+  expect(await check(two, { cluster, ...options })).toMatchObject(refusal(said));
+  expect(readdirSync(cluster.store)).toEqual([]);
+});
+
+test("an instance that workers cannot import", async () => {
+  expect(await check(instance(twoPhaseCommit, { resourceManagers: 2 }), { cluster })).toMatchObject(refusal("has no address"));
+});
+
+test("liveness, with the flags that check the rest", async () => {
+  const lamp = () =>
+    spec({
+      name: "lamp",
+      state: { on: boolean },
+      init: { on: false },
+      actions: { light: { effect: (s) => void (s.on = true) } },
+      liveness: { lit: eventually((s) => s.on) },
+    });
+  const { message } = await check(instance(lamp, {}), { cluster });
+  expect(message).toMatch(/^a cluster cannot decide liveness: lit .* --property deadlock$/);
+});
+
+test("a package that is missing", async () => {
+  const missing = Object.assign(new Error("Cannot find package"), { code: "ERR_MODULE_NOT_FOUND" });
+  await expect(peer("bullmq", () => Promise.reject(missing))).rejects.toThrow(/^bullmq is not installed.* npm install bullmq/);
+});

@@ -1,0 +1,117 @@
+// The graph that liveness is decided on is the same, step for step, whether WebAssembly or the reference engine makes it.
+import { describe, expect, test, vi } from "vitest";
+import { Expander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
+import { compiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { referenceSearch } from "../../../../../../checker/engines/reference/reference-search.ts";
+import type { Model } from "../../../../../../checker/model/definition/model.ts";
+import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
+import { stepText } from "../../../../../../checker/model/semantics/step-text.ts";
+import type { Search } from "../../../../../../checker/search/search.ts";
+import { eventually, instance, range, spec } from "../../../../../../specs/language/index.ts";
+import { isLarge } from "../../../../../large.ts";
+import { catalogued } from "../../../../catalogued.ts";
+import { BATCHED, ended, UNLIMITED } from "../../summary.ts";
+import { AT_ONCE, OneThread } from "../../threads/one-thread.ts";
+
+/** A step is labelled with its whole text, so none can be taken for another. */
+const graphBy = (model: Model, search: Search, atPause = () => {}) => {
+  while (ended(search, UNLIMITED, 0) === "violated" && search.queue > 0) search.goOn();
+  const batched = search.batched?.() ?? 0;
+  const texts: string[] = [];
+  const building = search.graph((action, args) => texts.push(stepText(model, model.actions[action], args)) - 1);
+  let step = building.next();
+  for (; !step.done; step = building.next()) atPause();
+  const { initial, offsets, targets, labels } = step.value.graph();
+  return {
+    graph: {
+      initial,
+      offsets: offsets.join(),
+      targets: targets.join(),
+      labels: Array.from(labels, (label) => texts[label]).join(),
+    },
+    shareBatched: ((search.batched?.() ?? 0) - batched) / search.states,
+  };
+};
+
+const TOP = 16;
+const walk = (ways: number, properties: object = {}): Model =>
+  modelOf(
+    instance(
+      () =>
+        spec({
+          name: "walk",
+          state: { x: range(0, TOP), y: range(0, TOP) },
+          init: { x: 0, y: 0 },
+          actions: {
+            // Going by 0 changes nothing, and from 17 on two steps lead to one state.
+            right: {
+              params: { by: range(0, ways) },
+              effect: (s, { by }) => {
+                s.x = (s.x + by) % (TOP + 1);
+              },
+            },
+            up: { guard: (s) => s.y < TOP, effect: (s) => void s.y++ },
+          },
+          liveness: { arrives: eventually((s: { y: number }) => s.y === TOP) },
+          ...properties,
+        }),
+      {},
+    ),
+  );
+
+const WALKS = {
+  "a few steps from each state": walk(2),
+  "more steps than a batch has room for": walk(35),
+  "properties that are violated": walk(2, {
+    invariants: { low: (s: { y: number }) => s.y < 3 },
+    steps: { level: (s: { y: number }, after: { y: number }) => s.y === after.y },
+  }),
+};
+
+describe.for(Object.entries(WALKS))("%s", ([, model]) => {
+  test("by one thread, by two, and from compressed states", () => {
+    const expected = graphBy(model, referenceSearch(model)).graph;
+    for (const search of [
+      compiledSearch(model, BATCHED.batched),
+      compiledSearch(model, { ...BATCHED.batched, isCompressed: true }),
+      compiledSearch(model, BATCHED.batched, new OneThread(model, 2, AT_ONCE, BATCHED.batched)),
+    ]) {
+      const { graph, shareBatched } = graphBy(model, search);
+      expect(graph).toEqual(expected);
+      expect(shareBatched).toBeGreaterThan(0.8);
+    }
+  });
+});
+
+test("steps keep their labels when the memos are made anew, and give them other tags", () => {
+  const model = modelOf(
+    instance(
+      () =>
+        spec({
+          name: "climb",
+          state: { n: range(0, 1_000) },
+          init: { n: 0 },
+          actions: {
+            low: { guard: (s) => s.n < 500, effect: (s) => void s.n++ },
+            high: { guard: (s) => s.n >= 500 && s.n < 1_000, effect: (s) => void s.n++ },
+          },
+          terminal: () => true,
+          liveness: { arrives: eventually((s: { n: number }) => s.n === 1_000) },
+        }),
+      {},
+    ),
+  );
+  const again = vi.spyOn(Expander.prototype, "expandAgain");
+  const regroup = () => (again.mock.contexts[0] as Expander).regroup();
+  const { graph } = graphBy(model, compiledSearch(model, BATCHED.batched), regroup);
+  expect(graph).toEqual(graphBy(model, referenceSearch(model)).graph);
+});
+
+const live = (await catalogued(isLarge ? 20_000 : 120))
+  .flatMap(({ instances }) => instances)
+  .map((one) => modelOf(one))
+  .filter(({ liveness }) => liveness.length > 0);
+
+test.for(live.map((model) => [model.target, model] as const))("%s", ([, model]) => {
+  expect(graphBy(model, compiledSearch(model, BATCHED.batched)).graph).toEqual(graphBy(model, referenceSearch(model)).graph);
+});

@@ -1,0 +1,55 @@
+// Actions with more choices than are remembered: what a guard refuses without asking for an argument is not tried for each value of it.
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { type AnySpec, ids, instance, range, spec } from "../../../../specs/language/index.ts";
+
+const MANY = 5_000;
+
+/** `asked` counts how often a guard is asked. */
+const choosing = (asked: { times: number }) =>
+  instance(() => {
+    const Node = ids("node", 3);
+    const [first] = Node.values;
+    return spec({
+      name: "choosing",
+      state: { x: range(0, MANY), by: range(0, 3), isDone: range(0, 1) },
+      init: { x: 0, by: 0, isDone: 0 },
+      actions: {
+        choose: {
+          params: { n: Node, to: range(1, MANY), again: range(0, 1) },
+          guard: {
+            unset: (s) => {
+              asked.times++;
+              return s.x === 0;
+            },
+            byOther: (_, { n }) => n !== first,
+            few: (_, { to }) => to % 500 === 0,
+            once: (_, { again }) => again === 0,
+          },
+          effect: (s, { n, to }) => {
+            s.x = to;
+            s.by = Node.values.indexOf(n);
+          },
+        },
+        end: {
+          guard: (s) => s.x !== 0 && s.isDone === 0,
+          effect: (s) => {
+            s.isDone = 1;
+          },
+        },
+      },
+      terminal: () => true,
+    }) as AnySpec;
+  }, {});
+
+test("the search finds what the reference engine does, and asks far less", async () => {
+  const [ours, theirs] = [{ times: 0 }, { times: 0 }];
+  const result = await check(choosing(ours), { hash: true });
+  const { states, generated, depth, actions, strength, stateHash } = await check(choosing(theirs), {
+    hash: true,
+    engine: "reference",
+  });
+  expect(result).toMatchObject({ states, generated, depth, actions, strength, stateHash });
+  expect(states).toBe(41);
+  expect(ours.times).toBeLessThan(theirs.times);
+});

@@ -1,0 +1,76 @@
+// What is remembered of a recipe that looks at one element of a map or of a list hangs on no other element.
+import { expect, test } from "vitest";
+import { DEAF } from "../../../../../checker/engines/compiled/kernel/deaf.ts";
+import { kernelOf } from "../../../../../checker/engines/compiled/kernel/kernel.ts";
+import { TracedActions } from "../../../../../checker/engines/compiled/memo/traced-actions.ts";
+import { encode } from "../../../../../checker/engines/compiled/state/encoding/encode.ts";
+import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
+import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
+import {
+  type AnySpec,
+  type Instance,
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  range,
+  record,
+  spec,
+} from "../../../../../specs/language/index.ts";
+
+const COUNTERS = 4;
+const MOST = 5;
+const STATES = (MOST + 1) ** COUNTERS;
+const Counter = ids("counter", COUNTERS);
+
+const counts = () =>
+  spec({
+    name: "counts",
+    state: { count: mapOf(Counter, range(0, MOST)) },
+    init: { count: 0 },
+    actions: {
+      increment: {
+        params: { counter: Counter },
+        guard: (s, { counter }) => s.count[counter] < MOST,
+        effect: (s, { counter }) => {
+          s.count[counter]++;
+        },
+      },
+    },
+  });
+
+const entries = () =>
+  spec({
+    name: "entries",
+    state: { log: listOf(record({ n: range(0, MOST) }), { atMost: COUNTERS }) },
+    init: { log: Array.from({ length: COUNTERS }, () => ({ n: 0 })) },
+    actions: {
+      increment: {
+        params: { place: range(0, COUNTERS - 1) },
+        guard: (s, { place }) => s.log[place].n < MOST,
+        effect: (s, { place }) => {
+          s.log[place] = { n: s.log[place].n + 1 };
+        },
+      },
+    },
+  });
+
+const runsOf = (made: Instance<AnySpec>) => {
+  const model = modelOf(made);
+  const layout = layoutOf(model.variables);
+  const kernel = kernelOf(model, layout, DEAF, { isIndexed: false });
+  const traced = new TracedActions(model, layout, kernel);
+  kernel.takeStepsBy(() => traced.steps());
+  encode(layout.root, model.initials[0], CURRENT, layout.words, "init");
+  kernel.start();
+  while (kernel.head < kernel.count) kernel.run(1, kernel.head + 1);
+  return { states: kernel.count, runs: traced.runs };
+};
+
+test.each([
+  ["a map of numbers", instance(counts, {})],
+  ["a list of records", instance(entries, {})],
+])("%s: a recipe runs once for each value of the element that it asks for", (_, made) => {
+  expect(runsOf(made as Instance<AnySpec>)).toEqual({ states: STATES, runs: COUNTERS * (MOST + 1) });
+});

@@ -1,0 +1,128 @@
+// What bounds a state, or maps it to one of another spec, is asked after a step unless the step leaves alone all that this reads, in
+// states that it was never asked of, too: of initial ones, and of those that stand for others like them.
+import { expect, test } from "vitest";
+import { check } from "../../../../../checker/check/check.ts";
+import {
+  type AnySpec,
+  boolean,
+  type Instance,
+  ids,
+  instance,
+  mapOf,
+  optional,
+  range,
+  record,
+  refinement,
+  spec,
+} from "../../../../../specs/language/index.ts";
+
+const deadlockAllowed = "there is nothing more to count";
+
+/** Where nothing ever happens. */
+const still = () => spec({ name: "still", state: { n: range(0, 2) }, init: { n: 0 }, actions: { stay: { effect: () => {} } } });
+
+/** Many initial states; of the later ones `low` reads what it never read of the earlier ones, and so does `still`. */
+const modes = ({ early, all }: { readonly early: number; readonly all: number }) =>
+  spec({
+    name: "modes",
+    state: { i: range(0, all - 1), mode: range(0, 1), a: range(0, 1), b: range(0, 2) },
+    init: {
+      params: { i: range(0, all - 1) },
+      state: ({ i }) => ({ i, mode: i < early ? 0 : 1, a: 0, b: 0 }),
+    },
+    actions: {
+      incrementA: {
+        guard: (s) => s.mode === 0 && s.a < 1,
+        effect: (s) => {
+          s.a++;
+        },
+      },
+      incrementB: {
+        guard: (s) => s.b < 2,
+        effect: (s) => {
+          s.b++;
+        },
+      },
+    },
+    witnesses: { both: (s) => s.mode === 1 && s.b === 2 },
+    refines: { still: refinement(instance(still, {}), (s) => ({ n: s.mode === 0 ? 0 : s.b })) },
+  });
+
+/** One node is marked, and elected after so many ticks; the state that stands for it may call it by the other's name. */
+const elects = ({ ticks }: { readonly ticks: number }) => {
+  const Node = ids("node", 2);
+  return spec({
+    name: "elects",
+    symmetric: [Node],
+    state: {
+      tick: range(0, ticks),
+      leader: optional(Node),
+      node: mapOf(Node, record({ marked: boolean, count: range(0, 2) })),
+      isMarked: boolean,
+    },
+    init: { tick: 0, leader: null, node: { marked: false, count: 0 }, isMarked: false },
+    actions: {
+      mark: {
+        params: { n: Node },
+        guard: (s) => !s.isMarked,
+        effect: (s, { n }) => {
+          s.isMarked = true;
+          s.node[n].marked = true;
+        },
+      },
+      wait: {
+        guard: (s) => s.tick < ticks && s.isMarked,
+        effect: (s) => {
+          s.tick++;
+        },
+      },
+      increment: {
+        params: { n: Node },
+        guard: (s, { n }) => s.node[n].count < 2,
+        effect: (s, { n }) => {
+          s.node[n].count++;
+        },
+      },
+      elect: {
+        params: { n: Node },
+        guard: (s, { n }) =>
+          s.tick === ticks && s.leader === null && s.node[n].marked && Node.every((i) => s.node[i].count === 0),
+        effect: (s, { n }) => {
+          s.leader = n;
+          s.node[n].marked = false;
+        },
+      },
+    },
+    witnesses: { counted: (s) => s.leader !== null && s.node[s.leader].count > 0 },
+  });
+};
+
+const CASES: Readonly<Record<string, Instance<AnySpec>>> = {
+  "initial states": instance(
+    modes,
+    { early: 1_300, all: 3_000 },
+    { deadlockAllowed, within: { low: (s) => (s.mode === 0 ? s.a < 1 : s.b < 1) } },
+  ),
+  "states up to symmetry": instance(
+    elects,
+    { ticks: 112 },
+    { deadlockAllowed, symmetry: true, within: { low: (s) => s.leader === null || s.node[s.leader].count < 1 } },
+  ),
+};
+
+const told = async (one: Instance<AnySpec>, properties: readonly string[], engine: "compiled" | "reference") => {
+  const { verdict, states, generated, cut } = await check(one, { engine, properties });
+  return { verdict, states, generated, cut };
+};
+
+test.each(Object.entries(CASES))("both engines find the same within bounds: %s", async (_, one) => {
+  const witnesses = Object.keys(one.spec.witnesses ?? {});
+  expect(await told(one, witnesses, "compiled")).toEqual(await told(one, witnesses, "reference"));
+});
+
+test("both engines find the same where another spec is refined", async () => {
+  const one = instance(modes, { early: 1_300, all: 3_000 }, { deadlockAllowed });
+  const compiled = await told(one, ["still"], "compiled");
+  expect(compiled).toMatchObject({ verdict: "violated" });
+  expect(compiled).toEqual(await told(one, ["still"], "reference"));
+});

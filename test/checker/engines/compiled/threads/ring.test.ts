@@ -1,0 +1,28 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { Ring } from "../../../../../checker/engines/compiled/threads/ring.ts";
+
+const [START, SIZE] = [40, 40];
+
+test("what is free is in the ring, is held by no chunk that waits, and is at least half of what they leave", () => {
+  const chunks = fc.array(fc.record({ length: fc.nat(12), stored: fc.nat(2) }), { maxLength: 60, size: "max" });
+  fc.assert(
+    fc.property(chunks, (all) => {
+      const ring = new Ring(START, SIZE);
+      const held: (readonly [number, number])[] = [];
+      let stored = 0;
+      for (const [chunk, next] of all.entries()) {
+        stored = Math.min(chunk, stored + next.stored);
+        const waiting = held.slice(stored).filter(([from, to]) => to > from);
+        const [begin, end] = ring.free(stored);
+        expect([begin >= START, end <= START + SIZE]).toEqual([true, true]);
+        expect(waiting.filter(([from, to]) => from < end && begin < to)).toEqual([]);
+        const hasWrapped = waiting.length > 0 && waiting.at(-1)![1] <= waiting[0][0];
+        const span = waiting.length === 0 ? 0 : waiting.at(-1)![1] - waiting[0][0];
+        expect(end - begin).toBeGreaterThanOrEqual(hasWrapped ? -span : (SIZE - span) / 2);
+        held.push([begin, Math.min(end, begin + next.length)]);
+        ring.hold(chunk, ...held[chunk]);
+      }
+    }),
+  );
+});

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { compiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
+import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.ts";
+import { instance } from "../../../../../specs/language/index.ts";
+import { ended, UNLIMITED } from "../summary.ts";
+import { AT_ONCE, OneThread } from "./one-thread.ts";
+
+const model = modelOf(instance(twoPhaseCommit, { resourceManagers: 3 }), ["consistent"]);
+
+test.for([
+  [20, 2],
+  [200, 1],
+])("a young search that takes others from a queue of %i states on has %i threads", ([longQueue, threads]) => {
+  const crew = new OneThread(model, 2, { ...AT_ONCE, fromMilliseconds: Number.POSITIVE_INFINITY, longQueue });
+  const search = compiledSearch(model, undefined, crew);
+  expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual(["exhausted", 288, threads]);
+});
+
+test.for([
+  [20, 0, 2],
+  [200, 0, 1],
+  [20, 3_600_000, 1],
+])(
+  "one that takes others from a growing queue of %i states after %i ms has %i threads",
+  ([growingQueue, growingMilliseconds, threads]) => {
+    const pace = { ...AT_ONCE, fromMilliseconds: Number.POSITIVE_INFINITY, growingQueue, growingMilliseconds };
+    const search = compiledSearch(model, undefined, new OneThread(model, 2, pace));
+    expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual(["exhausted", 288, threads]);
+  },
+);

@@ -1,0 +1,19 @@
+// A cache or a native object in the language would leave ordinary specs without a stable digest, and no checkpoint would resume.
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { describeChange, digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
+import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { catalogue } from "../../../../specs/index.ts";
+import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
+import { isLarge } from "../../../large.ts";
+
+const protocols = catalogue.filter(({ protocol }) => isLarge || ["two-phase-commit", "paxos"].includes(protocol));
+
+test.for(protocols)("$protocol has a digest, and a search does not change it", async ({ load }) => {
+  const one = Object.values(await load()).find(
+    (value) => (value as Instance<AnySpec>)?.kind === "instance",
+  ) as Instance<AnySpec>;
+  const before = digestSpec(modelOf(one));
+  await check(one, { states: 30 });
+  expect(describeChange(before, digestSpec(modelOf(one)))).toBeUndefined();
+});

@@ -1,0 +1,110 @@
+// What parameters can range over: also arrays of values, and all values of a type.
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { replay } from "../../../../checker/check/replay.ts";
+import { resultText } from "../../../../checker/report/result-text.ts";
+import {
+  eventually,
+  forEach,
+  type Id,
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  oneOf,
+  range,
+  record,
+  setOf,
+  spec,
+  tuple,
+  variants,
+} from "../../../../specs/language/index.ts";
+import { same } from "../../../language/equal.ts";
+
+const Node = ids("node", 2);
+const Command = variants({ Set: { to: range(0, 1) }, Clear: {} });
+const log = listOf(Command, { atMost: 2 });
+
+interface Transfer {
+  readonly from: "a" | "b";
+  readonly amounts: readonly number[];
+}
+
+const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
+  spec({
+    name: "accounts",
+    state: { word: oneOf("a", "b", "c"), amount: range(0, 9), log, done: setOf(range(0, 1)), seen: mapOf(Node, range(0, 1)) },
+    init: { params: { word: ["a", "b", "a"] }, state: ({ word }) => ({ word, amount: 0, log: [], done: [], seen: 0 }) },
+    actions: {
+      name: {
+        params: { to: ["c", "b"] },
+        effect: (s, { to }) => {
+          s.word = same<"b" | "c">()(to);
+        },
+      },
+      transfer: {
+        params: { t: constants.transfers },
+        guard: (s, { t }) => s.word === t.from && !s.done.has(constants.transfers.indexOf(t)),
+        effect: (s, { t }) => {
+          s.amount = t.amounts.at(-1) ?? 0;
+          s.done.add(constants.transfers.indexOf(t));
+        },
+      },
+      replace: {
+        params: { log },
+        guard: (s, { log }) => log.length === 2 && s.word === "c",
+        effect: (s, args) => {
+          s.log = [...args.log];
+        },
+      },
+      see: {
+        params: { seen: tuple(Node, range(0, 1)), who: record({ n: Node }) },
+        guard: (_s, { seen, who }) => seen[0] === who.n,
+        effect: (s, { seen: [n, by] }) => {
+          s.seen[same<Id<"node">>()(n)] = by;
+        },
+      },
+    },
+    invariants: { notBoth: (s) => s.log.length < 2 || s.log[0].type !== "Clear" || s.done.size < 2 },
+    liveness: { named: forEach(["b", "c"], (word) => eventually((s) => s.word === word)) },
+  });
+
+const transfers = [
+  { from: "a", amounts: [1, 2] },
+  { from: "b", amounts: [] },
+] as const;
+const two = instance(accounts, { transfers });
+
+test("both engines try the same values in the same order", async () => {
+  const [compiled, reference] = await Promise.all(
+    (["compiled", "reference"] as const).map((engine) => check(two, { engine, hash: true, keepGoing: true, all: true })),
+  );
+  const told = ({ states, generated, depth, stateHash, violations, actions }: typeof compiled) =>
+    [states, generated, depth, stateHash, violations, actions] as const;
+  expect(told(compiled)).toEqual(told(reference));
+  expect(compiled.violations.map(({ property }) => property)).toContain("notBoth");
+});
+
+test("a run shows the values, and can be replayed from its JSON", async () => {
+  const result = await check(two, { properties: ["notBoth"] });
+  const [trace] = result.violations;
+  const shown = resultText(result, two);
+  expect(shown).toContain("transfer({from: a, amounts: [1, 2]})");
+  expect(shown).toContain("replace([Clear, Set(0)])");
+  expect(replay(JSON.parse(JSON.stringify(trace)), two)).toMatchObject({ confirmed: true });
+});
+
+test.each<[string, unknown, string]>([
+  ["values that are not plain", [1, new Date(0)], "parameter p: value 1 of the array is"],
+  ["a type that changes in place", setOf(Node), "parameter p has no domain. Give a domain, an array of values,"],
+  [
+    "a type of too many values",
+    listOf(range(0, 99), { atMost: 3 }),
+    "parameter p has 1,010,101 values to try each, at most 100,000 are allowed. Let the state offer them",
+  ],
+])("%s are refused", async (_what, domain, message) => {
+  const { spec: sound } = two;
+  const actions = { name: { params: { p: domain }, effect: () => undefined } };
+  const of = instance((() => ({ ...sound, actions, invariants: {}, liveness: {} })) as unknown as () => typeof sound, {});
+  expect((await check(of)).message).toContain(message);
+});

@@ -1,0 +1,281 @@
+import { describe, expect, test } from "vitest";
+import type { Loose } from "../../../../checker/model/definition/model.ts";
+import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import {
+  boolean,
+  crashes,
+  eventually,
+  ids,
+  listOf,
+  loses,
+  mapOf,
+  ordered,
+  range,
+  record,
+  sentMessages,
+  setOf,
+  tuple,
+  unordered,
+  variants,
+  when,
+} from "../../../../specs/language/index.ts";
+import { modelled, network, P, sample } from "./sample.ts";
+
+describe("what is wrong is told with its place and what was allowed", () => {
+  const effect = () => undefined;
+  const held = (type: Loose, init: Loose = 0) => ({ state: { x: type }, init: { x: init } });
+  const wide = record({ a: range(0, 999), b: range(0, 999) });
+  const net = network();
+  const lossy = unordered({ between: P, messages: { Ping: {} }, atMost: 2, whenFull: "loseNewest" });
+
+  test.each<[string, Loose, Loose, string]>([
+    [
+      "an unknown variable in init",
+      { init: { m: 1 } },
+      {},
+      "sample: init: unknown variable m; did you mean n? The only variable is n.",
+    ],
+    ["a missing variable", { init: { n: undefined } }, {}, "sample: init: n is missing. Give all variables: n."],
+    ["a value outside its domain", { init: { n: 4 } }, {}, "sample: init gives n as 4, outside range(0, 3)."],
+    ["the same of the instance's own", {}, { init: { n: 4 } }, "sample/1: its own init gives n as 4, outside range(0, 3)."],
+    [
+      "the same in the depth",
+      held(mapOf(P, record({ log: listOf(tuple(P, boolean), { atMost: 2 }) })), (p: number) => ({ log: [[p, p]] })),
+      {},
+      "sample: init gives x[p1].log[0][1] as 0, outside boolean.",
+    ],
+    [
+      "a misspelt field",
+      held(record({ up: boolean }), { up: true, dwon: 1 }),
+      {},
+      "sample: init: unknown field x.dwon; the only field is up.",
+    ],
+    [
+      "a missing field",
+      held(record({ up: boolean, at: P }), { up: true }),
+      {},
+      "sample: init: x.at is missing. Give all fields of x: up, at.",
+    ],
+    ["a record that is none", held(record({ up: boolean }), 3), {}, "sample: init: x: expected an object with up, got 3."],
+    ["a set that is none", held(setOf(P), 3), {}, "sample: init: x: expected a list of members, got 3."],
+    ["a member outside", held(setOf(P), [5]), {}, "sample: init: x: setOf(p) was given 5, outside p (p1 to p2)."],
+    [
+      "a message outside",
+      held(sentMessages({ A: { p: P } }), [{ type: "A", p: 2 }]),
+      {},
+      "sample: init: x was given A(p=2), where A.p is 2, outside p (p1 to p2).",
+    ],
+    [
+      "a network overfull",
+      held(net, Array(3).fill({ type: "Ping", from: 0, to: 1 })),
+      {},
+      "sample: init: x is full: Ping(from=p1, to=p2) would be one more than the 2 that can be in flight.",
+    ],
+    [
+      "an init without states",
+      { more: { init: { params: { p: ids("p", 0) }, state: () => ({ n: 0 }) } } },
+      {},
+      "sample: init has no states: one of its parameters has no values.",
+    ],
+    ["a record without fields", held(record({}), {}), {}, "sample.state.x is a record without fields."],
+    [
+      "a set with too many possible members",
+      held(setOf(wide), []),
+      {},
+      "sample.state.x: setOf(record) has 1000000 possible members, more than 512. Say how many it holds: { atMost }.",
+    ],
+    [
+      "sent messages of too many kinds",
+      held(sentMessages({ A: { wide } }), []),
+      {},
+      "sample.state.x: the network has 1000000 possible messages, more than 512.",
+    ],
+    [
+      "a list without a bound",
+      held(listOf(P, {} as Loose), []),
+      {},
+      "sample.state.x: atMost of a list: expected a whole number of at least 1, got undefined.",
+    ],
+    [
+      "a network of half a message",
+      held(unordered({ between: P, messages: { A: {} }, atMost: 0.5 }), []),
+      {},
+      "sample.state.x: atMost of the network: expected a whole number of at least 1, got 0.5.",
+    ],
+    [
+      "queues without a bound",
+      held(ordered({ between: P, messages: { A: {} } } as Loose), []),
+      {},
+      "sample.state.x: atMost of the network: expected a whole number of at least 1, got undefined.",
+    ],
+    [
+      "a set in a list",
+      held(listOf(setOf(P) as Loose, { atMost: 1 }), []),
+      {},
+      "sample.state.x: an element is a set. It is edited in place, so a list, a set or a message cannot hold it. Use a list or subsets.",
+    ],
+    [
+      "a map in a message",
+      held(sentMessages({ A: { m: mapOf(P, boolean) as Loose } }), []),
+      {},
+      "sample.state.x: the field A.m is a map. It is edited in place, so a list, a set or a message cannot hold it. Use a list or subsets.",
+    ],
+    ["nothing to hold", held(ids("none", 0), 0), {}, "sample.state.x: none has no values"],
+    [
+      "no type of the language",
+      held({ kind: "stack" }),
+      {},
+      "sample.state.x: expected a type. Declare it with oneOf, boolean, range, ids, record, mapOf, setOf, listOf or a network.",
+    ],
+    ["a union without types", held(variants({}), {}), {}, "sample.state.x has no message types. Declare one: { Ping: {} }."],
+    [
+      "a field named type",
+      held(variants({ A: { type: P } }), { type: "A" }),
+      {},
+      'sample.state.x.A: the field "type" is reserved for the message type. Choose another name.',
+    ],
+    [
+      "keys that are no keys",
+      held(mapOf(boolean as Loose, boolean), true),
+      {},
+      "sample.state.x: expected ids, strings or numbers as the keys of the map.",
+    ],
+    [
+      "one network as two variables",
+      { state: { a: net, b: net }, init: { a: [], b: [] } },
+      {},
+      "sample.state: a and b are the same network. Create one for each variable.",
+    ],
+    ["no actions", { actions: {} }, {}, "sample has no actions."],
+    ["an action without effect", { actions: { act: {} } }, {}, "sample.act has no effect."],
+    [
+      "a condition that is none",
+      { actions: { act: { effect, guard: { ready: true } } } },
+      {},
+      "sample.act.guard.ready: expected a function that returns true or false.",
+    ],
+    [
+      "a parameter over nothing",
+      { actions: { act: { effect, params: { p: 3 } } } },
+      {},
+      "sample.act: parameter p has no domain.",
+    ],
+    [
+      "a by that is no parameter",
+      { actions: { act: { effect, params: { i: P }, by: "j" } } },
+      {},
+      'sample.act: by: unknown parameter "j"; the parameters are i.',
+    ],
+    [
+      "a network that the spec does not hold",
+      { actions: { act: { effect, params: { m: net.any() } } } },
+      {},
+      "sample.act: parameter m is drawn from a network that is no variable of the spec; its variables are n.",
+    ],
+    [
+      "a crash of ids, and not of their map",
+      { actions: { crash: crashes(ids("node", 2) as never, () => true, {}) } },
+      {},
+      "sample.crash: crashes acts upon the ids node. Give it the map of the state: const map = mapOf(the ids, record({ ... })), declared before the spec, and both state: { map } and crashes(map, ...).",
+    ],
+    [
+      "a fault upon what the spec does not hold",
+      { actions: { lose: loses(net) } },
+      {},
+      "sample.lose: loses acts upon a network that is no variable of the spec; its variables are n.",
+    ],
+    [
+      "a lossy network that nobody loses from",
+      held(lossy, []),
+      {},
+      "sample.state.x loses the newest message when full, yet no action loses its messages. Add loses(x)",
+    ],
+    [
+      "two properties of one name",
+      { more: { invariants: { same: () => true }, steps: { same: () => true } } },
+      {},
+      "sample.steps.same: the name is already used by invariants.same.",
+    ],
+    [
+      "a property named deadlock",
+      { more: { invariants: { deadlock: () => true } } },
+      {},
+      "sample.invariants.deadlock: the name is already used by the checker.",
+    ],
+    [
+      "a property that is no function",
+      { more: { invariants: { good: true } } },
+      {},
+      "sample.invariants.good: expected a function that returns true or false.",
+    ],
+    ["a refinement that is none", { more: { refines: { other: () => ({}) } } }, {}, "sample.refines.other is no refinement."],
+    [
+      "fairness of no action",
+      { more: { fairness: { rest: "weak" } } },
+      {},
+      'sample.fairness: unknown action "rest"; the actions are ',
+    ],
+    [
+      "fairness of no kind",
+      { more: { fairness: { up: "fair" } } },
+      {},
+      'sample.fairness.up: expected "weak", "strong", { weak: [names of parameters] } or { strong: [...] }.',
+    ],
+    [
+      "fairness by no parameter",
+      { more: { fairness: { up: { weak: ["who"] } } } },
+      {},
+      'sample.fairness.up: up has no parameter "who"; the parameters are ',
+    ],
+    [
+      "a witness that is none, out of reach",
+      { more: { witnesses: { top: () => true } } },
+      { outOfReach: ["tip"] },
+      'sample/1: outOfReach: unknown witness "tip"; the witnesses are top.',
+    ],
+    [
+      "a property that is none, broken",
+      { more: { witnesses: { top: () => true } } },
+      { expect: { verdict: "unwitnessed", breaks: "tip" } },
+      'sample/1: expect.breaks: unknown property "tip"; the properties are top.',
+    ],
+    [
+      "a bound that is no function",
+      {},
+      { within: { low: 3 } },
+      "sample/1: within.low: expected a function that returns true or false.",
+    ],
+    [
+      "one name for two bounds",
+      {},
+      { within: { low: () => true }, allow: { low: () => true } },
+      'sample/1: "low" names a condition of within and one of allow.',
+    ],
+  ])("%s", (_name, parts, options, message) => {
+    expect(() => modelled(parts, options)).toThrow(message);
+    expect(() => modelled()).not.toThrow();
+  });
+
+  test("names of properties", () => {
+    const parts = {
+      more: {
+        invariants: { good: () => true, gone: when(false, () => true) },
+        liveness: { ends: eventually((s: Loose) => s.n === 3) },
+      },
+    };
+    expect(() => modelled(parts, {}, ["god"])).toThrow(
+      'sample: unknown property "god"; did you mean good? The properties are good, ends, deadlock.',
+    );
+    expect(() => modelled(parts, {}, ["gone"])).toThrow('sample: with these constants, the property "gone" is left out');
+    expect(modelled(parts, {}, ["ends"])).toMatchObject({ invariants: [], liveness: [{ name: "ends" }] });
+    expect(() => modelled(parts, { deadlockAllowed: "why not" }, ["deadlock"])).toThrow(
+      'sample/1: deadlock cannot be checked, because the instance allows it ("why not").',
+    );
+    expect(modelled(parts, {}, ["good"])).toMatchObject({ invariants: [{ name: "good" }], deadlock: false });
+    expect(modelled(parts, {}, ["deadlock"])).toMatchObject({ invariants: [], deadlock: true });
+  });
+
+  test("what is no instance", () => {
+    expect(() => modelOf(sample() as Loose)).toThrow("expected an instance");
+  });
+});

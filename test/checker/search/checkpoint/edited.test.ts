@@ -1,0 +1,143 @@
+// Each edit leaves the text of every guard, effect and property as it was, and only shows after the first 256 states.
+import { cpSync, existsSync, mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { resultText } from "../../../../checker/report/result-text.ts";
+import { ids, implies, instance, mapOf, range, refinement, spec, when } from "../../../../specs/language/index.ts";
+import { isLarge } from "../../../large.ts";
+import { folder } from "../../cli/folder.ts";
+
+const base = folder();
+const newFolder = () => mkdtempSync(join(base, "kept-"));
+
+const LAST = 600;
+const ORIGINAL = {
+  next: (x: number) => x + 1,
+  isSafe: (x: number) => x >= 0,
+  limit: LAST,
+  isOver: (x: number): boolean => x === LAST,
+  offered: (_: number): readonly boolean[] => [true],
+  concluded: (x: number) => x > 0,
+  optional: (x: number) => x >= 0,
+  isForward: (before: number, after: number) => after > before,
+  isSeen: (x: number): boolean => x === 400,
+  isWithin: (x: number) => x <= LAST,
+  image: (x: number) => x,
+  abstractNext: (x: number) => x + 1,
+  top: LAST,
+};
+
+const gauge = (edit: Partial<typeof ORIGINAL> = {}) => {
+  const { next, isSafe, limit, isOver, offered, concluded, optional, isForward, isSeen, isWithin, image, abstractNext, top } = {
+    ...ORIGINAL,
+    ...edit,
+  };
+  const upper = () =>
+    spec({
+      name: "upper",
+      state: { y: range(0, 1023) },
+      init: { y: 0 },
+      actions: {
+        up: {
+          effect: (s) => {
+            s.y = abstractNext(s.y);
+          },
+        },
+      },
+    });
+  const Node = ids("node", 2);
+  const Flag = range(0, 1);
+  const lower = () =>
+    spec({
+      name: "gauge",
+      state: { x: range(0, top), idle: mapOf(Node, Flag) },
+      init: { x: 0, idle: 0 },
+      actions: {
+        turn: {
+          params: { flag: { of: Flag, from: (s) => offered(s.x).map(Number) } },
+          guard: (s) => s.x < LAST,
+          effect: (s) => {
+            s.x = next(s.x);
+          },
+        },
+      },
+      terminal: (s) => isOver(s.x),
+      invariants: {
+        safe: (s) => isSafe(s.x),
+        limited: (s) => s.x <= limit,
+        implied: implies(
+          (s) => s.x > 0,
+          (s) => concluded(s.x),
+        ),
+        optional: when(true, (s) => optional(s.x)),
+      },
+      steps: { forward: (before, after) => isForward(before.x, after.x) },
+      witnesses: { seen: (s) => isSeen(s.x) },
+      refines: { upper: refinement(instance(upper, {}), (s) => ({ y: image(s.x) })) },
+      symmetric: [Node],
+    });
+  return instance(lower, {}, { within: (s) => isWithin(s.x) });
+};
+
+const EDITS: [part: string, edit: Partial<typeof ORIGINAL>, verdict: string][] = [
+  ["the action turn", { next: (x) => (x === 500 ? 3 : x + 1) }, "violated"],
+  ["the action turn", { offered: (x) => (x === 500 ? [] : [true]) }, "deadlocked"],
+  ["the invariant safe", { isSafe: (x) => x !== 500 }, "violated"],
+  ["the invariant limited", { limit: 500 }, "violated"],
+  ["the invariant implied", { concluded: (x) => x !== 500 }, "violated"],
+  ["the invariant optional", { optional: (x) => x !== 500 }, "violated"],
+  ["the step property forward", { isForward: (before) => before !== 500 }, "violated"],
+  ["the witness seen", { isSeen: (x) => x < 0 }, "unwitnessed"],
+  ["the bound within", { isWithin: (x) => x < 350 }, "unwitnessed"],
+  ["the refinement upper", { image: (x) => (x === 500 ? 3 : x) }, "violated"],
+  ["the refinement upper", { abstractNext: (x) => (x === 500 ? 3 : x + 1) }, "violated"],
+  ["terminal", { isOver: (x) => x === 0 }, "deadlocked"],
+  ["the type of the state", { top: 550 }, "error"],
+];
+
+describe.for(isLarge ? [{}, { symmetry: true }, { compress: true }] : [{}])("with %o", (options) => {
+  const original = newFolder();
+  beforeAll(async () => {
+    expect((await check(gauge(), { ...options, checkpoint: original })).verdict).toBe("verified");
+  });
+
+  test.for(EDITS)("an edit that reaches %s gets the verdict of the edited spec", async ([part, edit, verdict]) => {
+    const checkpoint = newFolder();
+    cpSync(original, checkpoint, { recursive: true });
+    expect(await check(gauge(edit), { ...options, checkpoint })).toMatchObject({
+      verdict,
+      checkpoint: { restarted: `${part}, or something that it uses, has changed` },
+    });
+  });
+});
+
+test("an unfinished checkpoint survives a restart that ends early, and resumes when the edit is undone", async () => {
+  const checkpoint = newFolder();
+  await check(gauge(), { checkpoint, states: 550, symmetry: true });
+  const edited = await check(gauge({ limit: 400 }), { checkpoint, symmetry: true });
+  expect(edited).toMatchObject({ verdict: "violated", checkpoint: { staleStates: 550 } });
+  expect(resultText(edited)).toContain("not used, and the search started again: the invariant limited");
+  expect(await check(gauge(), { checkpoint, symmetry: true })).toMatchObject({
+    verdict: "verified",
+    checkpoint: { from: 550 },
+  });
+});
+
+test("a restart that gets further replaces the checkpoint", async () => {
+  const checkpoint = newFolder();
+  await check(gauge(), { checkpoint, states: 300 });
+  await check(gauge({ limit: 700 }), { checkpoint, states: 400 });
+  const result = await check(gauge({ limit: 700 }), { checkpoint });
+  expect(result).toMatchObject({ verdict: "verified", states: LAST + 1 });
+  expect(result.checkpoint).toEqual({ from: 400 });
+});
+
+test("a spec that reads outside state never resumes, and the first result says so", async () => {
+  const checkpoint = newFolder();
+  const reading = () => gauge({ isSafe: (x) => x !== 500 || existsSync(base) });
+  expect(resultText(await check(reading(), { checkpoint }))).toContain("cannot be resumed, because the invariant safe uses");
+  const again = await check(reading(), { checkpoint });
+  expect(again.checkpoint?.from).toBeUndefined();
+  expect(again.checkpoint?.restarted).toMatch(/^edits cannot be ruled out/);
+});

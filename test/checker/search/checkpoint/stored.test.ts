@@ -1,0 +1,40 @@
+// Checkpoints that earlier releases wrote. Each is of `relay.mjs`, and holds 51 of its 108 states.
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { builtCommand } from "../../../build.setup.ts";
+import { folder } from "../../cli/folder.ts";
+import { quorate } from "../../cli/quorate.ts";
+
+const base = folder();
+const stored = join(import.meta.dirname, "stored");
+
+/** The built command is used because a checkpoint hashes the text of the language's functions as they are published. */
+const projectWith = (format: string) => {
+  const cwd = mkdtempSync(join(base, "project-"));
+  mkdirSync(join(cwd, "node_modules"));
+  symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
+  copyFileSync(join(stored, "relay.mjs.txt"), join(cwd, "relay.mjs"));
+  cpSync(join(stored, format), join(cwd, "kept"), { recursive: true });
+  return async (...args: string[]) => (await quorate(cwd, "check", "./relay.mjs", "--checkpoint", "kept", ...args)).stdout;
+};
+
+test("format 1 resumes, and every result that builds on it says what could not be checked", async () => {
+  const check = projectWith("format-1");
+  expect(JSON.parse(await check("--json"))).toMatchObject({
+    verdict: "verified",
+    states: 108,
+    checkpoint: { from: 51, uncheckedStates: 51 },
+  });
+  const again = await check();
+  expect(again).toContain("went on from 108 states");
+  expect(again).toContain("51 states come from format 1, which could not be checked for edits to helpers, constants");
+});
+
+test("format 2 opens", async () => {
+  const { verdict, checkpoint } = JSON.parse(await projectWith("format-2")("--json", "--states", "10"));
+  expect(verdict).toBe("incomplete");
+  // A release that changes the language's functions changes the digest. It then keeps the states, but does not trust them.
+  expect(checkpoint.from ?? checkpoint.staleStates).toBe(51);
+  expect(checkpoint.uncheckedStates).toBeUndefined();
+});

@@ -1,0 +1,186 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { replay } from "../../../../checker/check/replay.ts";
+import { resultText } from "../../../../checker/report/result-text.ts";
+import { boolean, ids, instance, mapOf, range, refinement, spec } from "../../../../specs/language/index.ts";
+import { isLarge } from "../../../large.ts";
+
+const Worker = ids("worker", 2);
+
+const jobs = ({ each }: { each: boolean }) =>
+  spec({
+    name: "jobs",
+    state: { turn: mapOf(Worker, boolean) },
+    init: { turn: false },
+    actions: {
+      work: {
+        params: { w: Worker },
+        effect: (s, { w }) => {
+          s.turn[w] = !s.turn[w];
+        },
+      },
+    },
+    fairness: { work: each ? { weak: ["w"] } : "weak" },
+    symmetric: [Worker],
+  });
+
+type Fair = "weak" | "strong" | "weakForEach" | "strongForEach";
+const FAIR = { weak: "weak", strong: "strong", weakForEach: { weak: ["w"] }, strongForEach: { strong: ["w"] } } as const;
+
+/** Workers can only work while the link is up, and it keeps going down. */
+const flaky = ({ each, fair }: { each: boolean; fair: Fair }) =>
+  spec({
+    name: "flaky",
+    state: { up: boolean, turn: mapOf(Worker, boolean) },
+    init: { up: false, turn: false },
+    actions: {
+      flap: {
+        effect: (s) => {
+          s.up = !s.up;
+        },
+      },
+      save: {
+        params: { w: Worker },
+        guard: (s) => s.up,
+        effect: (s, { w }) => {
+          s.turn[w] = !s.turn[w];
+        },
+      },
+    },
+    fairness: { flap: "weak", save: FAIR[fair] },
+    refines: { jobs: refinement(instance(jobs, { each }), (s) => ({ turn: (w) => s.turn[w] })) },
+    symmetric: [Worker],
+  });
+
+const asked = (each: boolean, fair: Fair) => instance(flaky, { each, fair }, { fairRefinement: true });
+
+test("without the option the result says that only safety was checked", async () => {
+  const result = await check(instance(flaky, { each: false, fair: "weak" }));
+  expect(result.properties.jobs).toEqual({ kind: "refinement", verdict: "verified", safetyOnly: true });
+  expect(resultText(result)).toContain("jobs (safety only)");
+});
+
+describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) => {
+  test("enough fairness implements the abstract spec's", async () => {
+    for (const one of [asked(false, "strong"), asked(true, "strongForEach")])
+      expect((await check(one, { engine })).properties.jobs).toEqual({ kind: "refinement", verdict: "verified" });
+  });
+
+  test("too little gives a lasso that replays, and names the fairness that would do", async () => {
+    const one = asked(true, "strong");
+    const result = await check(one, { engine });
+    const [trace] = result.violations;
+    expect(trace).toMatchObject({ kind: "refinement", property: "jobs", loop: 0 });
+    expect(trace.why?.sufficient).toEqual([{ action: "save", fairness: "strong", by: ["w"] }]);
+    expect(resultText(result)).toContain("breaks the weak fairness of jobs: work(worker1) stays possible, and never happens");
+    expect(replay(JSON.parse(JSON.stringify(trace)), one).confirmed).toBe(true);
+    const against = (other: typeof one) => replay({ ...trace, target: other.target }, other).message;
+    expect(against(asked(false, "strong"))).toContain("jobs is as it should be.");
+    expect(against(asked(true, "strongForEach"))).toContain("the run is not fair");
+  });
+});
+
+test("what cannot decide liveness does not verify a fair refinement", async () => {
+  const one = asked(false, "weak");
+  expect((await check(one, { symmetry: true })).message).toContain("jobs cannot be decided with symmetry");
+  expect((await check(one, { cluster: { redis: "unused", store: "unused" } })).message).toContain(
+    "cannot decide liveness: jobs",
+  );
+  expect((await check(one, { partialOrder: true })).verdict).toBe("violated");
+  const bounded = await check(instance(flaky, { each: false, fair: "weak" }, { fairRefinement: true, within: (s) => !s.up }));
+  expect(bounded.message).toContain("jobs cannot be decided, since within cut the search");
+  expect(bounded.properties.jobs.verdict).toBe("incomplete");
+});
+
+type Edge = readonly [from: number, to: number];
+interface Action {
+  readonly edges: readonly Edge[];
+  readonly fair: "weak" | "strong" | undefined;
+}
+
+const graphSpec = (name: string, actions: readonly Action[], refines = {}) =>
+  spec({
+    name,
+    state: { at: range(0, 3) },
+    init: { at: 0 },
+    actions: Object.fromEntries(
+      actions.map(({ edges }, i) => [
+        `a${i}`,
+        {
+          params: { to: range(0, 3) },
+          guard: (s: any, args: any) => edges.some(([from, to]) => from === s.at && to === args.to),
+          effect: (s: any, { to }: any) => {
+            s.at = to;
+          },
+        },
+      ]),
+    ),
+    terminal: () => true,
+    fairness: Object.fromEntries(actions.flatMap(({ fair }, i) => (fair ? [[`a${i}`, fair]] : []))),
+    refines,
+  } as any);
+
+const reachable = (start: number, edges: readonly Edge[]) => {
+  const found = new Set([start]);
+  for (const state of found) for (const [from, to] of edges) if (from === state) found.add(to);
+  return found;
+};
+
+/** The definition of fairness, for a run that visits these states and takes these steps infinitely often. */
+const isFair = (actions: readonly Action[], states: readonly number[], steps: readonly Edge[]) =>
+  actions.every(({ edges, fair }) => {
+    const moves = edges.filter(([from, to]) => from !== to);
+    if (!fair || moves.some((move) => steps.some((step) => String(step) === String(move)))) return true;
+    const isEnabled = (state: number) => moves.some(([from]) => from === state);
+    return fair === "weak" ? !states.every(isEnabled) : !states.some(isEnabled);
+  });
+
+/** Tries every state in which a run may stop, and every connected set of steps. */
+const hasUnfairImage = (lower: readonly Action[], upper: readonly Action[], image: readonly number[]) => {
+  const edges = lower.flatMap((action) => action.edges);
+  const reached = reachable(0, edges);
+  const ends = [...reached].map((state): [number[], Edge[]] => [[state], []]);
+  for (let subset = 1; subset < 2 ** edges.length; subset++) {
+    const steps = edges.filter((_, i) => subset & (1 << i));
+    const states = [...new Set(steps.flat())];
+    if (states.every((state) => reached.has(state) && reachable(state, steps).size === states.length))
+      ends.push([states, steps]);
+  }
+  return ends.some(
+    ([states, steps]) =>
+      isFair(lower, states, steps) &&
+      !isFair(
+        upper,
+        states.map((state) => image[state]),
+        steps.map(([from, to]) => [image[from], image[to]]),
+      ),
+  );
+};
+
+test("verdicts on random graphs agree with the definition, and every lasso replays", async () => {
+  const actionsOver = (max: number) => {
+    const state = fc.integer({ min: 0, max });
+    const edges = fc.array(fc.tuple(state, state), { minLength: 2, maxLength: 3 });
+    return fc.array(fc.record({ edges, fair: fc.constantFrom("weak", "strong", undefined) }), { minLength: 2, maxLength: 3 });
+  };
+  const images = fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 3, maxLength: 3 });
+  const verdicts = new Set<string>();
+  await fc.assert(
+    fc.asyncProperty(actionsOver(3), actionsOver(2), images, async (lower, fairPart, others) => {
+      const image = [0, ...others];
+      // An unfair action allows every mapped step, so that safety holds.
+      const mapped = lower.flatMap(({ edges }) => edges.map(([from, to]): Edge => [image[from], image[to]]));
+      const upper = [...fairPart, { edges: mapped, fair: undefined }];
+      const abstract = instance(() => graphSpec("upper", upper), {});
+      const refines = { upper: refinement(abstract, (s: any) => ({ at: image[s.at] }) as any) };
+      const one = instance(() => graphSpec("lower", lower, refines), {}, { fairRefinement: true });
+      const { verdict, violations } = await check(one);
+      expect(verdict).toBe(hasUnfairImage(lower, upper, image) ? "violated" : "verified");
+      for (const trace of violations) expect(replay(trace, one).confirmed).toBe(true);
+      verdicts.add(verdict);
+    }),
+    { numRuns: isLarge ? 1_000 : 30 },
+  );
+  expect(verdicts.size).toBe(2);
+});

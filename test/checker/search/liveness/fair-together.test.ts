@@ -1,0 +1,119 @@
+// Fairness of several actions together, and of some of their steps alone.
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { replay } from "../../../../checker/check/replay.ts";
+import {
+  boolean,
+  eventually,
+  ids,
+  instance,
+  type Mutant,
+  mapOf,
+  mutant,
+  record,
+  spec,
+} from "../../../../specs/language/index.ts";
+
+const Door = ids("door", 2);
+const [front, back] = Door.values;
+const swing = { weak: ["d"] } as const;
+
+/** Doors that go on changing sides, each closed from where it now is. The one at the back is opened again and again. */
+const doors = spec({
+  name: "doors",
+  state: { door: mapOf(Door, record({ isLeft: boolean, isOpen: boolean })) },
+  init: { door: { isLeft: true, isOpen: true } },
+  actions: {
+    swing: {
+      params: { d: Door },
+      guard: (s, { d }) => s.door[d].isOpen,
+      effect: (s, { d }) => {
+        s.door[d].isLeft = !s.door[d].isLeft;
+      },
+    },
+    closeLeft: {
+      params: { d: Door },
+      guard: (s, { d }) => s.door[d].isOpen && s.door[d].isLeft,
+      effect: (s, { d }) => {
+        s.door[d].isOpen = false;
+      },
+    },
+    closeRight: {
+      params: { d: Door },
+      guard: (s, { d }) => s.door[d].isOpen && !s.door[d].isLeft,
+      effect: (s, { d }) => {
+        s.door[d].isOpen = false;
+      },
+    },
+    open: {
+      guard: (s) => !s.door[back].isOpen,
+      effect: (s) => {
+        s.door[back].isOpen = true;
+      },
+    },
+  },
+  terminal: () => true,
+  fairness: { swing },
+  liveness: {
+    someCloses: eventually((s) => Door.some((d) => !s.door[d].isOpen)),
+    frontCloses: eventually((s) => !s.door[front].isOpen),
+    allClose: eventually((s) => Door.every((d) => !s.door[d].isOpen)),
+  },
+});
+const plain = instance(() => doors, {});
+const fair = (name: string, how: Pick<Mutant<typeof doors>["spec"], "fairness" | "fairTogether">) =>
+  mutant(plain, name, { ...how, breaks: "allClose" });
+
+const both = ["closeLeft", "closeRight"] as const;
+
+test.each([
+  ["neither is fair", fair("none", {}), ["someCloses", "frontCloses", "allClose"]],
+  // A door that swings for ever can be closed from the left only now and then.
+  [
+    "each is weakly fair",
+    fair("each action", { fairness: { swing, closeLeft: { weak: ["d"] }, closeRight: { weak: ["d"] } } }),
+    ["someCloses", "frontCloses", "allClose"],
+  ],
+  ["both together", fair("together", { fairTogether: [{ weak: both }] }), ["frontCloses", "allClose"]],
+  ["both together, for each door", fair("each door", { fairTogether: [{ weak: both, each: ["d"] }] }), []],
+  [
+    "both together, at one door",
+    fair("one door", { fairTogether: [{ weak: both, where: ({ name, args }) => name !== "open" && args.d === front }] }),
+    ["allClose"],
+  ],
+  [
+    "one is strongly fair at one door",
+    fair("strong", { fairness: { swing, closeLeft: { strong: [], where: ({ d }) => d === back } } }),
+    ["frontCloses", "allClose"],
+  ],
+])("%s", async (_what, of, broken) => {
+  for (const engine of ["compiled", "reference"] as const) {
+    const { violations, properties } = await check(of, { engine, all: true });
+    expect(Object.keys(properties).filter((name) => properties[name].verdict === "violated")).toEqual(broken);
+    for (const trace of violations) expect(replay(trace, of)).toMatchObject({ confirmed: true });
+  }
+});
+
+test("a run that puts off actions which are fair together is not confirmed", async () => {
+  const { violations } = await check(fair("none", {}), { properties: ["someCloses"] });
+  const together = fair("together", { fairTogether: [{ weak: both }] });
+  expect(replay({ ...violations[0], mutant: together.mutant }, together)).toMatchObject({
+    confirmed: false,
+    message: expect.stringContaining("the run is not fair: closeLeft or closeRight is put off for ever"),
+  });
+});
+
+test.each([
+  [
+    { weak: ["closeLeft", "jump"] },
+    'doors.fairTogether[0]: unknown action "jump"; the actions are swing, closeLeft, closeRight, open.',
+  ],
+  [{ often: ["closeLeft"] }, "doors.fairTogether[0]: expected { weak: [names of actions] } or { strong: [...] }."],
+  [{ weak: both, each: "d" }, 'doors.fairTogether[0].each: expected a list of parameters, for example each: ["n"].'],
+  [{ weak: both, each: ["e"] }, 'doors.fairTogether[0]: closeLeft has no parameter "e"; the parameters are d.'],
+  [{ weak: both, where: () => 1 }, "doors.fairTogether[0].where: it returned 1. A predicate must return true or false"],
+])("%o is refused", async (wrong, message) => {
+  const result = await check(fair("wrong", { fairTogether: [wrong as never] }));
+  expect(result.verdict).toBe("error");
+  expect(result.message).toContain(message);
+});

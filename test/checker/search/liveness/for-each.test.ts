@@ -1,0 +1,103 @@
+// Liveness that is promised for each value of a domain.
+import { describe, expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { replay } from "../../../../checker/check/replay.ts";
+import { resultText } from "../../../../checker/report/result-text.ts";
+import { forEach, ids, instance, leadsTo, mapOf, oneOf, spec, when } from "../../../../specs/language/index.ts";
+
+const Node = ids("node", 3);
+const [first] = Node.values;
+
+/** Nodes wait for a bell that may ring for some of them alone. */
+const bell = (constants: { readonly rings: "all" | "first"; readonly when?: boolean }) =>
+  spec({
+    name: "bell",
+    state: { node: mapOf(Node, oneOf("idle", "waiting", "served")) },
+    init: { node: "idle" },
+    actions: {
+      wait: {
+        params: { n: Node },
+        guard: (s, { n }) => s.node[n] === "idle" && n !== Node.values[2],
+        effect: (s, { n }) => {
+          s.node[n] = "waiting";
+        },
+      },
+      ring: {
+        params: { n: Node },
+        guard: (s, { n }) => s.node[n] === "waiting" && (constants.rings === "all" || n === first),
+        effect: (s, { n }) => {
+          s.node[n] = "served";
+        },
+      },
+    },
+    terminal: () => true,
+    fairness: { ring: { weak: ["n"] } },
+    liveness: {
+      served: when(
+        constants.when ?? true,
+        forEach(Node, (n) =>
+          leadsTo(
+            (s) => s.node[n] === "waiting",
+            (s) => s.node[n] === "served",
+          ),
+        ),
+      ),
+      /** Never raised for any node. */
+      unasked: forEach(Node, (n) =>
+        forEach(Node, (m) =>
+          leadsTo(
+            (s) => n !== m && s.node[n] === "served" && s.node[m] === "served" && n === Node.values[2],
+            () => false,
+          ),
+        ),
+      ),
+    },
+  });
+const all = instance(bell, { rings: "all" });
+const some = instance(bell, { rings: "first" });
+
+describe.each(["compiled", "reference"] as const)("by the %s engine", (engine) => {
+  test("what holds for each is verified, once by name", async () => {
+    const { verdict, properties, strength } = await check(all, { engine });
+    expect({ verdict, names: Object.keys(properties) }).toEqual({
+      verdict: "verified",
+      names: ["served", "unasked", "deadlock"],
+    });
+    // The third node never waits, which is no reason to doubt the property.
+    expect(strength?.premisesNeverHeld).toEqual(["unasked"]);
+  });
+
+  test("what is broken says for which, and its run is confirmed", async () => {
+    const result = await check(some, { engine, all: true });
+    expect(result.violations.map(({ property, why }) => [property, why?.choice])).toEqual([["served", ["node2"]]]);
+    expect(replay(result.violations[0], some)).toMatchObject({ confirmed: true });
+    expect(resultText(result)).toContain("× served, for node2: this run is fair, and goes on for ever without it");
+  });
+});
+
+test("it is left out by its when", async () => {
+  const without = instance(bell, { rings: "first", when: false });
+  expect(await check(without)).toMatchObject({ verdict: "verified", properties: { unasked: {} } });
+  expect((await check(without, { properties: ["served"] })).message).toContain('the property "served" is left out');
+});
+
+test.each<[string, (state: never) => unknown, string]>([
+  [
+    "no domain",
+    forEach(1 as never, () => () => 0 as never),
+    "bell.liveness.wrong: expected forEach(a domain, (value) => leadsTo(...))",
+  ],
+  [
+    "no property",
+    forEach(Node, () => true as never),
+    "bell.liveness.wrong: the function given to forEach returned no property.",
+  ],
+])("%s is refused", async (_what, wrong, message) => {
+  const { spec: sound } = all;
+  const of = instance((() => ({ ...sound, liveness: { wrong } })) as unknown as () => typeof sound, {});
+  expect((await check(of)).message).toContain(message);
+});
+
+test("forEach stands in liveness alone", () => {
+  expect(() => forEach(Node, () => () => true as never)({})).toThrow("forEach is for liveness properties");
+});

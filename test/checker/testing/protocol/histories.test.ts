@@ -1,0 +1,64 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { type Model, type Seen, wrongHistory } from "../../../../checker/testing/protocol/histories.ts";
+
+type Call = { type: "add" | "set" | "get"; n: number };
+
+const model: Model<number, Call> = {
+  initial: 0,
+  apply: (state, { type, n }) => ({
+    state: type === "get" ? state : type === "set" ? n : (state + n) % 3,
+    result: { type: "was", n: state },
+  }),
+  open: [],
+  partOf: () => "",
+};
+
+/** Tries every order. */
+const isLinearizable = (left: readonly Seen[], state: number): boolean =>
+  left.every(({ result }) => result === undefined) ||
+  left.some((next) => {
+    const { state: after, result } = model.apply(state, next.call as Call);
+    const fits = next.result === undefined || JSON.stringify(next.result) === JSON.stringify(result);
+    const rest = left.filter((one) => one !== next);
+    return fits && !rest.some(({ id }) => next.after.has(id)) && isLinearizable(rest, after);
+  });
+
+test("a history with unanswered requests is judged as by trying every order", () => {
+  const operation = fc.record({
+    call: fc.record({ type: fc.constantFrom("add", "set", "get"), n: fc.nat(2) }),
+    answer: fc.option(fc.nat(2), { nil: undefined, freq: 2 }),
+    lasts: fc.nat(3),
+  });
+  const verdicts = new Set<boolean>();
+  const property = fc.property(fc.array(operation, { maxLength: 7 }), (operations) => {
+    const history = operations.map(({ call, answer }, i) => ({
+      ...{ id: `${i}`, client: `${i}`, call },
+      result: answer === undefined ? undefined : { type: "was", n: answer },
+      after: new Set(operations.flatMap((one, j) => (one.answer !== undefined && j + one.lasts < i ? [`${j}`] : []))),
+    }));
+    const holds = isLinearizable(history, 0);
+    verdicts.add(holds);
+    expect(wrongHistory(history, model as Model<number>) === undefined).toBe(holds);
+  });
+  fc.assert(property, { numRuns: 2_000 });
+  expect(verdicts.size).toBe(2);
+});
+
+test.for([
+  ["hide each other", (i: number) => ({ type: "set", n: i + 1 })],
+  ["are equal", () => ({ type: "add", n: 1 })],
+] as const)("unanswered writes that %s are not tried in every combination", ([, callOf]) => {
+  const writes = Array.from({ length: 40 }, (_, i) => ({ call: callOf(i), result: undefined }));
+  const read = { call: { type: "get", n: 0 }, result: { type: "was", n: 99 } };
+  const history = [...writes, read].map((one, i) => ({ id: `${i}`, client: `${i}`, after: new Set<string>(), ...one }));
+  let steps = 0;
+  const counted: Model<number, Call> = {
+    ...model,
+    apply: (state, call) => {
+      expect(++steps).toBeLessThan(5_000);
+      return model.apply(state, call);
+    },
+  };
+  expect(wrongHistory(history, counted as Model<number>)).toContain("not linearizable");
+});

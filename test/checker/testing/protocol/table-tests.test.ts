@@ -1,0 +1,77 @@
+// A table must fail where it claims something that is not so.
+import { expect, test } from "vitest";
+import type { AnyTable } from "../../../../checker/testing/protocol/rows.ts";
+import { tableTests } from "../../../../checker/testing/protocol/table-tests.ts";
+import { casPaxosMapping } from "../../../../impl/consensus/cas-paxos.mapping.ts";
+import { mutate } from "../../../../impl/kit/protocol.ts";
+import { casPaxos as spec } from "../../../../specs/consensus/cas-paxos.ts";
+import { casPaxos } from "../../../impl/consensus/cas-paxos.mutants.ts";
+import { register } from "../../../impl/kit/register.ts";
+import { isLarge } from "../../../large.ts";
+
+const put = { type: "put", key: "k", value: "x" };
+const one = { nodes: 2, requests: [[0, put]], constants: { nodes: 2, clients: [["put"]], ballots: [1] } };
+const mapping = casPaxosMapping(["a", "b"], ["a"], [{ session: "client0", value: "x" }]);
+const table = { protocol: casPaxos, spec, mapping, model: register, explored: { one }, toured: { one } };
+const silent = { receive: { Accepted: () => {} } };
+const early = { early: ["Accepted"] } as const;
+
+const following = (row: object) => ({
+  ...{ model: undefined, explored: {}, toured: {} },
+  followed: { one: { nodes: 2, constants: one.constants, clients: [[["a", put]]], takes: ["finish"], ...row } },
+});
+
+const run = async (changes: object): Promise<string[]> => {
+  const tests = tableTests({ ...table, ...changes } as unknown as AnyTable, true);
+  for (const { run } of tests) await run();
+  return tests.map(({ name }) => name);
+};
+
+test("a protocol that never answers does nothing wrong, so only a tour finds it", async () => {
+  expect(await run({ mutants: { silent: { mistake: silent, foundBy: ["toured"] } } })).toEqual([
+    ...["explored: one", "toured: one"],
+    ...["explored misses the mistake: silent", "toured finds the mistake: silent"],
+  ]);
+});
+
+test.each([
+  ["never happen: finish", { protocol: mutate(casPaxos, silent) }],
+  ["diverges", { protocol: mutate(casPaxos, early), toured: {} }],
+  ["diverges", { protocol: mutate(casPaxos, early), explored: {} }],
+  ["not linearizable:\n  client0", { model: { ...register, apply: () => ({ state: null, result: { type: "other" } }) } }],
+  ["wrong returned a promise", { wrong: async () => undefined }],
+  ["isBeside returned a promise", { model: { ...register, isBeside: async () => false } }],
+  ["allows returned a promise", following({ allows: async () => true })],
+  [
+    "the script returned a promise",
+    { explored: {}, toured: {}, scripted: { one: { nodes: 2, requests: [], script: async () => {} } } },
+  ],
+  ["no run named an action", following({ clients: [], takes: [], walks: 1, allows: () => false })],
+  ["but the row says 1", { explored: { one: { ...one, states: 1 } } }],
+  ["but the row says [1,2]", { toured: { one: { ...one, steps: [1, 2] } } }],
+  ["explored does not find the mistake", { mutants: { none: { mistake: {}, foundBy: "explored" } } }],
+  ["toured finds the mistake; add it", { mutants: { early: { mistake: early, foundBy: ["explored"] } } }],
+  ['the table has no "simulated"', { mutants: { early: { mistake: early, foundBy: "simulated" } } }],
+  ["needs `spec` and `mapping`", { spec: undefined }],
+  ["diverges", { ...following({}), protocol: mutate(casPaxos, early) }],
+  ["diverges", { ...following({ walks: 20 }), protocol: mutate(casPaxos, early) }],
+  ["never happen: finish", { ...following({}), protocol: mutate(casPaxos, silent) }],
+  ["never happen: finish", following({ walks: 1, allows: () => false })],
+  ["followed does not find the mistake", { ...following({}), mutants: { silent: { mistake: silent, foundBy: "followed" } } }],
+  ['has no action "finsh"', following({ takes: ["finsh"] })],
+  ["walks: expected a whole number", following({ walks: 0 })],
+  ["has no `model`", { model: undefined }],
+  ["has no row", { explored: {}, toured: {} }],
+  ["toured", { tourd: {} }],
+  ["a row has 1 to 6 nodes", { explored: { one: { ...one, nodes: 7 } } }],
+])("fails with %j", (message, changes) => expect(run(changes)).rejects.toThrow(message));
+
+test.runIf(isLarge)("processes that cannot start find no mutant", async () => {
+  const module = "impl/consensus/cas-paxos.ts";
+  const more = {
+    processes: { module, nodes: 1, next: () => put },
+    mutants: { early: { mistake: early, foundBy: "processes" } },
+  };
+  const tests = tableTests({ ...table, ...more } as unknown as AnyTable, false);
+  await expect(tests.at(-1)?.run()).rejects.toThrow('must export `mutants` with "early"');
+});

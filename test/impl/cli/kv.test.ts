@@ -1,0 +1,87 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { run } from "../../../checker/cli/program.ts";
+import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
+import { raft } from "../../../impl/consensus/raft/raft.ts";
+import { type Started, start } from "../../../impl/kit/start.ts";
+import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { textOf } from "../../../impl/services/key-value/texts.ts";
+
+const config = { election: [5, 10] as [number, number] };
+const store = raft(keyValue);
+let home: string;
+let node: Started<(typeof store)["schema"], ReturnType<(typeof store)["initial"]>>;
+let at: string;
+beforeAll(async () => {
+  home = mkdtempSync(join(tmpdir(), "quorate-kv-"));
+  node = await start(store, { data: join(home, "raft"), config });
+  // The first address leads nowhere: the next one is asked.
+  at = `127.0.0.1:1,${addressText(node.node.address)}`;
+});
+afterAll(async () => {
+  await node.close();
+  rmSync(home, { recursive: true });
+});
+
+const kv = async (verb: string, ...args: string[]): Promise<readonly [status: number, text: string]> => {
+  let text = "";
+  const write = (chunk: unknown) => {
+    text += chunk;
+    return true;
+  };
+  const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockImplementation(write));
+  const status = await run(["kv", verb, "--at", at, ...args]).finally(() => spies.forEach((spy) => spy.mockRestore()));
+  return [status, text];
+};
+
+test("put, get, cas, delete and list", async () => {
+  expect(await kv("put", "colour", "blue")).toEqual([0, "written, as version 1\n"]);
+  expect(await kv("get", "colour")).toEqual([0, "blue\n"]);
+  expect(await kv("cas", "colour", "--expected", "red", "--value", "green")).toEqual([
+    1,
+    'quorate: not changed: the value is "blue"\n',
+  ]);
+  expect(await kv("cas", "colour", "--expected", "blue", "--value", "green")).toEqual([0, "written, as version 2\n"]);
+  expect(await kv("cas", "shape", "--value", "round")).toEqual([0, "written, as version 3\n"]);
+  expect(await kv("cas", "shape", "--value", "flat")).toEqual([1, 'quorate: not changed: the value is "round"\n']);
+  expect(await kv("list")).toEqual([0, "colour\nshape\n"]);
+  expect(await kv("list", "x")).toEqual([0, ""]);
+  expect(await kv("list", "s", "--most", "1", "--json")).toEqual([0, '{"type":"keys","keys":["shape"]}\n']);
+  expect(await kv("delete", "colour")).toEqual([0, "deleted\n"]);
+  expect(await kv("get", "colour")).toEqual([1, 'quorate: there is no key "colour"\n']);
+  expect(await kv("cas", "shape", "--expected", "round")).toEqual([0, "deleted\n"]);
+  expect(await kv("cas", "shape", "--expected", "round")).toEqual([1, "quorate: not changed: there is no such key\n"]);
+});
+
+test("all keys are listed, however many there are", async () => {
+  const keys = Array.from({ length: 1001 }, (_, i) => `many/${String(i).padStart(4, "0")}`);
+  await node.run({ calls: [["MSET", ...keys.flatMap((key) => [key, "1"])]] });
+  expect(await kv("list", "many/")).toEqual([0, `${keys.join("\n")}\n`]);
+  expect(await kv("list", "many/", "--after", "many/0998")).toEqual([0, "many/0999\nmany/1000\n"]);
+});
+
+test("what is no text is printed as base64, as JSON alone", async () => {
+  await node.run({ calls: [["SET", "photo", textOf(Buffer.from([0xff, 0xd8]))]] });
+  expect(await kv("get", "photo")).toEqual([1, "quorate: the value is not text; --json prints it as base64\n"]);
+  const [status, text] = await kv("get", "photo", "--json");
+  expect([status, JSON.parse(text)]).toEqual([0, expect.objectContaining({ value: "/9g=", encoding: "base64" })]);
+});
+
+test("a key that expires says when", async () => {
+  expect(await kv("put", "session", "7f3a", "--ttl", "3600")).toMatchObject([0, expect.stringMatching(/^written/)]);
+  const [, text] = await kv("get", "session", "--json");
+  const { expires } = JSON.parse(text);
+  expect(Math.abs(expires - Date.now() - 3_600_000)).toBeLessThan(600_000);
+});
+
+test("nodes of another protocol are asked what they run", async () => {
+  const other = await start(multiPaxos(keyValue), { data: join(home, "multi-paxos"), config });
+  onTestFinished(other.close);
+  const there = ["--at", addressText(other.node.address)];
+  const refused = await kv("get", "colour", ...there, "--timeout", "5", "--protocol", "raft");
+  expect(await kv("get", "colour", ...there)).toEqual([1, 'quorate: there is no key "colour"\n']);
+  expect(refused).toEqual([3, expect.stringContaining('protocol "raft-key-value" met protocol "multi-paxos-key-value"')]);
+});

@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { readiness } from "../../../impl/cli/readiness.ts";
+
+const told = (peers: readonly string[]) => {
+  const lines: string[] = [];
+  return { lines, node: readiness(peers, { ready: () => lines.push("ready"), refused: (why) => lines.push(why) }) };
+};
+const unreachable = (peer: string, code?: "incarnation" | "busy") =>
+  ({
+    kind: "unreachable",
+    ...{ peer, address: "127.0.0.1:9", why: "no", attempt: 1 },
+    ...(code && { refusal: { code, why: "no" } }),
+  }) as const;
+
+test("a node that every other one refuses is not ready until one takes it", () => {
+  const { lines, node } = told(["b", "c"]);
+  for (const peer of ["b", "b", "c", "c"]) node.event(unreachable(peer, "incarnation"));
+  expect(lines).toEqual(["no"]);
+  node.event({ kind: "connected", peer: "b", address: "127.0.0.1:9" });
+  expect(lines).toEqual(["no", "ready"]);
+});
+
+test("a node is ready though others are away or busy, and if there is no other", () => {
+  for (const code of [undefined, "busy"] as const) {
+    const { lines, node } = told(["b", "c"]);
+    node.event(unreachable("b", "incarnation"));
+    node.event(unreachable("c", code));
+    expect(lines).toEqual(["ready"]);
+  }
+  const { lines, node } = told([]);
+  node.listening(0);
+  expect(lines).toEqual(["ready"]);
+});

@@ -1,0 +1,98 @@
+// Random transactions against the real database, in memory and with faults: what was read and written keeps the promise of the
+// isolation that was chosen.
+import { expect, test } from "vitest";
+import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
+import { databaseOf } from "../../../../impl/services/database/database.ts";
+import { directory, type Isolation } from "../../../../impl/services/database/directory.ts";
+import { shard } from "../../../../impl/services/database/shard.ts";
+import { serializable } from "../../../../specs/histories/isolation.ts";
+import { isLarge } from "../../../large.ts";
+import { bank } from "./bank.ts";
+import { type Outcome, randomTransactions } from "./random-transactions.ts";
+import { type VirtualOptions, virtualCluster } from "./virtual-cluster.ts";
+import { wrongWith } from "./wrong-with.ts";
+
+const faults: Partial<Faults> = {
+  ...{ loss: 0.1, delay: 0.1, latency: 20, crashes: 1, pauses: 0.5, partitions: 0.5 },
+  skew: 1,
+};
+
+interface Options extends Omit<VirtualOptions, "seed"> {
+  readonly moves?: boolean;
+}
+
+const run = ({ moves = false, ...options }: Options, seed: number): Promise<Outcome> =>
+  randomTransactions(virtualCluster({ seed, ...options }), { clients: 4, transactions: 8, moves });
+
+const seeds = Array.from({ length: isLarge ? 100 : 1 }, (_, seed) => seed);
+
+test.each(["serializable", "snapshot"] as const)(
+  "%s, with faults and moving ranges",
+  { timeout: 3_600_000 },
+  async (isolation) => {
+    for (const seed of seeds) {
+      const outcome = await run({ isolation, faults, moves: true }, seed);
+      expect({ seed, wrong: wrongWith(outcome, isolation) }).toEqual({ seed });
+    }
+  },
+);
+
+test.each(["serializable", "snapshot"] as const)("%s: no money is lost or made", { timeout: 3_600_000 }, async (isolation) => {
+  for (const seed of seeds) {
+    const { totals, least } = await bank(virtualCluster({ seed, isolation, faults }), { clients: 4, transfers: 6 });
+    expect({ seed, totals }).toEqual({ seed, totals: [600] });
+    expect(least).toBeGreaterThanOrEqual(0);
+  }
+});
+
+interface Mutant {
+  readonly isolation: Isolation;
+  readonly mistake: Partial<typeof shard.apply>;
+  readonly moves?: true;
+  /** Takes long to be found. */
+  readonly large?: true;
+}
+
+const { apply } = shard;
+const mutants: Readonly<Record<string, Mutant>> = {
+  "reads lock nothing": {
+    isolation: "serializable",
+    mistake: {
+      lock: (state, command) => {
+        const answer = apply.lock(state, command);
+        const shared = state.locks.filter((one) => !one.isExclusive && one.transaction === command.transaction);
+        for (const lock of shared) state.locks.splice(state.locks.indexOf(lock), 1);
+        return answer;
+      },
+    },
+  },
+  "a snapshot is read while a part of it is being committed": {
+    ...{ isolation: "snapshot", large: true },
+    mistake: { read: (state, command) => apply.read({ ...state, locks: [] }, command) },
+  },
+  "the last committer wins": {
+    isolation: "snapshot",
+    mistake: { prepare: (state, command) => apply.prepare(state, { ...command, snapshot: Number.MAX_SAFE_INTEGER }) },
+  },
+  "a range leaves while somebody has locks there": {
+    ...{ isolation: "serializable", moves: true, large: true },
+    mistake: { close: (state, command) => apply.close({ ...state, locks: [] }, command) },
+  },
+};
+
+const chosen = Object.entries(mutants).filter(([, { large }]) => isLarge || !large);
+
+test.each(chosen)("finds the mistake: %s", { timeout: 600_000 }, async (_, { isolation, mistake, moves = false }) => {
+  const protocol = databaseOf({ directory, shard: { ...shard, apply: { ...apply, ...mistake } } as typeof shard });
+  let isFound = false;
+  for (let seed = 0; seed < 50 && !isFound; seed++)
+    isFound = wrongWith(await run({ isolation, moves, protocol }, seed), isolation) !== undefined;
+  expect(isFound).toBe(true);
+});
+
+test("snapshots show write skew to transactions that meet often enough", async () => {
+  let isShown = false;
+  for (let seed = 0; seed < 20 && !isShown; seed++)
+    isShown = !serializable((await run({ isolation: "snapshot" }, seed)).history);
+  expect(isShown).toBe(true);
+});

@@ -1,0 +1,91 @@
+// Nodes of the database as an operator starts them. From time to time one is killed with kill -9, or a link between two is cut.
+import { join } from "node:path";
+import { onTestFinished } from "vitest";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { connect } from "../../../../impl/kit/client.ts";
+import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
+import { type Address, addressText } from "../../../../impl/runtime/tcp/address.ts";
+import { askingOf } from "../../../../impl/services/database/client/asking.ts";
+import { openDatabase } from "../../../../impl/services/database/client/open.ts";
+import { realTime } from "../../../../impl/services/database/client/timing.ts";
+import { database } from "../../../../impl/services/database/database.ts";
+import type { Isolation } from "../../../../impl/services/database/directory.ts";
+import { type Cuttable, cuttable } from "../../processes/cuttable.ts";
+import { kill, type Process } from "../../processes/processes.ts";
+import { folder, quorate, ready } from "../../processes/quorate-run.ts";
+import type { Cluster } from "./cluster.ts";
+
+const NODES = ["a", "b", "c"] as const;
+type Name = (typeof NODES)[number];
+
+export interface ProcessCluster extends Cluster {
+  readonly faults: { kills: number; cuts: number };
+}
+
+export const processCluster = async (isolation: Isolation, seed: number): Promise<ProcessCluster> => {
+  const home = folder();
+  const draw = new Tape({ seed });
+  const addresses = {} as Record<Name, Address>;
+  for (const node of NODES) addresses[node] = await freeAddress();
+  /** From whom to whom. */
+  const links = {} as Record<Name, Partial<Record<Name, Cuttable>>>;
+  for (const from of NODES) {
+    links[from] = {};
+    for (const to of NODES) {
+      if (from === to) continue;
+      const link = await cuttable(addresses[to]);
+      links[from][to] = link;
+      onTestFinished(link.close);
+    }
+  }
+
+  const nodes = {} as Record<Name, Process>;
+  const start = async (node: Name, ...more: string[]): Promise<void> => {
+    const peers = NODES.map((peer) => `${peer}=${addressText(links[node][peer]?.at ?? addresses[peer])}`).join();
+    const place = ["--id", node, "--peers", peers, "--data", join(home, node), ...more];
+    nodes[node] = quorate("run", "database", "--isolation", isolation, "--keep", "200", ...place);
+    await ready(nodes[node]);
+  };
+  await Promise.all(NODES.map((node) => start(node, "--initialise")));
+
+  const faults = { kills: 0, cuts: 0 };
+  let isOver = false;
+  const strike = async (): Promise<void> => {
+    const node = NODES[draw.choose(NODES.length)];
+    if (draw.chance(0.5)) {
+      faults.kills++;
+      await kill(nodes[node]);
+      await realTime.sleep(draw.choose(1_500));
+      return start(node);
+    }
+    faults.cuts++;
+    const others = NODES.filter((other) => other !== node && draw.chance(0.7));
+    const cut = others.flatMap((other) => [links[node][other], links[other][node]]);
+    for (const link of cut) link?.cut();
+    await realTime.sleep(500 + draw.choose(2_500));
+    for (const link of cut) link?.mend();
+  };
+  const struck = (async () => {
+    while (!isOver) {
+      await realTime.sleep(draw.choose(1_500));
+      await strike();
+    }
+  })();
+
+  return {
+    draw,
+    faults,
+    time: realTime,
+    client: () => {
+      const { close, ...calls } = connect(database, { at: Object.values(addresses) });
+      onTestFinished(close);
+      const ask = askingOf(({ type, ...fields }) => calls[type](fields as never));
+      return { ...openDatabase(ask, { close }), die: () => void close() };
+    },
+    until: (done) => done,
+    heal: () => {
+      isOver = true;
+      return struck;
+    },
+  };
+};

@@ -1,0 +1,122 @@
+// Moving ranges, step by step: whatever clients do at which time, the directory and the shards follow the spec.
+import { expect, test } from "vitest";
+import { conforms } from "../../../../checker/conform/conforms.ts";
+import type { TransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
+import { rangeTable } from "../../../../impl/partitioning/range-table.ts";
+import { directory, type ShardRange } from "../../../../impl/services/database/directory.ts";
+import { type RangeStep, type Ranges, rangesMapping } from "../../../../impl/services/database/ranges.mapping.ts";
+import { shard } from "../../../../impl/services/database/shard.ts";
+import type { Span } from "../../../../impl/transactions/lock-manager.ts";
+import { oneKey, twoKeys } from "../../../../specs/partitioning/range-partitioning.instances.ts";
+import { isLarge } from "../../../large.ts";
+
+/** A client that moves a range, and how far it is. Each move has two, so that one is late. */
+interface Mover {
+  readonly range: ShardRange;
+  readonly span: Span;
+  next: number;
+}
+interface State extends Ranges {
+  readonly directory: ReturnType<typeof directory.initial>;
+  readonly movers: Mover[];
+}
+
+const MOVES = 2;
+const nameOf = (key: number): string => (key === 0 ? "" : String(key));
+const STEPS = ["close", "copy", "take", "settled", "drop"] as const;
+const transaction = "0000000000000000.t@0";
+
+const first = (): State => {
+  const all = directory.initial();
+  directory.apply.found(all, { type: "found", isolation: "serializable", shards: 1 });
+  directory.apply.settled(all, { type: "settled", key: "", epoch: 1 });
+  const shards = [shard.initial(), shard.initial()];
+  shard.apply.take(shards[0], { type: "take", from: "", until: null, epoch: 1, oldest: 0 });
+  return { directory: { ...all, shards: 2 }, shards, movers: [] };
+};
+
+const systemOf = ({ apply }: typeof shard, keys: number): TransitionSystem<State, RangeStep["args"], RangeStep["action"]> => {
+  const goOn = ({ directory: all, shards }: State, { range, span }: Mover, step: (typeof STEPS)[number]): void => {
+    const { from, owner, epoch } = range;
+    const source = range.source as number;
+    if (step === "close") apply.close(shards[source], { type: "close", ...span, epoch });
+    else if (step === "copy") {
+      const page = apply.leaving(shards[source], { type: "leaving", ...span });
+      if (page.type === "page") apply.receive(shards[owner], { type: "receive", ...span, epoch, rows: page.rows });
+    } else if (step === "take") apply.take(shards[owner], { type: "take", ...span, epoch, oldest: 0 });
+    else if (step === "settled") directory.apply.settled(all, { type: "settled", key: from, epoch });
+    else apply.drop(shards[source], { type: "drop", ...span, epoch });
+  };
+  return {
+    initial: () => [first()],
+    key: (state) => JSON.stringify(state),
+    *successors(before) {
+      const copy = (): State => structuredClone(before);
+      for (let key = 0; key < keys; key++) {
+        for (const action of ["split", "merge"] as const) {
+          const state = copy();
+          directory.apply[action](state.directory, { type: action, key: nameOf(key) } as never);
+          if (state.directory.ranges.length !== before.directory.ranges.length) yield { action, args: { key }, state };
+        }
+        for (const at of [0, 1]) {
+          const state = copy();
+          const writes = [{ key: String(key), value: "v" }];
+          const command = { transaction, begins: true, writes, snapshot: null, commits: { at: 0, shards: [] } };
+          const answer = apply.prepare(state.shards[at], { type: "prepare", ...command });
+          if (answer.type === "committed") yield { action: "write", args: { at, key }, state };
+        }
+        if (before.movers.length === 2 * MOVES) continue;
+        for (const to of [0, 1]) {
+          const state = copy();
+          directory.apply.move(state.directory, { type: "move", key: nameOf(key), to });
+          const { ranges } = state.directory;
+          const range = ranges.find(({ from, epoch }, i) => from === nameOf(key) && epoch > before.directory.ranges[i].epoch);
+          if (range === undefined) continue;
+          const span = { from: range.from, until: rangeTable.untilOf(ranges, range) };
+          state.movers.push({ range, span, next: 0 }, { range, span, next: 0 });
+          yield { action: "move", args: { key, to }, state };
+        }
+      }
+      for (const [i, mover] of before.movers.entries()) {
+        const step = STEPS[mover.next];
+        if (step === undefined) continue;
+        const state = copy();
+        goOn(state, mover, step);
+        state.movers[i].next++;
+        yield { action: step, args: { at: mover.range.source ?? 0, key: Number(mover.range.from) }, state };
+      }
+    },
+  };
+};
+
+type Sized = readonly [keys: number, instance: typeof oneKey];
+
+const followed = (of: typeof shard, [keys, instance]: Sized) =>
+  conforms(instance, systemOf(of, keys) as never, rangesMapping(instance) as never);
+
+const small: Sized = [1, oneKey];
+const sizes: readonly Sized[] = isLarge ? [small, [2, twoKeys]] : [small];
+
+test.each(sizes)("every interleaving follows the spec, keys: %i", { timeout: 600_000 }, async (...size) => {
+  const { verdict, divergence } = await followed(shard, size);
+  expect(divergence).toBeUndefined();
+  expect(verdict).toBe("conforms");
+});
+
+const { apply } = shard;
+const mistakes: Readonly<Record<string, Partial<typeof apply>>> = {
+  "a late message makes a shard the owner again": {
+    take: (state, command) => apply.take(state, { ...command, epoch: command.epoch + 2 }),
+  },
+  "rows that have just come back are dropped": {
+    receive: (state, command) => {
+      const answer = apply.receive(state, command);
+      for (const piece of state.ranges) if (piece.state === "coming") piece.state = "away";
+      return answer;
+    },
+  },
+};
+
+test.each(Object.entries(mistakes))("not if %s", async (_, mistake) => {
+  expect((await followed({ ...shard, apply: { ...apply, ...mistake } }, small)).verdict).toBe("diverges");
+});

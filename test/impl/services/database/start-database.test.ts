@@ -1,0 +1,116 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { connectDatabase, type DatabaseOptions, startDatabase } from "../../../../impl/entries/database.ts";
+
+const folder = (): string => {
+  const made = mkdtempSync(join(tmpdir(), "quorate-database-"));
+  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
+  return made;
+};
+const quick: Pick<DatabaseOptions, "election"> = { election: [5, 10] };
+
+test.each(["serializable", "snapshot"] as const)(
+  "%s: a transaction over several shards, by the node and by a client",
+  async (isolation) => {
+    const data = join(folder(), "data");
+    const before = await startDatabase({ data, isolation, ...quick });
+    const client = connectDatabase({ at: before.at });
+    await before.transaction(async (tx) => {
+      await tx.put("alice", "100");
+      await tx.put("zoe", "0");
+      await tx.put("tmp", "");
+    });
+    const seen = await client.transaction(async (tx) => {
+      await tx.put("alice", String(Number(await tx.get("alice")) - 30));
+      await tx.put("zoe", String(Number(await tx.get("zoe")) + 30));
+      await tx.delete("tmp");
+      return [await tx.get("tmp"), await tx.list(), await tx.list({ prefix: "z" }), await tx.list({ from: "b", most: 1 })];
+    });
+    const [alice, zoe] = [
+      { key: "alice", value: "70" },
+      { key: "zoe", value: "30" },
+    ];
+    expect(seen).toEqual([null, [alice, zoe], [zoe], [zoe]]);
+    await client.close();
+    await before.close();
+
+    const after = await startDatabase({ data, isolation, ...quick });
+    expect(await after.transaction((tx) => tx.list())).toEqual([alice, zoe]);
+    await after.close();
+
+    const other = await startDatabase({ data, isolation: isolation === "snapshot" ? "serializable" : "snapshot", ...quick });
+    await expect(other.ranges()).rejects.toThrow(`isolation: the database was founded as ${isolation}, not as`);
+    await other.close();
+    await expect(startDatabase({ data, shards: 1 })).rejects.toThrow("the log has a shard 1, and fewer are configured");
+  },
+);
+
+test.each(["serializable", "snapshot"] as const)(
+  "%s: a transaction can write more than fits into a request",
+  async (isolation) => {
+    const db = await startDatabase({ data: join(folder(), "data"), isolation, ...quick });
+    const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
+    await db.transaction(async (tx) => {
+      for (const key of keys) await tx.put(key, key.padEnd(65_536));
+    });
+    const rows = await db.transaction((tx) => tx.list());
+    expect(rows.map(({ key, value }) => [key, value.trimEnd()])).toEqual([...keys].sort().map((key) => [key, key]));
+    await db.close();
+  },
+);
+
+test("what the function throws aborts the transaction", async () => {
+  const db = await startDatabase({ data: join(folder(), "data"), ...quick });
+  const changed = db.transaction(async (tx) => {
+    await tx.put("colour", "blue");
+    throw new Error("no");
+  });
+  await expect(changed).rejects.toThrow("no");
+  expect(await db.transaction((tx) => tx.get("colour"))).toBeNull();
+  await expect(db.transaction((tx) => tx.put("k".repeat(1_025), "v"))).rejects.toThrow(/^key: Too big/);
+  await db.close();
+});
+
+test("ranges are split, moved with their rows, and merged", async () => {
+  const db = await startDatabase({ data: join(folder(), "data"), shards: 2, ...quick });
+  await db.transaction(async (tx) => {
+    for (const key of ["a", "b", "c", "x"]) await tx.put(key, key);
+  });
+  await db.split("b");
+  await db.move("b", 1);
+  const half = { from: "n", shard: 1, isMoving: false };
+  expect(await db.ranges()).toEqual([{ from: "", shard: 0, isMoving: false }, { from: "b", shard: 1, isMoving: false }, half]);
+  expect((await db.transaction((tx) => tx.list())).map(({ key }) => key)).toEqual(["a", "b", "c", "x"]);
+  await db.merge("n");
+  expect(await db.ranges()).toEqual([
+    { from: "", shard: 0, isMoving: false },
+    { from: "b", shard: 1, isMoving: false },
+  ]);
+  await expect(db.merge("b")).rejects.toThrow('the ranges before and after "b" are in different shards');
+  await expect(db.move("c", 0)).rejects.toThrow('no range starts at "c"; split there first');
+  await expect(db.move("b", 2)).rejects.toThrow("there is no shard 2; the last one is 1");
+  await db.close();
+});
+
+test("a node joins, another one leaves, and nothing is lost", async () => {
+  const home = folder();
+  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const at = (id: string) => ({ id, data: join(home, id), shards: 2, keep: 5 });
+  const [a, b] = await Promise.all([
+    startDatabase({ ...at("a"), peers: { a: peers.a, b: peers.b } }),
+    startDatabase({ ...at("b"), peers: { a: peers.a, b: peers.b } }),
+  ]);
+  await a.transaction((tx) => tx.put("colour", "blue"));
+  // The first entries of the log are gone, so that the new node has to be sent the state.
+  for (let i = 0; i < 20; i++) await a.transaction((tx) => tx.put("count", String(i)));
+  const c = await startDatabase({ ...at("c"), peers, join: true });
+  await a.addMember("c", c.at);
+  await a.removeMember("a");
+  await a.close();
+  expect((await c.members()).map(({ id }) => id)).toEqual(["b", "c"]);
+  expect(await c.transaction((tx) => tx.get("colour"))).toBe("blue");
+  await Promise.all([b.close(), c.close()]);
+});

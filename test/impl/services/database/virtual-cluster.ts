@@ -1,0 +1,166 @@
+// The real database in memory: its nodes in the simulator's virtual time, with faults drawn from a seed, and the real client.
+
+import { configOf } from "../../../../impl/kit/config-of.ts";
+import { liveCoreOf, type Words } from "../../../../impl/kit/core-of.ts";
+import { plainDriver } from "../../../../impl/runtime/driver.ts";
+import { drawRates, type Faults, faultsOf, noFaults } from "../../../../impl/runtime/simulator/faults.ts";
+import { Machine } from "../../../../impl/runtime/simulator/machine.ts";
+import { Nemesis } from "../../../../impl/runtime/simulator/nemesis.ts";
+import { Post } from "../../../../impl/runtime/simulator/post.ts";
+import { noStatistics } from "../../../../impl/runtime/simulator/statistics.ts";
+import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
+import { World } from "../../../../impl/runtime/simulator/world.ts";
+import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
+import type { Asking } from "../../../../impl/services/database/client/asking.ts";
+import { askingOf } from "../../../../impl/services/database/client/asking.ts";
+import { openDatabase } from "../../../../impl/services/database/client/open.ts";
+import type { Timing } from "../../../../impl/services/database/client/timing.ts";
+import { database } from "../../../../impl/services/database/database.ts";
+import type { Isolation } from "../../../../impl/services/database/directory.ts";
+import type { Client, Cluster } from "./cluster.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: the database's words are those of its groups.
+type P = Words<any, any>;
+
+export interface VirtualOptions {
+  readonly seed: number;
+  readonly isolation: Isolation;
+  readonly protocol?: typeof database;
+  readonly faults?: Partial<Faults>;
+}
+
+export interface VirtualClient extends Client {
+  /** Sends no heartbeats until `run` is done, like a process that stalls. */
+  withoutHeartbeats(run: () => Promise<unknown>): Promise<void>;
+}
+
+export interface VirtualCluster extends Cluster {
+  client(): VirtualClient;
+}
+
+const NODES = ["a", "b", "c"];
+/** Virtual milliseconds after which a client asks another node, and after which it gives up. */
+const [AGAIN, TIMEOUT] = [2_000, 10_000];
+const LONGEST = 200_000;
+
+export const virtualCluster = ({ seed, isolation, protocol = database, faults }: VirtualOptions): VirtualCluster => {
+  const tape = new Tape({ seed });
+  const config = configOf(protocol, { nodes: NODES, isolation, keep: 50 });
+  const driver = plainDriver<P>(liveCoreOf(protocol, { slack: 300 }) as never, { a: config, b: config, c: config });
+  const rates = faults === undefined ? noFaults : drawRates(tape, faultsOf(faults));
+  const world = new World<P>(driver, tape, rates, noStatistics(), 50_000_000, undefined);
+  const { agenda } = world;
+  const machines = Object.fromEntries(NODES.map((node) => [node, new Machine(world, node)]));
+  const post = new Post(world, machines);
+  const booted = Object.values(machines).map((machine) => machine.boot());
+  world.begin();
+  for (const goOn of booted) goOn();
+  const nemesis = faults && new Nemesis(world, post, Object.values(machines));
+
+  /** A client's promise was settled: what follows from it comes before anything else. */
+  let isTouched = true;
+  const after = (milliseconds: number, run: () => void): void =>
+    agenda.after(milliseconds, () => {
+      isTouched = true;
+      run();
+    });
+  const time: Timing = {
+    now: () => agenda.now,
+    sleep: (milliseconds) => new Promise((resolve) => after(milliseconds, resolve)),
+    every: (milliseconds, run) => {
+      let isOver = false;
+      const next = (): void =>
+        after(milliseconds, () => {
+          if (isOver) return;
+          run();
+          next();
+        });
+      next();
+      return () => {
+        isOver = true;
+      };
+    },
+    random: () => tape.choose(0x1_0000_0000) / 0x1_0000_0000,
+  };
+
+  const waiting = new Map<string, (result: unknown) => void>();
+  world.onReply = (session, seq) => {
+    const name = `${session} ${seq}`;
+    const resolve = waiting.get(name);
+    waiting.delete(name);
+    isTouched = true;
+    resolve?.(world.ledger.replies.at(-1)?.result);
+  };
+
+  let clients = 0;
+  const client = (): VirtualClient => {
+    const session = `client ${clients++}`;
+    let isDead = false;
+    let isStalled = false;
+    let last = 0;
+    let at = tape.choose(NODES.length);
+    const request = (command: unknown): Promise<unknown> =>
+      new Promise((resolve, reject) => {
+        if (isDead) return;
+        const seq = ++last;
+        const name = `${session} ${seq}`;
+        const asked = { session, seq, command: structuredClone(command) as never };
+        waiting.set(name, (result) => !isDead && resolve(structuredClone(result)));
+        const ask = (): void => {
+          if (isDead || !waiting.has(name)) return;
+          const machine = machines[NODES[at]];
+          const isThere = machine.isUp && machine.pause === 0;
+          if (!isThere) at = (at + 1) % NODES.length;
+          agenda.after(isThere ? AGAIN : 20, () => {
+            if (isThere && waiting.has(name)) at = (at + 1) % NODES.length;
+            ask();
+          });
+          if (!isThere) return;
+          world.ledger.asked(asked);
+          machine.take({ kind: "request", ...asked });
+        };
+        ask();
+        after(TIMEOUT, () => {
+          if (waiting.delete(name) && !isDead) reject(new RequestFailed(seq, "unknown", "no answer"));
+        });
+      });
+    const own: Timing = {
+      ...time,
+      every: (milliseconds, run) => time.every(milliseconds, () => !isDead && !isStalled && run()),
+    };
+    const asking: Asking = askingOf(request);
+    return {
+      ...openDatabase(asking, { close: async () => undefined, time: own }),
+      die: () => {
+        isDead = true;
+      },
+      withoutHeartbeats: async (run) => {
+        isStalled = true;
+        await run();
+        isStalled = false;
+      },
+    };
+  };
+
+  const until = async <T>(done: Promise<T>): Promise<T> => {
+    let isOver = false;
+    const end = (): void => {
+      isOver = true;
+    };
+    done.then(end, end);
+    while (!isOver) {
+      if (isTouched) await new Promise(setImmediate);
+      isTouched = false;
+      if (!isOver && !agenda.advance(LONGEST)) {
+        const asked = world.ledger.requests.slice(-10).map(({ session, command }) => `${session}: ${JSON.stringify(command)}`);
+        throw new Error(`no end after ${LONGEST} virtual milliseconds; asked and not answered:\n${asked.join("\n")}`);
+      }
+    }
+    return done;
+  };
+  const heal = async (): Promise<void> => {
+    world.rates = noFaults;
+    nemesis?.heal();
+  };
+  return { draw: tape, time, client, until, heal };
+};

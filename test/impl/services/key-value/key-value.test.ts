@@ -1,0 +1,144 @@
+import { expect, test } from "vitest";
+import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import type { Store } from "../../../../impl/services/key-value/store.ts";
+import { bytesOf, textOf } from "../../../../impl/services/key-value/texts.ts";
+
+const { put, get, delete: remove, cas, list, run, read } = keyValue.apply;
+const ask = { calls: [["GET", "a"]], whole: false };
+const all = { type: "list", prefix: "", after: "", most: 100 } as const;
+const putting = (store: Store, key: string, more: object = {}) => put(store, { type: "put", key, value: "v", ...more });
+
+test("a key that has expired is gone by the time in the log, which never goes back", () => {
+  const store = keyValue.initial();
+  expect(putting(store, "a", { ttl: 50, now: 1_000 })).toEqual({ type: "value", value: "v", version: 1, expires: 1_050 });
+  putting(store, "b", { now: 1_049 });
+  expect(get(store, { type: "get", key: "a", now: 0 })).toMatchObject({ value: "v" });
+  expect(get(store, { type: "get", key: "a", now: 1_050 })).toEqual({ type: "value", value: null, version: 0 });
+  // A read changes nothing. Only the log can say that the key is gone.
+  expect(read(store, { type: "read", ...ask, now: 1_050 })).toEqual({ type: "expired" });
+  expect(Object.keys(store.held)).toEqual(["a", "b"]);
+  expect(run(store, { type: "run", ...ask, watched: [], now: 1_050 })).toEqual({ type: "replies", replies: [null] });
+  expect(Object.keys(store.held)).toEqual(["b"]);
+  expect(read(store, { type: "read", ...ask, now: 0 })).toEqual({ type: "replies", replies: [null] });
+  // A clock that is behind does not give a key more time.
+  expect(putting(store, "c", { ttl: 1, now: 7 })).toMatchObject({ expires: 1_051 });
+});
+
+test("a time beyond 2^53 ms that an earlier release logged and rejected is rejected again", () => {
+  const store = keyValue.initial();
+  const calls = [["SET", "a", "1", "PXAT", "9223372036854775807"]];
+  const entry = { type: "run", calls, whole: false, now: 1_000 } as const;
+  expect(run(store, { ...entry, calls, watched: [] })).toMatchObject({
+    replies: [{ error: "ERR invalid expire time in 'set' command" }],
+  });
+  expect(run(store, { ...entry, calls, watched: [], wideTimes: true })).toMatchObject({ replies: [{ status: "OK" }] });
+  const restored: Store = JSON.parse(JSON.stringify(store));
+  expect(read(restored, { type: "read", calls: [["PEXPIRETIME", "a"]], whole: false, now: 2_000 })).toMatchObject({
+    replies: [{ integer: "9223372036854775807" }],
+  });
+  expect(get(restored, { type: "get", key: "a", now: 2_000 })).toMatchObject({ value: "1", expires: Number.MAX_SAFE_INTEGER });
+});
+
+test("keys are listed by page, in order, while they change", () => {
+  const store = keyValue.initial();
+  for (const key of ["b2", "a", "b1", "c", "b3"]) putting(store, key);
+  expect(list(store, { ...all, prefix: "b", most: 2 })).toEqual({ type: "keys", keys: ["b1", "b2"] });
+  remove(store, { type: "delete", key: "b3" });
+  putting(store, "b4");
+  putting(store, "b22");
+  expect(list(store, { ...all, prefix: "b", after: "b2" })).toEqual({ type: "keys", keys: ["b22", "b4"] });
+  expect(list(store, { ...all, prefix: "b", after: "c" })).toEqual({ type: "keys", keys: [] });
+  expect(list(store, { ...all, after: "b22" })).toEqual({ type: "keys", keys: ["b4", "c"] });
+});
+
+test("a snapshot from before there was a time is read", () => {
+  const store: Store = {
+    held: { a: { value: "1", version: 3 }, constructor: { value: "2", version: 4 } },
+    version: 4,
+  } as never;
+  expect(get(store, { type: "get", key: "a", now: 5 })).toEqual({ type: "value", value: "1", version: 3 });
+  expect(get(store, { type: "get", key: "toString" })).toEqual({ type: "value", value: null, version: 0 });
+  expect(cas(store, { type: "cas", key: "a", expected: "1", value: null })).toEqual({ type: "value", value: null, version: 5 });
+  expect(remove(store, { type: "delete", key: "a" })).toEqual({ type: "value", value: null, version: 6 });
+  expect(list(store, all)).toEqual({ type: "keys", keys: ["constructor"] });
+});
+
+test("watches of missing keys are forgotten in the end, and their transactions then fail", () => {
+  const store = keyValue.initial();
+  const ask = (watching: string[], watched: [string, number][] = []) =>
+    run(store, { type: "run", whole: true, calls: [["WATCH", "constructor"]], watching, watched });
+  const others = (from: number) => Array.from({ length: 10_000 }, (_, i) => `k${from + i}`);
+  expect(ask(["constructor"])).toMatchObject({ replies: [[1]] });
+  expect(ask(others(0), [["constructor", 1]]).type).toBe("replies");
+  expect(ask(others(10_000), [["constructor", 1]]).type).toBe("changed");
+});
+
+test("a transaction whose watched key has changed does nothing", () => {
+  const store = keyValue.initial();
+  putting(store, "a");
+  const calls = ["SET b 1", "INCR b", "INCR a"].map((line) => line.split(" "));
+  const exec = (watched: [string, number][]) => run(store, { type: "run", whole: true, calls, watched });
+  expect(exec([["a", 0]])).toEqual({ type: "changed" });
+  expect(store.version).toBe(1);
+  const unchanged: [string, number][] = [
+    ["a", 1],
+    ["b", 0],
+  ];
+  expect(exec(unchanged)).toEqual({
+    type: "replies",
+    replies: [{ status: "OK" }, 2, { error: "ERR value is not an integer or out of range" }],
+  });
+});
+
+test("what a read asks for cannot change the store", () => {
+  const store = keyValue.initial();
+  expect(read(store, { type: "read", whole: false, calls: [["SET", "a", "1"]] })).toEqual({
+    type: "replies",
+    replies: [{ error: "ERR 'SET' does not only read" }],
+  });
+  expect(store.version).toBe(0);
+});
+
+test("calls whose replies would be too long are left for another request, except in a transaction", () => {
+  const store = keyValue.initial();
+  putting(store, "a", { value: "x".repeat(500_000) });
+  const calls = Array.from({ length: 12 }, () => ["GET", "a"]);
+  const replies = (whole: boolean) => {
+    const answer = read(store, { type: "read", calls, whole });
+    return answer.type === "replies" ? answer.replies.map((reply) => typeof reply) : answer;
+  };
+  expect(replies(false)).toEqual(Array.from({ length: 9 }, () => "string"));
+  expect(replies(true)).toEqual([...Array.from({ length: 8 }, () => "string"), ...Array.from({ length: 4 }, () => "object")]);
+});
+
+test("any bytes have a text of their own", () => {
+  for (const bytes of ["", "é", "__proto__", "\uffff", "\ufeff", Buffer.from([0xff, 0]), Buffer.from([0xc3])].map((one) =>
+    Buffer.from(one),
+  ))
+    expect(bytesOf(textOf(bytes))).toEqual(bytes);
+  expect(textOf(Buffer.from("é"))).toBe("é");
+  const store = keyValue.initial();
+  putting(store, "__proto__");
+  expect(get(store, { type: "get", key: "__proto__" })).toMatchObject({ value: "v" });
+  expect(Object.keys(JSON.parse(JSON.stringify(store.held)))).toHaveLength(1);
+});
+
+test("answers that real servers of Redis give", () => {
+  const told = (...lines: string[]) => {
+    const calls = lines.map((line) => line.split(" "));
+    const answer = run(keyValue.initial(), { type: "run", whole: true, calls, watched: [], now: 1_400 });
+    return answer.type === "replies" ? answer.replies.at(-1) : answer;
+  };
+  expect(told("SET a 1 EX 5 GET EX 7", "PTTL a")).toBe(7_000);
+  expect(told("SET a 1 EX 5 PX 7")).toEqual({ error: "ERR syntax error" });
+  expect(told("SET a 1 PX 9100", "EXPIRETIME a")).toBe(11);
+  expect(told(`DECRBY a ${-(2n ** 63n)}`)).toEqual({ error: "ERR decrement would overflow" });
+  expect(told(`SET a ${2n ** 63n - 2n}`, "INCR a")).toEqual({ integer: String(2n ** 63n - 1n) });
+  expect(told("SET a 007", "INCR a")).toEqual({ error: "ERR value is not an integer or out of range" });
+  expect(told("SET lock mine", "DELIFEQ lock other")).toBe(0);
+  expect(told("SET lock mine", "DELEX lock IFEQ mine")).toBe(1);
+  expect(told("SET lock mine", "SET lock next IFEQ other")).toBeNull();
+  expect(told("SET lock mine", "SET lock next IFEQ mine PX 5 GET")).toBe("mine");
+  expect(told(`SET a ${"é".repeat(262_145)}`)).toEqual({ error: "ERR string exceeds maximum allowed size (524288 bytes)" });
+  expect(told("MSET ab 1 b 2 b] 3", "KEYS [a-b")).toEqual(["b"]);
+});

@@ -1,0 +1,28 @@
+// A node of the key-value store in this process, with a server for clients of Redis.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { raft } from "../../../../../impl/consensus/raft/raft.ts";
+import { start } from "../../../../../impl/kit/start.ts";
+import { keyValue } from "../../../../../impl/services/key-value/key-value.ts";
+import { type RedisOptions, type RedisServer, startRedis } from "../../../../../impl/services/key-value/redis/start-redis.ts";
+
+export interface Served extends RedisServer {
+  /** Stops the node alone. */
+  stop(): Promise<void>;
+}
+
+export const served = async (options?: RedisOptions): Promise<Served> => {
+  const data = mkdtempSync(join(tmpdir(), "quorate-redis-"));
+  const node = await start(raft(keyValue), { data: join(data, "a"), config: { election: [50, 100] } });
+  const server = await startRedis(node, options);
+  return {
+    address: server.address,
+    stop: node.close,
+    close: async () => {
+      await server.close();
+      await node.close();
+      rmSync(data, { recursive: true, force: true });
+    },
+  };
+};

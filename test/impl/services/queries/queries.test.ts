@@ -1,0 +1,215 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { PGlite, type QueryOptions } from "@electric-sql/pglite";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { openTables } from "../../../../impl/services/queries/open-tables.ts";
+import { STRATEGIES } from "../../../../impl/services/queries/strategy-name.ts";
+import type { TablesFile } from "../../../../impl/services/queries/tables-file.ts";
+import { isLarge } from "../../../large.ts";
+import { temporaryFolder } from "../../temporary-folder.ts";
+import { compare } from "./same-rows.ts";
+
+let database: PGlite;
+beforeAll(async () => {
+  database = await PGlite.create();
+}, 120_000);
+afterAll(() => database.close());
+
+test("the answer is that of the whole tables at one site, however they are divided, with every strategy", async () => {
+  const ran = await compare(database, isLarge ? 25 : 3, isLarge ? 8 : 5);
+  expect([...ran.keys()].sort()).toEqual([...STRATEGIES].sort());
+}, 600_000);
+
+/** The same database, where the last row of everything that is sent gets lost. */
+const losing = (): PGlite =>
+  new Proxy(database, {
+    get: (target, name) => {
+      if (name !== "transaction") {
+        const value = Reflect.get(target, name, target);
+        return typeof value === "function" ? value.bind(target) : value;
+      }
+      return (run: (sql: object) => Promise<unknown>) =>
+        target.transaction((sql) =>
+          run({
+            exec: (text: string) => sql.exec(text),
+            rollback: () => sql.rollback(),
+            query: async (text: string, values?: unknown[], options?: QueryOptions) => {
+              const rows = (await options?.blob?.text())?.split("\n").slice(0, -2);
+              const blob = rows && { blob: new Blob(rows.map((row) => `${row}\n`)) };
+              return sql.query(text, values, { ...options, ...blob });
+            },
+          }),
+        );
+    },
+  });
+
+test("a lost row is noticed", async () => {
+  await expect(compare(losing(), 20, 5)).rejects.toMatchObject({ cause: { name: "AssertionError" } });
+}, 600_000);
+
+const opened = async (tables: TablesFile["tables"], run: (open: Awaited<ReturnType<typeof openTables>>) => Promise<void>) => {
+  const open = await openTables({ tables }, { database });
+  try {
+    await run(open);
+  } finally {
+    await open.close();
+  }
+};
+
+const MB = 1_000_000;
+
+// The exercise of docs/tables/joins.md: one order in twenty belongs to the customers.
+const customers = {
+  columns: { id: "bigint", name: "text" },
+  key: "id",
+  site: "office",
+  size: { rows: 200_000, bytes: { id: 8, name: 92 } },
+};
+const orders = {
+  columns: { id: "bigint", customer: "bigint", item: "text" },
+  key: "id",
+  site: "warehouse",
+  size: { rows: 50_000_000, bytes: { id: 8, customer: 8, item: 84 }, distinct: { customer: 4_000_000 } },
+};
+
+test("customers of 20 MB and orders of 5,000 MB: 250 MB and the ids travel, or 20 MB if the answer is wanted with the orders", () =>
+  opened({ customers, orders }, async (open) => {
+    const sql = "select * from customers c join orders o on o.customer = c.id";
+    const at = (site: string) => open.plan(sql, { at: site });
+    const { strategy, moves, strategies } = await at("office");
+    expect([strategy, ...moves.map(({ bytes }) => bytes / MB)]).toEqual(["semi-join", 1.6, 250]);
+    const planned = Object.fromEntries(strategies.map((each) => [each.strategy, each.bytes / MB]));
+    expect(planned).toMatchObject({ "ship-whole": 5_000, "push-down": 5_000, "semi-join": 251.6 });
+    expect(planned.bloom).toBeCloseTo(250.4 + 4_750 * 0.000_459, 1);
+    expect((await at("warehouse")).bytes / MB).toBe(20);
+    await expect(open.query(sql)).rejects.toThrow("customers has no rows, only a size: the query can be planned, but not run");
+  }));
+
+test.each([
+  [
+    [
+      { site: "a", where: "id < 2" },
+      { site: "b", where: "id > 2" },
+    ],
+    "people.name is in no fragment for the row with id 2",
+  ],
+  [
+    [
+      { site: "a", where: "id < 3" },
+      { site: "b", where: "id > 1" },
+    ],
+    "people.name is in two fragments for the row with id 2",
+  ],
+  [[{ site: "a", columns: ["name"] }], "people.city is in no fragment"],
+  [[{ site: "a", where: "nme = 'Ann'" }], `fragment people:1, where nme = 'Ann': column "nme" does not exist`],
+])("a fragmentation that is not correct is refused: %j", async (fragments, message) => {
+  const rows = [1, 2, 3].map((id) => ({ id, name: "Ann", city: "London" }));
+  const people = { columns: { id: "integer", name: "text", city: "text" }, key: "id", rows, fragments };
+  await expect(openTables({ tables: { people } }, { database })).rejects.toThrow(message);
+});
+
+test.each([
+  ["selec 1", 'the query is not correct: syntax error at or near "selec"'],
+  ["select nme from people", 'the query is not correct: column "nme" does not exist'],
+  ["delete from people", "expected one SELECT statement"],
+  ["select * into copied from people", "SELECT INTO is not supported: a query changes nothing"],
+])("%s is refused", (sql, message) =>
+  opened({ people: { columns: { id: "integer" }, key: "id", site: "a" } }, (open) =>
+    expect(open.query(sql)).rejects.toThrow(message),
+  ),
+);
+
+test("rows come from files, too", async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, "people.csv"), '\uFEFFname,"id"\r\n"Ann, the first",1\r\nBob,2\r\n');
+  writeFileSync(join(folder, "pets.json"), '[{ "id": 7, "owner": 2, "born": "2024-02-29" }]');
+  const people = { columns: { id: "integer", name: "text" }, key: "id", site: "a", rows: "people.csv" };
+  const pets = { columns: { id: "bigint", owner: "integer", born: "date" }, key: "id", site: "b", rows: "pets.json" };
+  const open = await openTables({ tables: { people, pets } }, { database, folder });
+  const { columns, rows } = await open.query("select name, born from people left join pets on owner = people.id order by name");
+  await open.close();
+  expect([columns, ...rows]).toEqual([
+    ["name", "born"],
+    ["Ann, the first", null],
+    ["Bob", "2024-02-29"],
+  ]);
+});
+
+/** Loads a file into a table of orders, and returns its rows. */
+const loadOrders = async (file: string, content: string | Buffer, options: object = {}) => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, file), content);
+  const columns = { id: "bigint", name: "text", amount: "numeric", day: "date" };
+  const orders = { columns, key: "id", site: "a", rows: file, ...options };
+  const open = await openTables({ tables: { orders } }, { database, folder });
+  try {
+    return (await open.query("select * from orders order by id")).rows;
+  } finally {
+    await open.close();
+  }
+};
+
+const CSV = 'id,name,amount,day\n1,"A\\n ""B""\n\nC",2.5,2024-03-04\n2,"",,\n';
+const JSON_ROWS = JSON.stringify([
+  { ID: 1, Name: 'A\\n "B"\n\nC', amount: 2.5, day: "04.03.2024" },
+  { id: 2, name: "" },
+]);
+
+test.each<[string, string, string | Buffer, object?]>([
+  ["blank lines", "a.csv", `\n${CSV.replace("\n2", "\r\n \n,,,\n2")}\n\n`],
+  ["semicolons and a header in capitals", "a.csv", CSV.replaceAll(",", ";").replace("id;name", "ID;Name")],
+  ["tabs in UTF-16", "a.tsv", Buffer.from(`\uFEFF${CSV.replaceAll(",", "\t")}`, "utf16le")],
+  ["spaces after commas", "a.csv", CSV.replaceAll(",", ", ")],
+  ["a line that names the separator", "a.csv", `sep=|\r\n${CSV.replaceAll(",", "|")}`],
+  ["decimal commas", "a.csv", CSV.replaceAll(",", ";").replace("2.5", "2,5"), { decimalSeparator: "," }],
+  ["the day first", "a.csv", CSV.replace("2024-03-04", "04.03.2024"), { dateOrder: "DMY" }],
+  ["the month first", "a.csv", CSV.replace("2024-03-04", "3/4/24"), { dateOrder: "MDY" }],
+  ["JSON with a byte order mark", "A.JSON", `\uFEFF${JSON_ROWS}`, { dateOrder: "DMY" }],
+])("a file with %s has the same rows", async (_, file, content, options) => {
+  expect(await loadOrders(file, content, options)).toEqual([
+    [1, 'A\\n "B"\n\nC', "2.5", "2024-03-04"],
+    [2, "", null, null],
+  ]);
+});
+
+test("a date that has only one reading needs no order", async () => {
+  const rows = await loadOrders("a.csv", "id,day\n1,13.03.2024\n2,03/14/2024\n3,5-5-2024");
+  expect(rows.map((row) => row[3])).toEqual(["2024-03-13", "2024-03-14", "2024-05-05"]);
+});
+
+test.each<[string, string | Buffer, string | RegExp]>([
+  ["a.csv", "id,day\n\n1,04.03.2024", /a\.csv, line 3: the date 04\.03\.2024 is ambiguous.*"dateOrder"/],
+  ["a.csv", "id,day\n1,13/03/24", "the date 13/03/24 is ambiguous"],
+  ["a.json", JSON_ROWS, "row 1 of a.json: the date 04.03.2024 is ambiguous"],
+  ["a.csv", "id;amount\n1;1,250", /line 2: the number 1,250 has a comma.*"decimalSeparator"/],
+  ["a.csv", `${CSV}\nx,,,`, 'a.csv, line 7, column id: invalid input syntax for type bigint: "x"'],
+  ["a.csv", "id,name\n1,Lee, Ann", "line 2 has 3 values, but the header has 2 columns"],
+  ["a.csv", 'id,name\n1,"Ann\n2,Bob', "line 2: a quoted value does not end"],
+  ["a.csv", Buffer.from("id,name\n1,Zoë", "latin1"), "is not valid UTF-8"],
+  ["a.json", '[{ "id": 9007199254740993 }]', "id is beyond 2^53"],
+])("%s with %j is refused", (file, content, message) => expect(loadOrders(file, content)).rejects.toThrow(message));
+
+test("only what the query needs is sent, and sites count their own rows", () =>
+  opened(
+    {
+      people: {
+        columns: { id: "integer", name: "text", city: "text" },
+        key: "id",
+        fragments: [
+          { site: "a", where: "id % 2 = 0" },
+          { site: "b", where: "id % 2 = 1" },
+        ],
+        rows: Array.from({ length: 100 }, (_, id) => ({ id, name: `name ${id}`, city: id < 40 ? "London" : "Tokyo" })),
+      },
+    },
+    async (open) => {
+      const counted = await open.query("select city, count(*) from people group by city order by city");
+      expect(counted.rows).toEqual([
+        ["London", 40],
+        ["Tokyo", 60],
+      ]);
+      expect(counted.steps.filter((step) => "from" in step)).toEqual([{ from: "b", to: "a", what: "answers", bytes: 19 }]);
+      const named = await open.query("select name from people where id = 7");
+      expect([named.rows, named.bytes]).toEqual([[["name 7"]], "name 7\n".length]);
+    },
+  ));
