@@ -1,7 +1,15 @@
 // Builds the package into `dist/`. Arguments go to the compiler: `npm run build -- --noCheck`.
 // This is plain JavaScript, because it runs when the package is installed from git, before anything is compiled.
 import { spawnSync } from "node:child_process";
-import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { compactDeclarations } from "./declarations.js";
@@ -34,6 +42,7 @@ for (const file of listFiles(PAGE_FOLDER, /\.(js|css)$/)) copyFileSync(file, joi
 
 // Reports quote a spec's TypeScript through its source map. The other modules keep their names and comments when they are
 // compiled, so their maps are not worth doubling the size of the package.
-for (const folder of ["dist/checker", "dist/impl"]) listFiles(folder, /\.js$/).forEach(removeSourceMap);
+for (const folder of ["dist/checker", "dist/impl"])
+  listFiles(folder, /\.js$/).forEach(removeSourceMap);
 listFiles("dist/specs", /\.d\.ts$/).forEach(compactDeclarations);
 writeForwardingModules();

@@ -9,7 +9,8 @@ export const compactDeclarations = (file) => {
   const firstWithType = new Map();
   const text = readFileSync(file, "utf8")
     .replace(LONG_CONSTANT, (declaration, name, type) => {
-      if (firstWithType.has(type)) return `export declare const ${name}: typeof ${firstWithType.get(type)};`;
+      if (firstWithType.has(type))
+        return `export declare const ${name}: typeof ${firstWithType.get(type)};`;
       firstWithType.set(type, name);
       return declaration;
     })

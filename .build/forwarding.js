@@ -1,6 +1,13 @@
 // `quorate/impl/*` and `quorate/specs/*` resolve to small generated modules in `dist/paths/`, never to the sources' own modules.
 // So a file can move or a function be renamed without breaking an import, and a new module is private unless an entry exports it.
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { posix, sep } from "node:path";
 
 /** Maps each import path of an earlier release to the source files that now hold its names: `"type Old"`, `"current as old"`. */
@@ -8,9 +15,13 @@ const LEGACY_TABLE = "impl/legacy/paths.json";
 
 /** Returns the catalogue's public modules: each protocol's spec and instances, and the properties of histories. */
 const listCatalogueModules = () => {
-  const files = readdirSync("specs", { recursive: true }).map((name) => `specs/${name.replaceAll(sep, "/")}`);
+  const files = readdirSync("specs", { recursive: true }).map(
+    (name) => `specs/${name.replaceAll(sep, "/")}`,
+  );
   const instances = files.filter((file) => file.endsWith(".instances.ts"));
-  const specs = instances.map((file) => file.replace(".instances.ts", ".ts")).filter((file) => existsSync(file));
+  const specs = instances
+    .map((file) => file.replace(".instances.ts", ".ts"))
+    .filter((file) => existsSync(file));
   return [...instances, ...specs, ...files.filter((file) => file.startsWith("specs/histories/"))];
 };
 
@@ -24,7 +35,8 @@ const readPublicPaths = () => {
 };
 
 /** Returns the specifier by which one module in `dist/` imports another. Both are given without an extension. */
-const relativeSpecifier = (from, to) => `./${posix.relative(posix.dirname(from), to)}.js`.replace(/^\.\/(?=\.\.)/, "");
+const relativeSpecifier = (from, to) =>
+  `./${posix.relative(posix.dirname(from), to)}.js`.replace(/^\.\/(?=\.\.)/, "");
 
 const formatExports = (names, specifier) => {
   const named = names.filter((name) => name !== "*");

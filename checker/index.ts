@@ -16,7 +16,12 @@ export { conforms } from "./conform/conforms.ts";
 export type { Divergence, DivergenceClass } from "./conform/divergence.ts";
 export type { Outcome } from "./conform/follower.ts";
 export type { ConformSystem } from "./conform/implementation.ts";
-export { type FollowOptions, Matcher, type MatcherOptions, type RunReport } from "./conform/matcher.ts";
+export {
+  type FollowOptions,
+  Matcher,
+  type MatcherOptions,
+  type RunReport,
+} from "./conform/matcher.ts";
 export {
   type Driver,
   type NotOffered,
@@ -27,7 +32,12 @@ export {
 } from "./conform/replay-tours.ts";
 export { type Tour, type Tours, tours } from "./conform/tours.ts";
 export { type Watch, watch } from "./conform/watch.ts";
-export { type CustomHistoryOptions, checkHistory, type HistoryOptions, type HistoryProgress } from "./history/check-history.ts";
+export {
+  type CustomHistoryOptions,
+  checkHistory,
+  type HistoryOptions,
+  type HistoryProgress,
+} from "./history/check-history.ts";
 export type { Consistency } from "./history/consistency.ts";
 export type { CustomModel, ModelCall } from "./history/custom-model.ts";
 export type { HistoryResult, HistoryVerdict, Violation } from "./history/history-result.ts";
@@ -56,7 +66,11 @@ export type {
 } from "./result.ts";
 export { type Exploration, type ExploreOptions, explore, type Wrong } from "./search/explore.ts";
 export { simulate } from "./simulate/simulate.ts";
-export type { SimulateOptions, SimulateProgress, SimulateResult } from "./simulate/simulate-result.ts";
+export type {
+  SimulateOptions,
+  SimulateProgress,
+  SimulateResult,
+} from "./simulate/simulate-result.ts";
 export { assertHolds, assertKilled } from "./testing/assertions.ts";
 export { specMatchers } from "./testing/matchers.ts";
 export { assertAvoids, assertBreaks, type WrittenRun } from "./testing/run-assertions.ts";

@@ -8,15 +8,35 @@ import type { Verdict } from "../specs/language/index.ts";
  * address, because its constants hold what no thread can be given, or for another reason. Or one of them was stuck.
  */
 export type Alone =
-  | { readonly why: "short" | "late" | "memory" | "reference" | "unaddressed" | "uncloneable" | "stuck" }
+  | {
+      readonly why:
+        | "short"
+        | "late"
+        | "memory"
+        | "reference"
+        | "unaddressed"
+        | "uncloneable"
+        | "stuck";
+    }
   | { readonly why: "unbuilt"; readonly message: string };
 
-export type { Alone, Verdict };
 
 /** A value as JSON: ids by name (`"rm1"`), sets and bags as sorted lists, maps as objects by key. */
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+export type Json =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly Json[]
+  | { readonly [name: string]: Json };
 
-export type PropertyKind = "invariant" | "step" | "witness" | "refinement" | "liveness" | "deadlock";
+export type PropertyKind =
+  | "invariant"
+  | "step"
+  | "witness"
+  | "refinement"
+  | "liveness"
+  | "deadlock";
 
 export interface PropertyResult {
   readonly kind: PropertyKind;
@@ -89,7 +109,10 @@ export interface Why {
   /** For liveness, if none of them alone is enough: all of these together are. */
   readonly together?: readonly Fair[];
   /** For a deadlock: what the environment can still do. */
-  readonly environment?: readonly { readonly action: string; readonly args: { readonly [name: string]: Json } }[];
+  readonly environment?: readonly {
+    readonly action: string;
+    readonly args: { readonly [name: string]: Json };
+  }[];
   /** For a deadlock: why each action of the protocol is impossible. */
   readonly refused?: readonly Refused[];
   /** If something could not be evaluated: the error. */
@@ -224,7 +247,11 @@ export interface Result {
 }
 
 export type Mismatch =
-  | { readonly what: "states" | "generated" | "depth"; readonly expected: number; readonly found: number }
+  | {
+      readonly what: "states" | "generated" | "depth";
+      readonly expected: number;
+      readonly found: number;
+    }
   | { readonly what: "breaks"; readonly expected: string; readonly found: string };
 
 export interface Progress {

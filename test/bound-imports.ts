@@ -3,7 +3,9 @@
 import { join } from "node:path";
 import type { Plugin } from "vitest/config";
 
-const SOURCES = ["specs/", "checker/", "impl/"].map((folder) => join(import.meta.dirname, "..", folder));
+const SOURCES = ["specs/", "checker/", "impl/"].map((folder) =>
+  join(import.meta.dirname, "..", folder),
+);
 const IMPORT = /^import (\{[^}]*\}) from ("\.[^"]*");$/gm;
 
 export const boundImports: Plugin = {

@@ -1,7 +1,15 @@
 // Compiles what tests start as processes, unless that is done: it starts in a third of the time that its sources take. Types are not
 // checked here; `npm run typecheck` does that.
 import { spawnSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join, relative, resolve } from "node:path";
 
 export const top: string = resolve(import.meta.dirname, "..");
@@ -60,7 +68,11 @@ export const setup = (): void => {
   const began = new Date();
   mkdirSync(folder, { recursive: true });
   copyFileSync(join(top, "package.json"), join(folder, "package.json"));
-  const args = [join(top, "node_modules/typescript/bin/tsc"), "--project", join(top, "test/tsconfig.built.json")];
+  const args = [
+    join(top, "node_modules/typescript/bin/tsc"),
+    "--project",
+    join(top, "test/tsconfig.built.json"),
+  ];
   const { status, stdout } = spawnSync(process.execPath, args, { cwd: top, encoding: "utf8" });
   if (status !== 0) throw new Error(`the package does not build:\n${stdout}`);
   copyPage(join(folder, "dist"));

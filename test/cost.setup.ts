@@ -22,5 +22,8 @@ afterAll(() => {
   if (!file) return;
   const now = spent();
   const path = relative(process.cwd(), expect.getState().testPath ?? "");
-  appendFileSync(file, `${JSON.stringify({ path, before: own, own: now[0] - own, children: now[1] - children })}\n`);
+  appendFileSync(
+    file,
+    `${JSON.stringify({ path, before: own, own: now[0] - own, children: now[1] - children })}\n`,
+  );
 });

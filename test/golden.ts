@@ -10,7 +10,11 @@ const FOLDER = resolve(dirname(fileURLToPath(import.meta.url)), "golden");
  * Holds a text against the transcript of that name, as far as it is `comparable`. A missing transcript is a failure, not an
  * invitation to write one.
  */
-export const expectGolden = (name: string, text: string, comparable = (all: string): string => all): void => {
+export const expectGolden = (
+  name: string,
+  text: string,
+  comparable = (all: string): string => all,
+): void => {
   const file = resolve(FOLDER, `${name}.txt`);
   if (process.env.UPDATE_GOLDEN) {
     mkdirSync(dirname(file), { recursive: true });

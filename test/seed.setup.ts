@@ -5,6 +5,7 @@ import { isLarge } from "./large.ts";
 const seed = process.env.TEST_SEED ?? (isLarge ? undefined : "1");
 
 if (seed !== undefined) {
-  if (!/^-?\d+$/.test(seed)) throw new Error(`TEST_SEED is not an integer: ${JSON.stringify(seed)}`);
+  if (!/^-?\d+$/.test(seed))
+    throw new Error(`TEST_SEED is not an integer: ${JSON.stringify(seed)}`);
   fc.configureGlobal({ seed: Number(seed) });
 }

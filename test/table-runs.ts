@@ -7,7 +7,11 @@ import { expectTable } from "./tables.ts";
 
 export interface TableRuns {
   /** Adds the run that breaks the property to the page. Returns a link to it: `[4 actions](runs/…)`. */
-  link(instance: Instance<AnySpec> & { readonly mutant?: string }, result: Result, property: string): string;
+  link(
+    instance: Instance<AnySpec> & { readonly mutant?: string },
+    result: Result,
+    property: string,
+  ): string;
   /** Holds the page against its file. */
   expectPage(): void;
 }

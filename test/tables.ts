@@ -17,5 +17,8 @@ export const expectTable = (name: string, page: string): void => {
   expect(page).toBe(readFileSync(file, "utf8"));
 };
 
-export const markdownTable = (headings: readonly string[], rows: readonly (readonly string[])[]): string =>
+export const markdownTable = (
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+): string =>
   [headings, headings.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |\n`).join("");

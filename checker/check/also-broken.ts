@@ -19,7 +19,10 @@ export const BROKEN: readonly Verdict[] = ["violated", "deadlocked", "unwitnesse
  * Which other properties a mutant breaks, each as if it were checked alone: one search decides all, unless it runs into an error,
  * which may be that of a property beyond its violation. Those found broken are then left out of the next.
  */
-export const alsoBroken = async (mutant: Mutant<AnySpec>, options: CheckOptions): Promise<AlsoBroken> => {
+export const alsoBroken = async (
+  mutant: Mutant<AnySpec>,
+  options: CheckOptions,
+): Promise<AlsoBroken> => {
   const others = othersOf(mutant);
   const found = new Set<string>();
   let states = 0;
@@ -33,9 +36,16 @@ export const alsoBroken = async (mutant: Mutant<AnySpec>, options: CheckOptions)
     seconds += result.seconds;
     const properties = Object.entries(result.properties);
     for (const [name, { verdict }] of properties) if (BROKEN.includes(verdict)) found.add(name);
-    if (result.verdict !== "error" && properties.every(([, { verdict }]) => verdict !== "incomplete")) return done();
+    if (
+      result.verdict !== "error" &&
+      properties.every(([, { verdict }]) => verdict !== "incomplete")
+    )
+      return done();
     if (left.every((name) => !found.has(name)))
-      return { ...done(), message: `what else it breaks is not known: ${result.message ?? result.verdict}` };
+      return {
+        ...done(),
+        message: `what else it breaks is not known: ${result.message ?? result.verdict}`,
+      };
   }
 };
 
@@ -48,7 +58,9 @@ const othersOf = (mutant: Mutant<AnySpec>): readonly string[] => {
     // What cannot be decided up to symmetry has a name as well.
     false,
   );
-  const named = [...invariants, ...steps, ...witnesses, ...refinements, ...liveness].map(({ name }) => name);
+  const named = [...invariants, ...steps, ...witnesses, ...refinements, ...liveness].map(
+    ({ name }) => name,
+  );
   return [...named, ...(deadlockAllowed === undefined ? [DEADLOCK] : [])].filter(
     (name) => name !== mutant.breaks && !outOfReach.includes(name),
   );

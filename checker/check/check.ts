@@ -38,7 +38,8 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
     validateOptions(options);
     model = modelOf(instance, options.properties, options.symmetry);
     refuseHash(model, options);
-    if (options.cluster !== undefined) return await decidedByCluster(model, options.cluster, options);
+    if (options.cluster !== undefined)
+      return await decidedByCluster(model, options.cluster, options);
     engine = await engineFor(model, options);
   } catch (error) {
     return failed(emptyResult(instance, options), error);
@@ -67,14 +68,24 @@ const keptSearch = async (search: Search, model: Model, { checkpoint }: CheckOpt
   if (checkpoint === undefined) return undefined;
   const { KeptSearch } = await import("../search/checkpoint/kept-search.ts");
   const { mutant } = mutantOf(model.instance);
-  return new KeptSearch(search, model, checkpoint, mutant === undefined ? model.target : `${model.target} ${mutant}`);
+  return new KeptSearch(
+    search,
+    model,
+    checkpoint,
+    mutant === undefined ? model.target : `${model.target} ${mutant}`,
+  );
 };
 
 const MOST_PROFILED = 5;
 
-const profileOf = (search: Search, { profile }: CheckOptions): Pick<Result, "profile" | "width"> => {
+const profileOf = (
+  search: Search,
+  { profile }: CheckOptions,
+): Pick<Result, "profile" | "width"> => {
   if (!profile) return {};
-  const costs = [...(search.costs?.() ?? [])].sort((one, other) => other.milliseconds - one.milliseconds);
+  const costs = [...(search.costs?.() ?? [])].sort(
+    (one, other) => other.milliseconds - one.milliseconds,
+  );
   return {
     ...(search.width && { width: search.width() }),
     profile: costs.slice(0, MOST_PROFILED).map(({ of, milliseconds, learnt, isRemembered }) => ({
@@ -86,21 +97,38 @@ const profileOf = (search: Search, { profile }: CheckOptions): Pick<Result, "pro
   };
 };
 
-const decided = async (model: Model, engine: Engine, options: CheckOptions, kept?: KeptSearch): Promise<Result> => {
+const decided = async (
+  model: Model,
+  engine: Engine,
+  options: CheckOptions,
+  kept?: KeptSearch,
+): Promise<Result> => {
   const { search, ofProof = { seconds: 0, memory: 0 } } = engine;
   const left = {
     ...options,
     ...(options.seconds !== undefined && { seconds: options.seconds - ofProof.seconds }),
     ...(options.memory !== undefined && { memory: options.memory - ofProof.memory }),
   };
-  const { ending: searched, seconds } = await runSearch(search, left, PATIENCE, () => kept?.attend());
+  const { ending: searched, seconds } = await runSearch(search, left, PATIENCE, () =>
+    kept?.attend(),
+  );
   kept?.end(searched);
-  const live = searched === "exhausted" ? await runLiveness(model, search, seconds, left) : UNDECIDED;
+  const live =
+    searched === "exhausted" ? await runLiveness(model, search, seconds, left) : UNDECIDED;
   const ending = searched === "exhausted" ? live.ending : searched;
-  return judged(model, search, { ending, live, seconds: ofProof.seconds + seconds + live.seconds, searched }, options);
+  return judged(
+    model,
+    search,
+    { ending, live, seconds: ofProof.seconds + seconds + live.seconds, searched },
+    options,
+  );
 };
 
-const decidedByCluster = async (model: Model, cluster: ClusterOptions, options: CheckOptions): Promise<Result> => {
+const decidedByCluster = async (
+  model: Model,
+  cluster: ClusterOptions,
+  options: CheckOptions,
+): Promise<Result> => {
   const { coordinate } = await import("../engines/cluster/coordinate.ts");
   const { search, ending, seconds } = await coordinate(model, cluster, options);
   return judged(model, search, { ending, live: UNDECIDED, seconds, searched: ending }, options);
@@ -111,11 +139,17 @@ const judged = (model: Model, search: Searched, ended: Ended, options: CheckOpti
   const result = resultOf(model, search, ended);
   if (typeof ending === "object" && search.findings.length === 0)
     return failed({ ...result, ...ranInto(model, search, ending.thrown) }, ending.thrown);
-  if (ending === "exhausted" && search.states === 0) return failed(result, nothingWithin(model, search));
+  if (ending === "exhausted" && search.states === 0)
+    return failed(result, nothingWithin(model, search));
   try {
     return {
       ...result,
-      ...concluded(model, search, { ...live, ending, findings: [...search.findings, ...live.findings] }, options),
+      ...concluded(
+        model,
+        search,
+        { ...live, ending, findings: [...search.findings, ...live.findings] },
+        options,
+      ),
     };
   } catch (error) {
     return failed(result, error);
@@ -124,7 +158,9 @@ const judged = (model: Model, search: Searched, ended: Ended, options: CheckOpti
 
 /** What was not looked at must not count as verified. */
 const nothingWithin = ({ target }: Model, { cut }: Searched): SpecError => {
-  const bounds = Object.entries(cut).flatMap(([name, times]) => (times > 0 ? [`${name} cuts off ${times}`] : []));
+  const bounds = Object.entries(cut).flatMap(([name, times]) =>
+    times > 0 ? [`${name} cuts off ${times}`] : [],
+  );
   return new SpecError(
     `${target}: no initial state is within the bounds (${bounds.join(", ")}), so that there was nothing to check. Bounds must hold in some initial state.`,
   );
@@ -133,7 +169,9 @@ const nothingWithin = ({ target }: Model, { cut }: Searched): SpecError => {
 /** Which state stands for its orbit is the engine's choice. */
 const refuseHash = ({ symmetric }: Model, { hash }: CheckOptions): void => {
   if (hash && symmetric.length > 0)
-    throw new SpecError("the hash of all states is not told with symmetry. Leave the one or the other out.");
+    throw new SpecError(
+      "the hash of all states is not told with symmetry. Leave the one or the other out.",
+    );
 };
 
 const emptyResult = (instance: AnyInstance, { engine = "compiled" }: CheckOptions): Result => ({
@@ -171,7 +209,11 @@ interface Ended {
 }
 
 /** The counts of a search, as far as it came. */
-const resultOf = (model: Model, search: Searched, { ending, searched, live, seconds }: Ended): Result => {
+const resultOf = (
+  model: Model,
+  search: Searched,
+  { ending, searched, live, seconds }: Ended,
+): Result => {
   // An error may show that the spec is not deterministic, and then the search has proven nothing.
   const isComplete = searched === "exhausted" && typeof ending !== "object";
   const { engine, states, generated, depth, cut, taken, bytes } = search;
@@ -193,16 +235,25 @@ const resultOf = (model: Model, search: Searched, { ending, searched, live, seco
 };
 
 /** How many have searched, where more than one were asked for. */
-const workersOf = ({ search, alone }: Engine, { workers = 1 }: CheckOptions): Pick<Result, "workers"> => {
+const workersOf = (
+  { search, alone }: Engine,
+  { workers = 1 }: CheckOptions,
+): Pick<Result, "workers"> => {
   if (workers === 1) return {};
   const { threads, alone: why } = search.threads ?? { threads: 1, alone };
-  return { workers: { asked: workers, used: threads, ...(why === undefined ? {} : { alone: why }) } };
+  return {
+    workers: { asked: workers, used: threads, ...(why === undefined ? {} : { alone: why }) },
+  };
 };
 
-const symmetricOf = ({ symmetric }: Model, { perRepresentative, sampled = [] }: Searched): Pick<Result, "symmetric"> => {
+const symmetricOf = (
+  { symmetric }: Model,
+  { perRepresentative, sampled = [] }: Searched,
+): Pick<Result, "symmetric"> => {
   if (symmetric.length === 0) return {};
   const ids = symmetric.map(({ title }) => title);
-  const cost = perRepresentative === undefined ? {} : { microseconds: Number(perRepresentative.toFixed(2)) };
+  const cost =
+    perRepresentative === undefined ? {} : { microseconds: Number(perRepresentative.toFixed(2)) };
   return { symmetric: { ids, ...cost, ...(sampled.length > 0 ? { sampled } : {}) } };
 };
 
@@ -210,7 +261,11 @@ const symmetricOf = ({ symmetric }: Model, { perRepresentative, sampled = [] }: 
 const ranInto = (model: Model, search: Searched, thrown: unknown): Partial<Result> => {
   if (!search.failure || !(thrown instanceof SpecError)) return {};
   try {
-    return { violations: [traceOf(model, search.failure.run(), { verdict: "error", error: thrown.message })] };
+    return {
+      violations: [
+        traceOf(model, search.failure.run(), { verdict: "error", error: thrown.message }),
+      ],
+    };
   } catch {
     // Where no run can be shown the message must do.
     return {};
@@ -219,7 +274,10 @@ const ranInto = (model: Model, search: Searched, thrown: unknown): Partial<Resul
 
 const failed = (result: Result, error: unknown): Result => {
   const said = error instanceof Error ? error.message : String(error);
-  const message = error instanceof SpecError ? said : `unexpected ${error instanceof Error ? error.name : "error"}: ${said}`;
+  const message =
+    error instanceof SpecError
+      ? said
+      : `unexpected ${error instanceof Error ? error.name : "error"}: ${said}`;
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   // For whoever asks where it was thrown; of no interest to whoever prints the result.
   return Object.defineProperty({ ...result, verdict: "error" as const, message }, "stack", {

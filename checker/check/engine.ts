@@ -34,15 +34,24 @@ export const searchBy = async (
 /** The same, by as many threads as are asked for where they can be had. */
 export const engineFor = async (model: Model, options: EngineOptions): Promise<Engine> => {
   const { engine, workers = 1 } = options;
-  if (options.partialOrder) return (await import("../engines/reduction/reduced-search.ts")).reducedSearch(model, options);
-  if (workers === 1) return { search: await searchBy(engine, model, undefined, options.compress, options[PACE_OPTION]) };
-  if (engine === "reference") return { search: await searchBy(engine, model), alone: { why: "reference" } };
+  if (options.partialOrder)
+    return (await import("../engines/reduction/reduced-search.ts")).reducedSearch(model, options);
+  if (workers === 1)
+    return {
+      search: await searchBy(engine, model, undefined, options.compress, options[PACE_OPTION]),
+    };
+  if (engine === "reference")
+    return { search: await searchBy(engine, model), alone: { why: "reference" } };
   const crew = await crewFor(model, options, workers);
   if ("why" in crew) return { search: await searchBy(engine, model), alone: crew };
   return { search: await searchBy(engine, model, crew) };
 };
 
-const crewFor = async (model: Model, { properties, symmetry }: CheckOptions, workers: number): Promise<Crew | Alone> => {
+const crewFor = async (
+  model: Model,
+  { properties, symmetry }: CheckOptions,
+  workers: number,
+): Promise<Crew | Alone> => {
   const { canBeSent, whereaboutsOf } = await import("../loader/whereabouts.ts");
   const where = whereaboutsOf(model.instance);
   if (where === undefined) return { why: "unaddressed" };

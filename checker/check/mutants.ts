@@ -37,7 +37,10 @@ export type MutantOptions = Omit<CheckOptions, "properties" | "all" | "keepGoing
 };
 
 /** Checks that the mistake of a mutant is found: its base is verified, and the mistake breaks what the mutant says. It never throws. */
-export const checkMutant = async (mutant: Mutant<AnySpec>, options: MutantOptions = {}): Promise<MutantResult> => {
+export const checkMutant = async (
+  mutant: Mutant<AnySpec>,
+  options: MutantOptions = {},
+): Promise<MutantResult> => {
   const { base: atHand, ...limits } = options;
   const base = atHand ?? (await check(mutant.base, limits));
   const alone = await check(mutant, { ...limits, properties: [mutant.breaks] });
@@ -87,7 +90,9 @@ const alsoText = (expected: readonly string[], found: readonly string[]): string
   const missing = expected.filter((name) => !found.includes(name));
   if (unexpected.length === 0 && missing.length === 0) return undefined;
   return [
-    ...(unexpected.length > 0 ? [`also breaks ${unexpected.join(", ")}, which it does not list`] : []),
+    ...(unexpected.length > 0
+      ? [`also breaks ${unexpected.join(", ")}, which it does not list`]
+      : []),
     ...(missing.length > 0 ? [`does not break ${missing.join(", ")}, which it lists`] : []),
   ].join("; ");
 };

@@ -23,15 +23,26 @@ export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult 
     if (wrong !== undefined) throw new Differs(wrong.message, wrong.step);
     belongs(trace, instance);
     // A run is one of the spec itself, whichever states its search took for one.
-    const model = modelOf(instance, trace.property === undefined ? undefined : [trace.property], false);
+    const model = modelOf(
+      instance,
+      trace.property === undefined ? undefined : [trace.property],
+      false,
+    );
     const judge = new Judge(model);
     const run = replaySteps(model, judge, trace);
     const error = confirmEnd(model, judge, run, trace);
-    const then = trace.verdict === "incomplete" ? ", as they were taken" : `, and then: ${error ?? said(trace, model)}`;
+    const then =
+      trace.verdict === "incomplete"
+        ? ", as they were taken"
+        : `, and then: ${error ?? said(trace, model)}`;
     return { confirmed: true, message: `${steps(trace)} again${then}` };
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    return { confirmed: false, message, ...(error instanceof Differs && error.step !== undefined ? { step: error.step } : {}) };
+    return {
+      confirmed: false,
+      message,
+      ...(error instanceof Differs && error.step !== undefined ? { step: error.step } : {}),
+    };
   }
 };
 
@@ -40,10 +51,13 @@ const belongs = (trace: Trace, instance: Instance<AnySpec>): void => {
   const named = (target: string, mistake: string | undefined) =>
     mistake === undefined ? target : `${target} with the mistake "${mistake}"`;
   if (trace.target === instance.target && trace.mutant === mutant) return;
-  throw new Differs(`the trace is of ${named(trace.target, trace.mutant)}, and this is ${named(instance.target, mutant)}.`);
+  throw new Differs(
+    `the trace is of ${named(trace.target, trace.mutant)}, and this is ${named(instance.target, mutant)}.`,
+  );
 };
 
-const steps = ({ steps: { length } }: Trace): string => (length === 2 ? "1 action" : `${length - 1} actions`);
+const steps = ({ steps: { length } }: Trace): string =>
+  length === 2 ? "1 action" : `${length - 1} actions`;
 
 const said = ({ kind, property }: Trace, model: Model): string => {
   if (kind === "deadlock") return "nothing more can happen";

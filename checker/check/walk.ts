@@ -14,7 +14,10 @@ type Given<P> = [args?: GivenArgs<P>];
 
 /** An action with its arguments by name, as `take` has them. */
 export type WalkStep<D extends AnySpec> = {
-  readonly [K in keyof ActionsOf<D>]: { readonly action: K; readonly args: NamedArgs<ActionsOf<D>[K]> };
+  readonly [K in keyof ActionsOf<D>]: {
+    readonly action: K;
+    readonly args: NamedArgs<ActionsOf<D>[K]>;
+  };
 }[keyof ActionsOf<D>];
 
 /** An action that is not possible now, and why. */
@@ -63,5 +66,8 @@ export interface Walk<D extends AnySpec> {
  *
  * `initial` is the index of the initial state, where there are several.
  */
-export const walk = <D extends AnySpec>(instance: Instance<D>, options: { readonly initial?: number } = {}): Walk<D> =>
+export const walk = <D extends AnySpec>(
+  instance: Instance<D>,
+  options: { readonly initial?: number } = {},
+): Walk<D> =>
   new Walker(modelOf(instance, undefined, false), options.initial ?? 0) as unknown as Walk<D>;

@@ -22,9 +22,14 @@ interface Run {
   readonly status: StatusLine;
 }
 
-export const autoMutantsCommand = async (targets: readonly string[], flags: MutantsFlags): Promise<number> => {
+export const autoMutantsCommand = async (
+  targets: readonly string[],
+  flags: MutantsFlags,
+): Promise<number> => {
   if ((flags.workers ?? 1) > 1)
-    throw new SpecError("--auto checks mutants in one thread. Leave out --workers, or run one command for each spec.");
+    throw new SpecError(
+      "--auto checks mutants in one thread. Leave out --workers, or run one command for each spec.",
+    );
   const loader = new InstrumentingLoader();
   const instances = await findTargets({ targets }, instrumentedPlaces(process.cwd(), loader));
   const status = statusLine(process.stderr);
@@ -44,7 +49,11 @@ export const autoMutantsCommand = async (targets: readonly string[], flags: Muta
     status.clear();
   }
   if (summaries.some(({ survived }) => survived > 0)) return 1;
-  if (signal.aborted || summaries.some(({ undecided, instances }) => undecided > 0 || instances.length === 0)) return 3;
+  if (
+    signal.aborted ||
+    summaries.some(({ undecided, instances }) => undecided > 0 || instances.length === 0)
+  )
+    return 3;
   if (summaries.every(({ mutants }) => mutants === 0))
     throw new SpecError(
       flags.at === undefined
@@ -75,24 +84,38 @@ const instrumentedPlaces = (cwd: string, loader: InstrumentingLoader): Places =>
 const isWithin = (site: Site, { file, firstLine, lastLine }: SourceRange): boolean => {
   const path = `/${site.file.replaceAll("\\", "/")}`;
   return (
-    path.endsWith(`/${file.replaceAll("\\", "/").replace(/^(\.*\/)+/, "")}`) && firstLine <= site.line && site.line <= lastLine
+    path.endsWith(`/${file.replaceAll("\\", "/").replace(/^(\.*\/)+/, "")}`) &&
+    firstLine <= site.line &&
+    site.line <= lastLine
   );
 };
 
-const mutateSpec = async (spec: string, instances: readonly AnyInstance[], run: Run): Promise<AutoMutantSummary> => {
+const mutateSpec = async (
+  spec: string,
+  instances: readonly AnyInstance[],
+  run: Run,
+): Promise<AutoMutantSummary> => {
   const { flags, loader, signal, status } = run;
   const paint = paintFor(process.stdout, process.env);
   const print = (json: object, lines: readonly string[]) => {
     status.clear();
-    for (const line of flags.json ? [JSON.stringify(json)] : lines) process.stdout.write(`${line}\n`);
+    for (const line of flags.json ? [JSON.stringify(json)] : lines)
+      process.stdout.write(`${line}\n`);
   };
 
   const options = { states: DEFAULT_MAX_STATES, ...searchOptions(flags), signal };
   const plan = await planMutants(instances, loader, options);
-  const mutants = plan.mutants.filter(({ site }) => flags.at?.some((range) => isWithin(site, range)) ?? true);
+  const mutants = plan.mutants.filter(
+    ({ site }) => flags.at?.some((range) => isWithin(site, range)) ?? true,
+  );
   const counts = { killed: 0, survived: 0, undecided: 0 };
   for (const [index, mutant] of mutants.entries()) {
-    status.show((width) => `${spec}: mutant ${index + 1} of ${mutants.length}, ${counts.survived} survived`.slice(0, width));
+    status.show((width) =>
+      `${spec}: mutant ${index + 1} of ${mutants.length}, ${counts.survived} survived`.slice(
+        0,
+        width,
+      ),
+    );
     const outcome = await runMutant(mutant, plan, loader.probes, options);
     // Short checks never yield to the event loop, where Ctrl-C is handled.
     await new Promise(setImmediate);

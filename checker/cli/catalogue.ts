@@ -24,7 +24,10 @@ export const usualPlaces = (cwd: string): Places => ({
   notify: (message) => process.stderr.write(`${message}\n`),
   catalogue: async () => (await import("../../specs/index.ts")).catalogue,
   load: async (path) => {
-    const [{ loadModule }, { exportsOf }] = await Promise.all([import("./load-module.ts"), import("./exports.ts")]);
+    const [{ loadModule }, { exportsOf }] = await Promise.all([
+      import("./load-module.ts"),
+      import("./exports.ts"),
+    ]);
     return exportsOf(await loadModule(path, cwd), path);
   },
   own: async () => {

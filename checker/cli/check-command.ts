@@ -29,7 +29,8 @@ export const checkCommand = async (
   chosen: (instances: AnyInstance[]) => Promise<AnyInstance[]> = async (all) => all,
 ): Promise<number> => {
   const cwd = process.cwd();
-  if (flags.watch) return (await import("./watch/watch-command.ts")).watchCommand(targets, flags, cwd);
+  if (flags.watch)
+    return (await import("./watch/watch-command.ts")).watchCommand(targets, flags, cwd);
   const { constants, mutant, json, stack, hide = [] } = flags;
   const reporter = new Reporter(flags, cwd, process.env);
   const { format = "text" } = flags;
@@ -38,7 +39,11 @@ export const checkCommand = async (
       `--format ${format} and ${json ? "--json" : `--reporter ${flags.reporter}`} both print to stdout: choose one`,
     );
   const out = isDocument(flags.reporter) || format !== "text" ? process.stderr : process.stdout;
-  const wanted = { targets, ...(constants === undefined ? {} : { constants }), ...(mutant === undefined ? {} : { mutant }) };
+  const wanted = {
+    targets,
+    ...(constants === undefined ? {} : { constants }),
+    ...(mutant === undefined ? {} : { mutant }),
+  };
   const instances = await chosen(await findTargets(wanted, usualPlaces(cwd)));
   if (instances.length === 0) return 0;
   for (const { spec } of instances) refuseUnknownHidden(spec, hide);
@@ -49,11 +54,13 @@ export const checkCommand = async (
     const isBrief = targets.length === 0 && asRecorded(result);
     const saved = savedRuns(result.violations, cwd);
     const around = () => ({ ...shown(saved, instance, cwd), hidden: hide });
-    const text = () => (isBrief ? briefOf(result, instance) : `${resultLines(result, around()).join("\n")}\n`);
+    const text = () =>
+      isBrief ? briefOf(result, instance) : `${resultLines(result, around()).join("\n")}\n`;
     out.write(`${json ? jsonLine(result, saved.files) : text()}\n`);
     const [run] = result.violations;
     if (run !== undefined && results.every(({ violations }) => violations.length === 0)) {
-      if (flags.html !== undefined) savePage(flags.html, run, instance, cwd, saved.commands.get(run)!);
+      if (flags.html !== undefined)
+        savePage(flags.html, run, instance, cwd, saved.commands.get(run)!);
       if (format !== "text") printRun(format, run, instance);
     }
     results.push(result);
@@ -61,10 +68,14 @@ export const checkCommand = async (
   };
   // Constants given here are in no module, and more workers have the processors already.
   const isAlone =
-    instances.length === 1 || constants !== undefined || (flags.workers ?? 1) > 1 || options.cluster !== undefined;
+    instances.length === 1 ||
+    constants !== undefined ||
+    (flags.workers ?? 1) > 1 ||
+    options.cluster !== undefined;
   const { interrupted } = await inTurn(instances, ({ signal, status }) => {
     const onProgress = (at: number, progress: Progress) => {
-      if (at === results.length) status.show((columns) => progressLine(instances[at].target, progress, columns));
+      if (at === results.length)
+        status.show((columns) => progressLine(instances[at].target, progress, columns));
     };
     const here = (instance: AnyInstance, at: number) =>
       check(instance, { ...options, signal, onProgress: (progress) => onProgress(at, progress) });
@@ -73,10 +84,17 @@ export const checkCommand = async (
       for (const [to, text] of printed) (to === "stdout" ? out : process.stderr).write(text);
       decided(result, instance);
     };
-    return sideBySide({ instances, options, signal, here, onProgress, decided: tell }, isAlone ? 1 : undefined);
+    return sideBySide(
+      { instances, options, signal, here, onProgress, decided: tell },
+      isAlone ? 1 : undefined,
+    );
   });
   if (!json && instances.length > 1) out.write(`${summaryLine(results, instances.length)}\n`);
-  if (flags.html !== undefined && results.length > 0 && results.every(({ violations }) => violations.length === 0))
+  if (
+    flags.html !== undefined &&
+    results.length > 0 &&
+    results.every(({ violations }) => violations.length === 0)
+  )
     await saveResults(
       flags.html,
       results.map((result, i) => ({ result, instance: instances[i] })),
@@ -103,9 +121,11 @@ const checkerOptions = (flags: CheckFlags): CheckOptions => ({
 
 const clusterOf = ({ cluster, store }: CheckFlags): Pick<CheckOptions, "cluster"> => {
   if (cluster === undefined && store === undefined) return {};
-  if (!cluster || !store) throw new SpecError("--cluster redis://HOST:PORT and --store DIR need each other: give both");
+  if (!cluster || !store)
+    throw new SpecError("--cluster redis://HOST:PORT and --store DIR need each other: give both");
   // On a terminal the line of progress stands there.
-  const onNotice = (line: string) => process.stderr.write(`${process.stderr.isTTY ? "\n" : ""}${line}\n`);
+  const onNotice = (line: string) =>
+    process.stderr.write(`${process.stderr.isTTY ? "\n" : ""}${line}\n`);
   return { cluster: { redis: cluster, store, onNotice } };
 };
 

@@ -1,6 +1,14 @@
 import { type CommandRow, type CommonFlags, common } from "../../impl/cli/command-table.ts";
 import { tuned } from "../../impl/cli/tuned.ts";
-import type { CheckFlags, ExploreFlags, ListFlags, MutantsFlags, ReplayFlags, SimulateFlags, WorkerFlags } from "./flags.ts";
+import type {
+  CheckFlags,
+  ExploreFlags,
+  ListFlags,
+  MutantsFlags,
+  ReplayFlags,
+  SimulateFlags,
+  WorkerFlags,
+} from "./flags.ts";
 import {
   checkOptions,
   exploreOptions,

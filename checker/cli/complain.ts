@@ -8,10 +8,14 @@ export const complain = (error: unknown, stack = false): number => {
 export const errorText = (error: unknown, stack: boolean): string => {
   if (!(error instanceof Error)) return String(error);
   if (stack) return [error.stack ?? error.message, ...causes(error)].join("\n");
-  return error.name === "SpecError" ? error.message : `${error.name}: ${error.message} (--stack says where)`;
+  return error.name === "SpecError"
+    ? error.message
+    : `${error.name}: ${error.message} (--stack says where)`;
 };
 
 const causes = (error: Error): string[] => {
   const { cause } = error;
-  return cause instanceof Error ? [`caused by: ${cause.stack ?? cause.message}`, ...causes(cause)] : [];
+  return cause instanceof Error
+    ? [`caused by: ${cause.stack ?? cause.message}`, ...causes(cause)]
+    : [];
 };

@@ -21,17 +21,34 @@ export const conformCommand = async (
 ): Promise<number> => {
   const cwd = process.cwd();
   if (format === "etcd-raft") return etcdCommand(target, files, cwd, json ?? false);
-  const found = await findTargets({ targets: [target], ...(constants === undefined ? {} : { constants }) }, usualPlaces(cwd));
+  const found = await findTargets(
+    { targets: [target], ...(constants === undefined ? {} : { constants }) },
+    usualPlaces(cwd),
+  );
   if (found.length !== 1)
-    throw new SpecError(`${target} has ${found.length} instances. Give one: ${found.map((one) => one.target).join(", ")}`);
+    throw new SpecError(
+      `${target} has ${found.length} instances. Give one: ${found.map((one) => one.target).join(", ")}`,
+    );
   if (byNode && files.length > 1)
-    throw new SpecError("--by-node is for one file with the lines of all nodes. Several files are taken to be one a node.");
+    throw new SpecError(
+      "--by-node is for one file with the lines of all nodes. Several files are taken to be one a node.",
+    );
   const [instance] = found;
-  return told(instance, await follow(instance, files, cwd, byNode ?? false, optionsOf(flags)), cwd, json ?? false);
+  return told(
+    instance,
+    await follow(instance, files, cwd, byNode ?? false, optionsOf(flags)),
+    cwd,
+    json ?? false,
+  );
 };
 
 /** The spec takes its bounds from the trace, which is therefore read twice. */
-const etcdCommand = async (target: string, files: readonly string[], cwd: string, json: boolean): Promise<number> => {
+const etcdCommand = async (
+  target: string,
+  files: readonly string[],
+  cwd: string,
+  json: boolean,
+): Promise<number> => {
   const [file] = files;
   if (target !== "raft" || files.length > 1 || file === "-")
     throw new SpecError(
@@ -54,18 +71,29 @@ const etcdCommand = async (target: string, files: readonly string[], cwd: string
     {},
   );
   const isPart = reader.beyond !== undefined && result.verdict === "conforms";
-  return told(instance, isPart ? { ...result, verdict: "inconclusive", because: reader.beyond as string } : result, cwd, json);
+  return told(
+    instance,
+    isPart ? { ...result, verdict: "inconclusive", because: reader.beyond as string } : result,
+    cwd,
+    json,
+  );
 };
 
 const told = (instance: AnyInstance, result: LogResult, cwd: string, json: boolean): number => {
-  const lines = json ? [JSON.stringify(result)] : logLines(instance, result, surroundingsOf(instance, cwd));
+  const lines = json
+    ? [JSON.stringify(result)]
+    : logLines(instance, result, surroundingsOf(instance, cwd));
   process.stdout.write(`${lines.join("\n")}\n`);
   return { conforms: 0, diverges: 1, inconclusive: 3 }[result.verdict];
 };
 
 const surroundingsOf = (instance: AnyInstance, cwd: string): ConformSurroundings => {
   const { paint, spec, original } = around(instance, cwd, paintFor(process.stdout, process.env));
-  return { paint, original: original ?? (() => undefined), ...(spec === undefined ? {} : { spec }) };
+  return {
+    paint,
+    original: original ?? (() => undefined),
+    ...(spec === undefined ? {} : { spec }),
+  };
 };
 
 const follow = (
@@ -77,7 +105,9 @@ const follow = (
 ): Promise<LogResult> => {
   const logs = files.map((file) => readLog(file, cwd));
   if (byNode) return interleave(instance, nodesPool(logs[0]), options);
-  return logs.length === 1 ? followLog(instance, logs[0], options) : interleave(instance, filesPool(logs), options);
+  return logs.length === 1
+    ? followLog(instance, logs[0], options)
+    : interleave(instance, filesPool(logs), options);
 };
 
 const optionsOf = ({ hidden, maxHidden, candidates, eager }: ConformFlags): LogOptions => ({

@@ -13,12 +13,27 @@ import type { TestRunner } from "./flags.ts";
 import { importSpecifier } from "./paths.ts";
 
 /** A run as a test file for the folder in which the command runs. */
-export const emittedTest = async (trace: Trace, instance: AnyInstance, runner: TestRunner, cwd: string): Promise<string> => {
+export const emittedTest = async (
+  trace: Trace,
+  instance: AnyInstance,
+  runner: TestRunner,
+  cwd: string,
+): Promise<string> => {
   if (trace.property === undefined)
-    throw new SpecError("--emit-test needs a run that breaks a property; this one ends without breaking any.");
+    throw new SpecError(
+      "--emit-test needs a run that breaks a property; this one ends without breaking any.",
+    );
   const initial = routeAlong(modelOf(instance, undefined, false), trace.steps.slice(0, 1)).from;
-  const isExpected = "mutant" in instance || (instance.options.expect?.verdict ?? "verified") !== "verified";
-  const chosen = runner === "auto" ? (usesVitest(cwd) ? "vitest" : "node:test") : runner === "node" ? "node:test" : "vitest";
+  const isExpected =
+    "mutant" in instance || (instance.options.expect?.verdict ?? "verified") !== "verified";
+  const chosen =
+    runner === "auto"
+      ? usesVitest(cwd)
+        ? "vitest"
+        : "node:test"
+      : runner === "node"
+        ? "node:test"
+        : "vitest";
   return testFile(trace, await importOf(instance, initial, cwd), chosen, isExpected);
 };
 
@@ -37,16 +52,24 @@ const importOf = async (instance: AnyInstance, initial: number, cwd: string): Pr
       const { exportName, expression } = found;
       const identifier = exportName === "default" ? "exported" : exportName;
       const name = exportName === "default" ? `default as ${identifier}` : identifier;
-      return { name, expression: expression(identifier), initial, from: specifierOf(address.module, cwd) };
+      return {
+        name,
+        expression: expression(identifier),
+        initial,
+        from: specifierOf(address.module, cwd),
+      };
     }
   }
-  throw new SpecError(`--emit-test: no module exports ${target}. Export the instance, so that a test can import it.`);
+  throw new SpecError(
+    `--emit-test: no module exports ${target}. Export the instance, so that a test can import it.`,
+  );
 };
 
 /** A module of the catalogue goes by the package, any other by its place. */
 const specifierOf = (module: string, cwd: string): string => {
   const catalogue = new URL("../../specs/", import.meta.url).href;
-  if (module.startsWith(catalogue)) return `quorate/specs/${module.slice(catalogue.length).replace(/\.[jt]s$/, "")}`;
+  if (module.startsWith(catalogue))
+    return `quorate/specs/${module.slice(catalogue.length).replace(/\.[jt]s$/, "")}`;
   return importSpecifier(cwd, fileURLToPath(module));
 };
 

@@ -44,18 +44,30 @@ export const exportsOf = (module: Readonly<Record<string, unknown>>, file?: stri
       functions.set(name, value as SpecFunction);
   }
   const known = [...instances.values()].find(({ address }) => address !== undefined);
-  return { module: href ?? known?.address?.module, instances: sorted(instances), mutants: sorted(mutants), functions, names };
+  return {
+    module: href ?? known?.address?.module,
+    instances: sorted(instances),
+    mutants: sorted(mutants),
+    functions,
+    names,
+  };
 };
 
 /** By target, numbers as numbers: a module's namespace has lost the order in which its exports are written. */
 const sorted = <I extends AnyInstance>(instances: ReadonlyMap<string, I>): ReadonlyMap<string, I> =>
-  new Map([...instances].sort(([, one], [, other]) => one.target.localeCompare(other.target, "en", { numeric: true })));
+  new Map(
+    [...instances].sort(([, one], [, other]) =>
+      one.target.localeCompare(other.target, "en", { numeric: true }),
+    ),
+  );
 
 /** The loader of TypeScript marks its modules' URLs, so that a file may not know itself by its own. */
 const addressed = <I extends AnyInstance>(instance: I, module: string | undefined): I => {
   const own = instance.address?.module;
   if (module === undefined || own === module) return instance;
-  return own === undefined || own.startsWith(`${module}?`) ? { ...instance, address: { module } } : instance;
+  return own === undefined || own.startsWith(`${module}?`)
+    ? { ...instance, address: { module } }
+    : instance;
 };
 
 export const isMutant = (instance: AnyInstance): instance is AnyMutant =>
@@ -64,6 +76,8 @@ export const isMutant = (instance: AnyInstance): instance is AnyMutant =>
 /** The instances and mutants inside the exported array or object of this name. */
 export const membersOfExport = ({ names }: Exports, container: string): AnyInstance[] => [
   ...new Set(
-    [...names].filter(([name]) => name.startsWith(`${container}[`) || name.startsWith(`${container}.`)).map(([, one]) => one),
+    [...names]
+      .filter(([name]) => name.startsWith(`${container}[`) || name.startsWith(`${container}.`))
+      .map(([, one]) => one),
   ),
 ];

@@ -11,7 +11,10 @@ const EXIT_STATUS = { holds: 0, violated: 1, incomplete: 3 } as const;
 const PROGRESS_INTERVAL_SECONDS = 5;
 
 /** Checks each file. An error in one is reported, and the others are still checked. */
-export const historyCommand = async (files: readonly string[], flags: HistoryFlags): Promise<number> => {
+export const historyCommand = async (
+  files: readonly string[],
+  flags: HistoryFlags,
+): Promise<number> => {
   const statuses: number[] = [];
   for (const file of files) {
     try {
@@ -23,7 +26,9 @@ export const historyCommand = async (files: readonly string[], flags: HistoryFla
       statuses.push(EXIT_STATUS[result.verdict]);
     } catch (error) {
       const message = errorText(error, flags.stack === true);
-      statuses.push(complain(message.includes(file === "-" ? "stdin" : file) ? message : `${file}: ${message}`));
+      statuses.push(
+        complain(message.includes(file === "-" ? "stdin" : file) ? message : `${file}: ${message}`),
+      );
     }
   }
   return [2, 1, 3].find((status) => statuses.includes(status)) ?? 0;
@@ -43,7 +48,10 @@ const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResu
   return notes.length === 0 ? result : { ...result, notes: [...notes, ...(result.notes ?? [])] };
 };
 
-const createProgressPrinter = (file: string, limitSeconds: number): ((progress: HistoryProgress) => void) => {
+const createProgressPrinter = (
+  file: string,
+  limitSeconds: number,
+): ((progress: HistoryProgress) => void) => {
   let nextSeconds = 0;
   return ({ consistency, steps, seconds }) => {
     if (seconds < nextSeconds) return;

@@ -49,5 +49,8 @@ export const implementationsOf = (protocol: string): readonly string[] => [
 
 /** All protocols that these tables name. */
 export const implemented: readonly string[] = [
-  ...new Set([...Object.entries(kitProtocols).flatMap(([name, { of = [name] }]) => of), ...Object.keys(others)]),
+  ...new Set([
+    ...Object.entries(kitProtocols).flatMap(([name, { of = [name] }]) => of),
+    ...Object.keys(others),
+  ]),
 ];

@@ -82,9 +82,18 @@ interface Manager {
 
 const NPM: Manager = { lock: "package-lock.json", install: "npm ci", run: "npx" };
 const MANAGERS: readonly Manager[] = [
-  { lock: "pnpm-lock.yaml", install: "corepack enable && pnpm install --frozen-lockfile", run: "pnpm exec" },
+  {
+    lock: "pnpm-lock.yaml",
+    install: "corepack enable && pnpm install --frozen-lockfile",
+    run: "pnpm exec",
+  },
   { lock: "yarn.lock", install: "corepack enable && yarn install", run: "yarn" },
-  { lock: "bun.lock", setup: "oven-sh/setup-bun@v2", install: "bun install --frozen-lockfile", run: "bunx" },
+  {
+    lock: "bun.lock",
+    setup: "oven-sh/setup-bun@v2",
+    install: "bun install --frozen-lockfile",
+    run: "bunx",
+  },
   NPM,
 ];
 
@@ -102,7 +111,10 @@ ${setup === undefined ? "" : `      - uses: ${setup}\n`}      - run: ${install}
       - run: ${run} quorate mutants ./${folder}
 `;
 
-export const initCommand = async ([folder = "specs"]: readonly string[], _flags: CommonFlags): Promise<number> => {
+export const initCommand = async (
+  [folder = "specs"]: readonly string[],
+  _flags: CommonFlags,
+): Promise<number> => {
   const cwd = process.cwd();
   if (!/^[\w./-]+$/.test(folder))
     throw new SpecError(`init: ${JSON.stringify(folder)} is not a plain folder name such as specs`);
@@ -128,7 +140,9 @@ export const initCommand = async ([folder = "specs"]: readonly string[], _flags:
   }
   const settings = join(cwd, "pnpm-workspace.yaml");
   if (manager.lock === "pnpm-lock.yaml" && !/\besbuild\b/.test(readFileSync(settings, "utf8")))
-    process.stdout.write(`\nadd to pnpm-workspace.yaml, or pnpm asks about it at each install:\n${ALLOW_BUILDS}`);
+    process.stdout.write(
+      `\nadd to pnpm-workspace.yaml, or pnpm asks about it at each install:\n${ALLOW_BUILDS}`,
+    );
   process.stdout.write(`\nnext: ${manager.run} quorate check ./${folder}\n`);
   return 0;
 };

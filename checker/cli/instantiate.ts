@@ -10,27 +10,39 @@ import { goesBy, type Place } from "./place.ts";
  * recorded of it: that was counted with its own constants. Named as a protocol, it gets the `bounds` that its instances share.
  * The constants replace all of the target's own, and `notify` is told which of those are left out.
  */
-export const instantiated = (place: Place, constants: unknown, notify?: (message: string) => void): AnyInstance => {
+export const instantiated = (
+  place: Place,
+  constants: unknown,
+  notify?: (message: string) => void,
+): AnyInstance => {
   const { exports, name } = place;
   const like =
     name === undefined
       ? undefined
-      : [...exports.instances].find(([exported, instance]) => goesBy(name, exported, instance))?.[1];
+      : [...exports.instances].find(([exported, instance]) =>
+          goesBy(name, exported, instance),
+        )?.[1];
   const only = name !== undefined && like === undefined ? name : undefined;
   const specOf = specFunction(place, constants, like?.spec.name, only);
   const spec = specOf(constants) as AnySpec;
   // Whoever names the function itself may well give what no instance does: an optional constant.
   if (only === undefined) refuseStrangers(place, constants, spec);
   else refuseMisspelt(place, constants, specOf);
-  const ofSpec = [...exports.instances.values()].filter((instance) => only === undefined && instance.spec.name === spec.name);
-  const replaced = like === undefined ? ofSpec.filter(({ options }) => place.everything || options.default !== false) : [like];
+  const ofSpec = [...exports.instances.values()].filter(
+    (instance) => only === undefined && instance.spec.name === spec.name,
+  );
+  const replaced =
+    like === undefined
+      ? ofSpec.filter(({ options }) => place.everything || options.default !== false)
+      : [like];
   const dropped = describeDroppedConstants(replaced, constants);
   if (dropped.length > 0) {
     notify?.(
       `note: --constants replaces all constants of ${like?.target ?? place.text}. Dropped: ${dropped.join(", ")}. Add them to --constants to keep them.`,
     );
   }
-  const options: AnyInstance["options"] = like === undefined ? sharedBounds(ofSpec) : declaredOptions(like);
+  const options: AnyInstance["options"] =
+    like === undefined ? sharedBounds(ofSpec) : declaredOptions(like);
   const { name: _itsOwn, expect: _ofItsConstants, ...bounds } = options;
   return instancesOf(like?.address?.module ?? exports.module)(
     specOf as (constants: object) => AnySpec,
@@ -42,7 +54,11 @@ export const instantiated = (place: Place, constants: unknown, notify?: (message
 /** The constants that the instances set and `given` does not, as `name=value`, or as `name` if the instances disagree. */
 const describeDroppedConstants = (instances: readonly AnyInstance[], given: unknown): string[] => {
   const all = instances.map(({ constants }) => (constants ?? {}) as Record<string, unknown>);
-  const names = new Set(all.flatMap((constants) => Object.keys(constants).filter((name) => constants[name] !== undefined)));
+  const names = new Set(
+    all.flatMap((constants) =>
+      Object.keys(constants).filter((name) => constants[name] !== undefined),
+    ),
+  );
   return [...names]
     .filter((name) => !Object.hasOwn(given ?? {}, name))
     .map((name) => {
@@ -52,11 +68,24 @@ const describeDroppedConstants = (instances: readonly AnyInstance[], given: unkn
 };
 
 /** The one function of the module that makes a spec of these constants; of several, the one whose spec has the name. */
-const specFunction = (place: Place, constants: unknown, spec: string | undefined, only: string | undefined) => {
+const specFunction = (
+  place: Place,
+  constants: unknown,
+  spec: string | undefined,
+  only: string | undefined,
+) => {
   const { text, exports } = place;
-  const tried = [...exports.functions].filter(([exported]) => only === undefined || exported === only);
-  const made = tried.map(([exported, specOf]) => ({ exported, specOf, ...attempt(() => specOf(constants)) }));
-  const specs = made.filter(({ value }) => isSpec(value) && (spec === undefined || value.name === spec));
+  const tried = [...exports.functions].filter(
+    ([exported]) => only === undefined || exported === only,
+  );
+  const made = tried.map(([exported, specOf]) => ({
+    exported,
+    specOf,
+    ...attempt(() => specOf(constants)),
+  }));
+  const specs = made.filter(
+    ({ value }) => isSpec(value) && (spec === undefined || value.name === spec),
+  );
   const [first] = specs;
   if (specs.length === 1) return first.specOf;
   const given = JSON.stringify(constants);
@@ -77,7 +106,9 @@ const specFunction = (place: Place, constants: unknown, spec: string | undefined
   );
 };
 
-const attempt = (run: () => unknown): { readonly value?: unknown; readonly error?: string; readonly cause?: unknown } => {
+const attempt = (
+  run: () => unknown,
+): { readonly value?: unknown; readonly error?: string; readonly cause?: unknown } => {
   try {
     return { value: run() };
   } catch (cause) {
@@ -90,7 +121,9 @@ const refuseStrangers = ({ text, exports }: Place, constants: unknown, spec: Any
   const known = [...exports.instances.values()]
     .filter((instance) => instance.spec.name === spec.name)
     .flatMap((instance) => Object.keys(instance.constants ?? {}));
-  const stranger = Object.keys(constants ?? {}).find((name) => known.length > 0 && !known.includes(name));
+  const stranger = Object.keys(constants ?? {}).find(
+    (name) => known.length > 0 && !known.includes(name),
+  );
   if (stranger === undefined) return;
   throw new SpecError(
     `${text}: unknown constant "${stranger}"; ${suggestion(stranger, known, "constants")} A constant that no instance uses can be given to the spec function itself: path/to/spec.ts#export`,
@@ -98,7 +131,11 @@ const refuseStrangers = ({ text, exports }: Place, constants: unknown, spec: Any
 };
 
 /** The same where no instance says what there is: one that is not read, and much like one that is read and not given. */
-const refuseMisspelt = ({ text, name }: Place, constants: unknown, specOf: (constants: unknown) => unknown): void => {
+const refuseMisspelt = (
+  { text, name }: Place,
+  constants: unknown,
+  specOf: (constants: unknown) => unknown,
+): void => {
   if (typeof constants !== "object" || constants === null) return;
   const read = new Set<PropertyKey>();
   const watched = new Proxy(constants, {
@@ -112,8 +149,12 @@ const refuseMisspelt = ({ text, name }: Place, constants: unknown, specOf: (cons
     },
   });
   specOf(watched);
-  const missed = [...read].filter((name) => typeof name === "string" && !Object.hasOwn(constants, name)) as string[];
-  const misspelt = Object.keys(constants).find((name) => !read.has(name) && nearest(name, missed).length > 0);
+  const missed = [...read].filter(
+    (name) => typeof name === "string" && !Object.hasOwn(constants, name),
+  ) as string[];
+  const misspelt = Object.keys(constants).find(
+    (name) => !read.has(name) && nearest(name, missed).length > 0,
+  );
   if (misspelt === undefined) return;
   throw new SpecError(
     `${text}#${name} does not use the constant "${misspelt}"; did you mean ${nearest(misspelt, missed).join(" or ")}?`,
@@ -122,5 +163,7 @@ const refuseMisspelt = ({ text, name }: Place, constants: unknown, specOf: (cons
 
 const examples = ({ exports }: Place): string => {
   const [some] = exports.instances.values();
-  return some === undefined ? "" : `${some.target} has the constants ${JSON.stringify(some.constants)}`;
+  return some === undefined
+    ? ""
+    : `${some.target} has the constants ${JSON.stringify(some.constants)}`;
 };

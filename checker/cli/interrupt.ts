@@ -6,7 +6,9 @@ const SIGNALS = ["SIGINT", "SIGTERM"] as const;
  * Ctrl-C, once: the search ends with what it has covered, and nothing further is started. Twice: at once, with the status of a
  * program ended by a signal. SIGTERM is taken alike.
  */
-export const interruptible = (say: (line: string) => void): { readonly signal: AbortSignal; readonly release: () => void } => {
+export const interruptible = (
+  say: (line: string) => void,
+): { readonly signal: AbortSignal; readonly release: () => void } => {
   const controller = new AbortController();
   const listeners = SIGNALS.map((name) => ({
     name,

@@ -8,14 +8,20 @@ import type { ListFlags } from "./flags.ts";
 import { implementationsOf } from "./implementations.ts";
 import { type Place, placesOf } from "./place.ts";
 
-const FOR_MORE = "\n`quorate list PROTOCOL` lists its instances, properties and mutants. `quorate check PROTOCOL` checks it.";
+const FOR_MORE =
+  "\n`quorate list PROTOCOL` lists its instances, properties and mutants. `quorate check PROTOCOL` checks it.";
 
 /** Prints what targets hold, or what is meant without any; nothing is checked. The whole catalogue gets a line for each protocol. */
-export const listCommand = async (targets: readonly string[], { json }: ListFlags): Promise<number> => {
+export const listCommand = async (
+  targets: readonly string[],
+  { json }: ListFlags,
+): Promise<number> => {
   const places = await placesOf(targets, usualPlaces(process.cwd()));
   const protocols = places.map(listed);
   const paint = paintFor(process.stdout, process.env);
-  const isCatalogue = targets.every((target) => target === "catalogue") && places.every(({ family }) => family !== undefined);
+  const isCatalogue =
+    targets.every((target) => target === "catalogue") &&
+    places.every(({ family }) => family !== undefined);
   const lines = json
     ? protocols.map(listJson)
     : isCatalogue

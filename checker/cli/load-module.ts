@@ -11,6 +11,9 @@ export const loadModule = async (path: string, cwd: string): Promise<Module> => 
   try {
     return await importModule(pathToFileURL(path).href);
   } catch (cause) {
-    throw new SpecError(`cannot load ${near}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new SpecError(
+      `cannot load ${near}: ${cause instanceof Error ? cause.message : String(cause)}`,
+      { cause },
+    );
   }
 };

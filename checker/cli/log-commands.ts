@@ -2,7 +2,12 @@
 
 import type { CommandRow } from "../../impl/cli/command-table.ts";
 import { tuned } from "../../impl/cli/tuned.ts";
-import { type ConformFlags, conformOptions, type HistoryFlags, historyOptions } from "./log-options.ts";
+import {
+  type ConformFlags,
+  conformOptions,
+  type HistoryFlags,
+  historyOptions,
+} from "./log-options.ts";
 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",

@@ -1,6 +1,12 @@
 // The options of the commands that read what programs have recorded.
 import { InvalidArgumentError } from "commander";
-import { type CommonFlags, common, type OptionTable, positive, whole } from "../../impl/cli/command-table.ts";
+import {
+  type CommonFlags,
+  common,
+  type OptionTable,
+  positive,
+  whole,
+} from "../../impl/cli/command-table.ts";
 import { type Consistency, ISOLATION_LEVELS, SESSION_GUARANTEES } from "../history/consistency.ts";
 import { MODEL_NAMES, type Model } from "../history/models.ts";
 import type { KeyStyle } from "../history/read-history.ts";
@@ -29,7 +35,12 @@ export interface ConformFlags extends CommonFlags {
   readonly json?: true;
 }
 
-const PROMISES: readonly Consistency[] = ["linearizable", "sequential", ...SESSION_GUARANTEES, ...ISOLATION_LEVELS];
+const PROMISES: readonly Consistency[] = [
+  "linearizable",
+  "sequential",
+  ...SESSION_GUARANTEES,
+  ...ISOLATION_LEVELS,
+];
 
 const oneOf = <T extends string>(names: readonly T[], text: string): T => {
   const found = names.find((name) => name === text);
@@ -54,7 +65,10 @@ export const historyOptions: OptionTable<HistoryFlags> = {
   consistency: {
     flags: "--consistency <name>",
     says: `what it is held to (default: the strongest for its model); may be repeated: ${PROMISES.join(", ")}`,
-    parse: (text, before = []) => [...before, ...text.split(",").map((name) => oneOf(PROMISES, name.trim()))],
+    parse: (text, before = []) => [
+      ...before,
+      ...text.split(",").map((name) => oneOf(PROMISES, name.trim())),
+    ],
   },
   initial: {
     flags: "--initial <json>",
@@ -71,7 +85,10 @@ export const historyOptions: OptionTable<HistoryFlags> = {
     says: "stop the searches of each file after this many seconds (default: 60)",
     parse: positive("a number of seconds above 0"),
   },
-  json: { flags: "--json", says: "print one line of JSON for each file, with the fields of HistoryResult" },
+  json: {
+    flags: "--json",
+    says: "print one line of JSON for each file, with the fields of HistoryResult",
+  },
   ...common,
 };
 
@@ -91,7 +108,10 @@ export const conformOptions: OptionTable<ConformFlags> = {
     flags: "--by-node",
     says: "only the lines of one node are in order, not those of different nodes: a line says its node",
   },
-  eager: { flags: "--eager", says: "follow hidden actions wherever they are possible, and not only where they are needed" },
+  eager: {
+    flags: "--eager",
+    says: "follow hidden actions wherever they are possible, and not only where they are needed",
+  },
   candidates: {
     flags: "--candidates <n>",
     says: "the most states that the spec may be in at once (default: 4096)",

@@ -4,7 +4,8 @@
 import { complain } from "./complain.ts";
 import { run } from "./program.ts";
 
-const flushed = (stream: NodeJS.WriteStream) => new Promise<void>((resolve) => stream.write("", () => resolve()));
+const flushed = (stream: NodeJS.WriteStream) =>
+  new Promise<void>((resolve) => stream.write("", () => resolve()));
 
 // A reader such as `head` that has seen enough is no error of ours: the status is that of a program ended by SIGPIPE.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
@@ -30,7 +31,9 @@ process.on("uncaughtExceptionMonitor", () => {
 // A module of the user's may end the process, or wait for ever: that would be green, or a violation, without a word.
 process.on("exit", (status) => {
   if (isThrough || OURS.includes(status)) return;
-  process.exitCode = isTold ? 2 : complain(`the process ended before the command was done. ${why(status)}`);
+  process.exitCode = isTold
+    ? 2
+    : complain(`the process ended before the command was done. ${why(status)}`);
 });
 const why = (status: number): string =>
   isWaiting

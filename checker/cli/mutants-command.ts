@@ -13,9 +13,14 @@ import { oneByOne } from "./one-by-one.ts";
 import { searchOptions } from "./search-options.ts";
 
 /** Runs mutant after mutant, each with a row as soon as it is decided. */
-export const mutantsCommand = async (targets: readonly string[], flags: MutantsFlags): Promise<number> => {
-  if (flags.auto) return (await import("./auto-mutants-command.ts")).autoMutantsCommand(targets, flags);
-  if (flags.at !== undefined) throw new SpecError("--at selects among generated mutants. Add --auto.");
+export const mutantsCommand = async (
+  targets: readonly string[],
+  flags: MutantsFlags,
+): Promise<number> => {
+  if (flags.auto)
+    return (await import("./auto-mutants-command.ts")).autoMutantsCommand(targets, flags);
+  if (flags.at !== undefined)
+    throw new SpecError("--at selects among generated mutants. Add --auto.");
   const mutants = await findMutants(targets, usualPlaces(process.cwd()));
   if (mutants.length === 0)
     throw new SpecError(
@@ -34,7 +39,9 @@ export const mutantsCommand = async (targets: readonly string[], flags: MutantsF
     bases.set(mutant.base, base);
     const result = await checkMutant(mutant, { ...options, base });
     status.clear();
-    process.stdout.write(`${flags.json ? JSON.stringify(result) : mutantLines(result, columns, paint).join("\n")}\n`);
+    process.stdout.write(
+      `${flags.json ? JSON.stringify(result) : mutantLines(result, columns, paint).join("\n")}\n`,
+    );
     fates.push(fateOf(result));
   });
   if (!flags.json) process.stdout.write(`${mutantsLine(fates, mutants.length)}\n`);

@@ -17,13 +17,21 @@ interface Opened {
 }
 
 /** A run from a file, with the instance that it is of. */
-export const openRun = async (file: string, target: string | undefined, places: Places): Promise<Opened> => {
+export const openRun = async (
+  file: string,
+  target: string | undefined,
+  places: Places,
+): Promise<Opened> => {
   const itf = readItf(file, places.cwd);
   if (itf === undefined) {
     const trace = readTrace(file, places.cwd);
     return {
       trace,
-      instance: await tracedInstance(trace, { file: resolve(places.cwd, file), ...(target && { target }) }, places),
+      instance: await tracedInstance(
+        trace,
+        { file: resolve(places.cwd, file), ...(target && { target }) },
+        places,
+      ),
     };
   }
   const head = itf["#meta"]?.quorate as Trace | undefined;
@@ -45,5 +53,7 @@ export const openRun = async (file: string, target: string | undefined, places: 
       refusals.push(error);
     }
   }
-  throw new SpecError(`${file}: ${[...new Set(refusals.map(({ message }) => message))].join("\n")}`);
+  throw new SpecError(
+    `${file}: ${[...new Set(refusals.map(({ message }) => message))].join("\n")}`,
+  );
 };

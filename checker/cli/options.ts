@@ -1,5 +1,12 @@
 import { InvalidArgumentError } from "commander";
-import { type CommonFlags, common, type OptionRow, type OptionTable, positive, whole } from "../../impl/cli/command-table.ts";
+import {
+  type CommonFlags,
+  common,
+  type OptionRow,
+  type OptionTable,
+  positive,
+  whole,
+} from "../../impl/cli/command-table.ts";
 import { MOST_WORKERS } from "../search/validate-options.ts";
 import { GUIDES, type Guide } from "../simulate/guide.ts";
 import type {
@@ -77,7 +84,11 @@ const FORMATS_SAY =
   "json; mermaid: a sequence diagram; dot: a graph for Graphviz; itf: for Apalache and Quint; shiviz: a log with vector clocks; tla: a TLA+ module";
 
 const search: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
-  states: { flags: "--states <n>", says: "stop after n states", parse: whole("a whole number of states, at least 1") },
+  states: {
+    flags: "--states <n>",
+    says: "stop after n states",
+    parse: whole("a whole number of states, at least 1"),
+  },
   memory: {
     flags: "--memory <MiB>",
     says: "stop when the search has allocated this much memory",
@@ -93,8 +104,15 @@ const search: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
     says: "search with up to n threads (default: 1); the result is the same",
     parse: workers,
   },
-  engine: { flags: "--engine <name>", says: "compiled (default), or reference, which is slow and simple", parse: engine },
-  symmetry: { flags: "--symmetry", says: "treat states that differ only by swapping symmetric ids as one" },
+  engine: {
+    flags: "--engine <name>",
+    says: "compiled (default), or reference, which is slow and simple",
+    parse: engine,
+  },
+  symmetry: {
+    flags: "--symmetry",
+    says: "treat states that differ only by swapping symmetric ids as one",
+  },
 };
 
 export const checkOptions: OptionTable<CheckFlags> = {
@@ -103,7 +121,10 @@ export const checkOptions: OptionTable<CheckFlags> = {
     says: "check only this property; may be repeated",
     parse: (text, before = []) => [...before, text],
   },
-  mutant: { flags: "--mutant <name>", says: "check the mutant with this name instead of the target" },
+  mutant: {
+    flags: "--mutant <name>",
+    says: "check the mutant with this name instead of the target",
+  },
   constants: {
     flags: "--constants <json>",
     says: "give the spec these constants instead of those of the target",
@@ -116,7 +137,10 @@ export const checkOptions: OptionTable<CheckFlags> = {
   },
   watch: { flags: "--watch", says: "check again whatever a saved file is part of, until Ctrl-C" },
   ...search,
-  compress: { flags: "--compress", says: "store states in about half the memory; slower, and the result is the same" },
+  compress: {
+    flags: "--compress",
+    says: "store states in about half the memory; slower, and the result is the same",
+  },
   partialOrder: {
     flags: "--partial-order",
     says: "take steps that are proven to be independent in one order only; runs need not be the shortest",
@@ -126,8 +150,14 @@ export const checkOptions: OptionTable<CheckFlags> = {
     flags: "--checkpoint <dir>",
     says: "write the search into this folder now and then, and go on from what is there, also after a crash",
   },
-  cluster: { flags: "--cluster <url>", says: "let the workers of this Redis search: redis://HOST:PORT; see quorate worker" },
-  store: { flags: "--store <dir>", says: "the folder for the states of a cluster, which all its machines share" },
+  cluster: {
+    flags: "--cluster <url>",
+    says: "let the workers of this Redis search: redis://HOST:PORT; see quorate worker",
+  },
+  store: {
+    flags: "--store <dir>",
+    says: "the folder for the states of a cluster, which all its machines share",
+  },
   html: {
     flags: "--html <file>",
     says: "draw the first counterexample, or else the results, as a page that opens in a browser",
@@ -166,13 +196,21 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
   property: checkOptions.property,
   mutant: checkOptions.mutant,
   constants: checkOptions.constants,
-  runs: { flags: "--runs <n>", says: "number of runs (default: 1000)", parse: whole("a whole number of runs, at least 1") },
+  runs: {
+    flags: "--runs <n>",
+    says: "number of runs (default: 1000)",
+    parse: whole("a whole number of runs, at least 1"),
+  },
   depth: {
     flags: "--depth <n>",
     says: "greatest number of actions in a run (default: 100)",
     parse: whole("a whole number of actions, at least 1"),
   },
-  seed: { flags: "--seed <n>", says: "repeat the runs of this seed (default: random, and printed)", parse: seed },
+  seed: {
+    flags: "--seed <n>",
+    says: "repeat the runs of this seed (default: random, and printed)",
+    parse: seed,
+  },
   run: {
     flags: "--run <n>",
     says: "show this run step by step; one that ends in a violation is shortened",
@@ -196,19 +234,30 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
 
 const sourceRange = (text: string): SourceRange => {
   const found = /^(.+?)(?::(\d+)(?:-(\d+))?)?$/.exec(text);
-  if (found === null) throw new InvalidArgumentError("Expected a file, with or without lines: lock.ts:20-35.");
+  if (found === null)
+    throw new InvalidArgumentError("Expected a file, with or without lines: lock.ts:20-35.");
   const [, file, first, last = first] = found;
-  return { file, firstLine: Number(first ?? 1), lastLine: Number(last ?? Number.POSITIVE_INFINITY) };
+  return {
+    file,
+    firstLine: Number(first ?? 1),
+    lastLine: Number(last ?? Number.POSITIVE_INFINITY),
+  };
 };
 
 export const mutantsOptions: OptionTable<MutantsFlags> = {
-  auto: { flags: "--auto", says: "generate mutants from the source of guards and effects, and list those that survive" },
+  auto: {
+    flags: "--auto",
+    says: "generate mutants from the source of guards and effects, and list those that survive",
+  },
   at: {
     flags: "--at <file:lines>",
     says: "with --auto: mutate only this file, line or range, such as lock.ts:20-35; may be repeated",
     parse: (text, before = []) => [...before, sourceRange(text)],
   },
-  json: { flags: "--json", says: "print one line of JSON for each mutant on stdout, with its run, and nothing else" },
+  json: {
+    flags: "--json",
+    says: "print one line of JSON for each mutant on stdout, with its run, and nothing else",
+  },
   ...search,
   ...common,
 };
@@ -230,8 +279,15 @@ export const replayOptions: OptionTable<ReplayFlags> = {
 
 export const exploreOptions: OptionTable<ExploreFlags> = {
   constants: checkOptions.constants,
-  mutant: { flags: "--mutant <name>", says: "explore the mutant with this name instead of the target" },
-  port: { flags: "--port <n>", says: "listen on this port of this machine (0: any free one)", parse: port },
+  mutant: {
+    flags: "--mutant <name>",
+    says: "explore the mutant with this name instead of the target",
+  },
+  port: {
+    flags: "--port <n>",
+    says: "listen on this port of this machine (0: any free one)",
+    parse: port,
+  },
   open: { flags: "--open", says: "open the page in the browser" },
   text: { flags: "--text", says: "explore in this terminal, without a browser" },
   ...common,

@@ -13,16 +13,20 @@ export const specFilesIn = (folder: string): string[] =>
     .sort((one, other) => (one.name < other.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(folder, entry.name);
-      if (entry.isDirectory()) return entry.name.startsWith(".") || OTHERS.has(entry.name) ? [] : specFilesIn(path);
+      if (entry.isDirectory())
+        return entry.name.startsWith(".") || OTHERS.has(entry.name) ? [] : specFilesIn(path);
       return entry.isFile() && isSpecFile(path) ? [path] : [];
     });
 
 export const isSpecFile = (path: string): boolean =>
-  MODULE.test(path) && existsSync(path) && mayExportInstances(readFileSync(path, "utf8").trimStart());
+  MODULE.test(path) &&
+  existsSync(path) &&
+  mayExportInstances(readFileSync(path, "utf8").trimStart());
 
 /** An exported array or object may get its instances anywhere in the file, so a call and an export need not share a line. */
 const mayExportInstances = (text: string): boolean =>
-  EXPORTS_INSTANCE.test(text) || (IMPORTS_INSTANCE.test(text) && /\binstance\s*\(/.test(text) && /^export\b/m.test(text));
+  EXPORTS_INSTANCE.test(text) ||
+  (IMPORTS_INSTANCE.test(text) && /\binstance\s*\(/.test(text) && /^export\b/m.test(text));
 
 /** Those of the project that a folder belongs to; none in a clone of Quorate, whose specs are the catalogue, or outside of all projects. */
 export const ownSpecFiles = (folder: string): string[] => {

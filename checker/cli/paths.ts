@@ -6,8 +6,13 @@ export const portablePath = (from: string, to: string, path: PlatformPath = node
   path.relative(from, to).replaceAll(path.sep, "/");
 
 /** The specifier with which a module in `folder` imports `file`. */
-export const importSpecifier = (folder: string, file: string, path: PlatformPath = nodePath): string => {
+export const importSpecifier = (
+  folder: string,
+  file: string,
+  path: PlatformPath = nodePath,
+): string => {
   const relative = portablePath(folder, file, path);
-  if (path.isAbsolute(relative)) return `file:${relative.startsWith("//") ? "" : "///"}${encodeURI(relative)}`;
+  if (path.isAbsolute(relative))
+    return `file:${relative.startsWith("//") ? "" : "///"}${encodeURI(relative)}`;
   return relative.startsWith("../") ? relative : `./${relative}`;
 };

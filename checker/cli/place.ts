@@ -25,33 +25,50 @@ export interface Place {
 
 /** Finds the modules that targets stand for; without any, those of the project at hand, or else of the whole catalogue. */
 export const placesOf = async (targets: readonly string[], places: Places): Promise<Place[]> => {
-  if (targets.length > 0) return (await Promise.all(targets.map((text) => placesAt(target(text, places.cwd), places)))).flat();
+  if (targets.length > 0)
+    return (
+      await Promise.all(targets.map((text) => placesAt(target(text, places.cwd), places)))
+    ).flat();
   const own = (await places.own?.()) ?? [];
   return own.length > 0 ? foundIn(own, places) : wholeCatalogue(places);
 };
 
 const wholeCatalogue = async (places: Places): Promise<Place[]> =>
-  Promise.all((await places.catalogue()).map((entry) => placeOfEntry(entry, entry.protocol, undefined)));
+  Promise.all(
+    (await places.catalogue()).map((entry) => placeOfEntry(entry, entry.protocol, undefined)),
+  );
 
 const foundIn = (files: readonly string[], places: Places): Promise<Place[]> =>
   Promise.all(
     files.map(async (path) => {
       const text = portablePath(places.cwd, path);
-      return { text, exports: await places.load(path), name: undefined, everything: false, isFound: true };
+      return {
+        text,
+        exports: await places.load(path),
+        name: undefined,
+        everything: false,
+        isFound: true,
+      };
     }),
   );
 
 const placesAt = async (wanted: Target, places: Places): Promise<Place[]> => {
   if (wanted.kind === "catalogue") return wholeCatalogue(places);
   if (wanted.kind !== "folder") return [await placeOf(wanted, places)];
-  if (!existsSync(wanted.path)) throw new SpecError(`there is no folder ${wanted.text}; a path is taken from ${places.cwd}`);
+  if (!existsSync(wanted.path))
+    throw new SpecError(`there is no folder ${wanted.text}; a path is taken from ${places.cwd}`);
   const files = specFilesIn(wanted.path);
   if (files.length === 0)
-    throw new SpecError(`no file in ${wanted.text} exports an instance: export const small = instance(spec, constants)`);
+    throw new SpecError(
+      `no file in ${wanted.text} exports an instance: export const small = instance(spec, constants)`,
+    );
   return foundIn(files, places);
 };
 
-const placeOf = (wanted: Exclude<Target, { kind: "folder" | "catalogue" }>, places: Places): Promise<Place> =>
+const placeOf = (
+  wanted: Exclude<Target, { kind: "folder" | "catalogue" }>,
+  places: Places,
+): Promise<Place> =>
   match(wanted)
     .with({ kind: "file" }, async ({ path, name }) => {
       const near = portablePath(places.cwd, path) || path;
@@ -65,9 +82,19 @@ const placeOf = (wanted: Exclude<Target, { kind: "folder" | "catalogue" }>, plac
     })
     .exhaustive();
 
-const placeOfEntry = async (entry: CatalogueEntry, text: string, name: string | undefined): Promise<Place> => {
+const placeOfEntry = async (
+  entry: CatalogueEntry,
+  text: string,
+  name: string | undefined,
+): Promise<Place> => {
   try {
-    return { text, exports: exportsOf(await entry.load()), name, everything: false, family: entry.family };
+    return {
+      text,
+      exports: exportsOf(await entry.load()),
+      name,
+      everything: false,
+      family: entry.family,
+    };
   } catch (cause) {
     throw new SpecError(
       `cannot load the protocol ${entry.protocol}: ${cause instanceof Error ? cause.message : String(cause)}`,
@@ -77,16 +104,27 @@ const placeOfEntry = async (entry: CatalogueEntry, text: string, name: string | 
 };
 
 /** A protocol may hold several specs, and each target bears its spec's name. */
-const placeBySpec = async (text: string, entries: readonly CatalogueEntry[]): Promise<Place | undefined> => {
+const placeBySpec = async (
+  text: string,
+  entries: readonly CatalogueEntry[],
+): Promise<Place | undefined> => {
   for (const entry of entries) {
     const place = await placeOfEntry(entry, entry.protocol, text);
-    if ([...place.exports.instances.values()].some((instance) => instance.target === text)) return place;
+    if ([...place.exports.instances.values()].some((instance) => instance.target === text))
+      return place;
   }
   return undefined;
 };
 
-const unknown = (text: string, protocol: string, entries: readonly CatalogueEntry[], cwd: string): never => {
-  const files = [".ts", ".js"].map((extension) => `./${text}${extension}`).filter((file) => existsSync(resolve(cwd, file)));
+const unknown = (
+  text: string,
+  protocol: string,
+  entries: readonly CatalogueEntry[],
+  cwd: string,
+): never => {
+  const files = [".ts", ".js"]
+    .map((extension) => `./${text}${extension}`)
+    .filter((file) => existsSync(resolve(cwd, file)));
   const close = [
     ...files,
     ...nearest(

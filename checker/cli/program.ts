@@ -28,7 +28,9 @@ import { version } from "./version.ts";
 export const run = async (argv: readonly string[]): Promise<number> => {
   let status = 0;
   const program = new Command("quorate")
-    .description("Check distributed protocols exhaustively, and run their reference implementations.")
+    .description(
+      "Check distributed protocols exhaustively, and run their reference implementations.",
+    )
     .version(version())
     .showHelpAfterError("(see --help)")
     .configureOutput({ outputError: (text, write) => write(redactSecrets(text)) })
@@ -52,16 +54,22 @@ export const run = async (argv: readonly string[]): Promise<number> => {
   const running = program.command("run").description("run one node of a protocol");
   install(running, runStore, done);
   install(running, runCommit, done);
-  const asking = program.command("ask").description("send a request to a node of any protocol, and print the answer");
+  const asking = program
+    .command("ask")
+    .description("send a request to a node of any protocol, and print the answer");
   install(program, statusOf, done);
   installKv(program, (kv, row) => install(kv, row, done));
   install(program, put, done);
   install(program, get, done);
-  const accounts = program.command("account").description("open and read accounts of a store that runs two-phase-commit");
+  const accounts = program
+    .command("account")
+    .description("open and read accounts of a store that runs two-phase-commit");
   install(accounts, openAccount, done);
   install(accounts, balance, done);
   install(program, transfer, done);
-  const inDoubt = program.command("in-doubt").description("finish the transfers of a coordinator that was replaced");
+  const inDoubt = program
+    .command("in-doubt")
+    .description("finish the transfers of a coordinator that was replaced");
   install(inDoubt, listInDoubt, done);
   install(inDoubt, resolveInDoubt, done);
   program.commandsGroup("Query tables over several sites:");
@@ -76,8 +84,15 @@ export const run = async (argv: readonly string[]): Promise<number> => {
   }
 };
 
-const install = <F extends object>(program: Command, row: CommandRow<F>, done: (status: number) => void): void => {
-  const command = program.command(row.usage).description(row.says).addHelpText("after", `\n${row.more}`);
+const install = <F extends object>(
+  program: Command,
+  row: CommandRow<F>,
+  done: (status: number) => void,
+): void => {
+  const command = program
+    .command(row.usage)
+    .description(row.says)
+    .addHelpText("after", `\n${row.more}`);
   // Schemas are slow to load, so only the command that is called gets the flags of its fields.
   program.hook("preSubcommand", async (_, called) => {
     if (called === command && row.fields) addFields(command, await row.fields());

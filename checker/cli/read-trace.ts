@@ -44,21 +44,28 @@ export const readItf = (file: string, cwd: string): Itf | undefined => {
 const wellFormed = (trace: Trace, file: string): Trace => {
   const { message, step } = malformed(trace) ?? {};
   if (message === undefined) return trace;
-  throw new SpecError(`${file} is damaged: ${step === undefined ? "" : `step ${step}: `}${message}`);
+  throw new SpecError(
+    `${file} is damaged: ${step === undefined ? "" : `step ${step}: `}${message}`,
+  );
 };
 
 const textOf = (file: string, cwd: string): string => {
   try {
     return decode(readFileSync(resolve(cwd, file)));
   } catch (cause) {
-    throw new SpecError(`cannot read ${file}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new SpecError(
+      `cannot read ${file}: ${cause instanceof Error ? cause.message : String(cause)}`,
+      { cause },
+    );
   }
 };
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, which is what `>` writes in Windows PowerShell. */
 const decode = (bytes: Buffer): string => {
   const mark = bytes.subarray(0, 2).toString("hex");
-  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
+  return new TextDecoder(
+    mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8",
+  ).decode(bytes);
 };
 
 interface Loose {
@@ -80,5 +87,11 @@ const parsed = (text: string): Loose | undefined => {
 
 const isTrace = (value: unknown): value is Trace => {
   const { schema, target, verdict, steps } = (value ?? {}) as Loose;
-  return schema === 1 && typeof target === "string" && typeof verdict === "string" && Array.isArray(steps) && steps.length > 0;
+  return (
+    schema === 1 &&
+    typeof target === "string" &&
+    typeof verdict === "string" &&
+    Array.isArray(steps) &&
+    steps.length > 0
+  );
 };

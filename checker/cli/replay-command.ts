@@ -23,13 +23,19 @@ export const replayCommand = async (
   const { trace, instance } = await openRun(file, target, usualPlaces(cwd));
   refuseUnknownHidden(instance.spec, hide);
   const result = replay(trace, instance);
-  const known = { ...around(instance, cwd, paintFor(process.stdout, process.env)), hidden: hide, again: () => undefined };
+  const known = {
+    ...around(instance, cwd, paintFor(process.stdout, process.env)),
+    hidden: hide,
+    again: () => undefined,
+  };
   const lines = replayLines(trace, result, known);
   const isDocument = emitTest !== undefined || format !== "text";
   if (!isDocument) process.stdout.write(`${lines.join("\n")}\n`);
   else process.stderr.write(`${(result.confirmed ? lines.slice(-1) : lines).join("\n")}\n`);
   if (result.confirmed && emitTest !== undefined)
-    process.stdout.write(await emittedTest(trace, instance, emitTest === true ? "auto" : emitTest, cwd));
+    process.stdout.write(
+      await emittedTest(trace, instance, emitTest === true ? "auto" : emitTest, cwd),
+    );
   else if (result.confirmed && format !== "text") printRun(format, trace, instance);
   if (html !== undefined) savePage(html, trace, instance, cwd, `quorate replay ${quoted(file)}`);
   return result.confirmed ? 0 : 1;

@@ -10,4 +10,5 @@ export const reporterNamed = (text: string): ReporterName => {
 };
 
 /** Whether the report is a document, which has stdout for itself. */
-export const isDocument = (name: ReporterName | undefined): boolean => name === "junit" || name === "sarif";
+export const isDocument = (name: ReporterName | undefined): boolean =>
+  name === "junit" || name === "sarif";

@@ -26,7 +26,9 @@ export class Reporter {
 
   constructor(asked: Asked, cwd: string, env: NodeJS.ProcessEnv) {
     if (asked.json && isDocument(asked.reporter))
-      throw new SpecError(`--json and --reporter ${asked.reporter} both print to stdout: choose one`);
+      throw new SpecError(
+        `--json and --reporter ${asked.reporter} both print to stdout: choose one`,
+      );
     this.#asked = asked;
     this.#annotates = asked.reporter === "github" || env.GITHUB_ACTIONS === "true";
     this.#summary = this.#annotates ? env.GITHUB_STEP_SUMMARY || undefined : undefined;
@@ -56,7 +58,9 @@ export class Reporter {
     try {
       appendFileSync(file, jobSummary(this.#reported));
     } catch (error) {
-      process.stderr.write(`cannot write the summary for GitHub: ${error instanceof Error ? error.message : String(error)}\n`);
+      process.stderr.write(
+        `cannot write the summary for GitHub: ${error instanceof Error ? error.message : String(error)}\n`,
+      );
     }
   }
 }

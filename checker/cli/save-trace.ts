@@ -13,8 +13,12 @@ export const saveTrace = (trace: Trace, cwd: string, name = traceName(trace)): s
   try {
     mkdirSync(join(cwd, FOLDER), { recursive: true });
     // The folder keeps itself out of the user's repository.
-    if (!existsSync(join(cwd, FOLDER, ".gitignore"))) writeFileSync(join(cwd, FOLDER, ".gitignore"), "*\n");
-    writeFileSync(join(cwd, file), `${JSON.stringify({ ...trace, ...pathOf(trace, join(cwd, FOLDER)) })}\n`);
+    if (!existsSync(join(cwd, FOLDER, ".gitignore")))
+      writeFileSync(join(cwd, FOLDER, ".gitignore"), "*\n");
+    writeFileSync(
+      join(cwd, file),
+      `${JSON.stringify({ ...trace, ...pathOf(trace, join(cwd, FOLDER)) })}\n`,
+    );
     return `quorate replay ${file}`;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);

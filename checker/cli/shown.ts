@@ -20,7 +20,9 @@ export const savedRuns = (violations: readonly Trace[], cwd: string): Saved => {
     return before === 0 ? names[i] : `${names[i]}.${before + 1}`;
   };
   const commands = new Map(violations.map((trace, i) => [trace, saveTrace(trace, cwd, named(i))]));
-  const files = [...commands.values()].flatMap((command) => /^quorate replay (.+)$/.exec(command)?.[1] ?? []);
+  const files = [...commands.values()].flatMap(
+    (command) => /^quorate replay (.+)$/.exec(command)?.[1] ?? [],
+  );
   return { commands, files };
 };
 

@@ -27,14 +27,19 @@ export interface Job {
 }
 
 /** Gives how many were begun: after an interruption no more are. */
-export const sideBySide = async (job: Job, threads = availableParallelism(), alone = ALONE): Promise<number> => {
+export const sideBySide = async (
+  job: Job,
+  threads = availableParallelism(),
+  alone = ALONE,
+): Promise<number> => {
   const { instances, signal } = job;
   const checked: (Checked | undefined)[] = instances.map(() => undefined);
   const left = new Set(instances.keys());
   let next = 0;
   const decide = (at: number, one: Checked) => {
     checked[at] = one;
-    for (let ready = checked[next]; ready !== undefined; ready = checked[next]) job.decided(ready, instances[next++]);
+    for (let ready = checked[next]; ready !== undefined; ready = checked[next])
+      job.decided(ready, instances[next++]);
   };
   const take = (canTake: (at: number) => boolean): number | undefined => {
     if (signal.aborted) return undefined;
@@ -45,7 +50,8 @@ export const sideBySide = async (job: Job, threads = availableParallelism(), alo
     }
     return undefined;
   };
-  const checkHere = async (at: number) => decide(at, { result: await job.here(instances[at], at), printed: [] });
+  const checkHere = async (at: number) =>
+    decide(at, { result: await job.here(instances[at], at), printed: [] });
 
   const others: Promise<void>[] = [];
   const begin = () => {
@@ -115,7 +121,11 @@ class TargetThread {
     this.#at = at;
     return new Promise((resolve) => {
       this.#answer = resolve;
-      this.#say({ kind: "check", where: whereaboutsOf(this.#job.instances[at])!, options: this.#job.options });
+      this.#say({
+        kind: "check",
+        where: whereaboutsOf(this.#job.instances[at])!,
+        options: this.#job.options,
+      });
     });
   }
 

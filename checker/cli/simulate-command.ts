@@ -15,31 +15,55 @@ import { savedRuns, shown } from "./shown.ts";
 const SEEDS = 2 ** 32;
 
 /** Takes the random runs of one target after another and prints each as soon as its runs are through. */
-export const simulateCommand = async (targets: readonly string[], flags: SimulateFlags): Promise<number> => {
+export const simulateCommand = async (
+  targets: readonly string[],
+  flags: SimulateFlags,
+): Promise<number> => {
   if (targets.length === 0)
-    throw new SpecError("simulate needs a target: a protocol, protocol/instance or path/to/spec.ts#export");
+    throw new SpecError(
+      "simulate needs a target: a protocol, protocol/instance or path/to/spec.ts#export",
+    );
   const cwd = process.cwd();
   const { constants, mutant, json, stack, hide = [] } = flags;
-  const wanted = { targets, ...(constants === undefined ? {} : { constants }), ...(mutant === undefined ? {} : { mutant }) };
+  const wanted = {
+    targets,
+    ...(constants === undefined ? {} : { constants }),
+    ...(mutant === undefined ? {} : { mutant }),
+  };
   const instances = await findTargets(wanted, usualPlaces(cwd));
-  const options = { ...simulateOptions(flags), seed: flags.seed ?? Math.floor(Math.random() * SEEDS) };
+  const options = {
+    ...simulateOptions(flags),
+    seed: flags.seed ?? Math.floor(Math.random() * SEEDS),
+  };
   for (const { spec } of instances) refuseUnknownHidden(spec, hide);
   const results: SimulateResult[] = [];
   const { interrupted } = await oneByOne(instances, async (instance, { signal, status }) => {
     const onProgress: SimulateOptions["onProgress"] = (progress) =>
       status.show((columns) => simulateProgressLine(instance.target, progress, columns));
     const simulated = await simulate(instance, { ...options, signal, onProgress });
-    const { result, line } = json ? simulateJson(simulated) : { result: simulated, line: undefined };
+    const { result, line } = json
+      ? simulateJson(simulated)
+      : { result: simulated, line: undefined };
     status.clear();
     if (json) savedRuns(result.violations, cwd);
     if (stack && "stack" in result) process.stderr.write(`${result.stack}\n`);
-    process.stdout.write(`${line ?? blockOf(result, instance, againBy(targets, flags), cwd, hide)}\n`);
+    process.stdout.write(
+      `${line ?? blockOf(result, instance, againBy(targets, flags), cwd, hide)}\n`,
+    );
     results.push(result);
   });
   return statusOf(results, interrupted);
 };
 
-const simulateOptions = ({ runs, run, depth, guide, time, memory, property }: SimulateFlags): SimulateOptions => ({
+const simulateOptions = ({
+  runs,
+  run,
+  depth,
+  guide,
+  time,
+  memory,
+  property,
+}: SimulateFlags): SimulateOptions => ({
   ...(runs === undefined ? {} : { runs }),
   ...(run === undefined ? {} : { run }),
   ...(depth === undefined ? {} : { depth }),
@@ -76,6 +100,7 @@ const againBy =
 /** The first that applies to any target: 2 error, 1 a verdict other than recorded, 3 where nothing was found, 0 where what is recorded was. */
 const statusOf = (results: readonly SimulateResult[], interrupted: boolean): number => {
   if (results.some(({ verdict }) => verdict === "error")) return 2;
-  if (results.some(({ verdict, expected }) => verdict !== "incomplete" && verdict !== expected)) return 1;
+  if (results.some(({ verdict, expected }) => verdict !== "incomplete" && verdict !== expected))
+    return 1;
   return interrupted || results.some(({ verdict }) => verdict === "incomplete") ? 3 : 0;
 };

@@ -11,7 +11,10 @@ const LOG_MS = 30_000;
 const LOG_COLUMNS = 120;
 
 /** Time is told in milliseconds. */
-export const statusLine = (stream: NodeJS.WriteStream, clock = () => performance.now()): StatusLine => {
+export const statusLine = (
+  stream: NodeJS.WriteStream,
+  clock = () => performance.now(),
+): StatusLine => {
   let shown = false;
   let last = stream.isTTY ? 0 : clock();
   const wipe = () => {

@@ -15,5 +15,10 @@ export type Printed = readonly (readonly [to: "stdout" | "stderr", text: string]
 
 export type FromTargetWorker =
   | { readonly kind: "progress"; readonly progress: Progress }
-  | { readonly kind: "checked"; readonly result: Result; readonly stack: string | undefined; readonly printed: Printed }
+  | {
+      readonly kind: "checked";
+      readonly result: Result;
+      readonly stack: string | undefined;
+      readonly printed: Printed;
+    }
   | { readonly kind: "unfound" };

@@ -21,8 +21,9 @@ const take = async (where: Whereabouts, options: SentOptions): Promise<FromTarge
   if (instance === undefined) return { kind: "unfound" };
   // What the module printed when it was imported was seen when the command imported it.
   printed = [];
-  const onProgress = (progress: Parameters<NonNullable<Parameters<typeof check>[1]>["onProgress"] & {}>[0]) =>
-    say({ kind: "progress", progress });
+  const onProgress = (
+    progress: Parameters<NonNullable<Parameters<typeof check>[1]>["onProgress"] & {}>[0],
+  ) => say({ kind: "progress", progress });
   const result = await check(instance, { ...options, signal: controller.signal, onProgress });
   const { stack } = result as { readonly stack?: string };
   return { kind: "checked", result, stack, printed: printed satisfies Printed };

@@ -2,8 +2,18 @@ import nodePath, { type PlatformPath } from "node:path";
 
 /** What a target on the command line names. */
 export type Target =
-  | { readonly kind: "protocol"; readonly text: string; readonly protocol: string; readonly instance: string | undefined }
-  | { readonly kind: "file"; readonly text: string; readonly path: string; readonly name: string | undefined }
+  | {
+      readonly kind: "protocol";
+      readonly text: string;
+      readonly protocol: string;
+      readonly instance: string | undefined;
+    }
+  | {
+      readonly kind: "file";
+      readonly text: string;
+      readonly path: string;
+      readonly name: string | undefined;
+    }
   | { readonly kind: "folder"; readonly text: string; readonly path: string }
   | { readonly kind: "catalogue"; readonly text: string };
 
@@ -13,11 +23,18 @@ export type Target =
  */
 export const target = (text: string, cwd: string, path: PlatformPath = nodePath): Target => {
   const file = /^(.+\.[cm]?[jt]s)(?:#(.*))?$/.exec(text);
-  if (file) return { kind: "file", text, path: path.resolve(cwd, file[1]), name: file[2] || undefined };
+  if (file)
+    return { kind: "file", text, path: path.resolve(cwd, file[1]), name: file[2] || undefined };
   const isWindowsPath = path.sep === "\\" && /\\|^[A-Za-z]:/.test(text);
-  if (/^\.{0,2}\/|^\.{1,2}$|\/$/.test(text) || isWindowsPath) return { kind: "folder", text, path: path.resolve(cwd, text) };
+  if (/^\.{0,2}\/|^\.{1,2}$|\/$/.test(text) || isWindowsPath)
+    return { kind: "folder", text, path: path.resolve(cwd, text) };
   if (text === "catalogue") return { kind: "catalogue", text };
   const slash = text.indexOf("/");
   if (slash < 0) return { kind: "protocol", text, protocol: text, instance: undefined };
-  return { kind: "protocol", text, protocol: text.slice(0, slash), instance: text.slice(slash + 1) };
+  return {
+    kind: "protocol",
+    text,
+    protocol: text.slice(0, slash),
+    instance: text.slice(slash + 1),
+  };
 };

@@ -19,15 +19,25 @@ interface Given {
 }
 
 /** The instance that a trace is of: where it is said to stand, in the module that the trace names, or in the catalogue. */
-export const tracedInstance = async (trace: Trace, given: Given, places: Places): Promise<AnyInstance> => {
+export const tracedInstance = async (
+  trace: Trace,
+  given: Given,
+  places: Places,
+): Promise<AnyInstance> => {
   const text = given.target;
   if (text !== undefined && isExport(text, places)) {
     // The export may be an array or object of several instances.
     const found = await findTargets({ targets: [text] }, places);
     const mutantOf = (instance: AnyInstance) => (isMutant(instance) ? instance.mutant : undefined);
-    return found.find((instance) => instance.target === trace.target && mutantOf(instance) === trace.mutant) ?? found[0];
+    return (
+      found.find(
+        (instance) => instance.target === trace.target && mutantOf(instance) === trace.mutant,
+      ) ?? found[0]
+    );
   }
-  for await (const exports of text === undefined ? modulesFor(trace, given, places) : named(text, places)) {
+  for await (const exports of text === undefined
+    ? modulesFor(trace, given, places)
+    : named(text, places)) {
     const found = exported(trace, exports) ?? remade(trace, exports);
     if (found !== undefined) return found;
   }
@@ -71,13 +81,18 @@ const whereIn = (trace: Trace, given: Given, { cwd }: Places): string => {
 };
 
 async function* modulesFor(trace: Trace, given: Given, places: Places): AsyncIterable<Exports> {
-  for (const path of new Set(filesOf(trace, given))) if (existsSync(path)) yield await places.load(path);
+  for (const path of new Set(filesOf(trace, given)))
+    if (existsSync(path)) yield await places.load(path);
   const entries = await places.catalogue();
   const first = entries.filter(({ protocol }) => trace.target.startsWith(`${protocol}/`));
-  for (const entry of [...first, ...entries.filter((other) => !first.includes(other))]) yield exportsOf(await entry.load());
+  for (const entry of [...first, ...entries.filter((other) => !first.includes(other))])
+    yield exportsOf(await entry.load());
 }
 
-const exported = ({ target, mutant, constants }: Trace, exports: Exports): AnyInstance | undefined =>
+const exported = (
+  { target, mutant, constants }: Trace,
+  exports: Exports,
+): AnyInstance | undefined =>
   [...exports.instances.values(), ...exports.mutants.values()].find(
     (instance) =>
       instance.target === target &&
@@ -86,14 +101,24 @@ const exported = ({ target, mutant, constants }: Trace, exports: Exports): AnyIn
   );
 
 /** An instance that the command line had made with constants of its own. */
-const remade = ({ target, mutant, constants }: Trace, exports: Exports): AnyInstance | undefined => {
+const remade = (
+  { target, mutant, constants }: Trace,
+  exports: Exports,
+): AnyInstance | undefined => {
   if (mutant !== undefined) return undefined;
-  const [spec, name] = [target.slice(0, target.indexOf("/")), target.slice(target.indexOf("/") + 1)];
+  const [spec, name] = [
+    target.slice(0, target.indexOf("/")),
+    target.slice(target.indexOf("/") + 1),
+  ];
   for (const specOf of exports.functions.values()) {
     try {
       const made = specOf(constants);
       if (!isSpec(made) || made.name !== spec) continue;
-      return instancesOf(exports.module)(specOf as (constants: object) => AnySpec, constants as object, { name });
+      return instancesOf(exports.module)(
+        specOf as (constants: object) => AnySpec,
+        constants as object,
+        { name },
+      );
     } catch {
       // Not a spec function, or not one of these constants.
     }

@@ -4,7 +4,9 @@ import { readFileSync } from "node:fs";
 export const version = (): string => {
   for (const up of ["../../", "../../../"]) {
     try {
-      const { name, version } = JSON.parse(readFileSync(new URL(`${up}package.json`, import.meta.url), "utf8"));
+      const { name, version } = JSON.parse(
+        readFileSync(new URL(`${up}package.json`, import.meta.url), "utf8"),
+      );
       if (name === "quorate") return version;
     } catch {
       // Not here: the other place it is.

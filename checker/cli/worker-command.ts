@@ -6,11 +6,17 @@ import type { WorkerFlags } from "./flags.ts";
 import { interruptible } from "./interrupt.ts";
 
 /** Works for a cluster until Ctrl-C. */
-export const workerCommand = async (_: readonly string[], { cluster, store, memory }: WorkerFlags): Promise<number> => {
-  if (!cluster || !store) throw new SpecError("a worker needs --cluster redis://HOST:PORT and --store DIR");
+export const workerCommand = async (
+  _: readonly string[],
+  { cluster, store, memory }: WorkerFlags,
+): Promise<number> => {
+  if (!cluster || !store)
+    throw new SpecError("a worker needs --cluster redis://HOST:PORT and --store DIR");
   const say = (line: string) => void process.stderr.write(`${printable(line)}\n`);
   const end = await startWorker({ redis: cluster, store, memory, say });
-  const { signal, release } = interruptible(() => say("ending after the job at hand; once more to leave at once"));
+  const { signal, release } = interruptible(() =>
+    say("ending after the job at hand; once more to leave at once"),
+  );
   say("ready for jobs");
   await once(signal, "abort");
   await end();

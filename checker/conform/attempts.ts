@@ -12,7 +12,12 @@ const MOST_REFUSALS = 4;
 const LONGEST = 300;
 
 /** Those that come nearest to what was observed, best first. */
-export const closest = (states: SpecStates, from: readonly SpecState[], seen: Observed, most: number): readonly Candidate[] =>
+export const closest = (
+  states: SpecStates,
+  from: readonly SpecState[],
+  seen: Observed,
+  most: number,
+): readonly Candidate[] =>
   from
     .map((at) => ({ at, attempts: attemptsFrom(states, at, seen) }))
     .map(({ at, attempts }) => ({ at, attempts, far: Math.min(...attempts.map(distance), FAR) }))
@@ -25,23 +30,37 @@ export const closest = (states: SpecStates, from: readonly SpecState[], seen: Ob
     }));
 
 /** What each hint comes to. Where nothing is known of what was done, only what could have been. */
-export const attemptsFrom = (states: SpecStates, at: SpecState, seen: Observed): readonly Attempt[] => {
+export const attemptsFrom = (
+  states: SpecStates,
+  at: SpecState,
+  seen: Observed,
+): readonly Attempt[] => {
   const attempts = seen.does.ways.map((way) => attempt(states, at, way, seen));
   return seen.does.anything
     ? attempts.filter(({ outcome }) => outcome.kind === "after" || outcome.kind === "before")
     : attempts;
 };
 
-const attempt = (states: SpecStates, start: SpecState, way: readonly Wanted[], seen: Observed): Attempt => {
+const attempt = (
+  states: SpecStates,
+  start: SpecState,
+  way: readonly Wanted[],
+  seen: Observed,
+): Attempt => {
   const texts = way.map(wantedText);
   const before = differences(seen.before, start.state);
   if (before.length > 0) return { way: texts, outcome: { kind: "before", differences: before } };
-  let ends: readonly { readonly at: SpecState; readonly args: NamedStep["args"] }[] = [{ at: start, args: {} }];
+  let ends: readonly { readonly at: SpecState; readonly args: NamedStep["args"] }[] = [
+    { at: start, args: {} },
+  ];
   for (const [stuck, wanted] of way.entries()) {
     const next = ends.flatMap(({ at }) =>
-      states.from(at, wanted).map(({ to, action, args }) => ({ at: to, args: argumentsToJson(action, args) })),
+      states
+        .from(at, wanted)
+        .map(({ to, action, args }) => ({ at: to, args: argumentsToJson(action, args) })),
     );
-    if (next.length === 0) return { way: texts, stuck, outcome: refused(states, ends[0].at, wanted) };
+    if (next.length === 0)
+      return { way: texts, stuck, outcome: refused(states, ends[0].at, wanted) };
     ends = next;
   }
   const [best] = ends
@@ -55,7 +74,9 @@ const refused = (states: SpecStates, at: SpecState, wanted: Wanted): Attempt["ou
   if (offered.length === 0) return { kind: "no-arguments" };
   const refusals = offered.flatMap((args): Refusal[] => {
     const condition = refusal(states.model, wanted.action, at.state, args);
-    return condition === undefined ? [] : [{ args: argumentsToJson(wanted.action, args), ...saying(condition) }];
+    return condition === undefined
+      ? []
+      : [{ args: argumentsToJson(wanted.action, args), ...saying(condition) }];
   });
   return { kind: "refused", refusals: refusals.slice(0, MOST_REFUSALS) };
 };

@@ -39,7 +39,10 @@ export const conforms = async <D extends AnySpec, State, T extends Happened>(
   const { hidden, maxHidden } = mapping;
   const { candidates, eager } = options;
   const tracker = new Tracker(instance, { hidden, maxHidden, candidates, eager });
-  const implementation = new Implementation(system, new Sight(tracker, mapping as unknown as Mapping<AnySpec, State, T>));
+  const implementation = new Implementation(
+    system,
+    new Sight(tracker, mapping as unknown as Mapping<AnySpec, State, T>),
+  );
   const clock = { spent: 0 };
   const explore = () => run(new Product(tracker, implementation), implementation, options, clock);
   let explored = await explore();
@@ -48,7 +51,14 @@ export const conforms = async <D extends AnySpec, State, T extends Happened>(
     tracker.forget([]);
     explored = await explore();
   }
-  return resultOf(tracker, implementation, explored.product, explored.ending, options, clock.spent / 1_000);
+  return resultOf(
+    tracker,
+    implementation,
+    explored.product,
+    explored.ending,
+    options,
+    clock.spent / 1_000,
+  );
 };
 
 const validate = (options: ConformOptions): void => {
@@ -67,7 +77,12 @@ const run = async <State, T extends Happened>(
   options: ConformOptions,
   clock: { spent: number },
 ): Promise<{ readonly product: Product<State, T>; readonly ending: Ending }> => {
-  const { states = Number.POSITIVE_INFINITY, seconds = Number.POSITIVE_INFINITY, signal, onProgress } = options;
+  const {
+    states = Number.POSITIVE_INFINITY,
+    seconds = Number.POSITIVE_INFINITY,
+    signal,
+    onProgress,
+  } = options;
   const timed = <R>(work: () => R): R => {
     const start = performance.now();
     try {
@@ -85,7 +100,14 @@ const run = async <State, T extends Happened>(
     if (came !== "more") return { product, ending: came };
     const { size, depth, queue } = product;
     const { size: found, transitions } = implementation;
-    onProgress?.({ states: found, transitions, product: size, depth, queue, seconds: clock.spent / 1_000 });
+    onProgress?.({
+      states: found,
+      transitions,
+      product: size,
+      depth,
+      queue,
+      seconds: clock.spent / 1_000,
+    });
     await new Promise((resolve) => setTimeout(resolve, 0));
   }
 };
@@ -117,7 +139,10 @@ const resultOf = <State, T extends Happened>(
   };
 };
 
-const inconclusive = <State, T extends Happened>(product: Product<State, T>, ending: Ending): Inconclusive | undefined => {
+const inconclusive = <State, T extends Happened>(
+  product: Product<State, T>,
+  ending: Ending,
+): Inconclusive | undefined => {
   if (product.divergence) return undefined;
   if (ending !== "exhausted" && ending !== "diverged") return ending;
   if (product.givenUp) return "candidates";

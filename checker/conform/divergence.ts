@@ -47,7 +47,11 @@ export interface Attempt {
     | { readonly kind: "no-arguments" }
     /** The first false condition of the guard, for each choice of arguments. */
     | { readonly kind: "refused"; readonly refusals: readonly Refusal[] }
-    | { readonly kind: "after"; readonly args: NamedStep["args"]; readonly differences: readonly Difference[] };
+    | {
+        readonly kind: "after";
+        readonly args: NamedStep["args"];
+        readonly differences: readonly Difference[];
+      };
 }
 export interface Refusal {
   readonly args: NamedStep["args"];
@@ -95,7 +99,12 @@ export interface Divergence {
   /** The longest prefix that the spec could follow. */
   readonly run: readonly MatchedStep[];
   /** The step that it could not follow. Absent if the initial state does not fit, and for `threw`. */
-  readonly step?: { readonly action: string; readonly args: Json; readonly before: Fields; readonly seen: Fields };
+  readonly step?: {
+    readonly action: string;
+    readonly args: Json;
+    readonly before: Fields;
+    readonly seen: Fields;
+  };
   /** The number of states that the spec may have been in before the step, and the closest of them, best first. */
   readonly candidates: number;
   readonly closest: readonly Candidate[];

@@ -32,9 +32,15 @@ const SHOWN = 3;
 /** The run, whose last step (or whose beginning, when it has none) led to this. */
 export const explain = (tracker: Tracker, run: SeenRun, came: Advance): Divergence => {
   const { steps, start } = run;
-  const common = { schema: 1 as const, target: tracker.model.target, omitted: run.omitted, start: fieldsSeen(run.first) };
+  const common = {
+    schema: 1 as const,
+    target: tracker.model.target,
+    omitted: run.omitted,
+    start: fieldsSeen(run.first),
+  };
   const last = steps.at(-1);
-  if (last === undefined || start === undefined) return { ...common, run: [], ...atStart(tracker, run.first, came) };
+  if (last === undefined || start === undefined)
+    return { ...common, run: [], ...atStart(tracker, run.first, came) };
   const prefix = steps.slice(0, -1);
   const { told, at } = follow(tracker, start, prefix);
   const { seen } = last;
@@ -50,7 +56,11 @@ export const explain = (tracker: Tracker, run: SeenRun, came: Advance): Divergen
 };
 
 /** The run after which the implementation itself failed. */
-export const explainThrown = (tracker: Tracker, run: SeenRun & { readonly start: Candidates }, error: Error): Divergence => {
+export const explainThrown = (
+  tracker: Tracker,
+  run: SeenRun & { readonly start: Candidates },
+  error: Error,
+): Divergence => {
   const { told, at } = follow(tracker, run.start, run.steps);
   const stack = error.cause instanceof Error ? error.cause.stack : undefined;
   return {
@@ -82,8 +92,16 @@ const atStart = (
   const initials = tracker.states.initial();
   const nothing = tracker.hinted("stutter", "the beginning");
   const look: Observed = { index: -1, does: nothing, before: first, after: first };
-  const shown = closest(tracker.states, initials, look, SHOWN).map((candidate) => ({ ...candidate, enabled: [] }));
-  return { candidates: initials.length, closest: shown, fitting: [], ...reasonOf(tracker, came, "initial-mismatch") };
+  const shown = closest(tracker.states, initials, look, SHOWN).map((candidate) => ({
+    ...candidate,
+    enabled: [],
+  }));
+  return {
+    candidates: initials.length,
+    closest: shown,
+    fitting: [],
+    ...reasonOf(tracker, came, "initial-mismatch"),
+  };
 };
 
 const reasonOf = (tracker: Tracker, came: Advance, otherwise: DivergenceClass): Reason => {
@@ -99,11 +117,19 @@ const reason = (tracker: Tracker, run: SeenRun, at: Candidates, came: Advance): 
   const hidden = came.kind === "none" ? withMoreHidden(tracker, run) : undefined;
   if (hidden) return { class: "needs-more-hidden", hidden };
   const last = run.steps.at(-1) as SeenStep;
-  return reasonOf(tracker, came, came.kind === "none" ? classOf(tracker, at.states, last.seen) : "inconclusive");
+  return reasonOf(
+    tracker,
+    came,
+    came.kind === "none" ? classOf(tracker, at.states, last.seen) : "inconclusive",
+  );
 };
 
 /** Goes along the steps once more, and tells of each what it was to the spec. */
-const follow = (tracker: Tracker, start: Candidates, steps: readonly SeenStep[]): { told: MatchedStep[]; at: Candidates } => {
+const follow = (
+  tracker: Tracker,
+  start: Candidates,
+  steps: readonly SeenStep[],
+): { told: MatchedStep[]; at: Candidates } => {
   let at = start;
   const told = steps.map((step): MatchedStep => {
     const paths = tracker.paths(at.states, step.seen);
@@ -156,21 +182,29 @@ const classOf = (tracker: Tracker, from: readonly SpecState[], seen: Observed): 
   const attempts = from.flatMap((at) => attemptsFrom(tracker.states, at, seen));
   const moving = attempts.filter(({ way }) => way.length > 0);
   if (moving.length === 0 && seen.does.anything) return "no-action-enabled";
-  const kinds = new Set((moving.length > 0 ? moving : attempts).map(({ outcome }: Attempt) => outcome.kind));
+  const kinds = new Set(
+    (moving.length > 0 ? moving : attempts).map(({ outcome }: Attempt) => outcome.kind),
+  );
   if (kinds.has("after")) return "post-mismatch";
   if (kinds.has("refused")) return "guard-false";
   return kinds.has("before") ? "pre-mismatch" : "no-action-enabled";
 };
 
 /** What else the spec could do that looks like it: then the mapping may be wrong, and not the implementation. */
-const unhinted = (tracker: Tracker, from: readonly SpecState[], seen: Observed): readonly NamedStep[] => {
+const unhinted = (
+  tracker: Tracker,
+  from: readonly SpecState[],
+  seen: Observed,
+): readonly NamedStep[] => {
   const { model, states } = tracker;
   const found = from
     .filter(({ state }) => holds(seen.before, state))
     .flatMap((at) =>
       model.actions.flatMap(({ name }) => {
         const steps = unlessWrong(() => states.from(at, tracker.anyOf(name))) ?? [];
-        return steps.filter(({ to }) => holds(seen.after, to.state)).map(({ action, args }) => namedStep(action, args));
+        return steps
+          .filter(({ to }) => holds(seen.after, to.state))
+          .map(({ action, args }) => namedStep(action, args));
       }),
     );
   return [...new Map(found.map((step) => [JSON.stringify(step), step])).values()];

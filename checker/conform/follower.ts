@@ -33,7 +33,10 @@ export class Follower {
   private run: { readonly step: SeenStep; readonly from: Candidates }[] = [];
 
   constructor(tracker: Tracker, window: number, memory = MEMORY) {
-    if (!(window >= 1)) throw new SpecError(`the window: expected the number of steps to remember, at least 1, got ${window}.`);
+    if (!(window >= 1))
+      throw new SpecError(
+        `the window: expected the number of steps to remember, at least 1, got ${window}.`,
+      );
     this.tracker = tracker;
     this.window = window;
     this.memory = memory;
@@ -62,7 +65,8 @@ export class Follower {
   }
 
   begin(seen: Seen): Outcome {
-    if (this.first) throw new SpecError("the run has already started. Create a new matcher for each run.");
+    if (this.first)
+      throw new SpecError("the run has already started. Create a new matcher for each run.");
     this.first = seen;
     return this.came(this.tracker.start(seen));
   }
@@ -90,10 +94,17 @@ export class Follower {
   private diverged(came: Advance): Outcome {
     const steps = this.run.map(({ step }) => step);
     const start = this.run.length > 0 ? this.run[0].from : undefined;
-    const divergence = explain(this.tracker, { omitted: this.omitted, first: this.first as Seen, start, steps }, came);
+    const divergence = explain(
+      this.tracker,
+      { omitted: this.omitted, first: this.first as Seen, start, steps },
+      came,
+    );
     if (came.kind === "capped") return { verdict: "inconclusive", divergence };
     const isNarrowed = came.kind === "none" && this.narrowed;
-    return { verdict: "diverges", divergence: { ...divergence, ...(isNarrowed ? { narrowed: true } : {}) } };
+    return {
+      verdict: "diverges",
+      divergence: { ...divergence, ...(isNarrowed ? { narrowed: true } : {}) },
+    };
   }
 
   /** A hidden step may have been possible only before it was needed: as far as the run is known, it is looked for there. */

@@ -40,13 +40,20 @@ export const guidedTour = <State, T extends Happened>(
 ): GuidedTour => {
   const graph = stateGraph(instance, MOST_STATES);
   const tour = (eager: boolean): GuidedTour => {
-    const tracker = new Tracker(instance, { hidden: mapping.hidden, maxHidden: mapping.maxHidden, eager });
+    const tracker = new Tracker(instance, {
+      hidden: mapping.hidden,
+      maxHidden: mapping.maxHidden,
+      eager,
+    });
     const coverage = coverageOf(graph, tracker);
     const run = search(system, tracker, new Sight(tracker, mapping), coverage.take, detour);
     if (run === undefined) {
       const advances = [...tracker.remembered()].flatMap(({ next }) => [...next.values()]);
-      if (advances.some((advance) => advance.kind === "matched" && advance.isInformative)) return coverage.result();
-      throw new SpecError(`no step named an action of ${instance.target} or showed any of its state. Check the mapping.`);
+      if (advances.some((advance) => advance.kind === "matched" && advance.isInformative))
+        return coverage.result();
+      throw new SpecError(
+        `no step named an action of ${instance.target} or showed any of its state. Check the mapping.`,
+      );
     }
     const watched = watch(instance, mapping, { eager: true, window: run.length });
     for (const { state, came } of run) {
@@ -63,7 +70,9 @@ export const guidedTour = <State, T extends Happened>(
 };
 
 const coverageOf = ({ states, edges }: StateGraph, tracker: Tracker) => {
-  const indices = new Map(states.map((state, index) => [keyOf(tracker.model.variables, state), index]));
+  const indices = new Map(
+    states.map((state, index) => [keyOf(tracker.model.variables, state), index]),
+  );
   const left = new Set(edges.map(({ from, action, to }) => `${from} ${action} ${to}`));
   const never = new Set(edges.map(({ action }) => action));
   const steps = left.size;
@@ -72,7 +81,8 @@ const coverageOf = ({ states, edges }: StateGraph, tracker: Tracker) => {
     take: (before: Candidates, seen: Observed): boolean => {
       const { size } = left;
       for (const { from, action, to } of tracker.paths(before.states, seen).steps)
-        if (left.delete(`${indices.get(from.key)} ${action.name} ${indices.get(to.key)}`)) never.delete(action.name);
+        if (left.delete(`${indices.get(from.key)} ${action.name} ${indices.get(to.key)}`))
+          never.delete(action.name);
       return left.size < size;
     },
     result: (): GuidedTour => ({ steps, taken: steps - left.size, neverTaken: [...never] }),

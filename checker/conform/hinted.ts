@@ -37,16 +37,22 @@ export class Hinting {
 
   constructor(model: Model) {
     this.model = model;
-    this.actions = new Map(model.actions.map((action) => [action.name, [action, parametersOf(action)]]));
+    this.actions = new Map(
+      model.actions.map((action) => [action.name, [action, parametersOf(action)]]),
+    );
   }
 
   /** `place` says in errors whose hints they are. */
   hinted(hints: unknown, place: string): Hinted {
     const listed: readonly unknown[] = Array.isArray(hints) ? hints : [hints];
     if (listed.length === 0)
-      throw new SpecError(`${place} gives an empty list of hints. Use "stutter" for a step in which the spec does nothing.`);
+      throw new SpecError(
+        `${place} gives an empty list of hints. Use "stutter" for a step in which the spec does nothing.`,
+      );
     const anything = listed.includes(unobserved);
-    const ways = listed.flatMap((hint) => (hint === unobserved ? this.everyWay() : [this.way(hint, place)]));
+    const ways = listed.flatMap((hint) =>
+      hint === unobserved ? this.everyWay() : [this.way(hint, place)],
+    );
     const key = ways.map((way) => way.map((wanted) => wanted.key).join("+")).join("|");
     const known = this.read.get(key);
     if (known) return known;

@@ -51,7 +51,9 @@ export class Implementation<State, T extends Happened> {
   constructor(system: ConformSystem<State, T>, sight: Sight<State, T>) {
     const missing = FUNCTIONS.find((name) => typeof system?.[name] !== "function");
     if (missing !== undefined)
-      throw new SpecError(`the system has no function ${missing}. It gives initial(), successors(state) and key(state).`);
+      throw new SpecError(
+        `the system has no function ${missing}. It gives initial(), successors(state) and key(state).`,
+      );
     this.system = system;
     this.sight = sight;
   }
@@ -61,7 +63,8 @@ export class Implementation<State, T extends Happened> {
   }
 
   *initial(): Iterable<number> {
-    for (const state of requireSync(this.system.initial(), "the system's initial")) yield this.indexOf(state);
+    for (const state of requireSync(this.system.initial(), "the system's initial"))
+      yield this.indexOf(state);
   }
 
   viewOf(index: number): Look {
@@ -119,7 +122,8 @@ export class Implementation<State, T extends Happened> {
       );
     const known = this.indices.get(key);
     if (known !== undefined) {
-      if (this.returns++ < LOOKED_AT_TWICE && this.sight.view(state).key !== this.views[known].key) throw merged(key);
+      if (this.returns++ < LOOKED_AT_TWICE && this.sight.view(state).key !== this.views[known].key)
+        throw merged(key);
       return known;
     }
     const index = this.states.push(state) - 1;

@@ -11,7 +11,8 @@ export const holds = ({ leaves }: Seen, whole: Loose): boolean => {
 };
 
 /** What of them is not. */
-export const unlike = ({ leaves }: Seen, whole: Loose): readonly Leaf[] => leaves.filter((leaf) => !leafHolds(leaf, whole));
+export const unlike = ({ leaves }: Seen, whole: Loose): readonly Leaf[] =>
+  leaves.filter((leaf) => !leafHolds(leaf, whole));
 
 /** What stands there; undefined of a field that a tagged value of another type does not have. */
 export const actualOf = ({ part: { at } }: Leaf, whole: Loose): Loose => {
@@ -27,11 +28,15 @@ const leafHolds = (leaf: Leaf, whole: Loose): boolean => {
   const { schema } = leaf.part;
   switch (leaf.asked) {
     case "is":
-      return actual === leaf.value || (!isScalar(schema) && keyOfValue(schema, actual) === leaf.key);
+      return (
+        actual === leaf.value || (!isScalar(schema) && keyOfValue(schema, actual) === leaf.key)
+      );
     case "size":
       return (schema.kind === "list" ? actual.length : actual.size) === leaf.value;
     case "has":
-      return leaf.value.every((member: unknown) => held(actual, member) >= alike(schema as SetSchema, leaf.value, member));
+      return leaf.value.every(
+        (member: unknown) => held(actual, member) >= alike(schema as SetSchema, leaf.value, member),
+      );
     case "lacks":
       return !leaf.value.some((member: unknown) => actual.has(member));
   }
@@ -41,7 +46,11 @@ const held = (actual: Loose, member: unknown): number =>
   "copies" in actual ? actual.copies(member) : actual.has(member) ? 1 : 0;
 
 /** How often the member is asked for, which in a set is once. */
-const alike = (schema: SetSchema | NetworkSchema, members: readonly unknown[], member: unknown): number => {
+const alike = (
+  schema: SetSchema | NetworkSchema,
+  members: readonly unknown[],
+  member: unknown,
+): number => {
   if (schema.kind === "set" || schema.discipline === "sent") return 1;
   const of = messageSchema(schema);
   const key = keyOfValue(of, member);

@@ -54,7 +54,10 @@ export class Matcher<D extends AnySpec> {
   }
 
   /** Takes one observation. Reports show it under the name `called`. */
-  step(observation: Observation<D>, called: { readonly action: string; readonly args?: unknown } = UNNAMED): Outcome {
+  step(
+    observation: Observation<D>,
+    called: { readonly action: string; readonly args?: unknown } = UNNAMED,
+  ): Outcome {
     const place = `step ${this.follower.steps + 1}`;
     refuseUnknown(place, requireSync(observation, `the observer of ${place}`), OBSERVATION);
     const { does, before, after } = observation;

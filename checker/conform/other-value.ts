@@ -9,12 +9,17 @@ export const otherValue = (schema: Schema, value: Loose, salt: number): unknown 
   if (isScalar(schema)) return otherOf(schema.values, value, salt);
   switch (schema.kind) {
     case "tuple":
-      return oneChanged(schema.items.length, salt, (i) => changedItem(value, i, otherValue(schema.items[i], value[i], salt)));
+      return oneChanged(schema.items.length, salt, (i) =>
+        changedItem(value, i, otherValue(schema.items[i], value[i], salt)),
+      );
     case "record":
     case "ghost":
       return otherFields(schema.fields, value, salt);
     case "variants":
-      return otherFields(schema.shapes[value.type], value, salt) ?? otherType(schema.shapes, value.type, salt);
+      return (
+        otherFields(schema.shapes[value.type], value, salt) ??
+        otherType(schema.shapes, value.type, salt)
+      );
     case "list":
       return otherList(schema.of, schema.atMost, value, salt);
     case "set":
@@ -75,12 +80,21 @@ const otherFields = (fields: Fields, value: Loose, salt: number): unknown => {
   });
 };
 
-const otherType = (shapes: Readonly<Record<string, Fields>>, type: string, salt: number): unknown => {
+const otherType = (
+  shapes: Readonly<Record<string, Fields>>,
+  type: string,
+  salt: number,
+): unknown => {
   const other = otherOf(Object.keys(shapes), type, salt) as string | undefined;
   return other === undefined ? undefined : { type: other, ...someFields(shapes[other], salt) };
 };
 
-const otherList = (of: Schema, atMost: number, value: readonly unknown[], salt: number): unknown => {
+const otherList = (
+  of: Schema,
+  atMost: number,
+  value: readonly unknown[],
+  salt: number,
+): unknown => {
   if (value.length > 0 && (salt % 2 === 0 || value.length >= atMost)) return value.slice(0, -1);
   const more = value.length < atMost ? someValue(of, salt) : undefined;
   return more === undefined ? undefined : [...value, more];
@@ -88,9 +102,13 @@ const otherList = (of: Schema, atMost: number, value: readonly unknown[], salt: 
 
 /** One member less, or one more; which of them, the salt says. */
 const otherMembers = (of: Schema, members: readonly unknown[], salt: number): unknown => {
-  if (members.length > 0 && salt % 2 === 0) return members.toSpliced((salt >> 1) % members.length, 1);
+  if (members.length > 0 && salt % 2 === 0)
+    return members.toSpliced((salt >> 1) % members.length, 1);
   const more = someValue(of, salt);
-  if (more !== undefined && !members.some((member) => keyOfValue(of, member) === keyOfValue(of, more)))
+  if (
+    more !== undefined &&
+    !members.some((member) => keyOfValue(of, member) === keyOfValue(of, more))
+  )
     return [...members, more];
   return members.length > 0 ? members.slice(0, -1) : undefined;
 };

@@ -1,5 +1,11 @@
 // A spec's state cut into the parts that can be observed one by one, each with its path.
-import { isDense, isScalar, type ScalarSchema, type Schema, type VariantsSchema } from "../model/definition/schema.ts";
+import {
+  isDense,
+  isScalar,
+  type ScalarSchema,
+  type Schema,
+  type VariantsSchema,
+} from "../model/definition/schema.ts";
 import { nameOf } from "../model/semantics/show.ts";
 
 /** A part of a state: one that is compared as a whole, or one whose parts are looked at one by one. */
@@ -22,7 +28,11 @@ type Fields = Readonly<Record<string, Schema>>;
 export const fieldsOfPart = ({ kind, field, parts, shapes }: Part): readonly string[] =>
   kind === "whole"
     ? [field]
-    : [...new Set([...parts, ...[...shapes.values()].flat()].flatMap(([, part]) => fieldsOfPart(part)))];
+    : [
+        ...new Set(
+          [...parts, ...[...shapes.values()].flat()].flatMap(([, part]) => fieldsOfPart(part)),
+        ),
+      ];
 
 type Place = Pick<Part, "path" | "field" | "at">;
 
@@ -42,7 +52,11 @@ const partOf = (place: Place, schema: Schema): Part => {
       const parts = schema.keys.values.map((key) => {
         const name = nameOf(schema.keys, key);
         const at = isDense(schema.keys) ? (key as number) : String(key);
-        const inside = { path: `${place.path}[${name}]`, field: `${place.field}[]`, at: [...place.at, at] };
+        const inside = {
+          path: `${place.path}[${name}]`,
+          field: `${place.field}[]`,
+          at: [...place.at, at],
+        };
         return [key as PropertyKey, partOf(inside, schema.values)] as const;
       });
       return { ...place, schema, kind: "map", parts, shapes: NONE };
@@ -59,7 +73,11 @@ const within = ({ path, field, at }: Place, name: string): Place =>
     ? { path: name, field: name, at: [name] }
     : { path: `${path}.${name}`, field: `${field}.${name}`, at: [...at, name] };
 
-const ofRecord = (place: Place, schema: Schema, fields: readonly (readonly [string, Schema])[]): Part => ({
+const ofRecord = (
+  place: Place,
+  schema: Schema,
+  fields: readonly (readonly [string, Schema])[],
+): Part => ({
   ...place,
   schema,
   kind: "record",
@@ -79,7 +97,14 @@ const ofVariants = (place: Place, schema: VariantsSchema): Part => {
   const types = Object.keys(schema.shapes);
   const tag: ScalarSchema = { kind: "oneOf", title: `oneOf(${types.join(", ")})`, values: types };
   const shapes = Object.entries(schema.shapes).map(
-    ([type, fields]) => [type, Object.entries(fields).map(([name, of]) => [name, whole(name, of)] as const)] as const,
+    ([type, fields]) =>
+      [type, Object.entries(fields).map(([name, of]) => [name, whole(name, of)] as const)] as const,
   );
-  return { ...place, schema, kind: "variants", parts: [["type", whole("type", tag)]], shapes: new Map(shapes) };
+  return {
+    ...place,
+    schema,
+    kind: "variants",
+    parts: [["type", whole("type", tag)]],
+    shapes: new Map(shapes),
+  };
 };

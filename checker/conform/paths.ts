@@ -46,8 +46,12 @@ export interface Paths {
 
 const PLACES_PER_CANDIDATE = 16;
 
-export const pathsFrom = (states: SpecStates, from: readonly SpecState[], seen: Observed, freedom: Freedom): Paths =>
-  new Paving(states, seen, freedom).from(from);
+export const pathsFrom = (
+  states: SpecStates,
+  from: readonly SpecState[],
+  seen: Observed,
+  freedom: Freedom,
+): Paths => new Paving(states, seen, freedom).from(from);
 
 class Paving {
   private readonly states: SpecStates;
@@ -68,7 +72,8 @@ class Paving {
     const { eager, maxHidden } = this.freedom;
     let layer: Position[] = [];
     for (const at of starts)
-      for (let way = 0; way < this.seen.does.ways.length; way++) this.reach(at, way, 0, undefined, layer);
+      for (let way = 0; way < this.seen.does.ways.length; way++)
+        this.reach(at, way, 0, undefined, layer);
     let least = -1;
     for (let hidden = 0; ; hidden++) {
       this.walk(layer);
@@ -90,7 +95,8 @@ class Paving {
       if (done > 0 && done >= way.length) {
         if (holds(this.seen.after, at.state)) this.ended.push(position);
       } else if (done > 0 || holds(this.seen.before, at.state)) {
-        if (way.length === 0) this.reach(at, position.way, 1, { from: position, step: undefined }, layer);
+        if (way.length === 0)
+          this.reach(at, position.way, 1, { from: position, step: undefined }, layer);
         else
           for (const step of this.states.from(at, way[done]))
             this.reach(step.to, position.way, done + 1, { from: position, step }, layer);
@@ -111,7 +117,13 @@ class Paving {
     return next;
   }
 
-  private reach(at: SpecState, way: number, done: number, by: Position["by"][number] | undefined, layer: Position[]): void {
+  private reach(
+    at: SpecState,
+    way: number,
+    done: number,
+    by: Position["by"][number] | undefined,
+    layer: Position[],
+  ): void {
     let here = this.places.get(at);
     if (!here) this.places.set(at, (here = []));
     const known = here.find((position) => position.way === way && position.done === done);
@@ -122,7 +134,11 @@ class Paving {
     const position: Position = { at, way, done, by: by ? [by] : [] };
     here.push(position);
     layer.push(position);
-    if (++this.count > PLACES_PER_CANDIDATE * (this.freedom.candidates + this.seen.does.ways.length)) this.capped = true;
+    if (
+      ++this.count >
+      PLACES_PER_CANDIDATE * (this.freedom.candidates + this.seen.does.ways.length)
+    )
+      this.capped = true;
   }
 
   /** Goes back from where it ended well. */

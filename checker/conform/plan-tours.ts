@@ -50,7 +50,10 @@ interface Way {
 }
 
 /** The graph's own tree, or another one where that goes along closed edges. */
-const shortestWays = ({ states, initial, out }: StateGraph, isOpen: (edge: GraphEdge) => boolean): readonly Way[] => {
+const shortestWays = (
+  { states, initial, out }: StateGraph,
+  isOpen: (edge: GraphEdge) => boolean,
+): readonly Way[] => {
   const ways: Way[] = states.map((_, i) => ({ reachable: i < initial, by: undefined }));
   const queue = states.slice(0, initial).map((_, i) => i);
   for (const at of queue) {

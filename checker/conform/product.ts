@@ -50,7 +50,10 @@ export class Product<State, T extends Happened> {
       const first = this.implementation.viewOf(state);
       const came = this.tracker.start(first);
       if (came.kind === "matched") this.reach(state, came.to, -1, -1);
-      else this.diverges(came, () => explain(this.tracker, { omitted: 0, first, start: undefined, steps: [] }, came));
+      else
+        this.diverges(came, () =>
+          explain(this.tracker, { omitted: 0, first, start: undefined, steps: [] }, came),
+        );
     }
   }
 
@@ -107,7 +110,12 @@ export class Product<State, T extends Happened> {
     for (let at = pair; at >= 0; at = this.parents[at]) path.push(at);
     path.reverse();
     const steps = path.slice(1).map((at, i) => this.stepOf(this.states[path[i]], this.places[at]));
-    return { omitted: 0, first: this.implementation.viewOf(this.states[path[0]]), start: this.sets[path[0]], steps };
+    return {
+      omitted: 0,
+      first: this.implementation.viewOf(this.states[path[0]]),
+      start: this.sets[path[0]],
+      steps,
+    };
   }
 
   private stepOf(state: number, place: number): SeenStep {

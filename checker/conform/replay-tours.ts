@@ -76,10 +76,14 @@ export interface ToursResult {
  * does not offer a step, that test ends, and the steps behind it are tried in another way.
  * @throws SpecError if a function of the driver returns a promise.
  */
-export const replayTours = <D extends AnySpec>(given: Tours<D>, driver: Driver<NoInfer<D>>): ToursResult =>
+export const replayTours = <D extends AnySpec>(
+  given: Tours<D>,
+  driver: Driver<NoInfer<D>>,
+): ToursResult =>
   new Replay(given as unknown as Tours<AnySpec>, driver as unknown as Driver<AnySpec>).run();
 
-const isRefusal = (said: unknown): said is NotOffered => typeof said === "string" && said.startsWith(NOT_OFFERED);
+const isRefusal = (said: unknown): said is NotOffered =>
+  typeof said === "string" && said.startsWith(NOT_OFFERED);
 
 class Replay {
   private readonly tours: Tours<AnySpec>;
@@ -103,7 +107,9 @@ class Replay {
     for (const { name } of this.model.actions) {
       if (Object.hasOwn(driver.actions, name)) continue;
       const known = Object.keys(driver.actions);
-      throw new SpecError(`the driver of ${tours.target} has no action "${name}"; ${suggestion(name, known, "actions")}`);
+      throw new SpecError(
+        `the driver of ${tours.target} has no action "${name}"; ${suggestion(name, known, "actions")}`,
+      );
     }
   }
 
@@ -119,7 +125,8 @@ class Replay {
     }
     const count = (marks: readonly unknown[]) => marks.filter(Boolean).length;
     const [replayed, notOffered] = [count(this.done), count(this.refused)];
-    const because = replayed === 0 ? "nothing-offered" : this.hasObservation ? undefined : "nothing-observed";
+    const because =
+      replayed === 0 ? "nothing-offered" : this.hasObservation ? undefined : "nothing-observed";
     return {
       schema: 1,
       target: graph.target,
@@ -136,7 +143,9 @@ class Replay {
       seconds: (performance.now() - start) / 1_000,
       neverOffered: this.model.actions
         .map(({ name }) => name)
-        .filter((name) => !graph.edges.some((edge) => edge.action === name && this.done[edge.index])),
+        .filter(
+          (name) => !graph.edges.some((edge) => edge.action === name && this.done[edge.index]),
+        ),
       ...(this.divergence === undefined ? {} : { divergence: this.divergence }),
     };
   }
@@ -176,12 +185,17 @@ class Replay {
   }
 
   private start(initial: number): Performed {
-    return requireSync(this.driver.start(this.tours.graph.states[initial] as Loose), "the driver's start");
+    return requireSync(
+      this.driver.start(this.tours.graph.states[initial] as Loose),
+      "the driver's start",
+    );
   }
 
   private perform({ action, args }: GraphEdge): Performed {
     const perform = (this.driver.actions as Loose)[action];
-    return isRefusal(perform) ? perform : requireSync(perform(args), `the driver's action ${action}`);
+    return isRefusal(perform)
+      ? perform
+      : requireSync(perform(args), `the driver's action ${action}`);
   }
 
   private refusals(): readonly Refusal[] {
@@ -214,12 +228,17 @@ class Replay {
   }
 
   /** The run once more, for what was seen on the way. */
-  private again(initial: number, taken: readonly GraphEdge[]): Pick<TourDivergence, "start" | "steps"> {
+  private again(
+    initial: number,
+    taken: readonly GraphEdge[],
+  ): Pick<TourDivergence, "start" | "steps"> {
     this.start(initial);
     const start = fieldsSeen(this.look());
     const steps = taken.map((edge) => {
       this.perform(edge);
-      const action = this.model.actions.find(({ name }) => name === edge.action) as Model["actions"][number];
+      const action = this.model.actions.find(
+        ({ name }) => name === edge.action,
+      ) as Model["actions"][number];
       return { ...namedStep(action, edge.args), seen: fieldsSeen(this.look()) };
     });
     return { start, steps };

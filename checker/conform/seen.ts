@@ -70,7 +70,9 @@ const missing = ({ path }: Part, place: string) =>
 
 const object = ({ path }: Part, given: unknown, place: string): Loose => {
   if (typeof given === "object" && given !== null) return given;
-  throw new SpecError(`${named(place, path)}: expected an object with the observed fields, got ${showAny(given)}.`);
+  throw new SpecError(
+    `${named(place, path)}: expected an object with the observed fields, got ${showAny(given)}.`,
+  );
 };
 
 const readFields = (
@@ -98,7 +100,8 @@ const readFields = (
 };
 
 const readMap = (part: Part, given: Loose, place: string, leaves: Leaf[]): string => {
-  if (typeof given !== "function") return readFields(part, part.parts, object(part, given, place), place, leaves);
+  if (typeof given !== "function")
+    return readFields(part, part.parts, object(part, given, place), place, leaves);
   let key = "";
   for (const [name, inner] of part.parts) key += read(inner, given(name), place, leaves);
   return key;
@@ -109,7 +112,9 @@ const readVariants = (part: Part, given: Loose, place: string, leaves: Leaf[]): 
   if (type === undefined) throw missing(part.parts[0][1], place);
   const tag = read(part.parts[0][1], type, place, leaves);
   const fields = part.shapes.get(type);
-  return fields === undefined ? tag : `${tag}${readFields(part, fields, given, place, leaves, ["type"])};`;
+  return fields === undefined
+    ? tag
+    : `${tag}${readFields(part, fields, given, place, leaves, ["type"])};`;
 };
 
 const readWhole = (part: Part, given: Loose, place: string, leaves: Leaf[]): string => {
@@ -121,7 +126,12 @@ const readWhole = (part: Part, given: Loose, place: string, leaves: Leaf[]): str
   // What is told of a collection ends by itself: else what is told of the next one could be taken for its.
   if (schema.kind === "set" || schema.kind === "network")
     return `${collectionSeen(part, schema, given, place).map(add).join("")};`;
-  if (schema.kind === "list" && typeof given === "object" && given !== null && !Array.isArray(given)) {
+  if (
+    schema.kind === "list" &&
+    typeof given === "object" &&
+    given !== null &&
+    !Array.isArray(given)
+  ) {
     refuseUnknown(named(place, part.path), given, ["length"]);
     return add({ asked: "size", value: given.length, key: `${given.length},` });
   }
@@ -143,7 +153,12 @@ const foreign = (asked: Leaf["asked"], value: unknown, allowed: string): Omit<Le
 
 type Collected = SetSchema | NetworkSchema;
 
-const collectionSeen = (part: Part, schema: Collected, given: Loose, place: string): Omit<Leaf, "part">[] => {
+const collectionSeen = (
+  part: Part,
+  schema: Collected,
+  given: Loose,
+  place: string,
+): Omit<Leaf, "part">[] => {
   const isIterable = (value: Loose) =>
     typeof value === "object" && value !== null && typeof value[Symbol.iterator] === "function";
   if (isIterable(given)) return [whole(part, schema, given)];
@@ -152,7 +167,9 @@ const collectionSeen = (part: Part, schema: Collected, given: Loose, place: stri
   return asked.map((name) => {
     if (name === "size") return { asked: name, value: given.size, key: `${given.size},` };
     if (!isIterable(given[name]))
-      throw new SpecError(`${named(place, part.path)}.${name}: expected a list, got ${showAny(given[name])}.`);
+      throw new SpecError(
+        `${named(place, part.path)}.${name}: expected a list, got ${showAny(given[name])}.`,
+      );
     return members(schema, name, [...given[name]]);
   });
 };
@@ -184,7 +201,11 @@ const collection = (schema: Collected, values: Iterable<unknown>, path: string):
   }
 };
 
-const members = (schema: Collected, asked: "has" | "lacks", values: readonly unknown[]): Omit<Leaf, "part"> => {
+const members = (
+  schema: Collected,
+  asked: "has" | "lacks",
+  values: readonly unknown[],
+): Omit<Leaf, "part"> => {
   const of = schema.kind === "set" ? schema.of : messageSchema(schema);
   if (!values.every((value) => fits(of, value))) return foreign(asked, values, domainText(of));
   const value = values.map((member) => canonical(of, member));
@@ -202,5 +223,8 @@ const members = (schema: Collected, asked: "has" | "lacks", values: readonly unk
 export const leafOf = (part: Part, given: unknown): Leaf => {
   const { schema } = part;
   const isCollection = schema.kind === "set" || schema.kind === "network";
-  return { part, ...(isCollection ? whole(part, schema, given as Iterable<unknown>) : valueSeen(schema, given)) };
+  return {
+    part,
+    ...(isCollection ? whole(part, schema, given as Iterable<unknown>) : valueSeen(schema, given)),
+  };
 };

@@ -49,7 +49,9 @@ const matchedSteps = (tracker: Tracker): readonly Step[] => {
 };
 
 const spread = <T>(all: readonly T[], most: number): readonly T[] =>
-  all.length <= most ? all : Array.from({ length: most }, (_, i) => all[Math.floor((i * all.length) / most)]);
+  all.length <= most
+    ? all
+    : Array.from({ length: most }, (_, i) => all[Math.floor((i * all.length) / most)]);
 
 /** The leaf with another value that the spec's variable can have. */
 const otherLeaf = (leaf: Leaf, salt: number): Leaf | undefined => {
@@ -57,7 +59,9 @@ const otherLeaf = (leaf: Leaf, salt: number): Leaf | undefined => {
   if (foreign !== undefined) return undefined;
   if (asked === "size") return { ...leaf, value: value + 1, key: "" };
   if (asked !== "is")
-    return (value as readonly unknown[]).length === 0 ? undefined : { ...leaf, asked: asked === "has" ? "lacks" : "has" };
+    return (value as readonly unknown[]).length === 0
+      ? undefined
+      : { ...leaf, asked: asked === "has" ? "lacks" : "has" };
   const other = otherValue(part.schema, value as Loose, salt);
   const changed = other === undefined ? undefined : leafOf(part, other);
   return changed?.foreign !== undefined || changed?.key === leaf.key ? undefined : changed;

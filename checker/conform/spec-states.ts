@@ -33,7 +33,10 @@ export class SpecStates {
   met = 0;
   private readonly known = new Map<string, SpecState>();
   // Few hints are about actions whose arguments depend on the state, and these are lost with their hints.
-  private readonly rows = new WeakMap<Wanted, readonly [all: readonly Arguments[], fitting: readonly Arguments[]]>();
+  private readonly rows = new WeakMap<
+    Wanted,
+    readonly [all: readonly Arguments[], fitting: readonly Arguments[]]
+  >();
 
   constructor(model: Model) {
     this.model = model;
@@ -45,7 +48,9 @@ export class SpecStates {
 
   initial(): readonly SpecState[] {
     const { initials, variables, spec } = this.model;
-    const states = initials.map((initial) => this.one(build(variables, initial, `${spec.name}: init`)));
+    const states = initials.map((initial) =>
+      this.one(build(variables, initial, `${spec.name}: init`)),
+    );
     return [...new Set(states)];
   }
 
@@ -63,7 +68,8 @@ export class SpecStates {
     const all = argumentsOf(this.model, wanted.action, state);
     const known = this.rows.get(wanted);
     if (known?.[0] === all) return known[1];
-    const fitting = wanted.args.leaves.length === 0 ? all : all.filter((args) => holds(wanted.args, args));
+    const fitting =
+      wanted.args.leaves.length === 0 ? all : all.filter((args) => holds(wanted.args, args));
     this.rows.set(wanted, [all, fitting]);
     return fitting;
   }
@@ -103,7 +109,12 @@ export class SpecStates {
     const taken: SpecStep[] = [];
     for (const args of this.offered(before, wanted)) {
       if (!enabled(this.model, action, before.state, args)) continue;
-      taken.push({ action, args, from: before, to: this.one(applied(this.model, action, before.state, args)) });
+      taken.push({
+        action,
+        args,
+        from: before,
+        to: this.one(applied(this.model, action, before.state, args)),
+      });
     }
     return taken;
   }

@@ -53,7 +53,11 @@ export const stateGraph = (instance: Instance<AnySpec>, most: number): StateGrap
     out.push([]);
     const before = reached.at(from);
     for (const { action, args, state } of system.successors(before)) {
-      if (judge.refused(before, state, { name: action, args }) !== undefined || judge.outside(state) !== undefined) continue;
+      if (
+        judge.refused(before, state, { name: action, args }) !== undefined ||
+        judge.outside(state) !== undefined
+      )
+        continue;
       const edge = { index: edges.length, from, to: indexOf(state, from), action, args };
       edges.push(edge);
       out[from].push(edge);

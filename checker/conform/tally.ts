@@ -33,12 +33,17 @@ export class Tally {
   get actions(): { readonly [action: string]: Matched } {
     const { matched, certain } = this;
     return Object.fromEntries(
-      this.model.actions.map(({ name, index }) => [name, { matched: matched[index], certain: certain[index] }]),
+      this.model.actions.map(({ name, index }) => [
+        name,
+        { matched: matched[index], certain: certain[index] },
+      ]),
     );
   }
 
   get neverMatched(): readonly string[] {
-    return this.model.actions.filter(({ index }) => this.matched[index] === 0).map(({ name }) => name);
+    return this.model.actions
+      .filter(({ index }) => this.matched[index] === 0)
+      .map(({ name }) => name);
   }
 
   /** Whether nothing was checked: the run only stuttered, or no step said anything about the spec. */

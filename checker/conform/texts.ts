@@ -26,7 +26,9 @@ export const anyJson = (value: unknown): Json => {
 
 export const fieldsSeen = ({ leaves }: Seen): Fields => {
   const fields: Record<string, Json> = {};
-  for (const leaf of leaves) fields[leaf.asked === "is" ? leaf.part.path : `${leaf.part.path} ${leaf.asked}`] = observed(leaf);
+  for (const leaf of leaves)
+    fields[leaf.asked === "is" ? leaf.part.path : `${leaf.part.path} ${leaf.asked}`] =
+      observed(leaf);
   return fields;
 };
 
@@ -52,7 +54,9 @@ const observed = ({ part: { schema }, asked, value, foreign }: Leaf): Json => {
 /** An action with what is known of its arguments: `rmPrepare(rm1)`, `phase1b(m.type=1a, m.bal=1)`, `rmPrepare(any)`. */
 export const wantedText = ({ action: { name, parameters }, args: { leaves } }: Wanted): string => {
   if (leaves.length === 0) return `${name}(${parameters.length > 0 ? "any" : ""})`;
-  const valueOf = ({ part, value, foreign }: Leaf) => (foreign === undefined ? show(part.schema, value) : showAny(value));
-  if (parameters.length === 1 && leaves[0].part.path === parameters[0].name) return `${name}(${valueOf(leaves[0])})`;
+  const valueOf = ({ part, value, foreign }: Leaf) =>
+    foreign === undefined ? show(part.schema, value) : showAny(value);
+  if (parameters.length === 1 && leaves[0].part.path === parameters[0].name)
+    return `${name}(${valueOf(leaves[0])})`;
   return `${name}(${leaves.map((leaf) => `${leaf.part.path}=${valueOf(leaf)}`).join(", ")})`;
 };

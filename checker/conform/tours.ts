@@ -27,7 +27,10 @@ export interface Tours<D extends AnySpec> {
  * Makes tests for an implementation from the state graph of a small instance. Together they take every step of the graph.
  * @throws SpecError if there are more states than the limit (default: 100,000).
  */
-export const tours = <D extends AnySpec>(instance: Instance<D>, limits: { readonly states?: number } = {}): Tours<D> => {
+export const tours = <D extends AnySpec>(
+  instance: Instance<D>,
+  limits: { readonly states?: number } = {},
+): Tours<D> => {
   const graph = stateGraph(instance, limits.states ?? 100_000);
   const { target, states, edges } = graph;
   const plans = planTours(

@@ -106,7 +106,10 @@ export class Tracker {
 
   observation(does: Hinted, before: Look, after: Look): Observed {
     // Most observations say nothing of what was before, and a number is looked up faster than a text.
-    const key = before === NOTHING ? does.index * MOST_LOOKS + after.index : `${does.index},${before.index},${after.index}`;
+    const key =
+      before === NOTHING
+        ? does.index * MOST_LOOKS + after.index
+        : `${does.index},${before.index},${after.index}`;
     const known = this.observed.get(key);
     if (known) return known;
     const observed = { index: this.made++, does, before, after };
@@ -117,7 +120,13 @@ export class Tracker {
   /** The initial states that look like that. */
   start(seen: Seen): Advance {
     const fitting = this.states.initial().filter(({ state }) => holds(seen, state));
-    return this.came({ ends: fitting, hidden: 0, capped: fitting.length > this.freedom.candidates, steps: [], ways: [] });
+    return this.came({
+      ends: fitting,
+      hidden: 0,
+      capped: fitting.length > this.freedom.candidates,
+      steps: [],
+      ways: [],
+    });
   }
 
   advance(from: Candidates, seen: Observed): Advance {
@@ -163,9 +172,12 @@ export class Tracker {
     const actions = [...new Set(steps.map(({ action }) => action.index))];
     const hinted = seen?.does.ways ?? [];
     const sure = ways.map((way) => new Set(hinted[way].map(({ action }) => action.index)));
-    const certain = actions.filter((action) => sure.length > 0 && sure.every((way) => way.has(action)));
+    const certain = actions.filter(
+      (action) => sure.length > 0 && sure.every((way) => way.has(action)),
+    );
     const namesAction = !seen?.does.anything && hinted.some((way) => way.length > 0);
-    const isInformative = seen !== undefined && (namesAction || !isBlank(seen.before) || !isBlank(seen.after));
+    const isInformative =
+      seen !== undefined && (namesAction || !isBlank(seen.before) || !isBlank(seen.after));
     return { kind: "matched", to: this.candidates(ends), actions, certain, isInformative };
   }
 
@@ -179,10 +191,16 @@ export class Tracker {
     return set;
   }
 
-  private freedomOf({ hidden = [], maxHidden = 2, eager = false, candidates = 4_096 }: TrackerOptions): Freedom {
+  private freedomOf({
+    hidden = [],
+    maxHidden = 2,
+    eager = false,
+    candidates = 4_096,
+  }: TrackerOptions): Freedom {
     if (!Number.isInteger(maxHidden) || maxHidden < 0)
       throw new SpecError(`maxHidden: expected a whole number, got ${maxHidden}.`);
-    if (!(candidates >= 1)) throw new SpecError(`candidates: expected a positive number, got ${candidates}.`);
+    if (!(candidates >= 1))
+      throw new SpecError(`candidates: expected a positive number, got ${candidates}.`);
     const wanted = hidden.map((name) => this.hinting.any(String(name), "hidden"));
     return { hidden: wanted, maxHidden: wanted.length === 0 ? 0 : maxHidden, eager, candidates };
   }

@@ -25,7 +25,11 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
 ): Watch<State, T> => {
   refuseUnknown("the options of watch", options, OPTIONS);
   const { window = 50, ...limits } = options;
-  const tracker = new Tracker(instance, { ...limits, hidden: mapping.hidden, maxHidden: mapping.maxHidden });
+  const tracker = new Tracker(instance, {
+    ...limits,
+    hidden: mapping.hidden,
+    maxHidden: mapping.maxHidden,
+  });
   const follower = new Follower(tracker, window);
   const sight = new Sight(tracker, mapping as unknown as Mapping<AnySpec, State, T>);
   let before: State;

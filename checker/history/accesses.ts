@@ -23,13 +23,21 @@ export const registersOf = (
   initial: Json,
   place: (line: number) => string = (line) => `line ${line}`,
 ): Register[] => {
-  const found = new Map<string, { key: Json | undefined; accesses: Access[]; values: Json[]; numbers: Map<string, number> }>();
+  const found = new Map<
+    string,
+    { key: Json | undefined; accesses: Access[]; values: Json[]; numbers: Map<string, number> }
+  >();
   for (const operation of operations) {
     if (operation.outcome === "fail") continue;
     const name = textOf(operation.key);
     let register = found.get(name);
     if (!register) {
-      register = { key: operation.key, accesses: [], values: [initial], numbers: new Map([[textOf(initial), 0]]) };
+      register = {
+        key: operation.key,
+        accesses: [],
+        values: [initial],
+        numbers: new Map([[textOf(initial), 0]]),
+      };
       found.set(name, register);
     }
     const { numbers, values } = register;
@@ -60,7 +68,9 @@ const accessOf = (
       return { of: operation, writes: numberOf(null) };
     case "cas": {
       if (!Array.isArray(value) || value.length !== 2)
-        throw new SpecError(`${place(lines[0])}: the value of cas is ${textOf(value)}. Give [expected, new].`);
+        throw new SpecError(
+          `${place(lines[0])}: the value of cas is ${textOf(value)}. Give [expected, new].`,
+        );
       return { of: operation, reads: numberOf(value[0]), writes: numberOf(value[1]) };
     }
     default:
@@ -71,7 +81,9 @@ const accessOf = (
 /** Each value is written once, so that whoever reads it is known to have read that write. */
 export const areUnique = ({ accesses }: Pick<Register, "accesses">): boolean => {
   const written = new Set([0]);
-  return accesses.every(({ writes }) => writes === undefined || written.size < written.add(writes).size);
+  return accesses.every(
+    ({ writes }) => writes === undefined || written.size < written.add(writes).size,
+  );
 };
 
 /** Writes whose outcome is not known and that nobody saw explain nothing: they may as well not have happened. */

@@ -11,7 +11,12 @@ export class Budget {
   private steps = 0;
   private isLate = false;
 
-  private constructor(seconds: number, maxSteps: number, parent?: Budget, onClockRead?: (steps: number) => void) {
+  private constructor(
+    seconds: number,
+    maxSteps: number,
+    parent?: Budget,
+    onClockRead?: (steps: number) => void,
+  ) {
     this.deadlineMs = performance.now() + seconds * 1000;
     this.maxSteps = maxSteps;
     this.parent = parent;

@@ -38,9 +38,17 @@ export interface CustomHistoryOptions<State> extends Omit<HistoryOptions, "model
   readonly model: CustomModel<State>;
 }
 
-type AnyOptions<State> = Omit<HistoryOptions, "model"> & { readonly model?: Model | CustomModel<State> };
+type AnyOptions<State> = Omit<HistoryOptions, "model"> & {
+  readonly model?: Model | CustomModel<State>;
+};
 
-const OPTIONS = membersOf<HistoryOptions>({ model: true, consistency: true, initial: true, seconds: true, onProgress: true });
+const OPTIONS = membersOf<HistoryOptions>({
+  model: true,
+  consistency: true,
+  initial: true,
+  seconds: true,
+  onProgress: true,
+});
 
 export const DEFAULT_SECONDS = 60;
 /** The effort for a weaker level that nobody asked for, on top of a few steps for each operation. */
@@ -54,8 +62,14 @@ export function checkHistory<State>(
   events: Iterable<HistoryEvent>,
   options: CustomHistoryOptions<State>,
 ): HistoryResult<string>;
-export function checkHistory(events: Iterable<HistoryEvent>, options?: HistoryOptions): HistoryResult;
-export function checkHistory<State>(events: Iterable<HistoryEvent>, options: AnyOptions<State> = {}): HistoryResult<string> {
+export function checkHistory(
+  events: Iterable<HistoryEvent>,
+  options?: HistoryOptions,
+): HistoryResult;
+export function checkHistory<State>(
+  events: Iterable<HistoryEvent>,
+  options: AnyOptions<State> = {},
+): HistoryResult<string> {
   refuseUnknown("the options of checkHistory", options, OPTIONS);
   const place = (number: number) => `event ${number}`;
   const collector = new Collector(place);
@@ -73,11 +87,14 @@ export const judge = <State>(
   const began = performance.now();
   const elapsedSeconds = () => (performance.now() - began) / 1000;
   const { seconds = DEFAULT_SECONDS, onProgress } = options;
-  if (typeof seconds !== "number" || !(seconds > 0)) throw new SpecError(`seconds must be a number above 0, not ${seconds}`);
-  if (operations.length === 0) throw new SpecError("the history is empty. A store that nobody asks keeps every promise.");
+  if (typeof seconds !== "number" || !(seconds > 0))
+    throw new SpecError(`seconds must be a number above 0, not ${seconds}`);
+  if (operations.length === 0)
+    throw new SpecError("the history is empty. A store that nobody asks keeps every promise.");
 
   const requested = options.consistency === undefined ? undefined : [options.consistency].flat();
-  const initial = options.initial === undefined ? undefined : normalizeValue(options.initial, "initial");
+  const initial =
+    options.initial === undefined ? undefined : normalizeValue(options.initial, "initial");
   const checker = createChecker(operations, { model: options.model, initial, requested }, place);
   const asked = requested ?? checker.levels.slice(0, 1);
   refuseUndecidable(asked, checker.levels, checker.model);
@@ -96,19 +113,24 @@ export const judge = <State>(
   const decide = (consistency: Consistency, share: Budget): Finding => {
     current = consistency;
     const finding = hasSuccess ? checker.check(consistency, share) : "unknown";
-    verdicts[consistency] = finding === undefined ? "holds" : finding === "unknown" ? "incomplete" : "violated";
+    verdicts[consistency] =
+      finding === undefined ? "holds" : finding === "unknown" ? "incomplete" : "violated";
     return finding;
   };
   asked.forEach((consistency, i) => {
     const finding = decide(consistency, budget.share(asked.length - i));
     if (typeof finding === "object") violations.push({ consistency, ...finding });
   });
-  const verdict = (["violated", "incomplete"] as const).find((bad) => Object.values(verdicts).includes(bad)) ?? "holds";
+  const verdict =
+    (["violated", "incomplete"] as const).find((bad) => Object.values(verdicts).includes(bad)) ??
+    "holds";
   if (requested === undefined && verdict === "violated")
-    for (const level of listWeakerLevels(checker)) decide(level, budget.limitSteps(MAX_EXTRA_STEPS + 20 * operations.length));
+    for (const level of listWeakerLevels(checker))
+      decide(level, budget.limitSteps(MAX_EXTRA_STEPS + 20 * operations.length));
 
   const notes = [...checker.notes];
-  if (!hasSuccess) notes.push("No operation succeeded, so the history says nothing about the store.");
+  if (!hasSuccess)
+    notes.push("No operation succeeded, so the history says nothing about the store.");
   else if (verdict === "incomplete")
     notes.push("Some order may explain these operations, but none was found within the limits.");
   return {

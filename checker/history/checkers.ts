@@ -4,12 +4,24 @@ import type { Json } from "../result.ts";
 import { registersOf } from "./accesses.ts";
 import { createBankModel } from "./bank.ts";
 import { type Budget, findViolation } from "./budget.ts";
-import { type Consistency, consistencyOf, type Isolation, OBJECT_CONSISTENCY, type SessionGuarantee } from "./consistency.ts";
+import {
+  type Consistency,
+  consistencyOf,
+  type Isolation,
+  OBJECT_CONSISTENCY,
+  type SessionGuarantee,
+} from "./consistency.ts";
 import { createCounterModel } from "./counter.ts";
 import { adaptCustomModel, type CustomModel } from "./custom-model.ts";
 import type { Violation } from "./history-result.ts";
 import { linearizableConflict } from "./linearizable.ts";
-import { inferModel, type Model, normalizeOperations, validateModelName, validateOperations } from "./models.ts";
+import {
+  inferModel,
+  type Model,
+  normalizeOperations,
+  validateModelName,
+  validateOperations,
+} from "./models.ts";
 import { checkMultiRegister, hasRepeatedWrites, inferInitialValue } from "./multi-register.ts";
 import { mutexModel } from "./mutex.ts";
 import { checkLinearizable, checkSequential, type ObjectModel } from "./object-checker.ts";
@@ -43,7 +55,11 @@ interface Request<State> {
 }
 
 /** @throws SpecError if the operations do not fit the model. */
-export const createChecker = <State>(recorded: readonly Operation[], request: Request<State>, locate: Locate): Checker => {
+export const createChecker = <State>(
+  recorded: readonly Operation[],
+  request: Request<State>,
+  locate: Locate,
+): Checker => {
   const given = request.model ?? undefined;
   if (typeof given === "object") {
     if (request.initial !== undefined)
@@ -56,22 +72,43 @@ export const createChecker = <State>(recorded: readonly Operation[], request: Re
   let model = given ?? inferModel(operations, locate);
   let initial = request.initial ?? null;
   validateOperations(operations, model, initial, locate);
-  if (given === undefined && model === "rw-register" && needsMultiRegister(operations, request, locate))
+  if (
+    given === undefined &&
+    model === "rw-register" &&
+    needsMultiRegister(operations, request, locate)
+  )
     model = "multi-register";
   const notes: string[] = [];
   if (model === "multi-register" && request.initial === undefined) {
     initial = inferInitialValue(operations, locate);
-    if (initial !== null) notes.push("No read returned null, so the registers are taken to start at 0. --initial sets this.");
+    if (initial !== null)
+      notes.push(
+        "No read returned null, so the registers are taken to start at 0. --initial sets this.",
+      );
   }
-  return { model, levels: consistencyOf(model), notes, check: createCheck(operations, model, initial, locate) };
+  return {
+    model,
+    levels: consistencyOf(model),
+    notes,
+    check: createCheck(operations, model, initial, locate),
+  };
 };
 
 /** The dependencies of rw-register need values that are written once, and registers that start as null. */
-const needsMultiRegister = <State>(operations: readonly Operation[], request: Request<State>, locate: Locate): boolean =>
+const needsMultiRegister = <State>(
+  operations: readonly Operation[],
+  request: Request<State>,
+  locate: Locate,
+): boolean =>
   (request.requested ?? []).every((level) => consistencyOf("multi-register").includes(level)) &&
   ((request.initial ?? null) !== null || hasRepeatedWrites(operations, locate));
 
-const createCheck = (operations: readonly Operation[], model: Model, initial: Json, locate: Locate): Check => {
+const createCheck = (
+  operations: readonly Operation[],
+  model: Model,
+  initial: Json,
+  locate: Locate,
+): Check => {
   switch (model) {
     case "register":
     case "compare-and-set":
@@ -90,7 +127,8 @@ const createCheck = (operations: readonly Operation[], model: Model, initial: Js
     case "string-append":
       return checkObjects(operations, createStringAppendModel((initial as string | null) ?? ""));
     case "multi-register":
-      return (level, budget) => checkMultiRegister(operations, initial, level === "strict-serializable", locate, budget);
+      return (level, budget) =>
+        checkMultiRegister(operations, initial, level === "strict-serializable", locate, budget);
     case "list-append":
     case "rw-register": {
       const decide = isolationOf(operations, model, locate, initial);
@@ -110,11 +148,16 @@ const checkRegisters = (operations: readonly Operation[], initial: Json, locate:
   const registers = registersOf(operations, initial, locate);
   const check = checkOrders(
     operations,
-    (budget) => findViolation(registers, budget, (each, share) => withKey(each.key, linearizableConflict(each, share))),
+    (budget) =>
+      findViolation(registers, budget, (each, share) =>
+        withKey(each.key, linearizableConflict(each, share)),
+      ),
     (budget) => sequentialConflict(registers, budget),
   );
   return (level, budget) =>
-    OBJECT_CONSISTENCY.includes(level) ? check(level, budget) : sessionConflict(registers, level as SessionGuarantee, locate);
+    OBJECT_CONSISTENCY.includes(level)
+      ? check(level, budget)
+      : sessionConflict(registers, level as SessionGuarantee, locate);
 };
 
 /** Linearizability implies sequential consistency, and has far fewer orders to search, so it is tried first. */

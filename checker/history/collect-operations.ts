@@ -23,7 +23,11 @@ export class Collector {
   private readonly pending = new Map<string, Open>();
   private readonly place: (line: number) => string;
   /** The times of whole operations. Nanoseconds since 1970 are too large for a number. */
-  private readonly moments: { readonly open: Open; readonly at: number | bigint; readonly isEnd: boolean }[] = [];
+  private readonly moments: {
+    readonly open: Open;
+    readonly at: number | bigint;
+    readonly isEnd: boolean;
+  }[] = [];
   private events = 0;
   private areWhole: boolean | undefined;
 
@@ -36,7 +40,10 @@ export class Collector {
     const isWhole = event.start !== undefined;
     this.areWhole ??= isWhole;
     if (this.areWhole !== isWhole)
-      throw this.wrong(line, "events and whole operations are mixed. Give every line a start, or every line a type.");
+      throw this.wrong(
+        line,
+        "events and whole operations are mixed. Give every line a start, or every line a type.",
+      );
     if (isWhole) this.whole(event, line);
     else if (event.type === "invoke") this.invoke(event, line);
     else this.complete(event, line);
@@ -70,12 +77,22 @@ export class Collector {
   private complete(event: RecordedEvent, line: number): void {
     const process = String(event.process);
     const open = this.pending.get(process);
-    if (!open) throw this.wrong(line, `process ${process} has no pending operation that could be "${event.type}"`);
+    if (!open)
+      throw this.wrong(
+        line,
+        `process ${process} has no pending operation that could be "${event.type}"`,
+      );
     if (open.f !== event.f)
-      throw this.wrong(line, `process ${process} completes ${event.f}, but line ${open.lines[0]} invoked ${open.f}`);
+      throw this.wrong(
+        line,
+        `process ${process} completes ${event.f}, but line ${open.lines[0]} invoked ${open.f}`,
+      );
     if (event.key !== undefined && event.key !== null) {
       if (open.key !== undefined && open.key !== null && textOf(open.key) !== textOf(event.key))
-        throw this.wrong(line, `the key is ${textOf(event.key)}, but line ${open.lines[0]} invoked it on ${textOf(open.key)}`);
+        throw this.wrong(
+          line,
+          `the key is ${textOf(event.key)}, but line ${open.lines[0]} invoked it on ${textOf(open.key)}`,
+        );
       open.key = event.key;
     }
     this.pending.delete(process);
@@ -85,25 +102,32 @@ export class Collector {
     // What is not known to have happened by now can still happen.
     if (open.outcome !== "info") open.end = at;
     if (open.outcome !== "ok" || event.value === undefined) return;
-    if (open.value !== event.value && textOf(open.value) !== textOf(event.value)) open.input = open.value;
+    if (open.value !== event.value && textOf(open.value) !== textOf(event.value))
+      open.input = open.value;
     open.value = event.value;
   }
 
   private whole(event: RecordedEvent, line: number): void {
     const { start = 0, type } = event;
     const end = event.end ?? undefined;
-    if (end !== undefined && end < start) throw this.wrong(line, `the end ${end} is before the start ${start}`);
-    const outcome = type === undefined || type === "invoke" ? (end === undefined ? "info" : "ok") : type;
-    if (outcome === "ok" && end === undefined) throw this.wrong(line, "the operation is ok and has no end");
+    if (end !== undefined && end < start)
+      throw this.wrong(line, `the end ${end} is before the start ${start}`);
+    const outcome =
+      type === undefined || type === "invoke" ? (end === undefined ? "info" : "ok") : type;
+    if (outcome === "ok" && end === undefined)
+      throw this.wrong(line, "the operation is ok and has no end");
     const open = createOpen(event, outcome, 0, line);
     this.all.push(open);
     this.moments.push({ open, at: start, isEnd: false });
-    if (outcome !== "info" && end !== undefined && end !== Infinity) this.moments.push({ open, at: end, isEnd: true });
+    if (outcome !== "info" && end !== undefined && end !== Infinity)
+      this.moments.push({ open, at: end, isEnd: true });
   }
 
   /** Times become places. What begins at the very time at which another ends overlaps it. */
   private order(): void {
-    this.moments.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : Number(a.isEnd) - Number(b.isEnd)));
+    this.moments.sort((a, b) =>
+      a.at < b.at ? -1 : a.at > b.at ? 1 : Number(a.isEnd) - Number(b.isEnd),
+    );
     this.moments.forEach(({ open, isEnd }, place) => {
       if (isEnd) open.end = place;
       else open.start = place;
@@ -115,8 +139,22 @@ export class Collector {
   }
 }
 
-const createOpen = ({ process, f, key, value = null }: RecordedEvent, outcome: Outcome, start: number, line: number): Open => {
-  const open: Open = { id: 0, process: String(process), f, value, outcome, start, end: Infinity, lines: [line] };
+const createOpen = (
+  { process, f, key, value = null }: RecordedEvent,
+  outcome: Outcome,
+  start: number,
+  line: number,
+): Open => {
+  const open: Open = {
+    id: 0,
+    process: String(process),
+    f,
+    value,
+    outcome,
+    start,
+    end: Infinity,
+    lines: [line],
+  };
   if (key !== undefined) open.key = key;
   return open;
 };

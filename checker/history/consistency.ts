@@ -3,7 +3,12 @@ import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { isRegister, isTransactional, type Model } from "./models.ts";
 
-export const SESSION_GUARANTEES = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"] as const;
+export const SESSION_GUARANTEES = [
+  "read-your-writes",
+  "monotonic-reads",
+  "monotonic-writes",
+  "writes-follow-reads",
+] as const;
 export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
 
 export const ISOLATION_LEVELS = [
@@ -29,8 +34,15 @@ export const consistencyOf = (model: Model): readonly Consistency[] => {
 };
 
 /** @throws SpecError where a name is unknown, or says nothing of this model. */
-export const refuseUndecidable = (wanted: readonly Consistency[], known: readonly Consistency[], model: string): void => {
-  if (wanted.length === 0) throw new SpecError("the list of consistency levels is empty. Name a level, or omit the option.");
+export const refuseUndecidable = (
+  wanted: readonly Consistency[],
+  known: readonly Consistency[],
+  model: string,
+): void => {
+  if (wanted.length === 0)
+    throw new SpecError(
+      "the list of consistency levels is empty. Name a level, or omit the option.",
+    );
   const other = wanted.find((name) => !known.includes(name));
   if (other !== undefined)
     throw new SpecError(

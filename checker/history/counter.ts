@@ -12,7 +12,8 @@ const amountOf = ({ value }: Operation): number => (value as number | null) ?? 0
 export const createCounterModel = (initial: number): ObjectModel => ({
   prepare: withoutUnknownReads,
   createMachine: (operations) => createCounterMachine(operations, initial),
-  checkLinearizable: (operations) => findReadOutOfBounds(withoutUnknownReads(operations), initial) ?? "unknown",
+  checkLinearizable: (operations) =>
+    findReadOutOfBounds(withoutUnknownReads(operations), initial) ?? "unknown",
 });
 
 /** A read must include the adds that ended before it began, and can include only those that began before it ended. */
@@ -37,7 +38,10 @@ const findReadOutOfBounds = (operations: readonly Operation[], initial: number):
       const low = initial + before.up + started.down;
       const high = initial + before.down + started.up;
       if (amount < low || amount > high)
-        return { why: `the counter was between ${low} and ${high} during this read`, operations: [operation] };
+        return {
+          why: `the counter was between ${low} and ${high} during this read`,
+          operations: [operation],
+        };
     }
   }
   return undefined;
@@ -45,7 +49,9 @@ const findReadOutOfBounds = (operations: readonly Operation[], initial: number):
 
 const createCounterMachine = (operations: readonly Operation[], initial: number): Machine => {
   // A counter that only grows must not pass the smallest value that is still to be read.
-  const onlyGrows = operations.every((operation) => operation.f === "read" || amountOf(operation) >= 0);
+  const onlyGrows = operations.every(
+    (operation) => operation.f === "read" || amountOf(operation) >= 0,
+  );
   const reads = operations.filter(({ f }) => f === "read").map(amountOf);
   reads.sort((a, b) => a - b);
   let readsApplied = 0;

@@ -30,25 +30,38 @@ export interface CustomModel<State> {
   isReadOnly?(call: ModelCall): boolean;
 }
 
-const MEMBERS = membersOf<CustomModel<unknown>>({ name: true, initial: true, step: true, stateKey: true, isReadOnly: true });
+const MEMBERS = membersOf<CustomModel<unknown>>({
+  name: true,
+  initial: true,
+  step: true,
+  stateKey: true,
+  isReadOnly: true,
+});
 
 export const adaptCustomModel = <State>(model: CustomModel<State>): ObjectModel => {
   refuseUnknown("the model of checkHistory", model, MEMBERS);
   if (typeof model.step !== "function" || !("initial" in model))
-    throw new SpecError("a model needs an initial state and a step function: { initial, step(state, call) }");
+    throw new SpecError(
+      "a model needs an initial state and a step function: { initial, step(state, call) }",
+    );
   const keyOf = (state: State): string => {
     const key = model.stateKey ? model.stateKey(state) : serializeState(state);
-    if (typeof key !== "string") throw new SpecError("the model's stateKey must return a string, and cannot be async");
+    if (typeof key !== "string")
+      throw new SpecError("the model's stateKey must return a string, and cannot be async");
     return key;
   };
   const isReadOnly = (call: ModelCall): boolean => {
     const answer = model.isReadOnly?.(call) ?? false;
-    if (typeof answer !== "boolean") throw new SpecError("the model's isReadOnly must return a boolean, and cannot be async");
+    if (typeof answer !== "boolean")
+      throw new SpecError("the model's isReadOnly must return a boolean, and cannot be async");
     return answer;
   };
   return {
     dependsOnProcess: true,
-    prepare: (operations) => operations.filter((operation) => operation.outcome === "ok" || !isReadOnly(toCall(operation))),
+    prepare: (operations) =>
+      operations.filter(
+        (operation) => operation.outcome === "ok" || !isReadOnly(toCall(operation)),
+      ),
     createMachine: (operations) => {
       const calls = operations.map(toCall);
       const readOnly = calls.map(isReadOnly);
@@ -57,13 +70,19 @@ export const adaptCustomModel = <State>(model: CustomModel<State>): ObjectModel 
         step: (state, i) => {
           const result = model.step(state.value, calls[i]);
           if (!Array.isArray(result) || result.length !== 2 || typeof result[0] !== "boolean")
-            throw new SpecError(`the model's step must return [isLegal, nextState] for "${calls[i].f}", and cannot be async`);
+            throw new SpecError(
+              `the model's step must return [isLegal, nextState] for "${calls[i].f}", and cannot be async`,
+            );
           if (keyOf(state.value) !== state.key)
-            throw new SpecError(`the model's step modified its state in "${calls[i].f}". Return a changed copy instead.`);
+            throw new SpecError(
+              `the model's step modified its state in "${calls[i].f}". Return a changed copy instead.`,
+            );
           if (!result[0]) return undefined;
           const key = Object.is(result[1], state.value) ? state.key : keyOf(result[1]);
           if (readOnly[i] && key !== state.key)
-            throw new SpecError(`the model's isReadOnly is true for "${calls[i].f}", but its step changes the state`);
+            throw new SpecError(
+              `the model's isReadOnly is true for "${calls[i].f}", but its step changes the state`,
+            );
           return { state: { value: result[1], key } };
         },
         isReadOnly: (i) => readOnly[i],
@@ -85,12 +104,15 @@ const toCall = ({ process, f, key, input, value, outcome }: Operation): ModelCal
 const serializeState = (state: unknown): string => {
   if (typeof state === "string") return JSON.stringify(state);
   if (typeof state === "bigint") return `${state}n`;
-  if (state === null || ["number", "boolean", "undefined"].includes(typeof state)) return String(state);
+  if (state === null || ["number", "boolean", "undefined"].includes(typeof state))
+    return String(state);
   if (Array.isArray(state)) return `[${state.map(serializeState).join()}]`;
   if (state instanceof Set) return `Set${serializeState([...state])}`;
   if (state instanceof Map) return `Map${serializeState([...state])}`;
   const prototype = Object.getPrototypeOf(state);
   if (prototype === null || Object.getPrototypeOf(prototype) === null)
     return `Object${serializeState(Object.entries(state as object))}`;
-  throw new SpecError(`the model's state holds a ${prototype.constructor?.name}. Give the model a stateKey function.`);
+  throw new SpecError(
+    `the model's state holds a ${prototype.constructor?.name}. Give the model a stateKey function.`,
+  );
 };

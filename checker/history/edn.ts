@@ -83,11 +83,16 @@ const readAtom = (token: string): Json => {
   if (token[0] === ":") return token.slice(1);
   if (token[0] === '"') return decodeEscapes(token.slice(1, -1));
   if (token[0] === "\\")
-    return CHARACTERS.get(token.slice(1)) ?? (/^\\u\w{4}$/.test(token) ? decodeEscapes(token) : token.slice(1));
+    return (
+      CHARACTERS.get(token.slice(1)) ??
+      (/^\\u\w{4}$/.test(token) ? decodeEscapes(token) : token.slice(1))
+    );
   if (token === "nil") return null;
   if (token === "true" || token === "false") return token === "true";
   if (/^[-+]?\d+N?$/.test(token))
-    return token.length < 16 ? Number.parseInt(token, 10) : fromBigInteger(BigInt(token.replace("N", "")));
+    return token.length < 16
+      ? Number.parseInt(token, 10)
+      : fromBigInteger(BigInt(token.replace("N", "")));
   if (/^[-+]?\d+(\.\d*)?([eE][-+]?\d+)?M?$/.test(token)) {
     const number = Number.parseFloat(token);
     // A decimal with more digits than a number holds stays text, so that it does not merge with its neighbors.
@@ -99,5 +104,7 @@ const readAtom = (token: string): Json => {
 
 const decodeEscapes = (text: string): string =>
   text.replace(/\\(u[\da-fA-F]{4}|[\s\S])/g, (_, code: string) =>
-    code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (ESCAPES[code] ?? code),
+    code.length > 1
+      ? String.fromCharCode(Number.parseInt(code.slice(1), 16))
+      : (ESCAPES[code] ?? code),
   );

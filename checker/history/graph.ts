@@ -70,7 +70,10 @@ export interface Walk {
   readonly next: (memory: number, kind: number) => number;
 }
 
-export const anyOf = (kinds: number): Walk => ({ memories: 1, next: (_, kind) => (kind & kinds ? 0 : -1) });
+export const anyOf = (kinds: number): Walk => ({
+  memories: 1,
+  next: (_, kind) => (kind & kinds ? 0 : -1),
+});
 
 /**
  * The strongly connected components of the places of a walk, a place being a node with a memory: two places that reach each other
@@ -108,7 +111,8 @@ export const componentsOf = (graph: Graph, { memories, next }: Walk): Int32Array
         continue;
       }
       path.pop();
-      if (path.length > 0) low[path[path.length - 1]] = Math.min(low[path[path.length - 1]], low[place]);
+      if (path.length > 0)
+        low[path[path.length - 1]] = Math.min(low[path[path.length - 1]], low[place]);
       if (low[place] !== reached[place]) continue;
       let member: number;
       do {
@@ -148,7 +152,12 @@ export const shortestWalk = (
   return undefined;
 };
 
-const back = (graph: Graph, cameBy: ReadonlyMap<number, readonly [number, number]>, end: number, start: number): Edge[] => {
+const back = (
+  graph: Graph,
+  cameBy: ReadonlyMap<number, readonly [number, number]>,
+  end: number,
+  start: number,
+): Edge[] => {
   const edges: Edge[] = [];
   let place = end;
   do {

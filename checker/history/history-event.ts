@@ -10,25 +10,44 @@ export interface RecordedEvent extends Omit<HistoryEvent, "start" | "end"> {
   readonly end?: number | bigint | null;
 }
 
-const FIELDS = ["process", "type", "f", "key", "value", "start", "end", "time", "index", "error", "extra"];
+const FIELDS = [
+  "process",
+  "type",
+  "f",
+  "key",
+  "value",
+  "start",
+  "end",
+  "time",
+  "index",
+  "error",
+  "extra",
+];
 const TYPES = ["invoke", "ok", "fail", "info"];
 
 /** @throws SpecError that says what is wrong with it. */
 export const historyEvent = (given: unknown, place: string): RecordedEvent => {
   const wrong = (message: string) => new SpecError(`${place}: ${message}`);
   if (typeof given !== "object" || given === null || Array.isArray(given))
-    throw wrong(`expected an object such as {"process":1,"type":"invoke","f":"read"}, and found ${shortened(given)}`);
+    throw wrong(
+      `expected an object such as {"process":1,"type":"invoke","f":"read"}, and found ${shortened(given)}`,
+    );
   for (const name in given) {
     if (!FIELDS.includes(name))
-      throw wrong(`unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`);
+      throw wrong(
+        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`,
+      );
   }
   const event = given as Record<string, unknown>;
   const process = readBigInteger(event.process)?.toString() ?? event.process;
   if (typeof process !== "string" && typeof process !== "number")
     throw wrong(`process is ${said(event.process)}. It names the client, by a text or a number.`);
-  if (typeof event.f !== "string") throw wrong(`f is ${said(event.f)}. It says what was done, such as "read".`);
+  if (typeof event.f !== "string")
+    throw wrong(`f is ${said(event.f)}. It says what was done, such as "read".`);
   if (event.type === undefined && event.start === undefined)
-    throw wrong("type is missing. It is one of invoke, ok, fail, info; a whole operation has a start and an end instead.");
+    throw wrong(
+      "type is missing. It is one of invoke, ok, fail, info; a whole operation has a start and an end instead.",
+    );
   if (event.type !== undefined && !TYPES.includes(event.type as string))
     throw wrong(`type is ${said(event.type)}. It is one of ${TYPES.join(", ")}.`);
   const recorded = { process, type: event.type, f: event.f } as Record<string, unknown>;
@@ -40,17 +59,21 @@ export const historyEvent = (given: unknown, place: string): RecordedEvent => {
   }
   if (event.end !== undefined && event.end !== null) {
     recorded.end = readTime(event.end);
-    if (recorded.end === undefined) throw wrong(`end is ${said(event.end)}, and neither a number nor null`);
+    if (recorded.end === undefined)
+      throw wrong(`end is ${said(event.end)}, and neither a number nor null`);
   }
   return recorded as unknown as RecordedEvent;
 };
 
 const readTime = (time: unknown): number | bigint | undefined =>
-  typeof time === "bigint" || (typeof time === "number" && !Number.isNaN(time)) ? time : readBigInteger(time);
+  typeof time === "bigint" || (typeof time === "number" && !Number.isNaN(time))
+    ? time
+    : readBigInteger(time);
 
 const said = (value: unknown): string => (value === undefined ? "missing" : shortened(value));
 
 const shortened = (value: unknown): string => {
-  const text = typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
+  const text =
+    typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;
 };

@@ -15,7 +15,10 @@ export interface JepsenOperation {
 const TYPES: readonly unknown[] = ["invoke", "ok", "fail", "info"];
 
 /** Returns undefined for a record that is commented out. */
-export const parseEdnOperation = ({ number, text }: Line, file: string): JepsenOperation | undefined => {
+export const parseEdnOperation = (
+  { number, text }: Line,
+  file: string,
+): JepsenOperation | undefined => {
   const expected = `${file}:${number}: expected an operation such as {:process 0, :type :invoke, :f :read}`;
   const value = readEdn(text, expected);
   if (value === undefined || (typeof value === "object" && value !== null && !Array.isArray(value)))
@@ -27,7 +30,8 @@ const readEdn = (text: string, expected: string): Json | undefined => {
   try {
     return new EdnReader(text).next();
   } catch (error) {
-    if (error instanceof EdnError) throw new SpecError(`${expected}, but ${error.message}: ${abbreviate(text)}`);
+    if (error instanceof EdnError)
+      throw new SpecError(`${expected}, but ${error.message}: ${abbreviate(text)}`);
     throw error;
   }
 };
@@ -35,13 +39,19 @@ const readEdn = (text: string, expected: string): Json | undefined => {
 const COLUMNS = String.raw`\s+:(invoke|ok|fail|info)\s+:?(\S+)(.*)$`;
 const BARE_LINE = new RegExp(String.raw`^\s*(?!:type\s)([^\s{[(]+)${COLUMNS}`, "s");
 /** After the name of Jepsen's own logger any process may follow; after that of another logger, only a number. */
-const LOGGED_LINE = new RegExp(String.raw`(?:\bjepsen\.(?:util|print):?\s+(?:-\s+)?|\s(?=\d+\s))(\S+)${COLUMNS}`, "s");
+const LOGGED_LINE = new RegExp(
+  String.raw`(?:\bjepsen\.(?:util|print):?\s+(?:-\s+)?|\s(?=\d+\s))(\S+)${COLUMNS}`,
+  "s",
+);
 
 /** Whether a line is a row of history.txt, with nothing in front of it. */
 export const isBareLine = (text: string): boolean => BARE_LINE.test(text);
 
 /** Reads the columns process, type, f and value. An error may follow them. Returns undefined for any other line. */
-export const parseTextOperation = ({ number, text }: Line, file: string): JepsenOperation | undefined => {
+export const parseTextOperation = (
+  { number, text }: Line,
+  file: string,
+): JepsenOperation | undefined => {
   const match = BARE_LINE.exec(text) ?? LOGGED_LINE.exec(text);
   if (!match) return undefined;
   const [, name, type, f, rest] = match;
@@ -60,14 +70,18 @@ export const isExportedOperation = (record: unknown): record is JepsenOperation 
   ["index", "time", "type", "value"].every((name) => name in record) &&
   !("start" in record);
 
-export const toEvent = ({ process, type, f, key, value }: JepsenOperation, location: string): RecordedEvent => {
+export const toEvent = (
+  { process, type, f, key, value }: JepsenOperation,
+  location: string,
+): RecordedEvent => {
   if (!TYPES.includes(type))
     throw new SpecError(
       `${location}: :type is ${type === undefined ? "missing" : textOf(type)}. It is one of :invoke, :ok, :fail, :info.`,
     );
   // Elle's examples omit :f, and those with a single client omit :process.
   const name = f ?? (Array.isArray(value) || type !== "invoke" ? "txn" : undefined);
-  if (typeof name !== "string") throw new SpecError(`${location}: :f is missing. It says what was done, such as :read.`);
+  if (typeof name !== "string")
+    throw new SpecError(`${location}: :f is missing. It says what was done, such as :read.`);
   return {
     process: typeof process === "string" ? process : showValue(process ?? 0),
     type: type as "invoke" | Outcome,

@@ -15,7 +15,8 @@ export const readsNameKeys = (operations: readonly Operation[]): boolean =>
 
 /** Whether every value could be a pair of a key and a value, and some would hardly be anything else. */
 export const looksLikeKeyPairs = (operations: readonly Operation[]): boolean => {
-  const couldBePair = (f: string, value: Json = null) => value === null || (isPair(value) && (f !== "cas" || isPair(value[1])));
+  const couldBePair = (f: string, value: Json = null) =>
+    value === null || (isPair(value) && (f !== "cas" || isPair(value[1])));
   const suggestsPairs = ({ f, value }: Operation) =>
     isPair(value) &&
     (["write", "put", "acquire", "release", "transfer"].includes(f) ||
@@ -23,24 +24,39 @@ export const looksLikeKeyPairs = (operations: readonly Operation[]): boolean => 
       (READS.includes(f) && value[1] === null) ||
       isTransaction(value[1]));
   return (
-    operations.every(({ f, input, value }) => couldBePair(f, input) && couldBePair(f, value)) && operations.some(suggestsPairs)
+    operations.every(({ f, input, value }) => couldBePair(f, input) && couldBePair(f, value)) &&
+    operations.some(suggestsPairs)
   );
 };
 
 /** The key may be in the invocation, in the result or in both. @throws SpecError for an operation that needs one and has none. */
-export const splitKeyPairs = (operations: readonly Operation[], locate: (line: number) => string): Operation[] =>
+export const splitKeyPairs = (
+  operations: readonly Operation[],
+  locate: (line: number) => string,
+): Operation[] =>
   operations.map((operation) => {
     const { input, value, f, outcome, lines } = operation;
     const location = locate(lines.at(-1) ?? 0);
     const given = [input ?? null, value].filter((each) => each !== null);
-    if (given.length === 0 && (outcome === "fail" || (outcome === "info" && (f === "read" || f === "get")))) return operation;
+    if (
+      given.length === 0 &&
+      (outcome === "fail" || (outcome === "info" && (f === "read" || f === "get")))
+    )
+      return operation;
     if (given.length === 0 || !given.every(isPair))
       throw new SpecError(
         `${location}: the value is ${textOf(given.find((each) => !isPair(each)))}, but this history has [key value] pairs. If its values are not such pairs, pass --keys field.`,
       );
     const key = given[0][0];
     if (given.length === 2 && textOf(given[1][0]) !== textOf(key))
-      throw new SpecError(`${location}: the key is ${textOf(given[1][0])}, but line ${lines[0]} invoked it on ${textOf(key)}`);
+      throw new SpecError(
+        `${location}: the key is ${textOf(given[1][0])}, but line ${lines[0]} invoked it on ${textOf(key)}`,
+      );
     const unwrap = (pair: Json) => (isPair(pair) ? pair[1] : null);
-    return { ...operation, key, value: unwrap(value), ...(input === undefined ? {} : { input: unwrap(input) }) };
+    return {
+      ...operation,
+      key,
+      value: unwrap(value),
+      ...(input === undefined ? {} : { input: unwrap(input) }),
+    };
   });

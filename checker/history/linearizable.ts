@@ -19,8 +19,12 @@ export const linearizableConflict = (register: Register, budget: Budget): Answer
   if (stale) return stale;
   const found = searchOrder(observed(all), budget);
   if (found.kind !== "none") return found.kind === "unknown" ? "unknown" : undefined;
-  const needed = shrunk(firstPart(all, found.stuck.of.end), budget.limitSteps(MAX_SHRINK_STEPS)).map(({ of }) => of);
-  if (needed.length <= MOST_NEEDED) return { why: "no order of these operations explains their results", operations: needed };
+  const needed = shrunk(
+    firstPart(all, found.stuck.of.end),
+    budget.limitSteps(MAX_SHRINK_STEPS),
+  ).map(({ of }) => of);
+  if (needed.length <= MOST_NEEDED)
+    return { why: "no order of these operations explains their results", operations: needed };
   return {
     why: "no order of the operations up to here explains their results; these are the last of them",
     operations: lastOf(needed, found.stuck.of),
@@ -32,8 +36,12 @@ const MOST_NEEDED = 20;
 
 /** What goes on beside the operation that fits nowhere, and what had ended just before. */
 const lastOf = (operations: readonly Operation[], stuck: Operation): readonly Operation[] => {
-  const beside = operations.filter(({ start, end }) => end >= stuck.start && start <= stuck.end && end !== Infinity);
-  const before = operations.filter(({ end }) => end < stuck.start).sort((one, other) => other.end - one.end);
+  const beside = operations.filter(
+    ({ start, end }) => end >= stuck.start && start <= stuck.end && end !== Infinity,
+  );
+  const before = operations
+    .filter(({ end }) => end < stuck.start)
+    .sort((one, other) => other.end - one.end);
   return [...beside, ...before.slice(0, 5)];
 };
 
@@ -43,12 +51,16 @@ const firstPart = (accesses: readonly Access[], end: number): readonly Access[] 
     const { of, writes } = access;
     if (of.start > end) return [];
     if (of.end <= end) return [access];
-    return writes === undefined ? [] : [{ ...access, of: { ...of, outcome: "info", end: Infinity } }];
+    return writes === undefined
+      ? []
+      : [{ ...access, of: { ...of, outcome: "info", end: Infinity } }];
   });
 
 /** The first moment by which the history had gone wrong. */
 const shortest = (accesses: readonly Access[]): number => {
-  const ends = accesses.flatMap(({ of }) => (of.end === Infinity ? [] : [of.end])).sort((one, other) => one - other);
+  const ends = accesses
+    .flatMap(({ of }) => (of.end === Infinity ? [] : [of.end]))
+    .sort((one, other) => one - other);
   let [low, high] = [0, ends.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -64,12 +76,18 @@ const shortest = (accesses: readonly Access[]): number => {
  */
 const shrunk = (accesses: readonly Access[], budget: Budget): readonly Access[] => {
   const isWrong = (left: readonly Access[]): boolean => {
-    const found: Found = left.some(({ of }) => of.outcome === "ok") ? searchOrder(left, budget) : { kind: "order" };
+    const found: Found = left.some(({ of }) => of.outcome === "ok")
+      ? searchOrder(left, budget)
+      : { kind: "order" };
     return found.kind === "none";
   };
-  const values = [...new Set(accesses.flatMap(({ reads, writes }) => [reads, writes]))].filter((value) => value !== undefined);
+  const values = [...new Set(accesses.flatMap(({ reads, writes }) => [reads, writes]))].filter(
+    (value) => value !== undefined,
+  );
   const compared = new Set(
-    accesses.flatMap(({ reads, writes }) => (reads !== undefined && writes !== undefined ? [reads, writes] : [])),
+    accesses.flatMap(({ reads, writes }) =>
+      reads !== undefined && writes !== undefined ? [reads, writes] : [],
+    ),
   );
   let left = accesses;
   for (const value of values) {

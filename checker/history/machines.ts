@@ -11,7 +11,12 @@ export interface StateModel<State> {
   readonly stateKey: (state: State) => string;
 }
 
-export const createMachine = <State>({ initial, step, isReadOnly, stateKey }: StateModel<State>): Machine => {
+export const createMachine = <State>({
+  initial,
+  step,
+  isReadOnly,
+  stateKey,
+}: StateModel<State>): Machine => {
   let state = initial;
   return {
     apply: (operation) => {
@@ -31,10 +36,15 @@ export const createMachine = <State>({ initial, step, isReadOnly, stateKey }: St
 export type MachineFactory = (operations: readonly Operation[]) => Machine;
 
 /** One machine for each key, run as a single machine. */
-export const createKeyedMachine = (operations: readonly Operation[], create: MachineFactory): Machine => {
+export const createKeyedMachine = (
+  operations: readonly Operation[],
+  create: MachineFactory,
+): Machine => {
   const groups = groupByKey(operations);
   if (groups.length === 1) return create(operations);
-  const parts = new Map(groups.map((group) => [textOf(group[0].key), { machine: create(group), size: 0 }]));
+  const parts = new Map(
+    groups.map((group) => [textOf(group[0].key), { machine: create(group), size: 0 }]),
+  );
   const targets = operations.map(({ key }) => {
     const part = parts.get(textOf(key)) as { machine: Machine; size: number };
     return { machine: part.machine, index: part.size++ };

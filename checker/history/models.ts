@@ -29,10 +29,12 @@ type Locate = (line: number) => string;
 const operationsOf = (model: Model): readonly string[] => MODELS[model];
 
 export const isTransactional = (model: Model): boolean => operationsOf(model).includes("txn");
-export const isRegister = (model: Model): boolean => ["register", "key-value", "compare-and-set"].includes(model);
+export const isRegister = (model: Model): boolean =>
+  ["register", "key-value", "compare-and-set"].includes(model);
 
 const STEP_NAMES: readonly Json[] = ["r", "w", "read", "write", "append"];
-const isStep = (step: Json): boolean => Array.isArray(step) && step.length === 3 && STEP_NAMES.includes(step[0]);
+const isStep = (step: Json): boolean =>
+  Array.isArray(step) && step.length === 3 && STEP_NAMES.includes(step[0]);
 
 /** Whether a value looks like `[["append", 5, 1], ["r", 6, null]]`. */
 export const isTransaction = (value: Json | undefined): boolean =>
@@ -42,15 +44,22 @@ export const isTransaction = (value: Json | undefined): boolean =>
 const READS = ["read", "get", "dequeue", "drain", "contains"];
 
 /** Undoes two habits of recorders: naming transactions after what they do, and acknowledging a write with null. */
-export const normalizeOperations = (operations: readonly Operation[], model: Model | undefined): readonly Operation[] => {
+export const normalizeOperations = (
+  operations: readonly Operation[],
+  model: Model | undefined,
+): readonly Operation[] => {
   const areTransactions =
     (model === undefined || isTransactional(model)) &&
     operations.some(({ value }) => isTransaction(value)) &&
-    operations.every(({ f, value }) => f === "txn" || (Array.isArray(value) && value.every(isStep)));
+    operations.every(
+      ({ f, value }) => f === "txn" || (Array.isArray(value) && value.every(isStep)),
+    );
   return operations.map((operation) => {
     const { f, value, input = null } = operation;
     if (areTransactions) return f === "txn" ? operation : { ...operation, f: "txn" };
-    return value === null && input !== null && f !== "txn" && !READS.includes(f) ? { ...operation, value: input } : operation;
+    return value === null && input !== null && f !== "txn" && !READS.includes(f)
+      ? { ...operation, value: input }
+      : operation;
   });
 };
 
@@ -59,14 +68,36 @@ export const inferModel = (operations: readonly Operation[], locate: Locate): Mo
   const used = new Set(operations.map(({ f }) => f));
   if (used.has("txn")) {
     const hasStep = (test: (step: readonly Json[]) => boolean) =>
-      operations.some(({ value }) => Array.isArray(value) && value.some((step) => Array.isArray(step) && test(step)));
-    if (hasStep(([name]) => name === "w" || name === "write") && !hasStep(([name]) => name === "append")) return "rw-register";
-    return hasStep(([name, , value]) => name === "append" || Array.isArray(value)) ? "list-append" : "rw-register";
+      operations.some(
+        ({ value }) =>
+          Array.isArray(value) && value.some((step) => Array.isArray(step) && test(step)),
+      );
+    if (
+      hasStep(([name]) => name === "w" || name === "write") &&
+      !hasStep(([name]) => name === "append")
+    )
+      return "rw-register";
+    return hasStep(([name, , value]) => name === "append" || Array.isArray(value))
+      ? "list-append"
+      : "rw-register";
   }
-  const candidates = ["register", "compare-and-set", "set", "queue", "key-value", "mutex", "bank", "string-append"] as const;
-  const model = candidates.find((candidate) => [...used].every((f) => operationsOf(candidate).includes(f)));
+  const candidates = [
+    "register",
+    "compare-and-set",
+    "set",
+    "queue",
+    "key-value",
+    "mutex",
+    "bank",
+    "string-append",
+  ] as const;
+  const model = candidates.find((candidate) =>
+    [...used].every((f) => operationsOf(candidate).includes(f)),
+  );
   if (model === "set" && !used.has("remove") && !used.has("contains")) {
-    const read = operations.find(({ f, outcome, value }) => f === "read" && outcome === "ok" && value !== null);
+    const read = operations.find(
+      ({ f, outcome, value }) => f === "read" && outcome === "ok" && value !== null,
+    );
     return typeof read?.value === "number" ? "counter" : "set";
   }
   if (model && isRegister(model)) refuseOtherWorkload(operations, locate);
@@ -85,13 +116,16 @@ export const inferModel = (operations: readonly Operation[], locate: Locate): Mo
 const refuseOtherWorkload = (operations: readonly Operation[], locate: Locate): void => {
   const isComposite = (value: Json | undefined) => typeof value === "object" && value !== null;
   // The common case: some operation has a value, and none but cas has a list or a map.
-  const isPlain = ({ f, value, input }: Operation) => f === "cas" || !(isComposite(value) || isComposite(input));
+  const isPlain = ({ f, value, input }: Operation) =>
+    f === "cas" || !(isComposite(value) || isComposite(input));
   if (operations.every(isPlain) && operations.some(({ value }) => value !== null)) return;
   const reads = operations.filter(({ f }) => READS.includes(f));
   const writes = operations.filter(({ f }) => !READS.includes(f));
   const answered = reads.filter(({ outcome }) => outcome === "ok");
   const written = new Set(
-    writes.flatMap(({ f, value }) => (f === "cas" && Array.isArray(value) ? value : [value])).map(shapeOf),
+    writes
+      .flatMap(({ f, value }) => (f === "cas" && Array.isArray(value) ? value : [value]))
+      .map(shapeOf),
   );
   const suspects: readonly (readonly [Operation | undefined, string])[] = [
     [reads.find(({ input }) => isComposite(input)), "this read is invoked with arguments"],
@@ -102,7 +136,9 @@ const refuseOtherWorkload = (operations: readonly Operation[], locate: Locate): 
       "reads return lists or maps, which nothing writes",
     ],
     [
-      operations.every(({ value }) => value === null) ? writes.find(({ f }) => f !== "delete") : undefined,
+      operations.every(({ value }) => value === null)
+        ? writes.find(({ f }) => f !== "delete")
+        : undefined,
       "no operation has a value",
     ],
   ];
@@ -114,7 +150,8 @@ const refuseOtherWorkload = (operations: readonly Operation[], locate: Locate): 
   }
 };
 
-const shapeOf = (value: Json): string => (Array.isArray(value) ? "list" : value === null ? "null" : typeof value);
+const shapeOf = (value: Json): string =>
+  Array.isArray(value) ? "list" : value === null ? "null" : typeof value;
 
 interface ValueRule {
   readonly expected: string;
@@ -124,7 +161,10 @@ interface ValueRule {
 const LIST: ValueRule = { expected: "the list of all elements", accepts: Array.isArray };
 const STRING: ValueRule = { expected: "a string", accepts: (value) => typeof value === "string" };
 const INTEGER: ValueRule = { expected: "an integer below 2^53", accepts: Number.isSafeInteger };
-const BALANCES: ValueRule = { expected: 'integer balances by account, such as {"a":5,"b":0}', accepts: isBalances };
+const BALANCES: ValueRule = {
+  expected: 'integer balances by account, such as {"a":5,"b":0}',
+  accepts: isBalances,
+};
 const orNull = ({ expected, accepts }: ValueRule): ValueRule => ({
   expected,
   accepts: (value) => value === null || accepts(value),
@@ -136,37 +176,65 @@ const VALUE_RULES: { readonly [model in Model]?: Readonly<Record<string, ValueRu
     read: LIST,
     contains: {
       expected: "[element, true or false]",
-      accepts: (value) => Array.isArray(value) && value.length === 2 && typeof value[1] === "boolean",
+      accepts: (value) =>
+        Array.isArray(value) && value.length === 2 && typeof value[1] === "boolean",
     },
   },
   queue: {
-    enqueue: { expected: "a value other than null, which stands for an empty queue", accepts: (value) => value !== null },
+    enqueue: {
+      expected: "a value other than null, which stands for an empty queue",
+      accepts: (value) => value !== null,
+    },
     drain: {
       expected: "the list of the dequeued values",
       accepts: (value) => value === null || (Array.isArray(value) && !value.includes(null)),
     },
   },
   counter: { add: INTEGER, read: orNull(INTEGER) },
-  bank: { read: BALANCES, transfer: { expected: '{"from":…,"to":…,"amount":…}', accepts: isTransfer } },
-  "string-append": { get: orNull(STRING), read: orNull(STRING), put: STRING, write: STRING, append: STRING },
+  bank: {
+    read: BALANCES,
+    transfer: { expected: '{"from":…,"to":…,"amount":…}', accepts: isTransfer },
+  },
+  "string-append": {
+    get: orNull(STRING),
+    read: orNull(STRING),
+    put: STRING,
+    write: STRING,
+    append: STRING,
+  },
 };
 
-const INITIAL_RULES: { readonly [model in Model]?: ValueRule } = { counter: INTEGER, bank: BALANCES, "string-append": STRING };
+const INITIAL_RULES: { readonly [model in Model]?: ValueRule } = {
+  counter: INTEGER,
+  bank: BALANCES,
+  "string-append": STRING,
+};
 
 /** @throws SpecError for an operation that the model does not have, or a value that it cannot have. */
-export const validateOperations = (operations: readonly Operation[], model: Model, initial: Json, locate: Locate): void => {
+export const validateOperations = (
+  operations: readonly Operation[],
+  model: Model,
+  initial: Json,
+  locate: Locate,
+): void => {
   const names = operationsOf(model);
   for (const { f, value, outcome, lines } of operations) {
     if (!names.includes(f))
-      throw new SpecError(`${locate(lines[0])}: a ${model} has no operation "${f}"; ${suggestion(f, names, "operations")}`);
+      throw new SpecError(
+        `${locate(lines[0])}: a ${model} has no operation "${f}"; ${suggestion(f, names, "operations")}`,
+      );
     const rule = VALUE_RULES[model]?.[f];
     const matters = outcome === "ok" || (outcome === "info" && !READS.includes(f));
     if (rule && matters && !rule.accepts(value))
-      throw new SpecError(`${locate(lines.at(-1) ?? 0)}: ${f} of a ${model} gave ${textOf(value)}. Give ${rule.expected}.`);
+      throw new SpecError(
+        `${locate(lines.at(-1) ?? 0)}: ${f} of a ${model} gave ${textOf(value)}. Give ${rule.expected}.`,
+      );
   }
   const rule = INITIAL_RULES[model];
   if (rule && initial !== null && !rule.accepts(initial))
-    throw new SpecError(`the initial value of a ${model} cannot be ${textOf(initial)}. Give ${rule.expected}.`);
+    throw new SpecError(
+      `the initial value of a ${model} cannot be ${textOf(initial)}. Give ${rule.expected}.`,
+    );
 };
 
 /** @throws SpecError if there is no such model. */

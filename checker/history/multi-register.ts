@@ -8,7 +8,10 @@ import { buildOrder, buildRealTimeOrder } from "./partial-orders.ts";
 import { stepsOf } from "./transactions/transaction.ts";
 
 /** Whether a value is written to a key twice, or the initial null is written, so that a read does not identify its write. */
-export const hasRepeatedWrites = (operations: readonly Operation[], locate: (line: number) => string): boolean => {
+export const hasRepeatedWrites = (
+  operations: readonly Operation[],
+  locate: (line: number) => string,
+): boolean => {
   const writes = operations
     .flatMap((operation) => stepsOf(operation, "rw-register", locate))
     .filter(({ does }) => does === "write");
@@ -17,8 +20,13 @@ export const hasRepeatedWrites = (operations: readonly Operation[], locate: (lin
 };
 
 /** Registers that hold numbers and never read as null are taken to start at 0. */
-export const inferInitialValue = (operations: readonly Operation[], locate: (line: number) => string): Json => {
-  const steps = operations.filter(({ outcome }) => outcome === "ok").flatMap((each) => stepsOf(each, "rw-register", locate));
+export const inferInitialValue = (
+  operations: readonly Operation[],
+  locate: (line: number) => string,
+): Json => {
+  const steps = operations
+    .filter(({ outcome }) => outcome === "ok")
+    .flatMap((each) => stepsOf(each, "rw-register", locate));
   return steps.every(({ value }) => typeof value === "number") ? 0 : null;
 };
 
@@ -36,7 +44,11 @@ export const checkMultiRegister = (
       .filter(({ does }) => does === "write" || operation.outcome === "ok")
       .map(({ does, key, value }) => {
         if (!registers.has(key)) registers.set(key, registers.size);
-        return { isWrite: does === "write", register: registers.get(key) as number, text: textOf(value) };
+        return {
+          isWrite: does === "write",
+          register: registers.get(key) as number,
+          text: textOf(value),
+        };
       }),
   );
   const machine = createMachine<readonly string[]>({
@@ -55,7 +67,8 @@ export const checkMultiRegister = (
   const problem = {
     size: operations.length,
     order: isStrict ? buildRealTimeOrder(operations) : buildOrder(operations.length, []),
-    optionalKind: (i: number) => (operations[i].outcome === "ok" ? undefined : JSON.stringify(transactions[i])),
+    optionalKind: (i: number) =>
+      operations[i].outcome === "ok" ? undefined : JSON.stringify(transactions[i]),
     rank: (i: number) => operations[i].end,
   };
   const result = findOrder(problem, machine, budget);

@@ -6,7 +6,8 @@ export const mutexModel: ObjectModel = {
   createMachine: (operations) =>
     createMachine<boolean>({
       initial: false,
-      step: (isHeld, i) => (isHeld === (operations[i].f === "release") ? { state: !isHeld } : undefined),
+      step: (isHeld, i) =>
+        isHeld === (operations[i].f === "release") ? { state: !isHeld } : undefined,
       isReadOnly: () => false,
       stateKey: String,
     }),

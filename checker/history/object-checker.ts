@@ -1,7 +1,14 @@
 // Linearizability and sequential consistency of any object, with one object for each key.
 import { type Budget, findViolation } from "./budget.ts";
 import { createKeyedMachine, type MachineFactory } from "./machines.ts";
-import { type Answer, type Conflict, groupByKey, type Operation, textOf, withKey } from "./operation.ts";
+import {
+  type Answer,
+  type Conflict,
+  groupByKey,
+  type Operation,
+  textOf,
+  withKey,
+} from "./operation.ts";
 import { findOrder, type PartialOrder } from "./order-search.ts";
 import { buildOrder, buildRealTimeOrder } from "./partial-orders.ts";
 import { sessionsOf } from "./sessions.ts";
@@ -25,7 +32,11 @@ const notFailed = (operations: readonly Operation[]): readonly Operation[] =>
   operations.filter(({ outcome }) => outcome !== "fail");
 
 /** A history is linearizable if and only if that of each key is (Herlihy and Wing, 1990). */
-export const checkLinearizable = (operations: readonly Operation[], model: ObjectModel, budget: Budget): Answer =>
+export const checkLinearizable = (
+  operations: readonly Operation[],
+  model: ObjectModel,
+  budget: Budget,
+): Answer =>
   findViolation(groupByKey(notFailed(operations)), budget, (group, share) => {
     const quick = model.checkLinearizable ? model.checkLinearizable(group, share) : "unknown";
     const answer = quick === "unknown" ? search([group], model, realTimeOrder, share) : quick;
@@ -33,7 +44,11 @@ export const checkLinearizable = (operations: readonly Operation[], model: Objec
   });
 
 /** Sequential consistency of each key is necessary but not sufficient, so all keys are then searched together. */
-export const checkSequential = (operations: readonly Operation[], model: ObjectModel, budget: Budget): Answer => {
+export const checkSequential = (
+  operations: readonly Operation[],
+  model: ObjectModel,
+  budget: Budget,
+): Answer => {
   const groups = groupByKey(notFailed(operations));
   const perKey = findViolation(groups, budget, (group, share) => {
     const quick = model.checkSequential ? model.checkSequential(group, share) : "unknown";
@@ -51,7 +66,9 @@ const sessionOrder = (operations: readonly Operation[]): PartialOrder =>
 const realTimeOrder = (operations: readonly Operation[]): PartialOrder =>
   buildRealTimeOrder(
     operations,
-    operations.flatMap(({ id, outcome }, i) => (outcome === "ok" && operations[i - 1]?.id === id ? [[i - 1, i] as const] : [])),
+    operations.flatMap(({ id, outcome }, i) =>
+      outcome === "ok" && operations[i - 1]?.id === id ? [[i - 1, i] as const] : [],
+    ),
   );
 
 const search = (
@@ -63,7 +80,9 @@ const search = (
   const operations = groups.flatMap((group) => model.prepare?.(group) ?? group);
   const optionalKind = (i: number): string | undefined => {
     const { outcome, process, f, key, value } = operations[i];
-    return outcome === "ok" ? undefined : textOf([f, key ?? null, value, model.dependsOnProcess ? process : null]);
+    return outcome === "ok"
+      ? undefined
+      : textOf([f, key ?? null, value, model.dependsOnProcess ? process : null]);
   };
   const rank = model.rank?.(operations) ?? ((i: number) => operations[i].end);
   const problem = { size: operations.length, order: createOrder(operations), optionalKind, rank };
@@ -76,8 +95,14 @@ const search = (
 };
 
 /** A report shows what was recorded, not the operations that were derived from it. */
-const asRecorded = (answer: Answer, recorded: readonly Operation[]): Conflict | "unknown" | undefined => {
+const asRecorded = (
+  answer: Answer,
+  recorded: readonly Operation[],
+): Conflict | "unknown" | undefined => {
   if (typeof answer !== "object") return answer;
   const byId = new Map(recorded.map((operation) => [operation.id, operation]));
-  return { ...answer, operations: [...new Set(answer.operations.map(({ id }) => byId.get(id) as Operation))] };
+  return {
+    ...answer,
+    operations: [...new Set(answer.operations.map(({ id }) => byId.get(id) as Operation))],
+  };
 };

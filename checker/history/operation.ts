@@ -61,4 +61,6 @@ export const groupByKey = (operations: readonly Operation[]): Operation[][] => {
 
 /** Text that is equal only for equal values, provided that they have been through `normalizeValue`. */
 export const textOf = (value: Json | undefined): string =>
-  typeof value === "number" && Number.isFinite(value) ? String(value) : JSON.stringify(value ?? null);
+  typeof value === "number" && Number.isFinite(value)
+    ? String(value)
+    : JSON.stringify(value ?? null);

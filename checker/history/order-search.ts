@@ -39,7 +39,11 @@ export interface OrderProblem {
 export type OrderResult =
   | { readonly kind: "order" | "unknown" }
   /** `lastApplied` is the end of the longest order that was found, and none of `blocked` could follow it. */
-  | { readonly kind: "none"; readonly lastApplied: readonly number[]; readonly blocked: readonly number[] };
+  | {
+      readonly kind: "none";
+      readonly lastApplied: readonly number[];
+      readonly blocked: readonly number[];
+    };
 
 /**
  * Proving that no combination of optional operations helps can take exponential time, while a real history seldom needs many at once.
@@ -53,8 +57,15 @@ export const findOrder = (problem: OrderProblem, machine: Machine, budget: Budge
   for (let patience = FIRST_PATIENCE_STEPS; ; patience *= 4) {
     for (const limit of limits) {
       const search = new OrderSearch(problem, machine, limit);
-      const result = search.run(budget, search.hasOptional && limits.length > 1 ? patience : Infinity);
-      if (result.kind === "order" || (result.kind === "none" && !search.reachedLimit) || budget.isExhausted)
+      const result = search.run(
+        budget,
+        search.hasOptional && limits.length > 1 ? patience : Infinity,
+      );
+      if (
+        result.kind === "order" ||
+        (result.kind === "none" && !search.reachedLimit) ||
+        budget.isExhausted
+      )
         return result.kind === "none" && search.reachedLimit ? { kind: "unknown" } : result;
       if (result.kind === "none") limits = limits.filter((other) => other !== limit);
       search.undoTo(0);
@@ -191,7 +202,8 @@ class OrderSearch {
         this.usage = usage.previous;
         continue;
       }
-      for (const next of this.problem.order.successors[node]) if (this.inDegree[next]++ === 0) this.setReady(next, false);
+      for (const next of this.problem.order.successors[node])
+        if (this.inDegree[next]++ === 0) this.setReady(next, false);
       this.ready.add(node);
       this.remaining++;
     }
@@ -207,10 +219,16 @@ class OrderSearch {
       this.applied.push({ node, undo, usage: this.usage, optionalRun: this.optionalRun + 1 });
       return true;
     }
-    this.applied.push({ node, undo, usage: undefined, optionalRun: isRead && !isBarrier ? 0 : this.optionalRun });
+    this.applied.push({
+      node,
+      undo,
+      usage: undefined,
+      optionalRun: isRead && !isBarrier ? 0 : this.optionalRun,
+    });
     this.ready.delete(node);
     this.remaining--;
-    for (const next of this.problem.order.successors[node]) if (--this.inDegree[next] === 0) this.setReady(next, true);
+    for (const next of this.problem.order.successors[node])
+      if (--this.inDegree[next] === 0) this.setReady(next, true);
     return true;
   }
 
@@ -228,13 +246,16 @@ class OrderSearch {
   /** Applies barriers and the reads that fit, which can spoil nothing. The loop also reaches nodes that become ready meanwhile. */
   private applyReads(): boolean {
     const before = this.applied.length;
-    for (const node of this.ready) if (node >= this.problem.size || this.machine.isReadOnly(node)) this.apply(node, true);
+    for (const node of this.ready)
+      if (node >= this.problem.size || this.machine.isReadOnly(node)) this.apply(node, true);
     return this.applied.length > before;
   }
 
   private listRequired(): number[] {
     const { rank } = this.problem;
-    return [...this.ready].filter((node) => !this.machine.isReadOnly(node)).sort((a, b) => rank(b) - rank(a));
+    return [...this.ready]
+      .filter((node) => !this.machine.isReadOnly(node))
+      .sort((a, b) => rank(b) - rank(a));
   }
 
   /** All of these enter the cache before any is explored, so that a longer way to the same state is recognized as useless. */
@@ -290,11 +311,16 @@ class OrderSearch {
       .slice(-2 * MAX_LAST_APPLIED)
       .map(({ node }) => node)
       .filter((node) => node < this.problem.size);
-    return { kind: "none", lastApplied: lastApplied.slice(-MAX_LAST_APPLIED), blocked: [...this.ready] };
+    return {
+      kind: "none",
+      lastApplied: lastApplied.slice(-MAX_LAST_APPLIED),
+      blocked: [...this.ready],
+    };
   }
 }
 
 const isSubsetOfCurrent = (usage: Usage | undefined): boolean => {
-  for (let entry = usage; entry && !entry.isCurrent; entry = entry.previous) if (entry.kind.used < entry.count) return false;
+  for (let entry = usage; entry && !entry.isCurrent; entry = entry.previous)
+    if (entry.kind.used < entry.count) return false;
   return true;
 };

@@ -15,14 +15,20 @@ export const buildOrder = (nodes: number, edges: readonly OrderEdge[]): PartialO
 };
 
 /** An operation precedes all that start after its end. A chain of barriers keeps the number of edges linear. */
-export const buildRealTimeOrder = (operations: readonly Operation[], extraEdges: readonly OrderEdge[] = []): PartialOrder => {
+export const buildRealTimeOrder = (
+  operations: readonly Operation[],
+  extraEdges: readonly OrderEdge[] = [],
+): PartialOrder => {
   const byStart = [...operations.keys()].sort((a, b) => operations[a].start - operations[b].start);
-  const byEnd = byStart.filter((i) => operations[i].end !== Infinity).sort((a, b) => operations[a].end - operations[b].end);
+  const byEnd = byStart
+    .filter((i) => operations[i].end !== Infinity)
+    .sort((a, b) => operations[a].end - operations[b].end);
   const edges = [...extraEdges];
   let nodes = operations.length;
   let ended = 0;
   for (const i of byStart) {
-    const hasEnded = () => ended < byEnd.length && operations[byEnd[ended]].end < operations[i].start;
+    const hasEnded = () =>
+      ended < byEnd.length && operations[byEnd[ended]].end < operations[i].start;
     if (hasEnded()) {
       if (nodes > operations.length) edges.push([nodes - 1, nodes]);
       while (hasEnded()) edges.push([byEnd[ended++], nodes]);

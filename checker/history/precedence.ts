@@ -34,7 +34,11 @@ export class Precedence {
   private readonly writes = new Map<number, Map<number, number[]>>();
   private readonly versions = new Map<string, Version>();
 
-  constructor(nodes: readonly Node[], sessions: number, edges: readonly (readonly [number, number])[]) {
+  constructor(
+    nodes: readonly Node[],
+    sessions: number,
+    edges: readonly (readonly [number, number])[],
+  ) {
     this.nodes = nodes;
     this.sessions = sessions;
     this.successors = nodes.map(() => []);
@@ -80,7 +84,10 @@ export class Precedence {
 
   private version(about: number, value: number): Version {
     const key = `${about} ${value}`;
-    const known = this.versions.get(key) ?? { write: undefined, readers: new Map<number, number>() };
+    const known = this.versions.get(key) ?? {
+      write: undefined,
+      readers: new Map<number, number>(),
+    };
     this.versions.set(key, known);
     return known;
   }
@@ -99,7 +106,8 @@ export class Precedence {
       clock[own + nodes[at].session] = nodes[at].position + 1;
       for (const to of this.successors[at]) {
         const other = to * sessions;
-        for (let i = 0; i < sessions; i++) if (clock[own + i] > clock[other + i]) clock[other + i] = clock[own + i];
+        for (let i = 0; i < sessions; i++)
+          if (clock[own + i] > clock[other + i]) clock[other + i] = clock[own + i];
         if (--degree[to] === 0) ready.push(to);
       }
     }
@@ -123,7 +131,8 @@ export class Precedence {
         continue;
       }
       if (reads === 0) return false;
-      if (source !== undefined && last !== source && !this.isBefore(last, source)) this.link(last, source);
+      if (source !== undefined && last !== source && !this.isBefore(last, source))
+        this.link(last, source);
       if (writes === undefined) continue;
       for (const reader of this.version(about, this.nodes[last].writes as number).readers.values())
         if (reader !== at && !this.isBefore(reader, at)) this.link(reader, at);

@@ -15,11 +15,17 @@ export const queueModel: ObjectModel = {
     const dequeueRanks = new Map<string, number>();
     const nameOf = ({ key, value }: Operation) => textOf([key ?? null, value]);
     operations.forEach((operation, i) => {
-      if (operation.f === "dequeue" && operation.outcome === "ok" && !dequeueRanks.has(nameOf(operation)))
+      if (
+        operation.f === "dequeue" &&
+        operation.outcome === "ok" &&
+        !dequeueRanks.has(nameOf(operation))
+      )
         dequeueRanks.set(nameOf(operation), operation.end + i / operations.length);
     });
     const ranks = operations.map((operation) =>
-      operation.f === "enqueue" ? (dequeueRanks.get(nameOf(operation)) ?? Number.MAX_SAFE_INTEGER) : operation.end,
+      operation.f === "enqueue"
+        ? (dequeueRanks.get(nameOf(operation)) ?? Number.MAX_SAFE_INTEGER)
+        : operation.end,
     );
     return (i) => ranks[i];
   },
@@ -42,8 +48,13 @@ const findImpossibleDequeue = (operations: readonly Operation[]): Answer => {
   const extra = operations.flatMap(dequeuedBy).find((value) => change(value, -1) < 0);
   if (extra === undefined) return undefined;
   const mentions = (operation: Operation) =>
-    (operation.f === "enqueue" ? [operation.value] : dequeuedBy(operation)).some((value) => textOf(value) === textOf(extra));
-  return { why: "a value was dequeued more often than it was enqueued", operations: operations.filter(mentions) };
+    (operation.f === "enqueue" ? [operation.value] : dequeuedBy(operation)).some(
+      (value) => textOf(value) === textOf(extra),
+    );
+  return {
+    why: "a value was dequeued more often than it was enqueued",
+    operations: operations.filter(mentions),
+  };
 };
 
 /**
@@ -51,15 +62,19 @@ const findImpossibleDequeue = (operations: readonly Operation[]): Answer => {
  * `inTurn` consecutive parts of it, which allows fewer. A drain of unknown outcome may have taken every value that is missing.
  */
 const splitDrains = (operations: readonly Operation[], inTurn: boolean): readonly Operation[] => {
-  const missing = operations.filter(({ f }) => f === "enqueue").length - operations.flatMap(dequeuedBy).length;
+  const missing =
+    operations.filter(({ f }) => f === "enqueue").length - operations.flatMap(dequeuedBy).length;
   return operations.flatMap((operation): Operation[] => {
     if (operation.f !== "drain") return [operation];
     const { start, end, outcome } = operation;
-    if (outcome !== "ok") return Array.from({ length: missing }, () => ({ ...operation, f: "dequeue" }));
+    if (outcome !== "ok")
+      return Array.from({ length: missing }, () => ({ ...operation, f: "dequeue" }));
     const values = [...dequeuedBy(operation), null];
     const slot = (end - start) / values.length;
     return values.map((value, i) => {
-      const interval = inTurn ? { start: start + (i + 0.3) * slot, end: start + (i + 0.6) * slot } : {};
+      const interval = inTurn
+        ? { start: start + (i + 0.3) * slot, end: start + (i + 0.6) * slot }
+        : {};
       return { ...operation, f: "dequeue", value, ...interval };
     });
   });
@@ -80,7 +95,8 @@ const createQueueMachine = (operations: readonly Operation[]): Machine => {
   const texts = operations.map(({ value }) => textOf(value));
   const items: string[] = [];
   let head = 0;
-  const foundEmpty = (i: number) => operations[i].f === "dequeue" && operations[i].outcome === "ok" && texts[i] === "null";
+  const foundEmpty = (i: number) =>
+    operations[i].f === "dequeue" && operations[i].outcome === "ok" && texts[i] === "null";
   return {
     isReadOnly: foundEmpty,
     stateKey: () => items.slice(head).join(),

@@ -33,9 +33,11 @@ export const queueConflict = (operations: readonly Operation[]): Answer => {
     if (value === "null") continue;
     const source = enqueued.get(value);
     if (!source) return { why: "nobody enqueued what was dequeued", operations: [operation] };
-    if (operation.end < source.start) return { why: "it was dequeued before it was enqueued", operations: [operation, source] };
+    if (operation.end < source.start)
+      return { why: "it was dequeued before it was enqueued", operations: [operation, source] };
     const other = taken.get(value);
-    if (other) return { why: "the value was dequeued twice", operations: [source, other, operation] };
+    if (other)
+      return { why: "the value was dequeued twice", operations: [source, other, operation] };
     taken.set(value, operation);
   }
   const items = [...enqueued].flatMap(([value, source]): Item[] => {
@@ -46,7 +48,8 @@ export const queueConflict = (operations: readonly Operation[]): Answer => {
   const lost = items.filter(({ dequeued }) => !dequeued);
   const unknown = operations.filter(({ f, outcome }) => f === "dequeue" && outcome === "info");
   const empty = dequeues.filter(({ value }) => value === "null").map(({ operation }) => operation);
-  const found = overtaken(items, unknown) ?? neverEmpty(items, lost.length > 0 ? unknown : [], empty);
+  const found =
+    overtaken(items, unknown) ?? neverEmpty(items, lost.length > 0 ? unknown : [], empty);
   return found === "unknown" ? withUnknown(operations, lost, unknown) : found;
 };
 
@@ -58,10 +61,15 @@ const withUnknown = (
 ): "unknown" | undefined => {
   const values = lost.toSorted((one, other) => one.from - other.from);
   const takers = unknown.toSorted((one, other) => one.start - other.start);
-  const took = new Map(takers.flatMap((taker, i) => (values[i] ? [[taker, values[i].enqueued.value]] : [])));
+  const took = new Map(
+    takers.flatMap((taker, i) => (values[i] ? [[taker, values[i].enqueued.value]] : [])),
+  );
   const supposed = operations
     .filter((each) => took.has(each) || each.f !== "dequeue" || each.outcome !== "info")
-    .map((each): Operation => (took.has(each) ? { ...each, outcome: "ok", value: took.get(each) as Json } : each));
+    .map(
+      (each): Operation =>
+        took.has(each) ? { ...each, outcome: "ok", value: took.get(each) as Json } : each,
+    );
   return queueConflict(supposed) === undefined ? undefined : "unknown";
 };
 
@@ -77,7 +85,8 @@ const overtaken = (items: readonly Item[], unknown: readonly Operation[]): Confl
     for (; i < late.length && late[i].enqueued.start > item.enqueued.end; i++)
       if (late[i].dequeued && (!first || endOf(late[i]) < endOf(first))) first = late[i];
     if (!first) continue;
-    if (item.dequeued ? endOf(first) < item.dequeued.start : unknown.length === 0) return wrongOrder(item, first);
+    if (item.dequeued ? endOf(first) < item.dequeued.start : unknown.length === 0)
+      return wrongOrder(item, first);
     if (!item.dequeued) lost.push({ item, by: first });
   }
   // Each lost value needs an unknown dequeue that had begun in time.
@@ -90,8 +99,12 @@ const overtaken = (items: readonly Item[], unknown: readonly Operation[]): Confl
 const endOf = ({ dequeued }: Item): number => dequeued?.end ?? Infinity;
 
 const wrongOrder = (item: Item, first: Item): Conflict => ({
-  why: item.dequeued ? "what was enqueued first came out last" : "what was enqueued first never came out",
-  operations: [item, first].flatMap(({ enqueued, dequeued }) => (dequeued ? [enqueued, dequeued] : [enqueued])),
+  why: item.dequeued
+    ? "what was enqueued first came out last"
+    : "what was enqueued first never came out",
+  operations: [item, first].flatMap(({ enqueued, dequeued }) =>
+    dequeued ? [enqueued, dequeued] : [enqueued],
+  ),
 });
 
 /** A dequeue found nothing, while at every moment something was there. */
@@ -100,11 +113,15 @@ const neverEmpty = (
   unknown: readonly Operation[],
   empty: readonly Operation[],
 ): Conflict | "unknown" | undefined => {
-  const certain = items.filter(({ from, until, dequeued }) => from < until && (dequeued || unknown.length === 0));
+  const certain = items.filter(
+    ({ from, until, dequeued }) => from < until && (dequeued || unknown.length === 0),
+  );
   const full = coverOf(certain);
   const wrong = empty.find((operation) => covering(full, operation));
   if (wrong) {
-    const there = certain.filter(({ from, until }) => from < wrong.end && until > wrong.start).slice(0, 4);
+    const there = certain
+      .filter(({ from, until }) => from < wrong.end && until > wrong.start)
+      .slice(0, 4);
     return {
       why: "it found the queue empty, which it never was",
       operations: [...there.map(({ enqueued }) => enqueued), wrong],

@@ -33,7 +33,11 @@ const MAX_EVENTS = 2_000_000;
 /** The number of lines, other than blank ones and comments, that tell the format. */
 const HEAD_LINES = 3;
 
-export const readHistory = async (file: string, cwd: string, keys?: KeyStyle): Promise<RecordedHistory> => {
+export const readHistory = async (
+  file: string,
+  cwd: string,
+  keys?: KeyStyle,
+): Promise<RecordedHistory> => {
   const name = file === "-" ? "stdin" : file;
   const events = new EventReader(name);
   const head: Line[] = [];
@@ -43,18 +47,22 @@ export const readHistory = async (file: string, cwd: string, keys?: KeyStyle): P
     for (const line of lines) {
       if (parser) parser.add(line);
       else head.push(line);
-      if (!parser && isSignificant(line) && ++significant === HEAD_LINES) parser = startParser(head, events);
+      if (!parser && isSignificant(line) && ++significant === HEAD_LINES)
+        parser = startParser(head, events);
     }
   }
   (parser ?? startParser(head, events)).end();
   const { place } = events;
   const operations = events.collector.operations();
   if (operations.length === 0) throw new SpecError(`${name} holds no operations of clients`);
-  const mayGuess = keys === undefined && operations.every(({ key }) => key === undefined || key === null);
+  const mayGuess =
+    keys === undefined && operations.every(({ key }) => key === undefined || key === null);
   const isCertain = keys === "pairs" || (mayGuess && readsNameKeys(operations));
   if (!isCertain && !(mayGuess && events.isFromJepsen && looksLikeKeyPairs(operations)))
     return { operations, place, notes: [] };
-  const notes = isCertain ? [] : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
+  const notes = isCertain
+    ? []
+    : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
   return { operations: splitKeyPairs(operations, place), place, notes };
 };
 
@@ -75,9 +83,12 @@ const chooseParser = (head: readonly Line[], events: EventReader): Parser => {
   const start = head.map(({ text }) => text.slice(0, 1000)).join("\n");
   if (isJsonObject(head[0]?.text ?? ""))
     return { add: (line) => line.text.trim() !== "" && events.addJson(line), end: () => {} };
-  if (/^\s*(\[\s*)?\{\s*["}]/.test(start)) return new RecordSplitter(events.file, (record) => events.addJson(record));
+  if (/^\s*(\[\s*)?\{\s*["}]/.test(start))
+    return new RecordSplitter(events.file, (record) => events.addJson(record));
   if (/^[\s,]*([[(][\s,]*)?([#{;\])]|$)/.test(start))
-    return new RecordSplitter(events.file, (record) => events.addJepsen(parseEdnOperation(record, events.file), record.number));
+    return new RecordSplitter(events.file, (record) =>
+      events.addJepsen(parseEdnOperation(record, events.file), record.number),
+    );
   return createTextParser(head[0], events);
 };
 
@@ -131,7 +142,8 @@ class EventReader {
     }
     this.countEvent();
     const event = historyEvent(record, location);
-    const isFault = event.process === "nemesis" && event.type === "info" && event.start === undefined;
+    const isFault =
+      event.process === "nemesis" && event.type === "info" && event.start === undefined;
     if (!isFault || this.collector.isPending("nemesis")) this.collector.add(event, line.number);
   }
 
@@ -141,7 +153,11 @@ class EventReader {
     this.countEvent();
     this.isFromJepsen = true;
     const { process, type } = operation;
-    if (process === "nemesis" || (typeof process === "string" && type === "info" && !this.collector.isPending(process))) return;
+    if (
+      process === "nemesis" ||
+      (typeof process === "string" && type === "info" && !this.collector.isPending(process))
+    )
+      return;
     this.collector.add(toEvent(operation, this.place(line)), line);
   }
 

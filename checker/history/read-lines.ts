@@ -12,7 +12,8 @@ export interface Line {
 
 /** UTF-8, or UTF-16 where the file begins with its mark. `-` is the standard input. */
 export async function* linesOf(file: string, cwd: string): AsyncIterable<readonly Line[]> {
-  const stream = file === "-" ? process.stdin : createReadStream(resolve(cwd, file), { highWaterMark: 1 << 18 });
+  const stream =
+    file === "-" ? process.stdin : createReadStream(resolve(cwd, file), { highWaterMark: 1 << 18 });
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let rest = "";
   let number = 0;
@@ -35,9 +36,13 @@ export async function* linesOf(file: string, cwd: string): AsyncIterable<readonl
       throw new SpecError(
         `${file}:${number + 1}: the text after this line is not ${decoder.encoding}. Save the file as UTF-8.`,
       );
-    throw new SpecError(`cannot read ${file}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new SpecError(
+      `cannot read ${file}: ${cause instanceof Error ? cause.message : String(cause)}`,
+      { cause },
+    );
   }
-  if (rest.trim() !== "") yield [{ number: number + 1, text: rest.replace(/\r$/, ""), isOpen: !rest.endsWith("\r") }];
+  if (rest.trim() !== "")
+    yield [{ number: number + 1, text: rest.replace(/\r$/, ""), isOpen: !rest.endsWith("\r") }];
 }
 
 const encodingOf = ([first, second]: Buffer): string => {
@@ -48,14 +53,19 @@ const encodingOf = ([first, second]: Buffer): string => {
 
 /** What to do with a file that is one array. */
 const isOneArray = (file: string, line: number): SpecError =>
-  new SpecError(`${file}:${line}: this is one JSON array. Write one event a line: jq -c '.[]' FILE > events.ndjson`);
+  new SpecError(
+    `${file}:${line}: this is one JSON array. Write one event a line: jq -c '.[]' FILE > events.ndjson`,
+  );
 
 /** The value of a line of JSON. */
 export const jsonOf = ({ number, text, isOpen }: Line, file: string): unknown => {
   try {
     return JSON.parse(text);
   } catch (error) {
-    const why = error instanceof Error ? error.message.replace(/( in JSON)? at position.*|, ".*" is not valid JSON$/s, "") : "";
+    const why =
+      error instanceof Error
+        ? error.message.replace(/( in JSON)? at position.*|, ".*" is not valid JSON$/s, "")
+        : "";
     const shown = text.length > 60 ? `${text.slice(0, 57)}...` : text;
     if (/^\s*\[/.test(text)) throw isOneArray(file, number);
     const column = columnOf(text);

@@ -32,7 +32,8 @@ export class RecordSplitter {
       else if (char === '"') this.isInString = !this.isInString;
       else if (this.isInString) continue;
       else if (char === "{" || char === "[" || char === "(") this.depth++;
-      else if ((char === "}" || char === "]" || char === ")") && --this.depth <= 0) this.emit(text.slice(start, i + 1), false);
+      else if ((char === "}" || char === "]" || char === ")") && --this.depth <= 0)
+        this.emit(text.slice(start, i + 1), false);
     }
     if (this.record) this.record.text += `${text.slice(start)}\n`;
   }
@@ -41,12 +42,15 @@ export class RecordSplitter {
   end(): void {
     if (this.record) this.emit("", true);
     if (this.arrayLine !== undefined)
-      throw new SpecError(`${this.file}:${this.arrayLine}: the array that begins here has no end. The file may be cut off.`);
+      throw new SpecError(
+        `${this.file}:${this.arrayLine}: the array that begins here has no end. The file may be cut off.`,
+      );
   }
 
   private skipsBetweenRecords(char: string, line: number): boolean {
     if (this.arrayLine === undefined && (char === "[" || char === "(")) this.arrayLine = line;
-    else if (this.arrayLine !== undefined && (char === "]" || char === ")")) this.arrayLine = undefined;
+    else if (this.arrayLine !== undefined && (char === "]" || char === ")"))
+      this.arrayLine = undefined;
     else return /[\s,]/.test(char);
     return true;
   }

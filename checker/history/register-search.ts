@@ -36,7 +36,8 @@ const BYTES_PER_PLACE = 300;
 /** Stands for the value that a write expects, and for the one that a read writes. */
 const NONE = -1;
 
-export const searchOrder = (accesses: readonly Access[], budget: Budget): Found => new RegisterSearch(accesses).run(budget);
+export const searchOrder = (accesses: readonly Access[], budget: Budget): Found =>
+  new RegisterSearch(accesses).run(budget);
 
 /** A place whose certain steps are being tried, and then those of unknown outcome. */
 interface Choice {
@@ -73,7 +74,14 @@ class RegisterSearch {
 
   run(budget: Budget): Found {
     const choices: Choice[] = [];
-    let place: Place | undefined = { value: 0, since: -1, from: 0, beyond: [], used: [], isAfterUnknown: false };
+    let place: Place | undefined = {
+      value: 0,
+      since: -1,
+      from: 0,
+      beyond: [],
+      used: [],
+      isAfterUnknown: false,
+    };
     while (budget.spend()) {
       if (place) {
         if (place.from === this.certain.length) return { kind: "order" };
@@ -107,9 +115,17 @@ class RegisterSearch {
     }
     if (!this.visit(place)) return undefined;
     if (ends[limit] > ends[this.stuck]) this.stuck = limit;
-    choices.push({ place, next, limit, writers: this.listWriters(place, next, limit), unknownSteps: undefined });
+    choices.push({
+      place,
+      next,
+      limit,
+      writers: this.listWriters(place, next, limit),
+      unknownSteps: undefined,
+    });
     // What has to come now, and could have come unseen, leaves the value to those who still want it.
-    return reads[limit] === NONE && starts[limit] < place.since ? advance(place, limit, value, place.since) : undefined;
+    return reads[limit] === NONE && starts[limit] < place.since
+      ? advance(place, limit, value, place.since)
+      : undefined;
   }
 
   /**
@@ -130,7 +146,12 @@ class RegisterSearch {
     const writer = choice.writers.pop();
     // Nothing can come between a value and who compares it.
     if (writer !== undefined)
-      return advance(place, writer, this.writes[writer], this.reads[writer] === NONE ? this.ends[limit] : place.since);
+      return advance(
+        place,
+        writer,
+        this.writes[writer],
+        this.reads[writer] === NONE ? this.ends[limit] : place.since,
+      );
     choice.unknownSteps ??= this.listUnknownSteps(choice);
     const step = choice.unknownSteps.pop();
     if (!step) return undefined;
@@ -151,7 +172,8 @@ class RegisterSearch {
     const direct: UnknownWrite[] = [];
     for (const step of available) {
       const { reads, writes } = step;
-      if (writes === place.value || (reads === NONE ? place.isAfterUnknown : reads !== place.value)) continue;
+      if (writes === place.value || (reads === NONE ? place.isAfterUnknown : reads !== place.value))
+        continue;
       if (!next.some((i) => this.reads[i] === writes)) {
         if (available.some((other) => other.reads === writes)) indirect.push(step);
       } else if (reads === NONE) direct.unshift(step);
@@ -187,11 +209,24 @@ const covers = (earlier: Place, place: Place): boolean =>
   isSubset(earlier.beyond, place.beyond) &&
   isSubset(earlier.used, place.used);
 
-const advance = ({ from, beyond, used }: Place, done: number, value: number, since: number): Place => {
-  if (done !== from) return { value, since, from, beyond: insertSorted(beyond, done), used, isAfterUnknown: false };
+const advance = (
+  { from, beyond, used }: Place,
+  done: number,
+  value: number,
+  since: number,
+): Place => {
+  if (done !== from)
+    return { value, since, from, beyond: insertSorted(beyond, done), used, isAfterUnknown: false };
   let skipped = 0;
   while (skipped < beyond.length && beyond[skipped] === from + 1 + skipped) skipped++;
-  return { value, since, from: from + 1 + skipped, beyond: beyond.slice(skipped), used, isAfterUnknown: false };
+  return {
+    value,
+    since,
+    from: from + 1 + skipped,
+    beyond: beyond.slice(skipped),
+    used,
+    isAfterUnknown: false,
+  };
 };
 
 const insertSorted = (sorted: readonly number[], value: number): number[] =>
@@ -230,7 +265,12 @@ class UnknownWrites {
     }
     let id = 0;
     this.kinds = [...kinds.values()].map((kind) =>
-      kind.map(({ of, reads = NONE, writes = 0 }) => ({ id: id++, start: of.start, reads, writes })),
+      kind.map(({ of, reads = NONE, writes = 0 }) => ({
+        id: id++,
+        start: of.start,
+        reads,
+        writes,
+      })),
     );
   }
 

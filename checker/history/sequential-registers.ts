@@ -18,7 +18,9 @@ const MOST_PLACES = 100_000_000;
 
 export const sequentialConflict = (registers: readonly Register[], budget: Budget): Answer => {
   const isUnique = registers.every(areUnique);
-  const all = registers.flatMap(({ accesses }, about) => observed(accesses).map((access): Placed => ({ ...access, about })));
+  const all = registers.flatMap(({ accesses }, about) =>
+    observed(accesses).map((access): Placed => ({ ...access, about })),
+  );
   const found = orderOf(all, isUnique, budget);
   if (found !== "none") return found === "unknown" ? found : undefined;
   const isWrong = (groups: readonly (readonly Placed[])[]) => {
@@ -32,7 +34,10 @@ export const sequentialConflict = (registers: readonly Register[], budget: Budge
   const writes = fewer.filter((access) => access.writes !== undefined);
   const needed = isWrong([fewer]) ? shrink(reads, (left) => isWrong([writes, left])) : reads;
   const operations = [...writes, ...needed].map(({ of }) => of);
-  return { why: "no single order of these operations keeps that of each client and explains the results", operations };
+  return {
+    why: "no single order of these operations keeps that of each client and explains the results",
+    operations,
+  };
 };
 
 /** Without all accesses of a value, or of values that were compared and replaced, a history is no worse. */
@@ -44,7 +49,8 @@ const groupsOf = (accesses: readonly Placed[]): Placed[][] => {
   };
   const keyOf = ({ about, reads, writes }: Placed) => `${about} ${reads ?? writes}`;
   for (const { about, reads, writes } of accesses)
-    if (reads !== undefined && writes !== undefined) parents.set(root(`${about} ${writes}`), root(`${about} ${reads}`));
+    if (reads !== undefined && writes !== undefined)
+      parents.set(root(`${about} ${writes}`), root(`${about} ${reads}`));
   const groups = new Map<string, Placed[]>();
   for (const access of accesses) {
     const key = root(keyOf(access));
@@ -55,14 +61,20 @@ const groupsOf = (accesses: readonly Placed[]): Placed[][] => {
   return [...groups.values()];
 };
 
-const orderOf = (given: readonly Placed[], isUnique: boolean, budget: Budget): "order" | "none" | "unknown" => {
+const orderOf = (
+  given: readonly Placed[],
+  isUnique: boolean,
+  budget: Budget,
+): "order" | "none" | "unknown" => {
   // Each client's accesses must stand in its order, and a group of them may come in any.
   const accesses = given.toSorted((one, other) => one.of.start - other.of.start);
   const operations = accesses.map(({ of }) => of);
   const { session, position, count, edges } = sessionsOf(operations);
   let order = buildOrder(accesses.length, edges);
   if (isUnique && accesses.length * count <= MOST_PLACES) {
-    const nodes = accesses.map((access, at): Node => ({ ...access, session: session[at], position: position[at] }));
+    const nodes = accesses.map(
+      (access, at): Node => ({ ...access, session: session[at], position: position[at] }),
+    );
     const precedence = new Precedence(nodes, count, edges);
     if (!precedence.saturate(budget)) return "none";
     order = precedence;
@@ -70,10 +82,16 @@ const orderOf = (given: readonly Placed[], isUnique: boolean, budget: Budget): "
   // An operation that others depend on has been observed, so it took effect.
   const optionalKind = (at: number): string | undefined => {
     const { of, about, reads, writes } = accesses[at];
-    return of.outcome === "ok" || order.successors[at].length > 0 ? undefined : `${about} ${reads} ${writes}`;
+    return of.outcome === "ok" || order.successors[at].length > 0
+      ? undefined
+      : `${about} ${reads} ${writes}`;
   };
   const rank = (at: number) => Math.min(operations[at].end, operations[at].start + accesses.length);
-  return findOrder({ size: accesses.length, order, optionalKind, rank }, machineOf(accesses, isUnique), budget).kind;
+  return findOrder(
+    { size: accesses.length, order, optionalKind, rank },
+    machineOf(accesses, isUnique),
+    budget,
+  ).kind;
 };
 
 const machineOf = (accesses: readonly Placed[], isUnique: boolean): Machine => {
@@ -92,7 +110,8 @@ const machineOf = (accesses: readonly Placed[], isUnique: boolean): Machine => {
       const value = values.get(about) ?? 0;
       if (reads !== undefined && reads !== value) return undefined;
       const own = reads === undefined ? 0 : 1;
-      if (isUnique && writes !== undefined && (readers.get(`${about} ${value}`) ?? 0) > own) return undefined;
+      if (isUnique && writes !== undefined && (readers.get(`${about} ${value}`) ?? 0) > own)
+        return undefined;
       if (reads !== undefined) count(about, reads, -1);
       if (writes !== undefined) values.set(about, writes);
       return () => {

@@ -14,7 +14,9 @@ import { type Conflict, type Operation, textOf } from "./operation.ts";
 const KIND = { initial: 1, wroteWrote: 2, wroteRead: 4, readRead: 8, readWrote: 16 } as const;
 
 /** What each guarantee takes for granted, and what it adds: a cycle breaks it if it needs what is added. */
-const RULES: Readonly<Record<SessionGuarantee, { readonly all: number; readonly own: number; readonly why: string }>> = {
+const RULES: Readonly<
+  Record<SessionGuarantee, { readonly all: number; readonly own: number; readonly why: string }>
+> = {
   "read-your-writes": {
     all: KIND.initial | KIND.wroteWrote | KIND.wroteRead,
     own: KIND.wroteRead,
@@ -50,7 +52,10 @@ export const sessionConflict = (
   return undefined;
 };
 
-const repeated = ({ key, accesses, values }: Register, place: (line: number) => string): SpecError => {
+const repeated = (
+  { key, accesses, values }: Register,
+  place: (line: number) => string,
+): SpecError => {
   const written = new Map<number, Operation>([]);
   for (const { writes, of } of accesses) {
     if (writes === undefined) continue;
@@ -67,12 +72,17 @@ const repeated = ({ key, accesses, values }: Register, place: (line: number) => 
   return new SpecError("a value is written twice");
 };
 
-const conflictOf = ({ accesses, values }: Register, guarantee: SessionGuarantee): Conflict | undefined => {
+const conflictOf = (
+  { accesses, values }: Register,
+  guarantee: SessionGuarantee,
+): Conflict | undefined => {
   const { all, own, why } = RULES[guarantee];
   const written = new Set([0, ...accesses.map(({ writes }) => writes)]);
   // A compare-and-set of unknown outcome took effect if its value was seen, so it found what it expected.
   const effective = new Set(observed(accesses).map(({ of }) => of));
-  const unwritten = accesses.find(({ of, reads }) => reads !== undefined && effective.has(of) && !written.has(reads));
+  const unwritten = accesses.find(
+    ({ of, reads }) => reads !== undefined && effective.has(of) && !written.has(reads),
+  );
   if (unwritten) return { why: "nobody wrote what was read", operations: [unwritten.of] };
   const graph = new Graph(values.length);
   /** The operations that an edge is about. */
@@ -94,7 +104,10 @@ const conflictOf = ({ accesses, values }: Register, guarantee: SessionGuarantee)
     }
     if (writes === undefined) continue;
     if (guarantee === "writes-follow-reads" && client.read?.version === writes)
-      return { why: "a client read a version before it wrote it", operations: [...new Set([client.read.by, of])] };
+      return {
+        why: "a client read a version before it wrote it",
+        operations: [...new Set([client.read.by, of])],
+      };
     writers.set(writes, of);
     graph.add(0, writes, KIND.initial, telling.push([of, of]) - 1);
     add(KIND.wroteWrote, client.wrote, writes, of);
@@ -105,7 +118,9 @@ const conflictOf = ({ accesses, values }: Register, guarantee: SessionGuarantee)
   const cycle = cycleWith(graph, all, own);
   if (!cycle) return undefined;
   const versions = cycle.flatMap(({ from }) => writers.get(from) ?? []);
-  const shown = cycle.filter(({ kind }) => kind !== KIND.initial).flatMap(({ about }) => telling[about]);
+  const shown = cycle
+    .filter(({ kind }) => kind !== KIND.initial)
+    .flatMap(({ about }) => telling[about]);
   return { why, operations: [...new Set([...versions, ...shown])] };
 };
 

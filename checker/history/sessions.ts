@@ -17,7 +17,9 @@ export const sessionsOf = (operations: readonly Operation[]): Sessions => {
   const numbers = new Map<string, number>();
   const edges: [number, number][] = [];
   let count = 0;
-  const inOrder = [...operations.keys()].sort((one, other) => operations[one].start - operations[other].start);
+  const inOrder = [...operations.keys()].sort(
+    (one, other) => operations[one].start - operations[other].start,
+  );
   for (const at of inOrder) {
     const { process, outcome } = operations[at];
     const before = last.get(process);

@@ -34,14 +34,16 @@ export const setModel: ObjectModel = {
   },
 };
 
-const elementOf = ({ f, value }: Operation): Json => (f === "contains" ? (value as readonly Json[])[0] : value);
+const elementOf = ({ f, value }: Operation): Json =>
+  f === "contains" ? (value as readonly Json[])[0] : value;
 
 const createSetMachine = (operations: readonly Operation[]): Machine => {
   const members = new Set<string>();
   const elements = operations.map((operation) =>
     operation.f === "read" ? [...elementsOf(operation)] : [textOf(elementOf(operation))],
   );
-  const put = (element: string, isMember: boolean) => (isMember ? members.add(element) : members.delete(element));
+  const put = (element: string, isMember: boolean) =>
+    isMember ? members.add(element) : members.delete(element);
   return {
     isReadOnly: (i) => isRead(operations[i]),
     stateKey: () => [...members].sort().join(),
@@ -49,9 +51,12 @@ const createSetMachine = (operations: readonly Operation[]): Machine => {
       const { f, value } = operations[i];
       const [element] = elements[i];
       const wasMember = members.has(element);
-      if (f === "contains") return wasMember === (value as readonly Json[])[1] ? () => {} : undefined;
+      if (f === "contains")
+        return wasMember === (value as readonly Json[])[1] ? () => {} : undefined;
       if (f === "read")
-        return elements[i].length === members.size && elements[i].every((each) => members.has(each)) ? () => {} : undefined;
+        return elements[i].length === members.size && elements[i].every((each) => members.has(each))
+          ? () => {}
+          : undefined;
       put(element, f === "add");
       return () => put(element, wasMember);
     },
@@ -60,13 +65,20 @@ const createSetMachine = (operations: readonly Operation[]): Machine => {
 
 /** Replaces each read of the whole set with a `contains` for every element in the history. */
 const splitReads = (operations: readonly Operation[]): Operation[] | undefined => {
-  const mentioned = operations.flatMap((each) => (each.f === "read" ? (each.value as readonly Json[]) : [elementOf(each)]));
+  const mentioned = operations.flatMap((each) =>
+    each.f === "read" ? (each.value as readonly Json[]) : [elementOf(each)],
+  );
   const elements = [...new Map(mentioned.map((element) => [textOf(element), element]))];
-  if (elements.length * operations.filter(({ f }) => f === "read").length > MAX_SPLIT_READS) return undefined;
+  if (elements.length * operations.filter(({ f }) => f === "read").length > MAX_SPLIT_READS)
+    return undefined;
   return operations.flatMap((operation): Operation[] => {
     if (operation.f !== "read") return [operation];
     const members = elementsOf(operation);
-    return elements.map(([text, element]) => ({ ...operation, f: "contains", value: [element, members.has(text)] }));
+    return elements.map(([text, element]) => ({
+      ...operation,
+      f: "contains",
+      value: [element, members.has(text)],
+    }));
   });
 };
 
@@ -102,7 +114,9 @@ const placesOf = (operations: readonly Operation[]): Places | Conflict | undefin
   const place = new Map<Operation, number>();
   let [before, shown, at] = [undefined as Operation | undefined, new Set<string>(), 0];
   const sizes = new Map(reads.map((read) => [read, elementsOf(read).size]));
-  for (const read of reads.sort((one, other) => (sizes.get(one) as number) - (sizes.get(other) as number))) {
+  for (const read of reads.sort(
+    (one, other) => (sizes.get(one) as number) - (sizes.get(other) as number),
+  )) {
     const elements = elementsOf(read);
     const missing = [...shown].find((text) => !elements.has(text));
     if (before && missing !== undefined)
@@ -128,7 +142,8 @@ const inTime = (place: Places): Conflict | undefined => {
   const ended = [...place.keys()].sort((one, other) => one.end - other.end);
   let [i, last] = [0, undefined as Operation | undefined];
   for (const operation of [...place.keys()].sort((one, other) => one.start - other.start)) {
-    for (; ended[i].end < operation.start; i++) if (!last || isBefore(place, last, ended[i])) last = ended[i];
+    for (; ended[i].end < operation.start; i++)
+      if (!last || isBefore(place, last, ended[i])) last = ended[i];
     if (last && isBefore(place, operation, last)) return lacking(last, operation);
   }
   return undefined;
@@ -153,8 +168,13 @@ const lacking = (last: Operation, operation: Operation): Conflict => {
   const operations = [last, operation];
   if (operation.f === "add") return { why: "an element was seen before it was added", operations };
   const there = elementsOf(operation);
-  const missing = last.f === "add" ? textOf(last.value) : [...elementsOf(last)].find((text) => !there.has(text));
-  return { why: `a read lacks ${missing}, which was ${last.f === "add" ? "added" : "read"} before`, operations };
+  const missing =
+    last.f === "add" ? textOf(last.value) : [...elementsOf(last)].find((text) => !there.has(text));
+  return {
+    why: `a read lacks ${missing}, which was ${last.f === "add" ? "added" : "read"} before`,
+    operations,
+  };
 };
 
-const elementsOf = ({ value }: Operation): Set<string> => new Set((value as readonly Json[]).map(textOf));
+const elementsOf = ({ value }: Operation): Set<string> =>
+  new Set((value as readonly Json[]).map(textOf));

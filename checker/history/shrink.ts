@@ -1,7 +1,10 @@
 // As little of a history as is still wrong: whoever reads it should look at nothing that was right.
 
 /** Leaves out groups, many at a time at first. `isWrong` must hold of all of them together. */
-export const shrink = <G>(groups: readonly G[], isWrong: (left: readonly G[]) => boolean): readonly G[] => {
+export const shrink = <G>(
+  groups: readonly G[],
+  isWrong: (left: readonly G[]) => boolean,
+): readonly G[] => {
   let left = groups;
   for (let size = Math.ceil(left.length / 2); size >= 1; ) {
     const before = left.length;

@@ -21,15 +21,20 @@ export const findStaleRead = (accesses: readonly Access[]): Conflict | undefined
     for (; started < accesses.length && accesses[started].of.start < ended.of.end; started++) {
       const access = accesses[started];
       const { of, reads, writes } = access;
-      if (writes !== undefined && of.end > (lastWrites.get(writes)?.end ?? -1)) lastWrites.set(writes, of);
+      if (writes !== undefined && of.end > (lastWrites.get(writes)?.end ?? -1))
+        lastWrites.set(writes, of);
       if (reads !== undefined && of.outcome === "ok")
-        replacements.set(access, (latest && valueAfter(latest) !== reads ? latest : latestOfOtherValue)?.of);
+        replacements.set(
+          access,
+          (latest && valueAfter(latest) !== reads ? latest : latestOfOtherValue)?.of,
+        );
     }
     if (ended.reads !== undefined) {
       const write = lastWrites.get(ended.reads);
       const replacement = replacements.get(ended);
       replacements.delete(ended);
-      if (!write && ended.reads !== 0) return { why: "nobody had written what was read", operations: [ended.of] };
+      if (!write && ended.reads !== 0)
+        return { why: "nobody had written what was read", operations: [ended.of] };
       if (replacement && replacement.start > (write?.end ?? -1)) {
         const operations = [...(write ? [write] : []), replacement, ended.of];
         return { why: "a value came back after it had been replaced", operations };

@@ -12,10 +12,13 @@ const stringOf = ({ value }: Operation): string => (value as string | null) ?? "
 export const createStringAppendModel = (initial: string): ObjectModel => ({
   // An operation of unknown outcome whose text no read shows may as well not have happened. An empty put is part of every text.
   prepare: (operations) => {
-    const texts = operations.filter((operation) => isRead(operation) && operation.outcome === "ok").map(stringOf);
+    const texts = operations
+      .filter((operation) => isRead(operation) && operation.outcome === "ok")
+      .map(stringOf);
     return operations.filter(
       (operation) =>
-        operation.outcome === "ok" || (!isRead(operation) && texts.some((text) => text.includes(stringOf(operation)))),
+        operation.outcome === "ok" ||
+        (!isRead(operation) && texts.some((text) => text.includes(stringOf(operation)))),
     );
   },
   createMachine: (operations) => {

@@ -10,7 +10,10 @@ export const fromBigInteger = (value: bigint): Json =>
   Number.isSafeInteger(Number(value)) ? Number(value) : { [BIG_INTEGER]: String(value) };
 
 export const readBigInteger = (value: unknown): bigint | undefined => {
-  const digits = typeof value === "object" && value !== null && BIG_INTEGER in value ? value[BIG_INTEGER] : undefined;
+  const digits =
+    typeof value === "object" && value !== null && BIG_INTEGER in value
+      ? value[BIG_INTEGER]
+      : undefined;
   return typeof digits === "string" && /^-?\d+$/.test(digits) ? BigInt(digits) : undefined;
 };
 
@@ -39,12 +42,18 @@ export const normalizeValue = (value: unknown, location: string, depth = 0): Jso
   if (typeof value === "number" && Number.isFinite(value))
     return Math.abs(value) > Number.MAX_SAFE_INTEGER ? fromBigInteger(BigInt(value)) : value;
   if (typeof value !== "object")
-    throw new SpecError(`${location}: ${typeof value === "number" ? value : `a ${typeof value}`} is not a JSON value`);
-  if (depth > MAX_DEPTH) throw new SpecError(`${location}: a value is circular, or nested more than ${MAX_DEPTH} levels deep`);
+    throw new SpecError(
+      `${location}: ${typeof value === "number" ? value : `a ${typeof value}`} is not a JSON value`,
+    );
+  if (depth > MAX_DEPTH)
+    throw new SpecError(
+      `${location}: a value is circular, or nested more than ${MAX_DEPTH} levels deep`,
+    );
   const normalize = (part: unknown) => normalizeValue(part, location, depth + 1);
   if (Array.isArray(value)) return value.map(normalize);
   if (value instanceof Set) return fromSet([...value].map(normalize));
-  if (value instanceof Map) return fromEntries([...value].map(([key, part]) => [normalize(key), normalize(part)]));
+  if (value instanceof Map)
+    return fromEntries([...value].map(([key, part]) => [normalize(key), normalize(part)]));
   if ("then" in value && typeof value.then === "function")
     throw new SpecError(`${location}: a value is a promise. Await it before you record it.`);
   if ("toJSON" in value && typeof value.toJSON === "function") return normalize(value.toJSON());
@@ -53,7 +62,8 @@ export const normalizeValue = (value: unknown, location: string, depth = 0): Jso
 };
 
 /** JSON text for people, with large integers as digits. */
-export const showValue = (value: Json): string => JSON.stringify(value).replace(/\{"#bigint":"(-?\d+)"\}/g, "$1");
+export const showValue = (value: Json): string =>
+  JSON.stringify(value).replace(/\{"#bigint":"(-?\d+)"\}/g, "$1");
 
 /** Rewrites the integers in valid JSON text that `JSON.parse` would round. */
 export const protectBigIntegers = (json: string): string =>

@@ -11,14 +11,20 @@ const WIDEST = 60;
 /** ` line 3-5  client 0  write 1  ├───┤`, the earliest first. */
 export const windowLines = (operations: readonly Operation[]): string[] => {
   const shown = operations.toSorted((one, other) => one.start - other.start).slice(0, MOST_SHOWN);
-  const moments = [...new Set(shown.flatMap(({ start, end }) => (end === Infinity ? [start] : [start, end])))];
+  const moments = [
+    ...new Set(shown.flatMap(({ start, end }) => (end === Infinity ? [start] : [start, end]))),
+  ];
   moments.sort((one, other) => one - other);
   const place = new Map(moments.map((moment, i) => [moment, 2 * i]));
   const columns = shown.map((operation) => [
     `line ${linesText(operation)}`,
     `client ${printable(operation.process)}`,
     callText(operation),
-    barText(place.get(operation.start) as number, place.get(operation.end) ?? 2 * moments.length, operation),
+    barText(
+      place.get(operation.start) as number,
+      place.get(operation.end) ?? 2 * moments.length,
+      operation,
+    ),
   ]);
   const widths = [0, 1, 2].map((i) => Math.max(...columns.map((row) => row[i].length)));
   const rows = columns.map((row) =>
@@ -34,13 +40,17 @@ export const windowLines = (operations: readonly Operation[]): string[] => {
 const barText = (start: number, end: number, { outcome }: Operation): string =>
   `${" ".repeat(start)}├${"─".repeat(end - start - 1)}${outcome === "info" ? "?" : "┤"}`;
 
-const linesText = ({ lines }: Operation): string => [...new Set([lines[0], lines.at(-1)])].join("-");
+const linesText = ({ lines }: Operation): string =>
+  [...new Set([lines[0], lines.at(-1)])].join("-");
 
 /** `write x 1`, `read x → 1`, `txn r x → [1], append x 2`. */
 export const callText = ({ f, key, value, outcome }: Operation): string => {
   const on = key === undefined ? "" : ` ${wordOf(key)}`;
   const ended = outcome === "ok" ? "" : outcome === "fail" ? " failed" : " unknown";
-  const text = f === "txn" && Array.isArray(value) ? value.map(stepText).join(", ") : `${f}${on}${valueOf(f, value, outcome)}`;
+  const text =
+    f === "txn" && Array.isArray(value)
+      ? value.map(stepText).join(", ")
+      : `${f}${on}${valueOf(f, value, outcome)}`;
   return `${shortened(printable(text))}${ended}`;
 };
 
@@ -65,7 +75,10 @@ export const dependencyLines = ({ dependencies = [], operations }: Violation): s
   return dependencies.map((edge) => dependencyText(edge, nameOf));
 };
 
-const dependencyText = ({ from, to, kind, key }: DependencyOf, nameOf: (id: number) => string): string => {
+const dependencyText = (
+  { from, to, kind, key }: DependencyOf,
+  nameOf: (id: number) => string,
+): string => {
   const [one, other, what] = [nameOf(from), nameOf(to), wordOf(key ?? null)];
   if (kind === "time") return `${one} ended before ${other} began (time)`;
   if (kind === "ww") return `${one} wrote ${what}, and ${other} overwrote it (ww)`;
@@ -77,4 +90,5 @@ const dependencyText = ({ from, to, kind, key }: DependencyOf, nameOf: (id: numb
 const wordOf = (value: Json): string =>
   typeof value === "string" && /^[\p{L}\p{N}_.:/-]+$/u.test(value) ? value : showValue(value);
 
-const shortened = (text: string): string => (text.length > WIDEST ? `${text.slice(0, WIDEST - 1)}…` : text);
+const shortened = (text: string): string =>
+  text.length > WIDEST ? `${text.slice(0, WIDEST - 1)}…` : text;

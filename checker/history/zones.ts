@@ -27,8 +27,11 @@ interface Zone {
 
 export const zoneConflict = (accesses: readonly Access[]): Conflict | undefined => {
   const groups = groupsOf(accesses);
-  const unwritten = [...groups.values()].find(({ value, write }) => value !== 0 && write === undefined);
-  if (unwritten) return { why: "nobody wrote what was read", operations: membersOf([unwritten]).slice(0, 1) };
+  const unwritten = [...groups.values()].find(
+    ({ value, write }) => value !== 0 && write === undefined,
+  );
+  if (unwritten)
+    return { why: "nobody wrote what was read", operations: membersOf([unwritten]).slice(0, 1) };
   const twice = [...groups.values()].find(({ next }) => next.length > 1);
   if (twice)
     return {
@@ -47,13 +50,19 @@ export const zoneConflict = (accesses: readonly Access[]): Conflict | undefined 
     zones.push(zoneOf(chain));
   }
   const round = [...groups.values()].find(({ value }) => !seen.has(value));
-  if (round) return { why: "each expects what another of them writes", operations: membersOf(roundFrom(round, groups)) };
+  if (round)
+    return {
+      why: "each expects what another of them writes",
+      operations: membersOf(roundFrom(round, groups)),
+    };
   return overlap(zones);
 };
 
 const groupsOf = (accesses: readonly Access[]): Map<number, Group> => {
   const writers = new Map(
-    accesses.flatMap((access) => (access.writes === undefined ? [] : [[access.writes, access] as const])),
+    accesses.flatMap((access) =>
+      access.writes === undefined ? [] : [[access.writes, access] as const],
+    ),
   );
   const groups = new Map<number, Group>();
   const groupOf = (value: number): Group => {
@@ -94,7 +103,12 @@ const disorderIn = (chain: readonly Group[]): Conflict | undefined => {
       if (early && latest) {
         const isRead = write?.of === latest && early.writes === undefined;
         const operations = [...new Set([early.of, ...(write ? [write.of] : []), latest])];
-        return { why: isRead ? "it was read before anybody wrote it" : "the values were written in another order", operations };
+        return {
+          why: isRead
+            ? "it was read before anybody wrote it"
+            : "the values were written in another order",
+          operations,
+        };
       }
       for (const { of } of layer) if (latest === undefined || of.start > latest.start) latest = of;
     }
@@ -106,7 +120,9 @@ const zoneOf = (groups: readonly Group[]): Zone => {
   const operations = membersOf(groups);
   // The initial value was there before anything else.
   const isInitial = groups[0].value === 0;
-  const ends = isInitial ? undefined : operations.reduce((one, other) => (other.end < one.end ? other : one));
+  const ends = isInitial
+    ? undefined
+    : operations.reduce((one, other) => (other.end < one.end ? other : one));
   const starts = operations.reduce<Operation | undefined>(
     (one, other) => (one && one.start > other.start ? one : other),
     undefined,

@@ -19,7 +19,12 @@ export const isInstance = (value: unknown): value is Instance<AnySpec> =>
 
 export const isSpec = (value: unknown): value is AnySpec => {
   const { name, state, actions, properties } = (value ?? {}) as Record<string, unknown>;
-  return typeof name === "string" && typeof state === "object" && typeof actions === "object" && Array.isArray(properties);
+  return (
+    typeof name === "string" &&
+    typeof state === "object" &&
+    typeof actions === "object" &&
+    Array.isArray(properties)
+  );
 };
 
 /**
@@ -54,13 +59,23 @@ export const listInstances = (module: object): Instance<AnySpec>[] => [
   ...new Set(findExportedInstances(module).map(({ instance }) => instance)),
 ];
 
-function* listChildren(container: object, { name, exportName, expression }: Entry): Iterable<Entry> {
+function* listChildren(
+  container: object,
+  { name, exportName, expression }: Entry,
+): Iterable<Entry> {
   const tag = Object.prototype.toString.call(container);
   if (tag === "[object Map]" || tag === "[object Set]") {
-    for (const [index, [key, value]] of [...(container as Map<unknown, unknown>).entries()].entries()) {
+    for (const [index, [key, value]] of [
+      ...(container as Map<unknown, unknown>).entries(),
+    ].entries()) {
       if (!isObject(value)) continue;
       const suffix = formatAccessor(isObject(key) ? index : String(key));
-      yield { value, name: name + suffix, exportName, expression: (root) => `[...${expression(root)}.values()][${index}]` };
+      yield {
+        value,
+        name: name + suffix,
+        exportName,
+        expression: (root) => `[...${expression(root)}.values()][${index}]`,
+      };
     }
     return;
   }
@@ -68,10 +83,17 @@ function* listChildren(container: object, { name, exportName, expression }: Entr
   // Loaders implement re-exported modules with getters. Any other getter is the user's code and is not run.
   const isModule = tag === "[object Module]" || "__esModule" in container;
   for (const key of Object.keys(container)) {
-    const value = isModule ? Reflect.get(container, key) : Object.getOwnPropertyDescriptor(container, key)?.value;
+    const value = isModule
+      ? Reflect.get(container, key)
+      : Object.getOwnPropertyDescriptor(container, key)?.value;
     if (!isObject(value)) continue;
     const suffix = formatAccessor(key);
-    yield { value, name: name + suffix, exportName, expression: (root) => expression(root) + suffix };
+    yield {
+      value,
+      name: name + suffix,
+      exportName,
+      expression: (root) => expression(root) + suffix,
+    };
   }
 }
 

@@ -10,7 +10,8 @@ export const importModule: Import = async (url) => {
 };
 
 /** Who runs this very file as TypeScript has a loader already, and two of them would get into each other's way. */
-export const needsLoader = (url: string): boolean => /\.[cm]?ts$/.test(url) && !import.meta.url.endsWith(".ts");
+export const needsLoader = (url: string): boolean =>
+  /\.[cm]?ts$/.test(url) && !import.meta.url.endsWith(".ts");
 
 let known: Promise<Import> | undefined;
 
@@ -31,7 +32,10 @@ const importTypeScript = (): Promise<Import> => {
 const exportsOf = (module: Module): Module => {
   const names = Object.keys(module).filter((name) => name !== "module.exports");
   const isWrapped =
-    names.length === 1 && names[0] === "default" && typeof module.default === "object" && module.default !== null;
+    names.length === 1 &&
+    names[0] === "default" &&
+    typeof module.default === "object" &&
+    module.default !== null;
   const isOwnDefault = Array.isArray(module.default) || isInstance(module.default);
   return isWrapped && !isOwnDefault ? (module.default as Module) : module;
 };

@@ -13,7 +13,11 @@ export const sourcesOf = (module: string, most = 40): SourceText[] => {
   const found: SourceText[] = [];
   const waiting = [pathOf(module)];
   const seen = new Set(waiting);
-  for (let path = waiting.shift(); path !== undefined && found.length < most; path = waiting.shift()) {
+  for (
+    let path = waiting.shift();
+    path !== undefined && found.length < most;
+    path = waiting.shift()
+  ) {
     const source = readSource(path);
     if (source === undefined) continue;
     found.push(source);
@@ -27,7 +31,9 @@ export const sourcesOf = (module: string, most = 40): SourceText[] => {
 
 const pathOf = (module: string): string => {
   try {
-    return module.startsWith("file:") ? fileURLToPath(module.replace(/[?#].*$/, "")) : resolve(module);
+    return module.startsWith("file:")
+      ? fileURLToPath(module.replace(/[?#].*$/, ""))
+      : resolve(module);
   } catch {
     return module;
   }
@@ -38,7 +44,8 @@ const readSource = (path: string): SourceText | undefined => {
   try {
     if (existsSync(`${path}.map`)) {
       const { sources, sourcesContent } = JSON.parse(readFileSync(`${path}.map`, "utf8"));
-      if (typeof sourcesContent?.[0] === "string") return { path: resolve(dirname(path), sources[0]), text: sourcesContent[0] };
+      if (typeof sourcesContent?.[0] === "string")
+        return { path: resolve(dirname(path), sources[0]), text: sourcesContent[0] };
     }
     return { path, text: readFileSync(path, "utf8") };
   } catch {

@@ -6,7 +6,8 @@ import { Worker, type WorkerOptions } from "node:worker_threads";
 /** Starts a worker thread with this program's arguments. `source` is its TypeScript file; the built package runs the compiled one. */
 export const startWorker = (source: URL, workerOptions: WorkerOptions): Worker => {
   const options = { ...workerOptions, argv: process.argv.slice(2) };
-  if (!import.meta.url.endsWith(".ts")) return new Worker(new URL(source.href.replace(/\.ts$/, ".js")), options);
+  if (!import.meta.url.endsWith(".ts"))
+    return new Worker(new URL(source.href.replace(/\.ts$/, ".js")), options);
   return new Worker(loaded(source.href), { ...options, eval: true, execArgv: [] });
 };
 

@@ -1,5 +1,10 @@
 // How a worker finds an instance again: in its module, by what it is called and made of.
-import { type AnySpec, type Instance, instancesOf, type Mutant } from "../../specs/language/index.ts";
+import {
+  type AnySpec,
+  type Instance,
+  instancesOf,
+  type Mutant,
+} from "../../specs/language/index.ts";
 import { declaredOptions, sharedBounds } from "../model/definition/declared-options.ts";
 import { listInstances } from "./exported-instances.ts";
 import { importModule, type Module } from "./import-module.ts";
@@ -40,7 +45,9 @@ export const whereaboutsOf = (instance: AnyInstance): Whereabouts | undefined =>
     target,
     mutant,
     constants,
-    bounds: Object.fromEntries(bounds.filter(([name, value]) => name in declared && isPlain(value))),
+    bounds: Object.fromEntries(
+      bounds.filter(([name, value]) => name in declared && isPlain(value)),
+    ),
     boundsText: asText(bounds),
   };
 };
@@ -82,10 +89,18 @@ const exported = (where: Whereabouts, module: Module): AnyInstance | undefined =
 };
 
 /** An instance that was made of an exported spec, with constants of its own and bounds that can be written down or made of them. */
-const remade = ({ module: at, target, mutant, constants, bounds, boundsText }: Whereabouts, module: Module) => {
+const remade = (
+  { module: at, target, mutant, constants, bounds, boundsText }: Whereabouts,
+  module: Module,
+) => {
   if (mutant !== undefined) return undefined;
-  const [spec, name] = [target.slice(0, target.indexOf("/")), target.slice(target.indexOf("/") + 1)];
-  const shared = sharedBounds(listInstances(module).filter((instance) => instance.spec.name === spec));
+  const [spec, name] = [
+    target.slice(0, target.indexOf("/")),
+    target.slice(target.indexOf("/") + 1),
+  ];
+  const shared = sharedBounds(
+    listInstances(module).filter((instance) => instance.spec.name === spec),
+  );
   for (const specOf of Object.values(module)) {
     if (typeof specOf !== "function") continue;
     try {
@@ -93,7 +108,9 @@ const remade = ({ module: at, target, mutant, constants, bounds, boundsText }: W
       if (made instanceof Promise) made.catch(() => {});
       if (made?.name !== spec) continue;
       return [bounds, { ...bounds, ...shared }]
-        .map((options) => instancesOf(at)(() => made as AnySpec, constants as object, { ...options, name }))
+        .map((options) =>
+          instancesOf(at)(() => made as AnySpec, constants as object, { ...options, name }),
+        )
         .find((instance) => asText(boundsOf(instance)) === boundsText);
     } catch {
       // Not a spec function, or not one of these constants.

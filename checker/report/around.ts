@@ -8,7 +8,11 @@ import { sourceFinder } from "./source-location.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 /** What a report on an instance is given beside the result, wherever the instance was made. */
-export const around = (instance: Instance<AnySpec>, cwd: string, paint: Paint): Omit<Surroundings, "again"> => {
+export const around = (
+  instance: Instance<AnySpec>,
+  cwd: string,
+  paint: Paint,
+): Omit<Surroundings, "again"> => {
   const module = moduleOf(instance);
   return {
     paint,

@@ -1,5 +1,9 @@
 // The text output of `quorate mutants --auto`.
-import type { AutoMutantResult, AutoMutantSummary, SurvivorKind } from "../check/mutation/results.ts";
+import type {
+  AutoMutantResult,
+  AutoMutantSummary,
+  SurvivorKind,
+} from "../check/mutation/results.ts";
 import type { Paint } from "./paint.ts";
 import { printable } from "./printable.ts";
 import { counted } from "./words.ts";
@@ -46,7 +50,9 @@ export const autoSummaryLines = (summary: AutoMutantSummary): string[] => {
   const notRun = mutants - killed - survived - undecided;
   return [
     `checked on ${instances.join(", ")}`,
-    ...(leftOut.length > 0 ? [`left out, too large for the limits (${maxStates} states): ${leftOut.join(", ")}`] : []),
+    ...(leftOut.length > 0
+      ? [`left out, too large for the limits (${maxStates} states): ${leftOut.join(", ")}`]
+      : []),
     `${spec}: killed ${killed} of ${counted(mutants, "mutant")}${rate}, ${survived} survived, ${undecided} undecided${notRun > 0 ? `, ${notRun} not run` : ""}`,
   ].map(printable);
 };

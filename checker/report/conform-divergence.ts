@@ -49,10 +49,20 @@ export const divergenceLines = (divergence: Divergence, around: ConformSurroundi
     return numbered(omitted + i + 1, stepText(taken), lines);
   });
   const unmatched = step
-    ? numbered(last, stepText(step), unmatchedLines(divergence, { ...before, ...step.before }, around))
+    ? numbered(
+        last,
+        stepText(step),
+        unmatchedLines(divergence, { ...before, ...step.before }, around),
+      )
     : [];
   const why = `  ${around.paint.bad("×")} ${divergence.class}: ${CLASSES[divergence.class]}`;
-  return [...beginning, ...matched, ...unmatched, why, ...indented(whyLines(divergence, around), 4)];
+  return [
+    ...beginning,
+    ...matched,
+    ...unmatched,
+    why,
+    ...indented(whyLines(divergence, around), 4),
+  ];
 };
 
 const stepText = ({ action, args }: Pick<MatchedStep, "action" | "args">): string => {
@@ -69,7 +79,11 @@ const readAs = ({ as, stutter, candidates }: MatchedStep): string => {
   return `as ${ways.join(" or ")}${many}`;
 };
 
-const unmatchedLines = ({ step }: Divergence, before: Divergence["start"], { spec }: ConformSurroundings): string[] => {
+const unmatchedLines = (
+  { step }: Divergence,
+  before: Divergence["start"],
+  { spec }: ConformSurroundings,
+): string[] => {
   const changes = fieldChanges(before, step?.seen ?? {}, spec);
   return changes.length > 0 ? changes : ["(nothing that is observed changes)"];
 };
@@ -81,28 +95,47 @@ const whyLines = (divergence: Divergence, around: ConformSurroundings): string[]
     const at = around.place?.(threw.stack);
     return [...threw.message.split("\n"), ...(at === undefined ? [] : [`at ${at}`])];
   }
-  const fits = fitting.length > 0 ? [`what would fit, and was not hinted at: ${listed(fitting.map(named))}`] : [];
+  const fits =
+    fitting.length > 0
+      ? [`what would fit, and was not hinted at: ${listed(fitting.map(named))}`]
+      : [];
   if (broken)
-    return [`${broken.invariants.join(", ")} does not hold in`, ...indented(stateText(broken.state, around.spec?.state), 2)];
-  if (cap !== undefined) return [`there are more than ${cap} candidates; observe more, or raise the option candidates`];
+    return [
+      `${broken.invariants.join(", ")} does not hold in`,
+      ...indented(stateText(broken.state, around.spec?.state), 2),
+    ];
+  if (cap !== undefined)
+    return [`there are more than ${cap} candidates; observe more, or raise the option candidates`];
   const shown = closest.length < candidates ? `; of these the ${closest.length} closest` : "";
   return [
     ...(divergence.narrowed
-      ? ["hidden steps were looked for in the steps above alone; with eager: true, or a larger window, it may follow"]
+      ? [
+          "hidden steps were looked for in the steps above alone; with eager: true, or a larger window, it may follow",
+        ]
       : []),
-    ...(hidden ? [`with maxHidden: ${hidden.needed} it follows, by ${listed(hidden.path.map(named))}`] : []),
+    ...(hidden
+      ? [`with maxHidden: ${hidden.needed} it follows, by ${listed(hidden.path.map(named))}`]
+      : []),
     divergence.step
       ? `the spec can be in ${counted(candidates, "state")}${shown}`
       : `the spec begins in ${counted(candidates, "state")}${shown}`,
-    ...closest.flatMap((candidate) => (divergence.step ? candidateLines(candidate, around) : initialLines(candidate, around))),
+    ...closest.flatMap((candidate) =>
+      divergence.step ? candidateLines(candidate, around) : initialLines(candidate, around),
+    ),
     ...fits,
   ];
 };
 
-const candidateLines = ({ state, enabled, attempts }: Candidate, around: ConformSurroundings): string[] => [
+const candidateLines = (
+  { state, enabled, attempts }: Candidate,
+  around: ConformSurroundings,
+): string[] => [
   ...stateLines(state, around),
   ...indented(
-    [`enabled: ${listed(enabled.map(named)) || "nothing"}`, ...attempts.flatMap((attempt) => attemptLines(attempt, around))],
+    [
+      `enabled: ${listed(enabled.map(named)) || "nothing"}`,
+      ...attempts.flatMap((attempt) => attemptLines(attempt, around)),
+    ],
     4,
   ),
 ];
@@ -123,7 +156,12 @@ const stateLines = (state: Candidate["state"], { spec }: ConformSurroundings): s
   stateText(state, spec?.state).map((line, i) => `${i === 0 ? "- " : "  "}${line}`);
 
 const attemptLines = ({ way, stuck, outcome }: Attempt, around: ConformSurroundings): string[] => {
-  const title = way.length === 0 ? "doing nothing" : stuck === undefined ? way.join(", ") : way.slice(0, stuck + 1).join(", ");
+  const title =
+    way.length === 0
+      ? "doing nothing"
+      : stuck === undefined
+        ? way.join(", ")
+        : way.slice(0, stuck + 1).join(", ");
   switch (outcome.kind) {
     case "no-arguments":
       return [`${title}: cannot be given such arguments`];
@@ -131,7 +169,9 @@ const attemptLines = ({ way, stuck, outcome }: Attempt, around: ConformSurroundi
       return outcome.refusals.flatMap(({ args, condition, text }) => {
         const called = actionText(way[stuck ?? 0].replace(/\(.*/s, ""), args);
         const source = around.original(text) ?? text;
-        return [`${called} is refused: ${condition === undefined ? "" : `${condition}: `}${source}`];
+        return [
+          `${called} is refused: ${condition === undefined ? "" : `${condition}: `}${source}`,
+        ];
       });
     case "before":
       return [
@@ -159,9 +199,15 @@ const ASKED = {
   size: "observed to be of size",
 } as const;
 
-const differenceText = ({ path, asked, observed, spec, foreign }: Difference, around: ConformSurroundings): string => {
+const differenceText = (
+  { path, asked, observed, spec, foreign }: Difference,
+  around: ConformSurroundings,
+): string => {
   const there = spec === undefined ? "nothing of that name" : partText(around.spec, path, spec);
-  const seen = asked === "is" && foreign === undefined ? partText(around.spec, path, observed) : valueText(observed);
+  const seen =
+    asked === "is" && foreign === undefined
+      ? partText(around.spec, path, observed)
+      : valueText(observed);
   return `${path}: ${ASKED[asked]} ${seen}${foreign === undefined ? "" : ` (${foreign})`}, in the spec ${there}`;
 };
 

@@ -26,11 +26,14 @@ export const fieldChanges = (before: Fields, after: Fields, spec: Spec): string[
     const was = before[path];
     const now = partText(spec, path, value);
     if (was === undefined) return [`${path}: ${now}`];
-    return JSON.stringify(was) === JSON.stringify(value) ? [] : [`${path}: ${partText(spec, path, was)} -> ${now}`];
+    return JSON.stringify(was) === JSON.stringify(value)
+      ? []
+      : [`${path}: ${partText(spec, path, was)} -> ${now}`];
   });
 
 /** A value of the part of the spec's state that has this path. */
-export const partText = (spec: Spec, path: string, value: Json): string => valueText(value, schemaAt(spec, path));
+export const partText = (spec: Spec, path: string, value: Json): string =>
+  valueText(value, schemaAt(spec, path));
 
 const schemaAt = (spec: Spec, path: string): Schema | undefined => {
   if (spec === undefined) return undefined;

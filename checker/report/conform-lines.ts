@@ -12,14 +12,18 @@ const BECAUSE: Readonly<Record<Inconclusive, string>> = {
   time: "the time was up",
   interrupted: "it was interrupted",
   candidates: "the spec could be in too many states",
-  "nothing-matched": "no action of the spec was ever matched to an observation, so nothing was checked",
+  "nothing-matched":
+    "no action of the spec was ever matched to an observation, so nothing was checked",
 };
 
 /** The last line greps: `conforms lock/2 states=36 transitions=72 product=36 specStates=8 depth=9 seconds=0.0`. */
 export const conformLines = (result: ConformResult, around: ConformSurroundings): string[] => {
   const { divergence, because, cut, eager } = result;
   const more: Row[] = [
-    ["cut", listed(Object.entries(cut).map(([bound, states]) => `${bound} ${counted(states, "state")}`))],
+    [
+      "cut",
+      listed(Object.entries(cut).map(([bound, states]) => `${bound} ${counted(states, "state")}`)),
+    ],
     ["hidden", eager ? "steps were followed wherever they were possible" : undefined],
     ["unknown", because === undefined ? undefined : BECAUSE[because]],
   ];
@@ -32,9 +36,14 @@ export const conformLines = (result: ConformResult, around: ConformSurroundings)
 };
 
 /** What a run that was watched came to. */
-export const runLines = (target: string, report: RunReport, around: ConformSurroundings): string[] => {
+export const runLines = (
+  target: string,
+  report: RunReport,
+  around: ConformSurroundings,
+): string[] => {
   const { outcome, steps } = report;
-  const divergence = outcome.verdict === "conforms" ? [] : divergenceLines(outcome.divergence, around);
+  const divergence =
+    outcome.verdict === "conforms" ? [] : divergenceLines(outcome.divergence, around);
   const verdict = verdictText(outcome.verdict, around.paint);
   return [
     target,
@@ -44,13 +53,25 @@ export const runLines = (target: string, report: RunReport, around: ConformSurro
   ];
 };
 
-const coverageRows = ({ actions, neverMatched, sensitivity, insensitive, unseen, mostCandidates }: Coverage): Row[] => {
+const coverageRows = ({
+  actions,
+  neverMatched,
+  sensitivity,
+  insensitive,
+  unseen,
+  mostCandidates,
+}: Coverage): Row[] => {
   const matched = Object.entries(actions).filter(([, count]) => count.matched > 0);
   const noticed = Object.entries(sensitivity).filter(([, { rejected }]) => rejected > 0);
   return [
     ["matched", matched.map(([name, count]) => `${name} ${timesText(count)}`).join(", ")],
     ["never", neverMatched.join(", ")],
-    ["noticed", noticed.map(([field, { rejected, perturbed }]) => `${field} ${percent(rejected, perturbed)}`).join(", ")],
+    [
+      "noticed",
+      noticed
+        .map(([field, { rejected, perturbed }]) => `${field} ${percent(rejected, perturbed)}`)
+        .join(", "),
+    ],
     ["missed", insensitive.join(", ")],
     ["unseen", unseen.join(", ")],
     ["at once", mostCandidates > 1 ? `up to ${mostCandidates} candidates` : undefined],
@@ -68,7 +89,17 @@ const verdictText = (verdict: ConformResult["verdict"], paint: Paint): string =>
 };
 
 const lastLine = (
-  { verdict, target, states, transitions, product, specStates, depth, seconds, divergence }: ConformResult,
+  {
+    verdict,
+    target,
+    states,
+    transitions,
+    product,
+    specStates,
+    depth,
+    seconds,
+    divergence,
+  }: ConformResult,
   paint: Paint,
 ) => {
   const kind = divergence ? ` class=${divergence.class}` : "";

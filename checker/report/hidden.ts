@@ -9,7 +9,10 @@ export const withoutHidden = (trace: Trace, hidden: readonly string[] = []): Tra
   if (hidden.length === 0) return trace;
   const paths = hidden.map((path) => path.split("."));
   const shown = (state: Json): Json => paths.reduce<Json>(without, state);
-  return { ...trace, steps: trace.steps.map((step) => ({ ...step, state: shown(step.state) as typeof step.state })) };
+  return {
+    ...trace,
+    steps: trace.steps.map((step) => ({ ...step, state: shown(step.state) as typeof step.state })),
+  };
 };
 
 const without = (value: Json, path: readonly string[]): Json => {
@@ -17,14 +20,18 @@ const without = (value: Json, path: readonly string[]): Json => {
   const [name, ...rest] = path;
   if (!Object.hasOwn(value, name))
     // A map has its keys in between.
-    return Object.fromEntries(Object.entries(value).map(([key, held]) => [key, without(held, path)]));
+    return Object.fromEntries(
+      Object.entries(value).map(([key, held]) => [key, without(held, path)]),
+    );
   const { [name]: found, ...others } = value;
   return rest.length === 0 ? others : { ...value, [name]: without(found, rest) };
 };
 
 /** A misspelt name would hide nothing, in silence. */
 export const refuseUnknownHidden = ({ name, state }: AnySpec, hidden: readonly string[]): void => {
-  const stranger = hidden.map((path) => path.split(".")[0]).find((variable) => !Object.hasOwn(state, variable));
+  const stranger = hidden
+    .map((path) => path.split(".")[0])
+    .find((variable) => !Object.hasOwn(state, variable));
   if (stranger === undefined) return;
   throw new SpecError(
     `--hide: unknown variable "${stranger}" of ${name}; ${suggestion(stranger, Object.keys(state), "variables")}`,

@@ -8,8 +8,21 @@ import { type Paint, plain } from "./paint.ts";
 export const historyText = (result: HistoryResult<string>, name = "history"): string =>
   historyLines(result, name, plain).join("\n");
 
-export const historyLines = (result: HistoryResult<string>, name: string, paint: Paint): string[] => {
-  const { verdict, model, operations, unknown, consistency, violations, notes = [], seconds } = result;
+export const historyLines = (
+  result: HistoryResult<string>,
+  name: string,
+  paint: Paint,
+): string[] => {
+  const {
+    verdict,
+    model,
+    operations,
+    unknown,
+    consistency,
+    violations,
+    notes = [],
+    seconds,
+  } = result;
   const says = { holds: paint.good, violated: paint.bad, incomplete: paint.unsure }[verdict];
   return [
     ...violations.flatMap((violation) => violationLines(violation, paint)),
@@ -29,7 +42,11 @@ export const historyLines = (result: HistoryResult<string>, name: string, paint:
 const violationLines = (violation: Violation, paint: Paint): string[] => {
   const { consistency, anomaly, why, key, operations, dependencies } = violation;
   // The dependencies below say why.
-  const what = dependencies ? (anomaly ?? "a cycle of dependencies") : anomaly === undefined ? why : `${anomaly}: ${why}`;
+  const what = dependencies
+    ? (anomaly ?? "a cycle of dependencies")
+    : anomaly === undefined
+      ? why
+      : `${anomaly}: ${why}`;
   const about = key === undefined ? "" : ` (key ${printable(showValue(key))})`;
   return [
     `${paint.bad("×")} ${consistency}: ${printable(what)}${about}`,

@@ -37,6 +37,10 @@ export const jsonLine = (result: Result, saved: readonly string[] = []): string 
 
 /** Counts other than recorded change the exit status, so the line says them too. */
 const messageOf = ({ message, mismatches }: Result): string | undefined => {
-  const counts = mismatches.map(({ what, expected, found }) => `${what}=${expected} is recorded, found ${found}`).join("; ");
-  return [message, counts].filter((text) => text !== undefined && text !== "").join("; ") || undefined;
+  const counts = mismatches
+    .map(({ what, expected, found }) => `${what}=${expected} is recorded, found ${found}`)
+    .join("; ");
+  return (
+    [message, counts].filter((text) => text !== undefined && text !== "").join("; ") || undefined
+  );
 };

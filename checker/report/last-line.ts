@@ -6,11 +6,14 @@ import { printable } from "./printable.ts";
 export const lastLine = (result: Result, paint: Paint): string => {
   const { states, generated, depth, seconds } = result;
   const counts = `states=${states} generated=${generated} depth=${depth} seconds=${seconds.toFixed(1)}`;
-  return [verdictText(result, paint), printable(result.target), counts, ...remarks(result)].join(" ");
+  return [verdictText(result, paint), printable(result.target), counts, ...remarks(result)].join(
+    " ",
+  );
 };
 
 /** Whether the verdict and the counts are those that the instance records. */
-export const asRecorded = (result: Result): boolean => result.verdict === result.expected && result.mismatches.length === 0;
+export const asRecorded = (result: Result): boolean =>
+  result.verdict === result.expected && result.mismatches.length === 0;
 
 /** After several targets: `66 of 66 as recorded`. */
 export const summaryLine = (results: readonly Result[], all: number): string =>

@@ -30,33 +30,48 @@ const COLUMNS = ["protocol", "specified", "checked", "runs"] as const;
 export const overviewLines = (protocols: readonly ListedProtocol[], paint: Paint): string[] => {
   const families = [...new Set(protocols.map(({ family }) => family))];
   const cellsOf = new Map(protocols.map((listed) => [listed, overviewCells(listed)]));
-  const widths = COLUMNS.map((column, i) => Math.max(column.length, ...[...cellsOf.values()].map((cells) => cells[i].length)));
+  const widths = COLUMNS.map((column, i) =>
+    Math.max(column.length, ...[...cellsOf.values()].map((cells) => cells[i].length)),
+  );
   const last = " ".repeat(2 + widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 0));
   const line = (cells: readonly string[]) =>
-    `  ${cells.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`.trimEnd().replaceAll("\n", `\n${last}`);
+    `  ${cells.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`
+      .trimEnd()
+      .replaceAll("\n", `\n${last}`);
   return [
     paint.dim(line(COLUMNS)),
     ...families.flatMap((family) => [
       family,
-      ...[...cellsOf].filter(([listed]) => listed.family === family).map(([, cells]) => line(cells)),
+      ...[...cellsOf]
+        .filter(([listed]) => listed.family === family)
+        .map(([, cells]) => line(cells)),
     ]),
   ];
 };
 
-const overviewCells = ({ protocol, instances, properties, mutants, implementations = [] }: ListedProtocol): string[] => [
+const overviewCells = ({
+  protocol,
+  instances,
+  properties,
+  mutants,
+  implementations = [],
+}: ListedProtocol): string[] => [
   protocol,
   counted(properties.length, "property", "properties"),
   `${counted(instances.length, "instance")}, ${counted(mutants.length, "mutant")}`,
   implementations.length === 0 ? "-" : implementations.join("\n"),
 ];
 
-const counted = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+const counted = (count: number, one: string, many = `${one}s`): string =>
+  `${count} ${count === 1 ? one : many}`;
 
 /** By family or folder: of each protocol its instances, what it promises, the mistakes that must break it, and how it runs. */
 export const listLines = (protocols: readonly ListedProtocol[], paint: Paint): string[] =>
   [...new Set(protocols.map(({ family }) => family))].flatMap((family) => [
     family,
-    ...protocols.filter((listed) => listed.family === family).flatMap((listed) => protocolLines(listed, paint)),
+    ...protocols
+      .filter((listed) => listed.family === family)
+      .flatMap((listed) => protocolLines(listed, paint)),
   ]);
 
 const protocolLines = (
@@ -67,7 +82,12 @@ const protocolLines = (
   ...rows(
     [
       ["targets", instances.map(instanceText).join("\n")],
-      ["properties", properties.map(({ name, kind }) => (kind === "invariant" ? name : `${name} (${kind})`)).join(", ")],
+      [
+        "properties",
+        properties
+          .map(({ name, kind }) => (kind === "invariant" ? name : `${name} (${kind})`))
+          .join(", "),
+      ],
       ["mutants", mutants.map(mutantText).join("\n")],
       ["runs", implementations?.join("\n")],
     ],

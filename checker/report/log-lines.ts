@@ -6,11 +6,19 @@ import { runLines } from "./conform-lines.ts";
 import type { ConformSurroundings } from "./conform-surroundings.ts";
 
 /** The run as far as the spec could follow, why it could not go on, and where that stands in the log. */
-export const logLines = ({ target }: Instance<AnySpec>, result: LogResult, around: ConformSurroundings): string[] => {
+export const logLines = (
+  { target }: Instance<AnySpec>,
+  result: LogResult,
+  around: ConformSurroundings,
+): string[] => {
   const { verdict, divergence, at, waiting = [], because, steps } = result;
   const outcome = (divergence ? { verdict, divergence } : { verdict: "conforms" }) as Outcome;
   const told = runLines(target, { ...result, outcome }, around).slice(0, -1);
-  const colour = { conforms: around.paint.good, diverges: around.paint.bad, inconclusive: around.paint.unsure }[verdict];
+  const colour = {
+    conforms: around.paint.good,
+    diverges: around.paint.bad,
+    inconclusive: around.paint.unsure,
+  }[verdict];
   return [
     ...told,
     ...(at ? [placeText(at)] : []),

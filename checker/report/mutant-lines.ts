@@ -24,7 +24,8 @@ export interface Columns {
 
 /** How wide a table of these mutants is, so that its rows can be printed one by one. */
 export const columnsOf = (mutants: readonly Named[]): Columns => {
-  const widest = (name: keyof Named) => Math.max(0, ...mutants.map((mutant) => mutant[name].length));
+  const widest = (name: keyof Named) =>
+    Math.max(0, ...mutants.map((mutant) => mutant[name].length));
   return { target: widest("target"), mutant: widest("mutant") + 2, breaks: widest("breaks") };
 };
 
@@ -43,7 +44,9 @@ export const mutantLines = (result: MutantResult, columns: Columns, paint: Paint
   ];
   return [
     row.join("  ").trimEnd(),
-    ...(message === undefined ? [] : message.split("\n").map((line, i) => `${i === 0 ? "  × " : "    "}${line}`)),
+    ...(message === undefined
+      ? []
+      : message.split("\n").map((line, i) => `${i === 0 ? "  × " : "    "}${line}`)),
   ];
 };
 
@@ -52,7 +55,8 @@ const AFTER = "after 10 actions".length;
 
 const afterText = ({ verdict, foundAfter }: MutantResult): string => {
   // What was found then is an error, and no violation.
-  if (foundAfter !== undefined && verdict !== "error") return `after ${counted(foundAfter, "action")}`;
+  if (foundAfter !== undefined && verdict !== "error")
+    return `after ${counted(foundAfter, "action")}`;
   return verdict === "unwitnessed" ? "never reached" : verdict;
 };
 

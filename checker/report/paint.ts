@@ -16,7 +16,12 @@ export const plain: Paint = { good: asItIs, bad: asItIs, unsure: asItIs, dim: as
 const styled = (style: "green" | "red" | "yellow" | "dim") => (text: string) =>
   styleText(style, text, { validateStream: false });
 
-const coloured: Paint = { good: styled("green"), bad: styled("red"), unsure: styled("yellow"), dim: styled("dim") };
+const coloured: Paint = {
+  good: styled("green"),
+  bad: styled("red"),
+  unsure: styled("yellow"),
+  dim: styled("dim"),
+};
 
 interface Surroundings {
   readonly [name: string]: string | undefined;

@@ -15,13 +15,19 @@ const MOST_STEPS = 200;
 export const receivedIn =
   (instance: Instance<AnySpec>) =>
   (trace: Trace, hidden: readonly string[] = []): Received => {
-    const kept = trace.steps.length > MOST_STEPS ? [] : messagesOf(trace, instance).filter((message) => message.kept);
+    const kept =
+      trace.steps.length > MOST_STEPS
+        ? []
+        : messagesOf(trace, instance).filter((message) => message.kept);
     // What the action names anyway is not said twice.
     const isNamed = (step: number, message: Message) =>
       Object.values(trace.steps[step].args).some((arg) => isSameJson(arg, message.value));
     return (step) =>
       kept
-        .filter((message) => !hidden.includes(message.in) && message.received.some((one) => one.step === step))
+        .filter(
+          (message) =>
+            !hidden.includes(message.in) && message.received.some((one) => one.step === step),
+        )
         .filter((message) => !isNamed(step, message))
         .map(({ value, from, sent }) => {
           const sender = from === undefined ? "" : ` from ${from}`;
@@ -32,7 +38,12 @@ export const receivedIn =
 const messagesOf = (trace: Trace, instance: Instance<AnySpec>): readonly Message[] => {
   try {
     const model = modelOf(instance, undefined, false);
-    if (!model.variables.some(({ schema }) => schema.kind === "network" && schema.discipline === "sent")) return [];
+    if (
+      !model.variables.some(
+        ({ schema }) => schema.kind === "network" && schema.discipline === "sent",
+      )
+    )
+      return [];
     return new Story(model, processesOf(trace.steps[0].state, shapesOf(model)), trace).messages;
   } catch {
     // A run that the spec does not take is shown all the same.

@@ -17,7 +17,12 @@ export const resultLines = (result: Result, around: Surroundings): string[] => {
   const body = match(result.verdict)
     .with("verified", () =>
       rows(
-        [...propertyRows(result), ...hollowRows(result, around.spec), ...strengthRows(result), ...recordRows(result)],
+        [
+          ...propertyRows(result),
+          ...hollowRows(result, around.spec),
+          ...strengthRows(result),
+          ...recordRows(result),
+        ],
         around.paint,
       ),
     )
@@ -42,7 +47,12 @@ export const resultLines = (result: Result, around: Surroundings): string[] => {
     ])
     .with("incomplete", () =>
       rows(
-        [["stopped", stopText(result)], ...propertyRows(result), ...strengthRows(result), ...recordRows(result)],
+        [
+          ["stopped", stopText(result)],
+          ...propertyRows(result),
+          ...strengthRows(result),
+          ...recordRows(result),
+        ],
         around.paint,
       ),
     )
@@ -56,19 +66,34 @@ const hollowRows = (result: Result, spec: AnySpec | undefined): Row[] => {
   if (spec === undefined) return [];
   const kinds = Object.values(result.properties).map(({ kind }) => kind);
   const isDeclared = (named: object | undefined) =>
-    Object.values(named ?? {}).some((holds) => (holds as { readonly when?: boolean }).when !== false);
+    Object.values(named ?? {}).some(
+      (holds) => (holds as { readonly when?: boolean }).when !== false,
+    );
   const { invariants, steps, refines, liveness } = spec;
   const promises = [invariants, steps, refines, liveness].some(isDeclared);
   return [
-    ["no property", promises || kinds.some((kind) => kind !== "deadlock") ? "" : "nothing is promised but that it goes on"],
+    [
+      "no property",
+      promises || kinds.some((kind) => kind !== "deadlock")
+        ? ""
+        : "nothing is promised but that it goes on",
+    ],
     // Liveness, too, says that something must happen.
-    ["no witness", isDeclared(spec.witnesses) || kinds.includes("liveness") ? "" : "nothing says that anything must happen"],
+    [
+      "no witness",
+      isDeclared(spec.witnesses) || kinds.includes("liveness")
+        ? ""
+        : "nothing says that anything must happen",
+    ],
   ];
 };
 
 const named = (result: Result, verdict: string, kinds?: readonly PropertyKind[]) =>
   Object.entries(result.properties)
-    .filter(([, property]) => property.verdict === verdict && (kinds === undefined || kinds.includes(property.kind)))
+    .filter(
+      ([, property]) =>
+        property.verdict === verdict && (kinds === undefined || kinds.includes(property.kind)),
+    )
     .map(([name, { kind, safetyOnly }]) => {
       if (kind === "deadlock") return "no deadlock";
       return safetyOnly && verdict === "verified" ? `${name} (safety only)` : name;
@@ -77,7 +102,9 @@ const named = (result: Result, verdict: string, kinds?: readonly PropertyKind[])
 /** The same without a run to what is recorded as broken. */
 export const briefLines = (result: Result, around: Surroundings): string[] => {
   if (result.violations.length === 0) return resultLines(result, around);
-  const broken = result.violations.map(({ property }) => property).filter((name) => name !== undefined);
+  const broken = result.violations
+    .map(({ property }) => property)
+    .filter((name) => name !== undefined);
   const found: Row[] = [
     ["broken", broken.join(", ")],
     ["recorded", `${result.expected}, as it is; quorate check ${result.target} shows the run`],
@@ -89,7 +116,10 @@ const SAFETY: readonly PropertyKind[] = ["invariant", "step", "refinement", "liv
 
 const propertyRows = (result: Result): Row[] => [
   ["holds", listed(named(result, "verified", SAFETY), 12)],
-  [result.verdict === "incomplete" ? "open" : "not decided", listed(named(result, "incomplete"), 12)],
+  [
+    result.verdict === "incomplete" ? "open" : "not decided",
+    listed(named(result, "incomplete"), 12),
+  ],
   ["symmetry", symmetryText(result)],
   ["sampled", sampledText(result)],
   reductionRow(result),
@@ -102,8 +132,12 @@ const propertyRows = (result: Result): Row[] => [
 const reductionRow = ({ partialOrder }: Result): Row => {
   if (partialOrder === undefined) return ["partial order", ""];
   const { skipped, unused } = partialOrder;
-  if (skipped > 0) return ["partial order", `${counted(skipped, "step")} left out; there may be shorter runs`];
-  return ["partial order", unused === undefined ? "no step could be left out" : `not used: ${unused}`];
+  if (skipped > 0)
+    return ["partial order", `${counted(skipped, "step")} left out; there may be shorter runs`];
+  return [
+    "partial order",
+    unused === undefined ? "no step could be left out" : `not used: ${unused}`,
+  ];
 };
 
 const profileRows = ({ profile = [] }: Result): Row[] =>
@@ -126,8 +160,10 @@ const checkpointRows = ({ checkpoint = {} }: Result): Row[] => {
     uncheckedStates &&
       `${uncheckedStates} states come from format 1, which could not be checked for edits to helpers, constants, imported files, types, terminal, from, implies, when or refinements. If any were edited, delete the folder and check again`,
     restarted && `not used, and the search started again: ${restarted}`,
-    staleStates && `its ${staleStates} states stay until a search gets as far. Delete the folder to drop them now`,
-    notResumable && `cannot be resumed, because ${notResumable}. Compute that value outside the spec's functions`,
+    staleStates &&
+      `its ${staleStates} states stay until a search gets as far. Delete the folder to drop them now`,
+    notResumable &&
+      `cannot be resumed, because ${notResumable}. Compute that value outside the spec's functions`,
     failure && `the last one could not be written: ${failure}`,
   ];
   return lines.map((line) => ["checkpoint", line || ""]);
@@ -138,7 +174,8 @@ const ALONE = {
   late: "it was over before the others were there",
   memory: "the memory allowed has no room for more",
   reference: "the reference engine has no use for more",
-  unaddressed: "the instance has no address to be imported from again; a file of instances says instancesOf(import.meta.url)",
+  unaddressed:
+    "the instance has no address to be imported from again; a file of instances says instancesOf(import.meta.url)",
   uncloneable: "its constants hold a function, which no other thread can be given",
   stuck: "another did not come back, and its share was done again",
 } as const;
@@ -153,7 +190,9 @@ const workersText = ({ workers }: Result): string => {
 const symmetryText = ({ symmetric }: Result): string => {
   if (symmetric === undefined) return "";
   const cost =
-    symmetric.microseconds === undefined ? "" : `; telling them costs ${symmetric.microseconds} µs a generated state`;
+    symmetric.microseconds === undefined
+      ? ""
+      : `; telling them costs ${symmetric.microseconds} µs a generated state`;
   return `states count once that differ only in which ${symmetric.ids.join(" and which ")} is which${cost}`;
 };
 
@@ -164,12 +203,18 @@ const sampledText = ({ symmetric }: Result): string =>
 
 /** The counterexamples, each with what it goes to show. */
 const runs = (result: Result, around: Surroundings): string[] =>
-  result.violations.flatMap((trace) => [...runLines(trace, around), ...whyLines(trace, around), ""]);
+  result.violations.flatMap((trace) => [
+    ...runLines(trace, around),
+    ...whyLines(trace, around),
+    "",
+  ]);
 
 /** The run into the error, and the error, which says itself what it is about. */
 const failure = (result: Result, around: Surroundings): string[] => {
   const [first, ...rest] = (result.message ?? "it is not said what is wrong").split("\n");
-  const again = result.violations.map((trace) => around.again(trace)).filter((line) => line !== undefined);
+  const again = result.violations
+    .map((trace) => around.again(trace))
+    .filter((line) => line !== undefined);
   return [
     ...result.violations.flatMap((trace) => runLines(trace, around)),
     `  × ${first}`,
@@ -182,7 +227,9 @@ const failure = (result: Result, around: Surroundings): string[] => {
 export const placeLines = (result: Pick<Result, "message">, { place }: Surroundings): string[] => {
   const { message = "", stack } = result as { readonly message?: string; readonly stack?: string };
   const at = place?.(message, stack);
-  return at === undefined ? [] : [`at ${at}${/\bthrew\b/.test(message) ? " (--stack says more)" : ""}`];
+  return at === undefined
+    ? []
+    : [`at ${at}${/\bthrew\b/.test(message) ? " (--stack says more)" : ""}`];
 };
 
 /** After more steps than this the last state is shown whole: nobody adds up so many changes. */
@@ -193,7 +240,10 @@ export const runLines = (full: Trace, { spec, hidden, received }: Surroundings):
   const trace = withoutHidden(full, hidden);
   const { kind, verdict, steps, loop } = trace;
   const isWhole =
-    steps.length > 1 && (kind === "deadlock" || verdict === "error" || (loop === undefined && steps.length - 1 > EASILY_READ));
+    steps.length > 1 &&
+    (kind === "deadlock" ||
+      verdict === "error" ||
+      (loop === undefined && steps.length - 1 > EASILY_READ));
   const last = steps[steps.length - 1];
   return [
     ...traceLines(trace, spec, received?.(full, hidden)),
@@ -205,15 +255,24 @@ export const runLines = (full: Trace, { spec, hidden, received }: Surroundings):
 const otherRows = (result: Result): Row[] => {
   const shown = new Set(result.violations.map(({ property }) => property));
   const others = Object.entries(result.properties).filter(
-    ([name, { verdict }]) => (verdict === "violated" || verdict === "deadlocked") && !shown.has(name),
+    ([name, { verdict }]) =>
+      (verdict === "violated" || verdict === "deadlocked") && !shown.has(name),
   );
-  return [["also", others.length === 0 ? "" : `${listed(others.map(([name]) => name))} (--all shows a run to each)`]];
+  return [
+    [
+      "also",
+      others.length === 0
+        ? ""
+        : `${listed(others.map(([name]) => name))} (--all shows a run to each)`,
+    ],
+  ];
 };
 
 /** The verdicts on everything else, where the search went on after the violation until all was decided. */
 const decidedRows = (result: Result): Row[] => {
   const isDecided = Object.values(result.properties).some(
-    ({ kind, verdict }) => verdict === "unwitnessed" || (verdict === "verified" && kind !== "witness"),
+    ({ kind, verdict }) =>
+      verdict === "unwitnessed" || (verdict === "verified" && kind !== "witness"),
   );
   if (!isDecided) return [];
   return [
@@ -227,20 +286,25 @@ const decidedRows = (result: Result): Row[] => {
 const missing = (result: Result, around: Surroundings): string[] => {
   const isCut = Object.values(result.cut).some((steps) => steps > 0);
   const everywhere = `${counted(result.states, "state")} ${isCut ? "within the bounds" : "that there are"}`;
-  const unexpected = named(result, "unwitnessed").filter((name) => !around.outOfReach?.includes(name));
+  const unexpected = named(result, "unwitnessed").filter(
+    (name) => !around.outOfReach?.includes(name),
+  );
   return unexpected.flatMap((name) => {
     const source = around.source(name);
     return [
       `  × ${words(name)}: reached in none of the ${everywhere}`,
       ...indented(
-        source === undefined ? [] : [...(source.says ? [source.says] : []), ...source.text.split("\n"), `at ${source.at}`],
+        source === undefined
+          ? []
+          : [...(source.says ? [source.says] : []), ...source.text.split("\n"), `at ${source.at}`],
         4,
       ),
     ];
   });
 };
 
-const stopText = ({ message, stoppedBy }: Result): string => message ?? STOPS[stoppedBy ?? "interrupted"];
+const stopText = ({ message, stoppedBy }: Result): string =>
+  message ?? STOPS[stoppedBy ?? "interrupted"];
 
 const STOPS: { readonly [S in Stop]: string } = {
   states: "at the limit on states; raise --states to go on",
@@ -251,5 +315,10 @@ const STOPS: { readonly [S in Stop]: string } = {
 
 const recordRows = ({ verdict, expected, mismatches }: Result): Row[] => [
   ["recorded", verdict === expected && verdict !== "verified" ? `${expected}, as it is` : ""],
-  ...mismatches.map(({ what, expected: recorded, found }): Row => ["recorded", `${what}=${recorded}, found ${found}`]),
+  ...mismatches.map(
+    ({ what, expected: recorded, found }): Row => [
+      "recorded",
+      `${what}=${recorded}, found ${found}`,
+    ],
+  ),
 ];

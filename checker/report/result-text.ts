@@ -10,8 +10,12 @@ import { nothingKnown } from "./surroundings.ts";
  * The result of a check as the command line prints it, for an assertion: `expect(r.verdict, resultText(r)).toBe("verified")`. It needs the
  * instance only for a result that was copied or read from JSON.
  */
-export const resultText = (result: Result, instance: Instance<AnySpec> | undefined = instanceOfResult(result)): string => {
+export const resultText = (
+  result: Result,
+  instance: Instance<AnySpec> | undefined = instanceOfResult(result),
+): string => {
   // Whatever was checked in place of an instance is refused by the result itself.
-  const known = instance?.spec === undefined ? nothingKnown : around(instance, process.cwd(), plain);
+  const known =
+    instance?.spec === undefined ? nothingKnown : around(instance, process.cwd(), plain);
   return resultLines(result, { ...known, again: () => undefined }).join("\n");
 };

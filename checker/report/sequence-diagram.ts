@@ -12,7 +12,11 @@ export const MOST_CHARACTERS = 50_000;
 
 /** A message is drawn where it is received or lost, and one that never is where it was sent. */
 export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): string => {
-  const model = modelOf(instance, trace.property === undefined ? undefined : [trace.property], false);
+  const model = modelOf(
+    instance,
+    trace.property === undefined ? undefined : [trace.property],
+    false,
+  );
   const processes = processesOf(trace.steps[0].state, shapesOf(model));
   const { steps, messages } = new Story(model, processes, trace);
   const names = [...new Set(processes.map(({ name }) => name))];
@@ -23,9 +27,15 @@ export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): stri
     return at < 0 ? undefined : `p${at}`;
   };
   const everyone = names.length === 1 ? "p0" : `p0,p${names.length - 1}`;
-  const note = (over: string | undefined, text: string) => `  Note over ${over ?? everyone}: ${escaped(text)}`;
+  const note = (over: string | undefined, text: string) =>
+    `  Note over ${over ?? everyone}: ${escaped(text)}`;
 
-  const arrow = (message: Message, line: string, receiver: string | undefined, remark: string): string[] => {
+  const arrow = (
+    message: Message,
+    line: string,
+    receiver: string | undefined,
+    remark: string,
+  ): string[] => {
     const [from, to] = [known(message.from), known(receiver ?? message.to)];
     const text = `${valueText(message.value)}${remark}`;
     if (from !== undefined && to !== undefined) return [`  ${from}${line}${to}: ${escaped(text)}`];
@@ -33,11 +43,19 @@ export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): stri
   };
   const arrows = (at: number): string[] =>
     messages.flatMap((message) => {
-      const sent = message.sent === at - 1 || message.sent === at ? "" : ` (sent in step ${message.sent})`;
-      const received = message.received.filter(({ step }) => step === at).flatMap(({ by }) => arrow(message, "->>", by, sent));
+      const sent =
+        message.sent === at - 1 || message.sent === at ? "" : ` (sent in step ${message.sent})`;
+      const received = message.received
+        .filter(({ step }) => step === at)
+        .flatMap(({ by }) => arrow(message, "->>", by, sent));
       const lost = message.lost === at ? arrow(message, "-x", undefined, " (lost)") : [];
-      const isOpen = message.sent === at && message.received.length === 0 && message.lost === undefined;
-      return [...received, ...lost, ...(isOpen ? arrow(message, "--)", undefined, " (not received)") : [])];
+      const isOpen =
+        message.sent === at && message.received.length === 0 && message.lost === undefined;
+      return [
+        ...received,
+        ...lost,
+        ...(isOpen ? arrow(message, "--)", undefined, " (not received)") : []),
+      ];
     });
 
   const taken = trace.steps.flatMap(({ action, args }, i) => {
@@ -52,8 +70,13 @@ export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): stri
     "sequenceDiagram",
     ...names.map((name, i) => `  participant p${i} as ${escaped(name)}`),
     ...taken,
-    ...(loop === undefined ? [] : [note(undefined, `and from there as after ${loop} again, for ever`)]),
-    note(undefined, property === undefined || property === verdict ? verdict : `${verdict}: ${property}`),
+    ...(loop === undefined
+      ? []
+      : [note(undefined, `and from there as after ${loop} again, for ever`)]),
+    note(
+      undefined,
+      property === undefined || property === verdict ? verdict : `${verdict}: ${property}`,
+    ),
     "",
   ].join("\n");
 };

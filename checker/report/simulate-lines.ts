@@ -12,9 +12,15 @@ import { counted, listed } from "./words.ts";
 export type Again = (result: SimulateResult, runs: number) => string;
 
 /** All that is said of the random runs of one target; last the line that greps. */
-export const simulateLines = (result: SimulateResult, around: Surroundings, again: Again): string[] => {
+export const simulateLines = (
+  result: SimulateResult,
+  around: Surroundings,
+  again: Again,
+): string[] => {
   const shown =
-    result.shown === undefined ? [] : [...traceLines(result.shown, around.spec, around.received?.(result.shown)), ""];
+    result.shown === undefined
+      ? []
+      : [...traceLines(result.shown, around.spec, around.received?.(result.shown)), ""];
   return [
     result.target,
     ...(result.found === undefined ? shown : finding(result, around)),
@@ -35,7 +41,11 @@ const finding = (result: SimulateResult, around: Surroundings): string[] =>
         ),
         "",
       ]
-    : result.violations.flatMap((trace) => [...runLines(trace, around), ...whyLines(trace, around), ""]);
+    : result.violations.flatMap((trace) => [
+        ...runLines(trace, around),
+        ...whyLines(trace, around),
+        "",
+      ]);
 
 const rowsOf = (result: SimulateResult, again: Again): Row[] => {
   const { found, runs } = result;
@@ -57,8 +67,15 @@ const rowsOf = (result: SimulateResult, again: Again): Row[] => {
   ];
 };
 
-const foundText = ({ run, actions, shown, isShortest, stoppedBy }: NonNullable<SimulateResult["found"]>): string => {
-  const asItWas = stoppedBy === undefined ? "" : "it is shown as it was, since making it short was interrupted";
+const foundText = ({
+  run,
+  actions,
+  shown,
+  isShortest,
+  stoppedBy,
+}: NonNullable<SimulateResult["found"]>): string => {
+  const asItWas =
+    stoppedBy === undefined ? "" : "it is shown as it was, since making it short was interrupted";
   const unfinished = stoppedBy === undefined ? "" : ", when making it shorter was interrupted";
   const short = shown < actions ? `made short, it takes ${thousands(shown)}${unfinished}` : asItWas;
   const least = isShortest ? "no run takes fewer" : "";
@@ -74,11 +91,21 @@ const named = ({ properties }: SimulateResult, kinds: readonly PropertyKind[]): 
     .map(([name, { kind }]) => (kind === "deadlock" ? "no deadlock" : name));
 
 /** What the runs met, and what they never met. */
-const coverage = ({ witnesses, actions, offeredOnly, ended, cut, runs, depth }: SimulateResult): Row[] => {
-  const share = (count: number) => (count === runs ? "all runs" : `${shareText(count / runs)} of runs`);
+const coverage = ({
+  witnesses,
+  actions,
+  offeredOnly,
+  ended,
+  cut,
+  runs,
+  depth,
+}: SimulateResult): Row[] => {
+  const share = (count: number) =>
+    count === runs ? "all runs" : `${shareText(count / runs)} of runs`;
   const reached = Object.entries(witnesses).filter(([, count]) => count > 0);
   const taken = Object.entries(actions).filter(([, count]) => count > 0);
-  const never = (counts: { readonly [name: string]: number }) => Object.keys(counts).filter((name) => counts[name] === 0);
+  const never = (counts: { readonly [name: string]: number }) =>
+    Object.keys(counts).filter((name) => counts[name] === 0);
   const ends: [number, string][] = [
     [ended.depth, `after ${counted(depth, "action")}`],
     [ended.nothing, "where nothing more changes"],
@@ -102,7 +129,10 @@ const coverage = ({ witnesses, actions, offeredOnly, ended, cut, runs, depth }: 
         40,
       ),
     ],
-    ["ended", ends.flatMap(([count, where]) => (count > 0 ? [`${share(count)} ${where}`] : [])).join("\n")],
+    [
+      "ended",
+      ends.flatMap(([count, where]) => (count > 0 ? [`${share(count)} ${where}`] : [])).join("\n"),
+    ],
     [
       "cut off",
       Object.entries(cut)
@@ -112,10 +142,15 @@ const coverage = ({ witnesses, actions, offeredOnly, ended, cut, runs, depth }: 
   ];
 };
 
-const STOPS = { time: "at the limit on time; raise --time to go on", interrupted: "by an interruption" } as const;
+const STOPS = {
+  time: "at the limit on time; raise --time to go on",
+  interrupted: "by an interruption",
+} as const;
 
 const stopText = ({ stoppedBy, shown }: SimulateResult): string =>
-  stoppedBy === undefined ? "" : `${STOPS[stoppedBy]}${shown === undefined ? "" : "; the run is shown as far as it came"}`;
+  stoppedBy === undefined
+    ? ""
+    : `${STOPS[stoppedBy]}${shown === undefined ? "" : "; the run is shown as far as it came"}`;
 
 /** At least two digits of what is rare: 24.9 %, 0.031 %. */
 const shareText = (share: number): string => {
@@ -127,10 +162,12 @@ const thousands = (count: number): string => count.toLocaleString("en");
 
 /** `incomplete raft/3-2-1-1 runs=1000 steps=23171 states=4100 seconds=0.1 seed=7 guide=mixed depth=100`; the states are an estimate. */
 const simulateLine = (result: SimulateResult, paint: Paint): string => {
-  const { target, runs, steps, distinct, seconds, seed, guide, depth, verdict, expected, mutant } = result;
+  const { target, runs, steps, distinct, seconds, seed, guide, depth, verdict, expected, mutant } =
+    result;
   const counts = `runs=${runs} steps=${steps} states=${distinct} seconds=${seconds.toFixed(1)} seed=${seed} guide=${guide} depth=${depth}`;
   const other = verdict === expected || verdict === "incomplete" ? [] : [`expected=${expected}`];
-  const verdictText = verdict === "incomplete" ? paint.unsure : verdict === expected ? paint.good : paint.bad;
+  const verdictText =
+    verdict === "incomplete" ? paint.unsure : verdict === expected ? paint.good : paint.bad;
   return [
     verdictText(verdict),
     target,

@@ -2,7 +2,15 @@ import { relative } from "node:path";
 import { type SourceText, sourcesOf } from "../loader/source-text.ts";
 import type { Loose } from "../model/definition/model.ts";
 import { entryAt, entryText, restored } from "./source-slice.ts";
-import { callAround, type DeclaredSpec, escaped, findOwnCall, findSpecCalls, isInMutant, lineAt } from "./source-specs.ts";
+import {
+  callAround,
+  type DeclaredSpec,
+  escaped,
+  findOwnCall,
+  findSpecCalls,
+  isInMutant,
+  lineAt,
+} from "./source-specs.ts";
 
 /** A property as its author wrote it. */
 export interface PropertySource {
@@ -23,13 +31,20 @@ const SECTIONS: readonly string[] = ["invariants", "steps", "witnesses", "refine
  * Finds a spec's properties in the text of the module that exports it and of what that imports. It is a search, not a
  * parser: it may find nothing, it never fails, and no verdict rests on it.
  */
-export const sourceFinder = (module: string | undefined, spec: DeclaredSpec, cwd: string, sections = SECTIONS): FindSource => {
+export const sourceFinder = (
+  module: string | undefined,
+  spec: DeclaredSpec,
+  cwd: string,
+  sections = SECTIONS,
+): FindSource => {
   if (module === undefined) return () => undefined;
   let sources: SourceText[] | undefined;
   return (property) => {
     sources ??= sortedFor(spec.name, sourcesOf(module));
     const entries = sources.flatMap((source) => findEntries(source, spec, property, sections));
-    const running = sections.map((section) => Reflect.get(spec, section)?.[property]).find((found) => found !== undefined);
+    const running = sections
+      .map((section) => Reflect.get(spec, section)?.[property])
+      .find((found) => found !== undefined);
     const entry = entries.find(({ isOwn }) => isOwn) ?? chooseInherited(entries, running);
     if (entry === undefined) return undefined;
     const { source, start, text } = entry;
@@ -48,7 +63,8 @@ export const sourceFinder = (module: string | undefined, spec: DeclaredSpec, cwd
 
 /** The file that names the spec comes first: two specs may promise something of the same name. */
 const sortedFor = (spec: string, sources: SourceText[]): SourceText[] => {
-  const names = (source: SourceText) => new RegExp(`\\bname:\\s*["'\`]${escaped(spec)}["'\`]`).test(source.text);
+  const names = (source: SourceText) =>
+    new RegExp(`\\bname:\\s*["'\`]${escaped(spec)}["'\`]`).test(source.text);
   return [...sources.filter(names), ...sources.filter((source) => !names(source))];
 };
 
@@ -72,22 +88,39 @@ interface Entry {
 }
 
 /** At most one entry for each section in the text, best one on a line of its own. */
-const findEntries = (source: SourceText, spec: DeclaredSpec, property: string, sections: readonly string[]): Entry[] => {
+const findEntries = (
+  source: SourceText,
+  spec: DeclaredSpec,
+  property: string,
+  sections: readonly string[],
+): Entry[] => {
   const { text } = source;
   if (!text.includes(property)) return [];
   const calls = findSpecCalls(text);
   const ownCall = findOwnCall(spec, source, calls);
   const name = `["']?${escaped(property)}["']?\\s*[:(,]`;
-  const headings = sections.flatMap((section) => [...text.matchAll(new RegExp(`\\b${section}\\b\\s*[:=]\\s*\\{`, "g"))]);
+  const headings = sections.flatMap((section) => [
+    ...text.matchAll(new RegExp(`\\b${section}\\b\\s*[:=]\\s*\\{`, "g")),
+  ]);
   return headings.flatMap(({ index }) => {
     const entries = entryAt(text, index);
-    const found = new RegExp(`^[ \\t]*${name}`, "m").exec(entries) ?? new RegExp(`(?<=[{,][ \\t]*)${name}`).exec(entries);
+    const found =
+      new RegExp(`^[ \\t]*${name}`, "m").exec(entries) ??
+      new RegExp(`(?<=[{,][ \\t]*)${name}`).exec(entries);
     if (found === null) return [];
     const start = index + found.index + (found[0].length - found[0].trimStart().length);
     const call = callAround(calls, start);
     if (call === undefined && isInMutant(text, start)) return [];
     const isInSpec = call !== undefined;
-    return [{ source, start, text: entryText(text, start), isInSpec, isOwn: isInSpec && call === ownCall }];
+    return [
+      {
+        source,
+        start,
+        text: entryText(text, start),
+        isInSpec,
+        isOwn: isInSpec && call === ownCall,
+      },
+    ];
   });
 };
 
@@ -99,16 +132,22 @@ const INLINE_FUNCTION = /^[^:(]+:\s*(\([^)]*\)|[\w$]+)\s*(:[^=]+)?=>/;
  */
 const chooseInherited = (entries: readonly Entry[], running: Loose): Entry | undefined => {
   const code = running?.conclusion ?? running?.mapping ?? running?.effect ?? running;
-  const matching = code === undefined ? undefined : entries.find(({ text }) => restored(String(code), text) !== undefined);
+  const matching =
+    code === undefined
+      ? undefined
+      : entries.find(({ text }) => restored(String(code), text) !== undefined);
   if (matching !== undefined) return matching;
-  const isForeign = ({ text, isInSpec }: Entry) => code !== undefined && isInSpec && INLINE_FUNCTION.test(text);
+  const isForeign = ({ text, isInSpec }: Entry) =>
+    code !== undefined && isInSpec && INLINE_FUNCTION.test(text);
   const [first, second] = entries.filter((entry) => !isForeign(entry));
   return first?.source === second?.source ? undefined : first;
 };
 
 const commentAbove = (text: string, start: number): string | undefined => {
   const before = text.slice(0, text.lastIndexOf("\n", start) + 1);
-  const comment = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*$/.exec(before)?.[1] ?? /(?:^|\n)((?:[ \t]*\/\/.*\n)+)$/.exec(before)?.[1];
+  const comment =
+    /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*$/.exec(before)?.[1] ??
+    /(?:^|\n)((?:[ \t]*\/\/.*\n)+)$/.exec(before)?.[1];
   const said = comment
     ?.replace(/^[ \t]*(\/\/|\*)/gm, "")
     .replace(/\s+/g, " ")

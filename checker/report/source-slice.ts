@@ -2,7 +2,8 @@ const OPENING = "([{";
 const CLOSING = ")]}";
 
 /** An entry of a literal, from its name to the comma or bracket that ends it. */
-export const entryAt = (text: string, start: number): string => text.slice(start, endOf(text, start));
+export const entryAt = (text: string, start: number): string =>
+  text.slice(start, endOf(text, start));
 
 /** The same without the indentation of its place. */
 export const entryText = (text: string, start: number): string => {
@@ -52,7 +53,9 @@ export const restored = (predicate: string, source: string): string | undefined 
 
 /** A compiler calls a parameter `n2` if another `n` is in sight. */
 const withoutNumbers = (predicate: string, source: string): string =>
-  predicate.replace(/\b([A-Za-z_]+)\d+\b/g, (name, written) => (new RegExp(`\\b${name}\\b`).test(source) ? name : written));
+  predicate.replace(/\b([A-Za-z_]+)\d+\b/g, (name, written) =>
+    new RegExp(`\\b${name}\\b`).test(source) ? name : written,
+  );
 
 const found = (predicate: string, source: string): string | undefined => {
   const body = squeezed(predicate.replace(/^[^=]*=>/, "")).text;
@@ -87,11 +90,14 @@ const lettersOf = (escape: string): string => {
   const [, byte, unit, point] = ESCAPE.exec(escape) ?? [];
   const code = Number.parseInt(byte ?? unit ?? point, 16);
   // Control characters are better left as they are written.
-  return code < 0x20 || (code >= 0x7f && code < 0xa0) || code > 0x10ffff ? escape : String.fromCodePoint(code);
+  return code < 0x20 || (code >= 0x7f && code < 0xa0) || code > 0x10ffff
+    ? escape
+    : String.fromCodePoint(code);
 };
 
 /** A text with letters in place of a compiler's escapes: `"gr\xFCn"` was written `"grün"`. */
-export const unescaped = (text: string): string => text.replace(new RegExp(ESCAPE.source.slice(1), "gi"), lettersOf);
+export const unescaped = (text: string): string =>
+  text.replace(new RegExp(ESCAPE.source.slice(1), "gi"), lettersOf);
 
 /** TypeScript's `value!`, of which nothing is left when it runs; a negation stands before what it negates. */
 const isNonNull = (text: string, i: number): boolean =>
@@ -101,7 +107,9 @@ const isNonNull = (text: string, i: number): boolean =>
 const withBrackets = (text: string, start: number, end: number): string => {
   let [from, to] = [start, end];
   const count = (mark: string) => text.slice(from, to).split(mark).length - 1;
-  while (count("(") > count(")") && /^[\s,!]*\)/.test(text.slice(to))) to = text.indexOf(")", to) + 1;
-  while (count(")") > count("(") && /\(\s*$/.test(text.slice(0, from))) from = text.lastIndexOf("(", from - 1);
+  while (count("(") > count(")") && /^[\s,!]*\)/.test(text.slice(to)))
+    to = text.indexOf(")", to) + 1;
+  while (count(")") > count("(") && /\(\s*$/.test(text.slice(0, from)))
+    from = text.lastIndexOf("(", from - 1);
   return text.slice(from, to).replace(/\s+/g, " ").trim();
 };

@@ -18,7 +18,8 @@ export interface DeclaredSpec {
   readonly [DECLARED]?: Error;
 }
 
-export const lineAt = (text: string, index: number): number => text.slice(0, index).split("\n").length;
+export const lineAt = (text: string, index: number): number =>
+  text.slice(0, index).split("\n").length;
 
 export const findSpecCalls = (text: string): SpecCall[] =>
   [...text.matchAll(/\bspec\s*\(\s*(?=\{)/g)].map(({ index, 0: opening }) => {
@@ -28,9 +29,15 @@ export const findSpecCalls = (text: string): SpecCall[] =>
   });
 
 /** The call that made this spec: the one on the line of its stack trace, or else the only one with its name. */
-export const findOwnCall = (spec: DeclaredSpec, source: SourceText, calls: readonly SpecCall[]): SpecCall | undefined => {
+export const findOwnCall = (
+  spec: DeclaredSpec,
+  source: SourceText,
+  calls: readonly SpecCall[],
+): SpecCall | undefined => {
   const line = Number.parseInt(
-    spec[DECLARED]?.stack?.split(new RegExp(`[/\\\\]${escaped(basename(source.path))}[^:\\n]*:`))[1] ?? "",
+    spec[DECLARED]?.stack?.split(
+      new RegExp(`[/\\\\]${escaped(basename(source.path))}[^:\\n]*:`),
+    )[1] ?? "",
     10,
   );
   const possible = calls.filter(({ name }) => name === undefined || name === spec.name);
@@ -46,6 +53,8 @@ export const callAround = (calls: readonly SpecCall[], index: number): SpecCall 
 
 /** A mutant has an `actions` section too, but what it lists there is a deliberate mistake. */
 export const isInMutant = (text: string, index: number): boolean =>
-  [...text.slice(0, index).matchAll(/\bmutant\s*\(/g)].some((call) => call.index + entryAt(text, call.index).length > index);
+  [...text.slice(0, index).matchAll(/\bmutant\s*\(/g)].some(
+    (call) => call.index + entryAt(text, call.index).length > index,
+  );
 
 export const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");

@@ -7,7 +7,9 @@ export type JsonState = { readonly [variable: string]: Json };
 
 /** A whole state, a line or few a variable: what all processes have in common is said once. */
 export const stateText = (state: JsonState, fields: Fields | undefined): string[] =>
-  Object.entries(state).flatMap(([variable, value]) => variableText(variable, value, schemaIn(fields, variable)));
+  Object.entries(state).flatMap(([variable, value]) =>
+    variableText(variable, value, schemaIn(fields, variable)),
+  );
 
 /** The type of a variable, where the spec is at hand. */
 export const schemaIn = (fields: Fields | undefined, variable: string): Schema | undefined =>
@@ -17,10 +19,14 @@ const variableText = (path: string, value: Json, schema: Schema | undefined): st
   if (schema?.kind === "map" && isObject(value)) {
     const shared = sharedBy(Object.values(value));
     if (shared !== undefined) return variableText(`${path}[each]`, shared, schema.values);
-    return Object.entries(value).flatMap(([key, held]) => variableText(`${path}[${key}]`, held, schema.values));
+    return Object.entries(value).flatMap(([key, held]) =>
+      variableText(`${path}[${key}]`, held, schema.values),
+    );
   }
   if ((schema?.kind === "record" || schema?.kind === "ghost") && isObject(value)) {
-    const line = Object.entries(value).map(([name, held]) => `${name}=${valueText(held, schema.fields[name])}`);
+    const line = Object.entries(value).map(
+      ([name, held]) => `${name}=${valueText(held, schema.fields[name])}`,
+    );
     return [`${path}: ${line.join(" ")}`];
   }
   return [`${path}: ${valueText(value, schema)}`];

@@ -24,7 +24,9 @@ export const reachedRow = (properties: Result["properties"]): Row => [
 ];
 
 const reached = ([name, { kind, verdict, depth }]: [string, PropertyResult]): string[] =>
-  kind === "witness" && verdict === "verified" && depth !== undefined ? [`${name} after ${counted(depth - 1, "action")}`] : [];
+  kind === "witness" && verdict === "verified" && depth !== undefined
+    ? [`${name} after ${counted(depth - 1, "action")}`]
+    : [];
 
 const exercised = (strength: Strength): Row[] => [
   ["never taken", listed(strength.actionsNeverTaken)],
@@ -32,7 +34,14 @@ const exercised = (strength: Strength): Row[] => [
   ["never changed", listed(strength.variablesNeverChanged)],
   ["never seen", listed(strength.valuesNeverSeen)],
   ["premise never held", listed(strength.premisesNeverHeld)],
-  ["says nothing", listed(strength.mappingsNeverChanged.map((name) => `${name}, which maps every state to the same one`))],
+  [
+    "says nothing",
+    listed(
+      strength.mappingsNeverChanged.map(
+        (name) => `${name}, which maps every state to the same one`,
+      ),
+    ),
+  ],
 ];
 
 const cutText = ([bound, steps]: [string, number]) => `${counted(steps, "step")} by ${bound}`;

@@ -24,4 +24,8 @@ export interface Surroundings {
   readonly again: (trace: Trace) => string | undefined;
 }
 
-export const nothingKnown: Surroundings = { paint: plain, source: () => undefined, again: () => undefined };
+export const nothingKnown: Surroundings = {
+  paint: plain,
+  source: () => undefined,
+  again: () => undefined,
+};

@@ -9,7 +9,8 @@ export const isObject = (value: Json | undefined): value is JsonObject =>
 export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
 /** Whether two values are the same: they are canonical, so their texts are. */
-export const same = (one: Json | undefined, other: Json | undefined): boolean => JSON.stringify(one) === JSON.stringify(other);
+export const same = (one: Json | undefined, other: Json | undefined): boolean =>
+  JSON.stringify(one) === JSON.stringify(other);
 
 /** A value as a person reads it: `{rm1, rm2}`, `Prepared(rm1)`, `{state: working, prepared: {}}`. */
 export const valueText = (value: Json, schema?: Schema): string => {
@@ -25,9 +26,14 @@ export const valueText = (value: Json, schema?: Schema): string => {
 };
 
 /** The type of one field of a record, or of a message of whatever type. */
-export const fieldSchema = (schema: Schema | undefined, name: string, type?: string): Schema | undefined => {
+export const fieldSchema = (
+  schema: Schema | undefined,
+  name: string,
+  type?: string,
+): Schema | undefined => {
   if (schema?.kind === "record" || schema?.kind === "ghost") return schema.fields[name];
-  if ((schema?.kind === "variants" || schema?.kind === "network") && type !== undefined) return schema.shapes[type]?.[name];
+  if ((schema?.kind === "variants" || schema?.kind === "network") && type !== undefined)
+    return schema.shapes[type]?.[name];
   return undefined;
 };
 
@@ -39,7 +45,8 @@ export const elementSchema = (schema: Schema | undefined): Schema | undefined =>
 
 /** Sets and networks in braces; lists, and the subsets that a domain enumerates, in brackets, as specs have them. */
 const collectionText = (values: readonly Json[], schema: Schema | undefined): string => {
-  if (schema?.kind === "tuple") return `(${values.map((value, i) => valueText(value, schema.items[i])).join(", ")})`;
+  if (schema?.kind === "tuple")
+    return `(${values.map((value, i) => valueText(value, schema.items[i])).join(", ")})`;
   const text = values.map((value) => valueText(value, elementSchema(schema))).join(", ");
   return schema?.kind === "set" || schema?.kind === "network" ? `{${text}}` : `[${text}]`;
 };
@@ -69,10 +76,15 @@ const messageText = (type: string, message: JsonObject, schema: Schema | undefin
 };
 
 /** A name with its arguments; a single one needs no name of its own. */
-const calledText = (name: string, args: JsonObject, text: (name: string, value: Json) => string): string => {
+const calledText = (
+  name: string,
+  args: JsonObject,
+  text: (name: string, value: Json) => string,
+): string => {
   const given = Object.entries(args);
   if (given.length === 0) return name;
-  if (given.length === 1) return `${name}(${given.map(([argument, value]) => text(argument, value)).join()})`;
+  if (given.length === 1)
+    return `${name}(${given.map(([argument, value]) => text(argument, value)).join()})`;
   return `${name}(${given.map(([argument, value]) => `${argument}=${text(argument, value)}`).join(", ")})`;
 };
 

@@ -13,13 +13,16 @@ import { listed, words } from "./words.ts";
 
 /** What a run goes to show: the property in its own words, why it fails, where it stands, and how to see it again. */
 export const whyLines = (trace: Trace, around: Surroundings): string[] => {
-  if (trace.kind === undefined && trace.why?.error !== undefined) return errorLines(trace.why.error, around.again(trace));
+  if (trace.kind === undefined && trace.why?.error !== undefined)
+    return errorLines(trace.why.error, around.again(trace));
   const source = trace.property === undefined ? undefined : around.source(trace.property);
   const again = around.again(trace);
   return [
     `  × ${complaint(trace)}`,
     ...indented(
-      source === undefined ? fallback(trace, around.spec) : [...(source.says ? [source.says] : []), ...source.text.split("\n")],
+      source === undefined
+        ? fallback(trace, around.spec)
+        : [...(source.says ? [source.says] : []), ...source.text.split("\n")],
       4,
     ),
     ...indented(trace.why === undefined ? [] : reasons(trace, trace.why, source, around), 4),
@@ -40,7 +43,8 @@ const complaint = ({ property = "the spec", kind, why }: Trace): string => {
   return match(kind)
     .with(
       "deadlock",
-      () => "deadlock: no action of the protocol is possible. If it may end in this state, declare that: terminal: (s) => …",
+      () =>
+        "deadlock: no action of the protocol is possible. If it may end in this state, declare that: terminal: (s) => …",
     )
     .with("step", () => `${said}: this step is not as ${name} demands`)
     .with(
@@ -49,11 +53,15 @@ const complaint = ({ property = "the spec", kind, why }: Trace): string => {
         `${said}: ${why?.abstract?.before === undefined ? "this state is no initial state" : "this is no step"} of ${why?.abstract?.of ?? "the other spec"}`,
     )
     .with("witness", () => `${said}: reached, though declared out of reach`)
-    .with("liveness", () => `${said}${choiceText(why?.choice)}: this run is fair, and goes on for ever without it`)
+    .with(
+      "liveness",
+      () => `${said}${choiceText(why?.choice)}: this run is fair, and goes on for ever without it`,
+    )
     .with(
       "invariant",
       undefined,
-      () => `${said}: ${name === "it" ? "the invariant" : `the invariant ${name}`} does not hold in this state`,
+      () =>
+        `${said}: ${name === "it" ? "the invariant" : `the invariant ${name}`} does not hold in this state`,
     )
     .exhaustive();
 };
@@ -77,14 +85,24 @@ const fallback = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
   return holds === undefined ? [] : unescaped(String(holds)).split("\n");
 };
 
-const reasons = (trace: Trace, why: Why, source: PropertySource | undefined, around: Surroundings): string[] => [
+const reasons = (
+  trace: Trace,
+  why: Why,
+  source: PropertySource | undefined,
+  around: Surroundings,
+): string[] => [
   ...(why.error === undefined ? [] : [`it could not be evaluated: ${why.error}`]),
   ...(why.environment === undefined
     ? []
-    : [`the environment still could: ${listed(why.environment.map(({ action, args }) => actionText(action, args)))}`]),
+    : [
+        `the environment still could: ${listed(why.environment.map(({ action, args }) => actionText(action, args)))}`,
+      ]),
   ...refusedLines(why.refused ?? [], around),
   ...becauseLines(why, source, around),
-  ...fairLines(why.sufficient, why.sufficient?.length === 1 ? "this would rule it out" : "any of these would rule it out"),
+  ...fairLines(
+    why.sufficient,
+    why.sufficient?.length === 1 ? "this would rule it out" : "any of these would rule it out",
+  ),
   ...fairLines(why.together, "these together would rule it out"),
   ...(why.sufficient?.length === 0 && why.together === undefined
     ? ["no fairness of the protocol's own actions would rule it out"]
@@ -94,7 +112,8 @@ const reasons = (trace: Trace, why: Why, source: PropertySource | undefined, aro
 
 const fairLines = (fair: Why["sufficient"] = [], how: string): string[] => {
   const told = fair.map(
-    ({ action, fairness, by }) => `${action} is ${fairness}ly fair${by === undefined ? "" : ` for each ${by.join(" and ")}`}`,
+    ({ action, fairness, by }) =>
+      `${action} is ${fairness}ly fair${by === undefined ? "" : ` for each ${by.join(" and ")}`}`,
   );
   return told.length === 0 ? [] : [how, ...indented(told, 2)];
 };
@@ -105,24 +124,34 @@ const becauseLines = (
   source: PropertySource | undefined,
   { spec, original = () => undefined }: Surroundings,
 ): string[] => {
-  const written = (text: string) => source?.original(`()=>${text}`) ?? original(`()=>${text}`) ?? unescaped(text);
+  const written = (text: string) =>
+    source?.original(`()=>${text}`) ?? original(`()=>${text}`) ?? unescaped(text);
   const valuesIn = ({ values }: Part) =>
-    values.map(({ text, value }) => `${written(text)} is ${valueText(value, schemaOfPath(text, spec))}`).join(", ");
+    values
+      .map(({ text, value }) => `${written(text)} is ${valueText(value, schemaOfPath(text, spec))}`)
+      .join(", ");
   const where = (one: Part) => (one.values.length === 0 ? [] : [`  where ${valuesIn(one)}`]);
-  const ofPart = (one: Part) => (one.text === undefined ? [valuesIn(one)] : [`${written(one.text)} is false`, ...where(one)]);
+  const ofPart = (one: Part) =>
+    one.text === undefined ? [valuesIn(one)] : [`${written(one.text)} is false`, ...where(one)];
   const ofQuantifier = (one: Because) =>
-    one.part === undefined ? [becauseText(one, source)] : [becauseText(partial(one, one.part), source), ...where(one.part)];
+    one.part === undefined
+      ? [becauseText(one, source)]
+      : [becauseText(partial(one, one.part), source), ...where(one.part)];
   const lines = [
     ...explanations.flatMap((text) => text.split("\n")),
     ...(part === undefined ? [] : ofPart(part)),
-    ...distinct(because.map((one) => ofQuantifier(one).join("\n"))).flatMap((text) => text.split("\n")),
+    ...distinct(because.map((one) => ofQuantifier(one).join("\n"))).flatMap((text) =>
+      text.split("\n"),
+    ),
   ];
   return lines.length === 0 ? [] : ["because", ...indented(lines, 2)];
 };
 
 /** With nothing but this part of its predicate. */
 const partial = (because: Because, { text }: Part): Because =>
-  text === undefined ? because : { ...because, predicate: because.predicate.replace(/=>.*$/s, () => `=>${text}`) };
+  text === undefined
+    ? because
+    : { ...because, predicate: because.predicate.replace(/=>.*$/s, () => `=>${text}`) };
 
 const withoutIndices = (path: string): string => {
   const fewer = path.replace(/\[[^[\]]*\]/g, "");
@@ -131,7 +160,9 @@ const withoutIndices = (path: string): string => {
 
 /** The type of `s.node[n].votes`, by its names alone. */
 const schemaOfPath = (path: string, spec: AnySpec | undefined): Schema | undefined => {
-  const [variable, ...names] = [...withoutIndices(path).matchAll(/\.(\w+)/g)].map(([, name]) => name);
+  const [variable, ...names] = [...withoutIndices(path).matchAll(/\.(\w+)/g)].map(
+    ([, name]) => name,
+  );
   let schema = schemaIn(spec?.state, variable);
   for (const name of names) {
     while (schema?.kind === "map") schema = schema.values;
@@ -144,22 +175,32 @@ const schemaOfPath = (path: string, spec: AnySpec | undefined): Schema | undefin
 const distinct = (lines: readonly string[]): string[] => [...new Set(lines)];
 
 /** `rm = rm2 fails s.rm[rm].state === "prepared"`. */
-const refusedLines = (refused: readonly Refused[], { original = () => undefined, paint }: Surroundings): string[] => {
+const refusedLines = (
+  refused: readonly Refused[],
+  { original = () => undefined, paint }: Surroundings,
+): string[] => {
   if (refused.length === 0) return [];
   const texts = refused.map(({ action, condition, text = "", choices }): Row => {
     const guard = original(text) ?? unescaped(text.replace(/\s+/g, " "));
     const times = choices > 1 ? ` (${choices} times)` : "";
     return [
       action,
-      choices === 0 ? "has nothing to be done with" : `${condition === undefined ? "" : `${condition}: `}${guard}${times}`,
+      choices === 0
+        ? "has nothing to be done with"
+        : `${condition === undefined ? "" : `${condition}: `}${guard}${times}`,
     ];
   });
   return ["each action is refused", ...rows(texts, paint)];
 };
 
-const becauseText = ({ over, quantifier, predicate, result, values }: Because, source: PropertySource | undefined): string => {
+const becauseText = (
+  { over, quantifier, predicate, result, values }: Because,
+  source: PropertySource | undefined,
+): string => {
   const parameter = /^\(?\s*([A-Za-z_$][\w$]*)\s*\)?\s*=>/.exec(predicate)?.[1];
-  const of = source?.original(predicate) ?? unescaped(parameter === undefined ? predicate : predicate.replace(/^.*?=>\s*/, ""));
+  const of =
+    source?.original(predicate) ??
+    unescaped(parameter === undefined ? predicate : predicate.replace(/^.*?=>\s*/, ""));
   const all = parameter === undefined || parameter === over ? over : `${parameter} of ${over}`;
   const named = values.map((value) => valueText(value)).join(", ");
   const one = parameter === undefined ? named : `${parameter} = ${named}`;
@@ -168,7 +209,9 @@ const becauseText = ({ over, quantifier, predicate, result, values }: Because, s
     .with({ quantifier: "some" }, () => `${one} satisfies ${of}`)
     .with({ quantifier: "every", result: false }, () => `${one} fails ${of}`)
     .with({ quantifier: "every" }, () => `every ${all} satisfies ${of}`)
-    .otherwise(() => `${values.length} of ${over} satisfy ${of}${values.length > 0 ? `: ${named}` : ""}`);
+    .otherwise(
+      () => `${values.length} of ${over} satisfy ${of}${values.length > 0 ? `: ${named}` : ""}`,
+    );
 };
 
 /** The step as the other spec sees it, which has no such step. */
@@ -178,7 +221,8 @@ const abstractLines = (
   spec: AnySpec | undefined,
 ): string[] => {
   const refined = trace.property === undefined ? undefined : spec?.refines?.[trace.property];
-  const fields = (refined as { readonly of?: { readonly spec: AnySpec } } | undefined)?.of?.spec.state;
+  const fields = (refined as { readonly of?: { readonly spec: AnySpec } } | undefined)?.of?.spec
+    .state;
   if (!isObject(after)) return [`as ${of} sees it: ${valueText(after)}`];
   if (!isObject(before)) return [`as ${of} sees it`, ...indented(stateText(after, fields), 2)];
   return [

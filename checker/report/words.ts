@@ -6,8 +6,11 @@ export const words = (name: string): string =>
     .toLowerCase();
 
 /** A count with its noun: "1 state", "2 states". */
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+export const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** The first names of a long list, and how many more there are. */
 export const listed = (names: readonly string[], most = 8): string =>
-  names.length <= most ? names.join(", ") : `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
+  names.length <= most
+    ? names.join(", ")
+    : `${names.slice(0, most).join(", ")} and ${names.length - most} more`;

@@ -31,7 +31,12 @@ export interface Choices {
 }
 
 /** Takes each step with each choice of arguments, in declared order. Bounds of the instance refuse steps, too. */
-export const choicesIn = (model: Model, judge: Judge, state: PlainState, actions = model.actions): Choices => {
+export const choicesIn = (
+  model: Model,
+  judge: Judge,
+  state: PlainState,
+  actions = model.actions,
+): Choices => {
   const outside = judge.outside(state);
   if (outside !== undefined) {
     const reason = `the state is outside the bound ${outside}, where nothing is explored`;
@@ -55,17 +60,31 @@ export const choicesIn = (model: Model, judge: Judge, state: PlainState, actions
   return { possible, refused };
 };
 
-const tried = (model: Model, judge: Judge, state: PlainState, action: ModelAction, args: Arguments): Choice | Obstacle => {
+const tried = (
+  model: Model,
+  judge: Judge,
+  state: PlainState,
+  action: ModelAction,
+  args: Arguments,
+): Choice | Obstacle => {
   try {
     const condition = refusal(model, action, state, args);
     if (condition !== undefined) {
       const { name, holds } = condition;
       const reason = `${name ?? "its guard"} does not hold`;
-      return { action, args, ...(name === undefined ? {} : { condition: name }), text: String(holds), reason };
+      return {
+        action,
+        args,
+        ...(name === undefined ? {} : { condition: name }),
+        text: String(holds),
+        reason,
+      };
     }
     const after = applied(model, action, state, args);
     const bound = judge.refused(state, after, { name: action.name, args });
-    return bound === undefined ? { action, args, after } : { action, args, reason: `the bound ${bound} does not allow it` };
+    return bound === undefined
+      ? { action, args, after }
+      : { action, args, reason: `the bound ${bound} does not allow it` };
   } catch (error) {
     return { action, args, reason: errorOf(error) };
   }
@@ -81,7 +100,8 @@ const errorOf = (error: unknown): string => {
 const nothingFor = (model: Model, action: ModelAction, state: PlainState): string => {
   const { parameters } = action;
   const at = parameters.findIndex(
-    (_, i) => argumentsOf(model, { ...action, parameters: parameters.slice(0, i + 1) }, state).length === 0,
+    (_, i) =>
+      argumentsOf(model, { ...action, parameters: parameters.slice(0, i + 1) }, state).length === 0,
   );
   return missing(parameters[at]);
 };

@@ -58,7 +58,8 @@ class Explorer<State, Args> {
 
   run(): Exploration<State, Args>["ended"] {
     const { depth = Number.POSITIVE_INFINITY, signal } = this.options;
-    for (const state of requireSync(this.system.initial(), "the system's initial")) this.reach(state, -1, undefined);
+    for (const state of requireSync(this.system.initial(), "the system's initial"))
+      this.reach(state, -1, undefined);
     let bounded = false;
     for (let at = 0; at < this.reached.size && !this.wrong && !this.full; at++) {
       if (signal?.aborted) return "bounded";
@@ -97,6 +98,10 @@ class Explorer<State, Args> {
   private complain(what: string, at: number, step?: Transition<State, Args>): void {
     const path = this.reached.pathTo(at);
     const steps = path.slice(1).map((index) => this.steps[index] as Transition<State, Args>);
-    this.wrong ??= { what, initial: this.reached.at(path[0]), steps: step ? [...steps, step] : steps };
+    this.wrong ??= {
+      what,
+      initial: this.reached.at(path[0]),
+      steps: step ? [...steps, step] : steps,
+    };
   }
 }

@@ -10,7 +10,9 @@ export class NeverCameBack extends Error {
   override name = "NeverCameBack";
 
   constructor(patience: number) {
-    super(`has run for ${patience / 1_000} seconds without returning. Does it contain an endless loop?`);
+    super(
+      `has run for ${patience / 1_000} seconds without returning. Does it contain an endless loop?`,
+    );
   }
 }
 
@@ -24,7 +26,10 @@ const LEAST_SHARE = 0.05;
 
 const WORK = Symbol.for("quorate: what is waited for");
 /** The script's own: a test runner may have given this module another. */
-const shared = new Script("globalThis").runInThisContext() as Record<symbol, (() => unknown) | undefined>;
+const shared = new Script("globalThis").runInThisContext() as Record<
+  symbol,
+  (() => unknown) | undefined
+>;
 const work = new Script(`globalThis[Symbol.for(${JSON.stringify(Symbol.keyFor(WORK))})]()`);
 
 /**
@@ -41,7 +46,9 @@ export const patiently = <T>(run: () => T, patience = PATIENCE): T => {
   } catch (error) {
     if (!isTimeout(error)) throw error;
     const { user, system } = process.cpuUsage(before);
-    throw (user + system) / 1_000 < LEAST_SHARE * patience ? new Suspended() : new NeverCameBack(patience);
+    throw (user + system) / 1_000 < LEAST_SHARE * patience
+      ? new Suspended()
+      : new NeverCameBack(patience);
   } finally {
     shared[WORK] = outer;
   }

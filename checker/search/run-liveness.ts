@@ -17,7 +17,13 @@ export interface Decided {
   readonly seconds: number;
 }
 
-export const UNDECIDED: Decided = { findings: [], premisesNeverHeld: [], isThrough: false, ending: "exhausted", seconds: 0 };
+export const UNDECIDED: Decided = {
+  findings: [],
+  premisesNeverHeld: [],
+  isThrough: false,
+  ending: "exhausted",
+  seconds: 0,
+};
 
 /**
  * Decides the liveness of a search that is exhausted, in slices, as the search was run itself. What is found broken before a
@@ -35,7 +41,12 @@ export const runLiveness = async (
   let deciding = decideLiveness(model, search);
   let spent = 0;
   let findings: readonly Finding[] = [];
-  const ended = (ending: Ending): Decided => ({ ...UNDECIDED, findings, ending, seconds: spent / 1_000 });
+  const ended = (ending: Ending): Decided => ({
+    ...UNDECIDED,
+    findings,
+    ending,
+    seconds: spent / 1_000,
+  });
   for (;;) {
     const start = performance.now();
     try {
@@ -58,7 +69,8 @@ export const runLiveness = async (
   }
 };
 
-const stuck = ({ spec }: Model, { message }: Error): SpecError => new SpecError(`${spec.name}: what is promised ${message}`);
+const stuck = ({ spec }: Model, { message }: Error): SpecError =>
+  new SpecError(`${spec.name}: what is promised ${message}`);
 
 const advance = <T, R>(work: Generator<T, R>, until: number): IteratorResult<T, R> => {
   for (;;) {
@@ -67,7 +79,11 @@ const advance = <T, R>(work: Generator<T, R>, until: number): IteratorResult<T, 
   }
 };
 
-const stopOf = ({ signal, seconds, memory }: CheckOptions, spent: number, bytes: number): Stop | undefined => {
+const stopOf = (
+  { signal, seconds, memory }: CheckOptions,
+  spent: number,
+  bytes: number,
+): Stop | undefined => {
   if (signal?.aborted) return "interrupted";
   if (seconds !== undefined && spent >= seconds) return "time";
   return memory !== undefined && bytes > memory * MEBIBYTE ? "memory" : undefined;

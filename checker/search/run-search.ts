@@ -60,7 +60,10 @@ export const runSearch = async (
   }
 };
 
-export const progressOf = ({ states, generated, depth, queue, growth }: Searched, seconds: number): Progress => ({
+export const progressOf = (
+  { states, generated, depth, queue, growth }: Searched,
+  seconds: number,
+): Progress => ({
   states,
   generated,
   depth,

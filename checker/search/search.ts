@@ -118,8 +118,14 @@ export interface Search {
 
 /** What a verdict is made of. A search whose states are not in memory can tell this, too. */
 export interface Searched
-  extends Pick<Search, "engine" | "states" | "generated" | "depth" | "queue" | "growth" | "bytes" | "cut" | "taken">,
-    Pick<Search, "findings" | "witnessed" | "failure" | "perRepresentative" | "sampled" | "coverage">,
+  extends Pick<
+      Search,
+      "engine" | "states" | "generated" | "depth" | "queue" | "growth" | "bytes" | "cut" | "taken"
+    >,
+    Pick<
+      Search,
+      "findings" | "witnessed" | "failure" | "perRepresentative" | "sampled" | "coverage"
+    >,
     Partial<Pick<Search, "stored">> {
   stateAt(first: 0): PlainState;
 }

@@ -32,18 +32,37 @@ export const validateOptions = (options: CheckOptions): void => {
   refuseNoNames(properties);
   if (options.partialOrder) refuseBesideReduction(options);
   refuseNoLimits({ states, memory, seconds });
-  if (workers !== undefined && !(Number.isInteger(workers) && workers >= 1 && workers <= MOST_WORKERS))
-    throw new SpecError(`workers is ${given(workers)}. Give a whole number from 1 to ${MOST_WORKERS}, or leave it out.`);
+  if (
+    workers !== undefined &&
+    !(Number.isInteger(workers) && workers >= 1 && workers <= MOST_WORKERS)
+  )
+    throw new SpecError(
+      `workers is ${given(workers)}. Give a whole number from 1 to ${MOST_WORKERS}, or leave it out.`,
+    );
   if (options.compress && ((workers ?? 1) > 1 || engine === "reference"))
-    throw new SpecError("compress does not work with several workers or with the reference engine. Leave one of them out.");
+    throw new SpecError(
+      "compress does not work with several workers or with the reference engine. Leave one of them out.",
+    );
   if (checkpoint !== undefined && (typeof checkpoint !== "string" || checkpoint === ""))
-    throw new SpecError(`checkpoint is ${given(checkpoint)}. Give the path of a folder, or leave it out.`);
+    throw new SpecError(
+      `checkpoint is ${given(checkpoint)}. Give the path of a folder, or leave it out.`,
+    );
   if (engine !== undefined && engine !== "compiled" && engine !== "reference") {
-    throw new SpecError(`there is no engine "${String(engine)}"; there are compiled and reference.`);
+    throw new SpecError(
+      `there is no engine "${String(engine)}"; there are compiled and reference.`,
+    );
   }
 };
 
-const refuseBesideReduction = ({ workers = 1, engine, checkpoint, cluster, compress, hash, profile }: CheckOptions): void => {
+const refuseBesideReduction = ({
+  workers = 1,
+  engine,
+  checkpoint,
+  cluster,
+  compress,
+  hash,
+  profile,
+}: CheckOptions): void => {
   const others = {
     workers: workers > 1,
     "the reference engine": engine === "reference",
@@ -54,21 +73,29 @@ const refuseBesideReduction = ({ workers = 1, engine, checkpoint, cluster, compr
     profile,
   };
   for (const [name, isGiven] of Object.entries(others))
-    if (isGiven) throw new SpecError(`partial order reduction cannot be combined with ${name}. Leave out one of them.`);
+    if (isGiven)
+      throw new SpecError(
+        `partial order reduction cannot be combined with ${name}. Leave out one of them.`,
+      );
 };
 
 export const refuseNoLimits = (limits: Readonly<Record<string, unknown>>): void => {
   for (const [name, limit] of Object.entries(limits)) {
     if (limit === undefined || (typeof limit === "number" && limit > 0)) continue;
-    throw new SpecError(`the limit ${name} is ${given(limit)}. Give a positive number, or leave it out.`);
+    throw new SpecError(
+      `the limit ${name} is ${given(limit)}. Give a positive number, or leave it out.`,
+    );
   }
 };
 
 /** A text is a list of letters to whoever goes through it. */
 export const refuseNoNames = (properties: readonly string[] | undefined): void => {
   if (properties !== undefined && !Array.isArray(properties))
-    throw new SpecError(`properties is ${JSON.stringify(properties)}. Give a list of names, or leave it out for all.`);
+    throw new SpecError(
+      `properties is ${JSON.stringify(properties)}. Give a list of names, or leave it out for all.`,
+    );
 };
 
 /** As it was written: a text is not taken for the number that it reads like. */
-export const given = (value: unknown): string => (typeof value === "string" ? JSON.stringify(value) : String(value));
+export const given = (value: unknown): string =>
+  typeof value === "string" ? JSON.stringify(value) : String(value);

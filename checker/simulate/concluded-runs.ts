@@ -29,7 +29,8 @@ export const concludedRuns = (
   { ending, seconds, empty, shrunk }: Ended,
 ): SimulateResult => {
   const covered = { ...empty, ...coverage(model, simulator, seconds) };
-  if (simulator.broken !== undefined) return { ...covered, ...broken(model, simulator, simulator.broken, shrunk) };
+  if (simulator.broken !== undefined)
+    return { ...covered, ...broken(model, simulator, simulator.broken, shrunk) };
   const stopped = ending === "time" || ending === "interrupted" ? { stoppedBy: ending } : {};
   const shown = simulator.shown === undefined ? {} : { shown: simulator.shown.trace() };
   return { ...covered, verdict: "incomplete", ...shown, ...stopped };
@@ -54,7 +55,9 @@ const coverage = (model: Model, simulator: Simulator, seconds: number): Partial<
       ...lossyNetworksOf(model.variables).map(({ name }, i) => [name, simulator.offers.losses[i]]),
     ]),
     actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, taken[i]])),
-    offeredOnly: model.actions.filter((_, i) => terrain.offered[i] === IN_VAIN && taken[i] === 0).map(({ name }) => name),
+    offeredOnly: model.actions
+      .filter((_, i) => terrain.offered[i] === IN_VAIN && taken[i] === 0)
+      .map(({ name }) => name),
     witnesses: Object.fromEntries(model.witnesses.map(({ name }, i) => [name, witnessed[i]])),
     properties: properties(model, simulator),
   };
@@ -69,7 +72,10 @@ const properties = (model: Model, { tally, broken }: Simulator): Record<string, 
     ...model.invariants.map(({ name }) => promised("invariant", name)),
     ...model.steps.map(({ name }) => promised("step", name)),
     ...model.witnesses.map(({ name }, i): [string, PropertyResult] => {
-      return [name, { kind: "witness", verdict: tally.witnessed[i] > 0 ? "verified" : "incomplete" }];
+      return [
+        name,
+        { kind: "witness", verdict: tally.witnessed[i] > 0 ? "verified" : "incomplete" },
+      ];
     }),
     ...model.refinements.map(({ name }) => promised("refinement", name)),
     ...model.liveness.map(({ name }) => promised("liveness", name)),
@@ -83,7 +89,12 @@ const verdictOn = ({ kind }: Breach): "violated" | "deadlocked" | "error" => {
 };
 
 /** The run into a breach, made short, as the reference engine takes it again. */
-const broken = (model: Model, simulator: Simulator, found: BrokenRun, run: Shrunk | undefined): Partial<SimulateResult> => {
+const broken = (
+  model: Model,
+  simulator: Simulator,
+  found: BrokenRun,
+  run: Shrunk | undefined,
+): Partial<SimulateResult> => {
   if (run === undefined) return notAgain(model, found);
   const { states, breach = found.breach } = simulator.statesOn(run, found.breach);
   const plain = states.map((words) => decode(simulator.layout.root, words));
@@ -109,7 +120,10 @@ const broken = (model: Model, simulator: Simulator, found: BrokenRun, run: Shrun
 const notAgain = (model: Model, { number, breach }: BrokenRun): Partial<SimulateResult> => {
   if (breach.kind === "error" && breach.thrown instanceof SpecError)
     return { verdict: "error", message: breach.thrown.message };
-  const what = breach.kind === "error" ? `an error came (${String(breach.thrown)})` : `${breach.property} was broken`;
+  const what =
+    breach.kind === "error"
+      ? `an error came (${String(breach.thrown)})`
+      : `${breach.property} was broken`;
   throw new SpecError(
     `${model.target}: ${what} in run ${number}, and not when the same steps were taken again. Recipes and properties may depend on the state and on what they are given alone.`,
   );
@@ -126,12 +140,19 @@ const confirmed = (model: Model, states: readonly PlainState[], shown: Shown): T
 };
 
 /** The error as its author should read it, and the run into it, where one can be shown. */
-const wrong = (model: Model, { thrown, at = -1, words }: Breach, states: readonly PlainState[]): Partial<SimulateResult> => {
+const wrong = (
+  model: Model,
+  { thrown, at = -1, words }: Breach,
+  states: readonly PlainState[],
+): Partial<SimulateResult> => {
   const place = at >= 0 ? `${model.spec.name}.${model.actions[at].name}` : model.spec.name;
   const isExpanded = words === undefined || states.length > 1;
   const error: SpecError = blame(thrown, model, place, states[states.length - 1], isExpanded);
   try {
-    return { message: error.message, violations: [traceOf(model, states, { verdict: "error", error: error.message })] };
+    return {
+      message: error.message,
+      violations: [traceOf(model, states, { verdict: "error", error: error.message })],
+    };
   } catch {
     // Where no run can be shown the message must do.
     return { message: error.message };

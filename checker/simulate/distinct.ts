@@ -39,7 +39,8 @@ export class Distinct {
     }
     const raw = (ALPHA * REGISTERS * REGISTERS) / sum;
     // Where many registers are empty, their number says it better.
-    const estimate = raw <= 2.5 * REGISTERS && empty > 0 ? REGISTERS * Math.log(REGISTERS / empty) : raw;
+    const estimate =
+      raw <= 2.5 * REGISTERS && empty > 0 ? REGISTERS * Math.log(REGISTERS / empty) : raw;
     return Math.round(estimate);
   }
 }

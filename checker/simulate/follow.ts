@@ -52,7 +52,9 @@ export class Follower {
       const { breach } = this.#terrain;
       if (state >= 0) onState?.(state);
       if (breach !== undefined)
-        return this.#isWanted(breach) ? { initial, steps: breach.step ? [...taken, breach.step] : taken } : undefined;
+        return this.#isWanted(breach)
+          ? { initial, steps: breach.step ? [...taken, breach.step] : taken }
+          : undefined;
       let step = -1;
       while (step < 0 && next < steps.length) step = this.#offered(state, steps[next++]);
       if (step < 0) return undefined;
@@ -62,7 +64,10 @@ export class Follower {
   }
 
   /** The words of the states on a run, and the breach at its end. */
-  states(run: Run): { readonly states: readonly Int32Array[]; readonly breach: Breach | undefined } {
+  states(run: Run): {
+    readonly states: readonly Int32Array[];
+    readonly breach: Breach | undefined;
+  } {
     const states: Int32Array[] = [];
     this.follow(run, (state) => states.push(this.#terrain.known.wordsOf(state)));
     const { breach } = this.#terrain;
@@ -73,7 +78,8 @@ export class Follower {
     if (state < 0) return -1;
     const { known } = this.#terrain;
     const end = known.first(state) + known.count(state);
-    for (let step = known.first(state); step < end; step++) if (this.#isSame(known.named(step), wanted)) return step;
+    for (let step = known.first(state); step < end; step++)
+      if (this.#isSame(known.named(step), wanted)) return step;
     return -1;
   }
 }

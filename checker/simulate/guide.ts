@@ -106,7 +106,11 @@ export interface Before {
 }
 
 /** The way in which the run of this number draws. */
-export const drawBy = (guide: Guide, known: KnownStates, { taken, visits }: Before): ((run: number) => Draw) => {
+export const drawBy = (
+  guide: Guide,
+  known: KnownStates,
+  { taken, visits }: Before,
+): ((run: number) => Draw) => {
   const ways: Readonly<Record<Exclude<Guide, "mixed">, () => Draw>> = {
     uniform: () => uniform(known),
     rare: () => rare(known, taken),

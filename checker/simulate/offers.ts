@@ -31,10 +31,13 @@ export class Offers {
   constructor(model: Model, layout: Layout, verify: Verify) {
     this.#words = layout.words;
     const offers = this;
-    const done = model.actions.map(({ index }) => (step: { readonly name: string; readonly args: object }) => {
-      this.#visit(index, step as OfferedStep);
-      this.back();
-    });
+    const done = model.actions.map(
+      ({ index }) =>
+        (step: { readonly name: string; readonly args: object }) => {
+          this.#visit(index, step as OfferedStep);
+          this.back();
+        },
+    );
     this.losses = new Float64Array(lossyNetworksOf(model.variables).length);
     const countLosses = lossCounter(model, this.losses, 0);
     const countedDone = done.map((finish) => (step: OfferedStep) => {
@@ -45,7 +48,9 @@ export class Offers {
       this.at = action;
     });
     let conditions = 0;
-    const firstCondition = model.actions.map((action) => (conditions += action.conditions.length) - action.conditions.length);
+    const firstCondition = model.actions.map(
+      (action) => (conditions += action.conditions.length) - action.conditions.length,
+    );
     this.#traced = new TracedActions(
       model,
       layout,

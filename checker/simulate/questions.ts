@@ -1,7 +1,12 @@
 // What is asked of the state at hand and of the step to it, each answered once for each of the values that it reads.
 
 import { RefinedStep } from "../engines/compiled/memo/refinement/refined-by-steps.ts";
-import { decided, type Remembered, rememberedStep, tracedPredicate } from "../engines/compiled/memo/traced-predicate.ts";
+import {
+  decided,
+  type Remembered,
+  rememberedStep,
+  tracedPredicate,
+} from "../engines/compiled/memo/traced-predicate.ts";
 import { facesOf } from "../engines/compiled/state/accessors/faces.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { before, current } from "../engines/compiled/state/encoding/words.ts";
@@ -58,7 +63,9 @@ export class Questions {
       return () => asked(view);
     };
     const ofStep = (property: StepProperty): OfStep => {
-      const asked = remember(rememberedStep(model.spec.name, property, tracingViewBefore, tracingView));
+      const asked = remember(
+        rememberedStep(model.spec.name, property, tracingViewBefore, tracingView),
+      );
       return (step) => asked(viewBefore, view, step);
     };
     this.#model = model;
@@ -100,7 +107,8 @@ export class Questions {
 
   #ofState(): Broken | undefined {
     for (let i = 0; i < this.#invariants.length; i++)
-      if (!this.#invariants[i]()) return { kind: "invariant", property: this.#model.invariants[i].name };
+      if (!this.#invariants[i]())
+        return { kind: "invariant", property: this.#model.invariants[i].name };
     return undefined;
   }
 

@@ -1,6 +1,11 @@
 // The steps that are offered, held against the reference engine: all at first, and then those of one state in so many.
 import { Differential, type Recorded } from "../engines/compiled/cross-check/differential.ts";
-import { CHOICES_PER_STEP, PACE, type Pace, TRACED_PER_STEP } from "../engines/compiled/kernel/pace.ts";
+import {
+  CHOICES_PER_STEP,
+  PACE,
+  type Pace,
+  TRACED_PER_STEP,
+} from "../engines/compiled/kernel/pace.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -33,7 +38,8 @@ export class Sampling {
 
   /** At each step. */
   step(action: number, { args }: OfferedStep): void {
-    if (this.#isSampled) this.#recorded.push({ action, args, words: CURRENT.slice(0, this.#words) });
+    if (this.#isSampled)
+      this.#recorded.push({ action, args, words: CURRENT.slice(0, this.#words) });
   }
 
   /** After the last. Throws a SpecError when the engines disagree. */

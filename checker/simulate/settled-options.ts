@@ -43,12 +43,17 @@ export const settledOptions = (options: SimulateOptions): Settled => {
   const { runs, depth, guide, memory } = { ...DEFAULTS, ...thoseGiven(options) };
   for (const [name, value] of Object.entries({ runs, depth, run: run ?? 1 })) {
     if (!Number.isSafeInteger(value) || value < 1)
-      throw new SpecError(`${name} is ${given(value)}. Give a whole number, at least 1, or leave it out.`);
+      throw new SpecError(
+        `${name} is ${given(value)}. Give a whole number, at least 1, or leave it out.`,
+      );
   }
   if (seed !== undefined && (!Number.isSafeInteger(seed) || seed < 0))
-    throw new SpecError(`the seed is ${given(seed)}. Give a whole number from 0 to 2^53 - 1, or leave it out.`);
+    throw new SpecError(
+      `the seed is ${given(seed)}. Give a whole number from 0 to 2^53 - 1, or leave it out.`,
+    );
   refuseNoLimits({ memory, seconds });
-  if (!GUIDES.includes(guide)) throw new SpecError(`there is no guide "${String(guide)}"; there are ${GUIDES.join(", ")}.`);
+  if (!GUIDES.includes(guide))
+    throw new SpecError(`there is no guide "${String(guide)}"; there are ${GUIDES.join(", ")}.`);
   return {
     seed: seed ?? Math.floor(Math.random() * SEEDS),
     runs: run === undefined ? runs : run - 1,
@@ -67,4 +72,6 @@ const thoseGiven = ({
   guide,
   memory,
 }: SimulateOptions): Partial<Pick<Settled, "runs" | "depth" | "guide" | "memory">> =>
-  Object.fromEntries(Object.entries({ runs, depth, guide, memory }).filter(([, value]) => value !== undefined));
+  Object.fromEntries(
+    Object.entries({ runs, depth, guide, memory }).filter(([, value]) => value !== undefined),
+  );

@@ -16,7 +16,12 @@ export interface Shortcut {
 }
 
 /** The run by a detour, if there is one that is shorter. Pauses now and then, with the run as it was. */
-export function* shortcut(terrain: Terrain, follower: Follower, run: Run, isWanted: IsWanted): Generator<Run, Shortcut> {
+export function* shortcut(
+  terrain: Terrain,
+  follower: Follower,
+  run: Run,
+  isWanted: IsWanted,
+): Generator<Run, Shortcut> {
   const states: Int32Array[] = [];
   follower.follow(run, (state) => states.push(terrain.known.wordsOf(state)));
   let isShortest = false;
@@ -28,9 +33,14 @@ export function* shortcut(terrain: Terrain, follower: Follower, run: Run, isWant
     const detour = searched.value;
     if (from === 0) isShortest = search.isComplete;
     if (detour === undefined) continue;
-    const steps = [...run.steps.slice(0, from), ...detour.steps, ...run.steps.slice(detour.arrives)];
+    const steps = [
+      ...run.steps.slice(0, from),
+      ...detour.steps,
+      ...run.steps.slice(detour.arrives),
+    ];
     const shorter = follower.follow({ initial: run.initial, steps });
-    if (shorter !== undefined && shorter.steps.length < run.steps.length) return { run: shorter, isShortest: false };
+    if (shorter !== undefined && shorter.steps.length < run.steps.length)
+      return { run: shorter, isShortest: false };
   }
   return { run: undefined, isShortest };
 }
@@ -63,7 +73,13 @@ class Detours {
   /** Whether all states were expanded from which something could be gained. */
   isComplete = false;
 
-  constructor(terrain: Terrain, states: readonly Int32Array[], from: number, length: number, isWanted: IsWanted) {
+  constructor(
+    terrain: Terrain,
+    states: readonly Int32Array[],
+    from: number,
+    length: number,
+    isWanted: IsWanted,
+  ) {
     this.#terrain = terrain;
     this.#from = from;
     this.#length = length;
@@ -110,7 +126,10 @@ class Detours {
 
   #arrive(target: number, depth: number): void {
     const place = this.#places.get(target) ?? 0;
-    this.#offer(place - this.#from - depth, () => ({ steps: this.#stepsTo(target), arrives: place }));
+    this.#offer(place - this.#from - depth, () => ({
+      steps: this.#stepsTo(target),
+      arrives: place,
+    }));
   }
 
   #breached(state: number, depth: number, step = this.#terrain.breach?.step): boolean {
@@ -132,7 +151,12 @@ class Detours {
 
   #stepsTo(state: number): OfferedStep[] {
     const steps: OfferedStep[] = [];
-    for (let way = this.#ways.get(state)!; way.step !== undefined; way = this.#ways.get(way.before)!) steps.unshift(way.step);
+    for (
+      let way = this.#ways.get(state)!;
+      way.step !== undefined;
+      way = this.#ways.get(way.before)!
+    )
+      steps.unshift(way.step);
     return steps;
   }
 }

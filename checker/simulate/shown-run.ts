@@ -27,7 +27,9 @@ export class ShownRun {
     const json = argumentsToJson(action, args);
     const given = argumentsFromJson(action, json);
     if (!enabled(this.#model, action, this.#state, given))
-      throw new Error(`internal error in ${target}: a run takes a step that is not enabled. Please report it with the spec.`);
+      throw new Error(
+        `internal error in ${target}: a run takes a step that is not enabled. Please report it with the spec.`,
+      );
     this.#state = applied(this.#model, action, this.#state, given);
     this.#steps.push({ action: name, args: json, state: stateToJson(variables, this.#state) });
   }

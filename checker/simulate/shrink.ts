@@ -37,7 +37,8 @@ export function* shrink(
   for (;;) {
     best = yield* withoutPairs(yield* withoutChunks(best, shorter), shorter);
     const found: Shortcut = yield* shortcut(terrain, follower, best, isWanted);
-    if (found.run === undefined) return { ...best, isShortest: found.isShortest && initials.length === 1 };
+    if (found.run === undefined)
+      return { ...best, isShortest: found.isShortest && initials.length === 1 };
     best = found.run;
   }
 }
@@ -47,7 +48,11 @@ type Shorter = (steps: readonly OfferedStep[], than: Run) => Run | undefined;
 /** Leaves out half of the steps, then quarters, at last single ones, until none of them can be left out. */
 function* withoutChunks(run: Run, shorter: Shorter): Generator<Run, Run> {
   let best = run;
-  for (let size = Math.ceil(best.steps.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+  for (
+    let size = Math.ceil(best.steps.length / 2);
+    size >= 1;
+    size = size === 1 ? 0 : Math.ceil(size / 2)
+  ) {
     for (let at = best.steps.length - size; at > -size; at -= size) {
       const start = Math.max(at, 0);
       const found = shorter([...best.steps.slice(0, start), ...best.steps.slice(at + size)], best);
@@ -71,7 +76,8 @@ function* withoutPairs(run: Run, shorter: Shorter): Generator<Run, Run> {
         run,
       );
       yield found ?? run;
-      if (found !== undefined) return yield* withoutPairs(yield* withoutChunks(found, shorter), shorter);
+      if (found !== undefined)
+        return yield* withoutPairs(yield* withoutChunks(found, shorter), shorter);
     }
   }
   return run;

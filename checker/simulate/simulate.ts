@@ -15,11 +15,17 @@ type AnyInstance = Instance<AnySpec>;
  * Checks random runs of an instance that has too many states for `check`. Finding nothing proves nothing. It never throws: an error is a
  * result with the verdict `"error"`.
  */
-export const simulate = async (instance: AnyInstance, options: SimulateOptions = {}): Promise<SimulateResult> =>
-  simulated(instance, options, PATIENCE);
+export const simulate = async (
+  instance: AnyInstance,
+  options: SimulateOptions = {},
+): Promise<SimulateResult> => simulated(instance, options, PATIENCE);
 
 /** The same, with so much patience for a slice of it. */
-export const simulated = async (instance: AnyInstance, options: SimulateOptions, patience: number): Promise<SimulateResult> => {
+export const simulated = async (
+  instance: AnyInstance,
+  options: SimulateOptions,
+  patience: number,
+): Promise<SimulateResult> => {
   let settled: Settled | undefined;
   let model: Model;
   let simulator: Simulator;
@@ -38,7 +44,8 @@ export const simulated = async (instance: AnyInstance, options: SimulateOptions,
     const shrunk = await shrinkFound(simulator, seconds, options);
     return concludedRuns(model, simulator, { ending, seconds, empty, shrunk });
   } catch (error) {
-    if (error instanceof Suspended) return simulated(instance, { ...options, seed: settled.seed }, patience);
+    if (error instanceof Suspended)
+      return simulated(instance, { ...options, seed: settled.seed }, patience);
     return failed(empty, error instanceof NeverCameBack ? simulator.stuck(error) : error);
   }
 };
@@ -61,7 +68,10 @@ const runAll = async (
     if (spent >= most * 1_000) return ended("time");
     const start = performance.now();
     const slice = Math.min(SLICE, most * 1_000 - spent);
-    const came = patiently(() => (isShowing ? simulator.advanceShown(slice) : simulator.advance(slice)), patience);
+    const came = patiently(
+      () => (isShowing ? simulator.advanceShown(slice) : simulator.advance(slice)),
+      patience,
+    );
     spent += performance.now() - start;
     if (came === "done" && run !== undefined && !isShowing) isShowing = true;
     else if (came !== "more") return ended(came);
@@ -141,7 +151,10 @@ const emptyResult = (
 
 const failed = (result: SimulateResult, error: unknown): SimulateResult => {
   const said = error instanceof Error ? error.message : String(error);
-  const message = error instanceof SpecError ? said : `unexpected ${error instanceof Error ? error.name : "error"}: ${said}`;
+  const message =
+    error instanceof SpecError
+      ? said
+      : `unexpected ${error instanceof Error ? error.name : "error"}: ${said}`;
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   // For whoever asks where it was thrown; of no interest to whoever prints the result.
   return Object.defineProperty({ ...result, verdict: "error" as const, message }, "stack", {

@@ -63,7 +63,9 @@ export class Simulator {
     this.layout = layoutOf(model.variables);
     const { words, root } = this.layout;
     this.sampling = new Sampling(model, this.layout, pace);
-    this.offers = new Offers(model, this.layout, (...learned) => this.sampling.differential.compareLearned(...learned));
+    this.offers = new Offers(model, this.layout, (...learned) =>
+      this.sampling.differential.compareLearned(...learned),
+    );
     this.terrain = this.#terrainOf(model, plan.bytes);
     this.initials = model.initials.map((initial) => {
       encode(root, initial, CURRENT, words, "init");
@@ -79,7 +81,10 @@ export class Simulator {
   }
 
   #walkIn(terrain: Terrain): Walk {
-    const draw = drawBy(this.plan.guide, terrain.known, { taken: this.tally.taken, visits: this.#visits });
+    const draw = drawBy(this.plan.guide, terrain.known, {
+      taken: this.tally.taken,
+      visits: this.#visits,
+    });
     return new Walk(terrain, draw, this.initials, this.plan);
   }
 
@@ -104,7 +109,10 @@ export class Simulator {
     return "more";
   }
 
-  #advance(isMore = this.#isWalking || this.tally.runs < this.plan.runs, onStep?: (step: number) => void): RunEnd | undefined {
+  #advance(
+    isMore = this.#isWalking || this.tally.runs < this.plan.runs,
+    onStep?: (step: number) => void,
+  ): RunEnd | undefined {
     const { walk, tally } = this;
     if (!isMore) return undefined;
     const end = this.#isWalking ? walk.step(onStep) : walk.begin(tally.runs + 1);
@@ -159,14 +167,21 @@ export class Simulator {
    * Pauses now and then, with the shortest run so far.
    */
   shrinking({ breach, run }: BrokenRun): Generator<Run, Shrunk | undefined> {
-    const isWanted = ({ kind, property }: Breach) => kind === breach.kind && property === breach.property;
+    const isWanted = ({ kind, property }: Breach) =>
+      kind === breach.kind && property === breach.property;
     const model = breach.kind === "error" ? this.#model : alone(this.#model, breach.property);
     return shrink(model, this.#terrainOf(model, this.plan.bytes), this.initials, run, isWanted);
   }
 
   /** The words of the states on a run, and the breach at its end: this one, if one is given. */
-  statesOn(run: Run, wanted?: Breach): { readonly states: readonly Int32Array[]; readonly breach: Breach | undefined } {
-    const model = wanted === undefined || wanted.kind === "error" ? this.#model : alone(this.#model, wanted.property);
+  statesOn(
+    run: Run,
+    wanted?: Breach,
+  ): { readonly states: readonly Int32Array[]; readonly breach: Breach | undefined } {
+    const model =
+      wanted === undefined || wanted.kind === "error"
+        ? this.#model
+        : alone(this.#model, wanted.property);
     const terrain = this.#terrainOf(model, this.plan.bytes);
     return new Follower(model, terrain, this.initials, () => true).states(run);
   }
@@ -174,7 +189,8 @@ export class Simulator {
 
 /** The model with no other promise than this one. */
 const alone = (model: Model, property: string): Model => {
-  const named = <T extends { readonly name: string }>(all: readonly T[]) => all.filter(({ name }) => name === property);
+  const named = <T extends { readonly name: string }>(all: readonly T[]) =>
+    all.filter(({ name }) => name === property);
   return {
     ...model,
     invariants: named(model.invariants),

@@ -26,7 +26,8 @@ export class Tally {
       this.taken[action] += taken[action];
       steps += taken[action];
     }
-    for (let i = 0; i < this.witnessed.length; i++) this.witnessed[i] += (marks[i >>> 5] >>> (i & 31)) & 1;
+    for (let i = 0; i < this.witnessed.length; i++)
+      this.witnessed[i] += (marks[i >>> 5] >>> (i & 31)) & 1;
     this.steps += steps;
     this.longest = Math.max(this.longest, steps);
     this.ends[end]++;

@@ -126,13 +126,19 @@ export class Terrain {
     if (state >= size || this.#unmarked.has(state)) {
       this.#distinct.add(CURRENT);
       this.#unmarked.add(state);
-      for (let i = 0; i < this.#witnesses.length; i++) if (this.#questions.isWitness(i)) this.known.mark(state, i);
+      for (let i = 0; i < this.#witnesses.length; i++)
+        if (this.#questions.isWitness(i)) this.known.mark(state, i);
       this.#unmarked.delete(state);
     }
     const beyond = this.#beyondAt(state);
     if (beyond !== undefined) {
       const reached = this.#witnesses.flatMap((_, i) => (this.known.isMarked(state, i) ? [i] : []));
-      this.breach ??= { kind: "witness", property: this.#witnesses[beyond], words: this.known.wordsOf(state), reached };
+      this.breach ??= {
+        kind: "witness",
+        property: this.#witnesses[beyond],
+        words: this.known.wordsOf(state),
+        reached,
+      };
     }
     return this.breach === undefined ? state : -1;
   }
@@ -191,7 +197,13 @@ export class Terrain {
     } catch (thrown) {
       forget();
       const words = state < 0 ? given : this.known.wordsOf(state);
-      this.breach = { kind: "error", property: "", thrown, at: this.#offers.at, ...(words === undefined ? {} : { words }) };
+      this.breach = {
+        kind: "error",
+        property: "",
+        thrown,
+        at: this.#offers.at,
+        ...(words === undefined ? {} : { words }),
+      };
       return -1;
     }
   }
@@ -219,7 +231,13 @@ export class Terrain {
     const isUnchanged = this.#offers.isUnchanged();
     const broken = this.#questions.ofStep(step, isUnchanged);
     if (broken !== undefined) {
-      this.breach = { ...broken, step, action, words: CURRENT.slice(0, this.#words), reached: this.#reached() };
+      this.breach = {
+        ...broken,
+        step,
+        action,
+        words: CURRENT.slice(0, this.#words),
+        reached: this.#reached(),
+      };
       return false;
     }
     if (isUnchanged) return false;

@@ -28,11 +28,14 @@ export const untracedSteps = (
     const seen = action.upon === undefined ? view : view[action.upon];
     for (const { holds } of action.conditions) {
       const answer: unknown = rethrowingCaught(() => holds(seen, args));
-      if (answer !== true && answer !== false) throw new Refusal(`the guard gave ${String(answer)} instead of true or false`);
+      if (answer !== true && answer !== false)
+        throw new Refusal(`the guard gave ${String(answer)} instead of true or false`);
       if (!answer) return;
     }
     clearLosses();
-    const returned = rethrowingCaught(() => action.effect(action.upon === undefined ? draft : draft[action.upon], args));
+    const returned = rethrowingCaught(() =>
+      action.effect(action.upon === undefined ? draft : draft[action.upon], args),
+    );
     if (returned !== undefined) refuseReturned(returned);
     if (LOADED.length !== 0) writeBack();
     done[action.index]({ name: action.name, args: Object.freeze(args) });
@@ -40,9 +43,16 @@ export const untracedSteps = (
 
   return checkedActions(model, layout, current).map((action) => {
     const draws = action.parameters.map((parameter) => drawn(parameter, view));
-    const valuesOf = ({ source }: Parameter, i: number, earlier: Args, messages: readonly unknown[][]): readonly unknown[] => {
+    const valuesOf = (
+      { source }: Parameter,
+      i: number,
+      earlier: Args,
+      messages: readonly unknown[][],
+    ): readonly unknown[] => {
       if (source.kind === "domain") return source.values;
-      return source.kind === "drawn" ? messages[i] : rethrowingCaught(() => offered(action.index, i, view, { ...earlier }));
+      return source.kind === "drawn"
+        ? messages[i]
+        : rethrowingCaught(() => offered(action.index, i, view, { ...earlier }));
     };
     const choose = (i: number, earlier: Args, messages: readonly unknown[][]): void => {
       const parameter = action.parameters[i];

@@ -29,7 +29,12 @@ export class Walk {
   /** The witnesses reached, as bits. */
   readonly marks: Int32Array;
 
-  constructor(terrain: Terrain, drawOf: (run: number) => Draw, initials: readonly Int32Array[], rules: Rules) {
+  constructor(
+    terrain: Terrain,
+    drawOf: (run: number) => Draw,
+    initials: readonly Int32Array[],
+    rules: Rules,
+  ) {
     this.#terrain = terrain;
     this.#drawOf = drawOf;
     this.#draw = drawOf(1);
@@ -49,7 +54,8 @@ export class Walk {
     this.length = 0;
     this.initial = this.#random.below(this.#initials.length);
     this.#state = this.#terrain.start(this.#initials[this.initial]);
-    if (this.#state < 0) return this.#terrain.breach === undefined ? "bounds" : this.#breached(this.#terrain.breach);
+    if (this.#state < 0)
+      return this.#terrain.breach === undefined ? "bounds" : this.#breached(this.#terrain.breach);
     this.#mark();
     return undefined;
   }
@@ -80,6 +86,7 @@ export class Walk {
 
   #mark(): void {
     this.visited.push(this.#terrain.known.hashOf(this.#state));
-    for (let i = 0; i < this.marks.length; i++) this.marks[i] |= this.#terrain.known.marks(this.#state, i);
+    for (let i = 0; i < this.marks.length; i++)
+      this.marks[i] |= this.#terrain.known.marks(this.#state, i);
   }
 }

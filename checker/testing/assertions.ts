@@ -16,19 +16,25 @@ import { failureOf } from "./failure.ts";
  * test("the lock is exclusive", () => assertHolds(two));
  * ```
  */
-export const assertHolds = async (instance: Instance<AnySpec>, options: CheckOptions = {}): Promise<void> =>
-  assertRecorded(await check(instance, options));
+export const assertHolds = async (
+  instance: Instance<AnySpec>,
+  options: CheckOptions = {},
+): Promise<void> => assertRecorded(await check(instance, options));
 
 export const assertRecorded = (result: Result): void => {
   if (!asRecorded(result)) throw failureOf(result);
 };
 
 /** Checks a mutant and throws unless the checker finds its mistake, exactly as the mutant says. */
-export const assertKilled = async (mutant: Mutant<AnySpec>, options: MutantOptions = {}): Promise<void> => {
+export const assertKilled = async (
+  mutant: Mutant<AnySpec>,
+  options: MutantOptions = {},
+): Promise<void> => {
   if (typeof mutant?.mutant !== "string")
     throw new SpecError(
       `assertKilled: ${mutant === undefined ? "undefined" : "this"} is not a mutant. Make one with mutant(instance, name, mistake), or use assertHolds for an instance.`,
     );
   const result = await checkMutant(mutant, options);
-  if (!result.asPromised) throw new Error(mutantLines(result, columnsOf([result]), plain).join("\n"));
+  if (!result.asPromised)
+    throw new Error(mutantLines(result, columnsOf([result]), plain).join("\n"));
 };

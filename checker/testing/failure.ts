@@ -10,7 +10,9 @@ export const failureOf = (result: Result): Error => {
   const error = new Error(resultText(result));
   const at = placeOf(result);
   if (at === undefined) return error;
-  const frames = (error.stack ?? "").slice((error.stack ?? "").indexOf(error.message) + error.message.length);
+  const frames = (error.stack ?? "").slice(
+    (error.stack ?? "").indexOf(error.message) + error.message.length,
+  );
   error.stack = `Error: ${error.message}\n    at ${at}${frames}`;
   return error;
 };
@@ -19,7 +21,8 @@ const placeOf = (result: Result): string | undefined => {
   const instance = instanceOfResult(result);
   if (instance?.spec === undefined) return undefined;
   const root = process.cwd();
-  const { rule, at } = findingsOf(result, instance, root).find((finding) => finding.at !== undefined) ?? {};
+  const { rule, at } =
+    findingsOf(result, instance, root).find((finding) => finding.at !== undefined) ?? {};
   if (at === undefined) return undefined;
   const file = resolve(root, at.file);
   return `${rule} (${file}:${at.line}:${columnIn(file, at.line)})`;

@@ -25,7 +25,11 @@ export const specMatchers = {
     return matched(result, result.verdict === "verified");
   },
   /** The property is violated, or a witness that is never reached; or `"deadlock"`. */
-  async toBreak(instance: Instance<AnySpec>, property: string, options: CheckOptions = {}): Promise<Matched> {
+  async toBreak(
+    instance: Instance<AnySpec>,
+    property: string,
+    options: CheckOptions = {},
+  ): Promise<Matched> {
     const result = decided(await check(instance, { ...options, properties: [property] }));
     return matched(result, BROKEN.includes(result.properties[property]?.verdict));
   },
@@ -37,4 +41,7 @@ const decided = (result: Result): Result => {
   return result;
 };
 
-const matched = (result: Result, pass: boolean): Matched => ({ pass, message: () => resultText(result) });
+const matched = (result: Result, pass: boolean): Matched => ({
+  pass,
+  message: () => resultText(result),
+});

@@ -17,7 +17,10 @@ export interface WrittenRun<D extends AnySpec = AnySpec> {
   readonly property: PropertyOf<D> | "deadlock";
   /** Which initial state it begins in (default: 0). */
   readonly initial?: number;
-  readonly steps: readonly (readonly [action: keyof ActionsOf<D> & string, args?: { readonly [name: string]: Json }])[];
+  readonly steps: readonly (readonly [
+    action: keyof ActionsOf<D> & string,
+    args?: { readonly [name: string]: Json },
+  ])[];
   /** Of a run that goes on for ever: the number of steps after which the state is the last one again. */
   readonly loop?: number;
 }
@@ -26,13 +29,19 @@ export interface WrittenRun<D extends AnySpec = AnySpec> {
  * Throws as long as the spec allows a run that breaks a property: a test for a counterexample whose cause was mended.
  * `quorate replay RUN --emit-test` writes it.
  */
-export const assertAvoids = <D extends AnySpec>(instance: Instance<D>, run: WrittenRun<D>): void => {
+export const assertAvoids = <D extends AnySpec>(
+  instance: Instance<D>,
+  run: WrittenRun<D>,
+): void => {
   const { text, confirmed } = taken(instance, run);
   if (confirmed) throw new Error(text);
 };
 
 /** Throws unless the run still breaks the property: for a mutant, or an instance that is expected to be violated. */
-export const assertBreaks = <D extends AnySpec>(instance: Instance<D>, run: WrittenRun<D>): void => {
+export const assertBreaks = <D extends AnySpec>(
+  instance: Instance<D>,
+  run: WrittenRun<D>,
+): void => {
   const { text, confirmed } = taken(instance, run);
   if (!confirmed) throw new Error(text);
 };
@@ -61,10 +70,16 @@ const taken = (instance: Instance<AnySpec>, { property, initial = 0, steps, loop
   };
   const result = replay(trace, instance);
   const known = { ...around(instance, process.cwd(), plain), again: () => undefined };
-  return { confirmed: result.confirmed, text: replayLines(trace, result, known).slice(0, -2).join("\n") };
+  return {
+    confirmed: result.confirmed,
+    text: replayLines(trace, result, known).slice(0, -2).join("\n"),
+  };
 };
 
-const kindOf = ({ invariants, steps, witnesses, refinements }: Model, property: string): PropertyKind => {
+const kindOf = (
+  { invariants, steps, witnesses, refinements }: Model,
+  property: string,
+): PropertyKind => {
   if (property === DEADLOCK) return "deadlock";
   if (invariants.length > 0) return "invariant";
   if (steps.length > 0) return "step";

@@ -28,19 +28,30 @@ type AnyMutant = Mutant<AnySpec>;
 type Within = <T>(instance: AnyInstance, take: (signal: AbortSignal) => Promise<T>) => Promise<T>;
 
 /** The tests of a module's instances and mutants, by target. */
-export const specTests = (module: object, options: SpecTestOptions = {}): ReadonlyMap<string, readonly SpecTest[]> => {
+export const specTests = (
+  module: object,
+  options: SpecTestOptions = {},
+): ReadonlyMap<string, readonly SpecTest[]> => {
   const { each = "property", seconds = 60, all = false } = options;
   if (typeof module !== "object" || module === null)
     throw new SpecError('testSpecs takes a module, not its path: testSpecs(import("./lock.ts"))');
   if (each !== "instance" && each !== "property")
-    throw new SpecError(`testSpecs: each is ${JSON.stringify(each)}; it must be "instance" or "property"`);
+    throw new SpecError(
+      `testSpecs: each is ${JSON.stringify(each)}; it must be "instance" or "property"`,
+    );
   if (!(seconds > 0 && seconds <= LONGEST))
-    throw new SpecError(`testSpecs: seconds is ${seconds}; it must be above 0, and at most ${LONGEST}`);
+    throw new SpecError(
+      `testSpecs: seconds is ${seconds}; it must be above 0, and at most ${LONGEST}`,
+    );
   const exported = listInstances(module).sort(byTarget);
-  const instances = exported.filter((one) => !isMutant(one) && (all || one.options.default !== false));
+  const instances = exported.filter(
+    (one) => !isMutant(one) && (all || one.options.default !== false),
+  );
   const mutants = exported.filter(isMutant);
   if (instances.length + mutants.length === 0)
-    throw new SpecError("testSpecs: the module exports no instance to test: export const small = instance(spec, constants)");
+    throw new SpecError(
+      "testSpecs: the module exports no instance to test: export const small = instance(spec, constants)",
+    );
 
   // The checker's own limit on seconds would leave the recorded counts out.
   const within: Within = async ({ target }, take) => {
@@ -50,7 +61,9 @@ export const specTests = (module: object, options: SpecTestOptions = {}): Readon
     } catch (error) {
       if (!signal.aborted) throw error;
       const said = error instanceof Error ? error.message : String(error);
-      throw new Error(`${target}: no result within ${seconds} s. Raise the limit: testSpecs(module, { seconds })\n${said}`);
+      throw new Error(
+        `${target}: no result within ${seconds} s. Raise the limit: testSpecs(module, { seconds })\n${said}`,
+      );
     }
   };
   // Many mutants share a base, which is often tested itself.
@@ -67,8 +80,16 @@ export const specTests = (module: object, options: SpecTestOptions = {}): Readon
   for (const instance of instances) {
     // What is expected to be violated is one result, not one for each property.
     const isClean = (instance.options.expect?.verdict ?? "verified") === "verified";
-    const whole = { name: "comes out as recorded", run: async () => assertRecorded(await resultOf(instance)) };
-    add(instance, each === "property" && isClean ? [...propertyTests(instance, resultOf, within), whole] : [whole]);
+    const whole = {
+      name: "comes out as recorded",
+      run: async () => assertRecorded(await resultOf(instance)),
+    };
+    add(
+      instance,
+      each === "property" && isClean
+        ? [...propertyTests(instance, resultOf, within), whole]
+        : [whole],
+    );
   }
   for (const mutant of mutants) {
     const run = async () => {
@@ -107,7 +128,9 @@ const propertyTests = (
 ): readonly SpecTest[] => {
   const { spec, options } = instance;
   const { outOfReach = [], deadlockAllowed } = options;
-  const declared = Object.values(propertiesOf(spec, undefined)).flatMap((kind) => kind.map(({ name }) => name));
+  const declared = Object.values(propertiesOf(spec, undefined)).flatMap((kind) =>
+    kind.map(({ name }) => name),
+  );
   const names = new Set([...declared, ...(deadlockAllowed === undefined ? [DEADLOCK] : [])]);
   for (const name of outOfReach) names.delete(name);
   return [...names].map((name) => ({
@@ -123,7 +146,8 @@ const propertyTests = (
   }));
 };
 
-const isMutant = (value: AnyInstance): value is AnyMutant => typeof (value as Partial<AnyMutant>).mutant === "string";
+const isMutant = (value: AnyInstance): value is AnyMutant =>
+  typeof (value as Partial<AnyMutant>).mutant === "string";
 
 const byTarget = (one: AnyInstance, other: AnyInstance): number =>
   one.target.localeCompare(other.target, "en", { numeric: true });

@@ -34,7 +34,10 @@ expect.extend(specMatchers);
  * testSpecs(import("./lock.ts"));
  * ```
  */
-export const testSpecs = (module: object | Promise<object>, options: SpecTestOptions = {}): void => {
+export const testSpecs = (
+  module: object | Promise<object>,
+  options: SpecTestOptions = {},
+): void => {
   if (!isPromise(module)) return register(module, options);
   // Vitest reports a module that does not load, when it collects the tests below.
   module.catch(() => undefined);

@@ -31,10 +31,13 @@ export const becauseOf = (
 
 const decisive = (predicate: () => unknown, levels: number): readonly Quantified[] => {
   const told = listen(predicate);
-  const inner = new Map(told.map((quantified) => [quantified, levels > 0 ? within(quantified, levels) : []]));
+  const inner = new Map(
+    told.map((quantified) => [quantified, levels > 0 ? within(quantified, levels) : []]),
+  );
   const nested = new Set([...inner.values()].flat().map(identity));
   const outer = told.filter(
-    (quantified) => !nested.has(identity(quantified)) && !told.some((other) => contains(other, quantified)),
+    (quantified) =>
+      !nested.has(identity(quantified)) && !told.some((other) => contains(other, quantified)),
   );
   return distinct(outer.flatMap((quantified) => [quantified, ...(inner.get(quantified) ?? [])]));
 };
@@ -50,7 +53,10 @@ export const listen = (predicate: () => unknown): readonly Quantified[] => {
 };
 
 /** What decided the outer quantifier's predicate at the one value that decided the outer quantifier. */
-const within = ({ predicate, because, quantifier }: Quantified, levels: number): readonly Quantified[] =>
+const within = (
+  { predicate, because, quantifier }: Quantified,
+  levels: number,
+): readonly Quantified[] =>
   because.length === 1 && (quantifier === "every" || quantifier === "some")
     ? decisive(() => (predicate as Loose)(because[0]), levels - 1)
     : [];
@@ -60,7 +66,8 @@ const contains = (outer: Quantified, inner: Quantified): boolean => {
   return whole.length > part.length && whole.includes(part);
 };
 
-const identity = ({ over, quantifier, predicate }: Quantified): string => `${quantifier} ${over} ${String(predicate)}`;
+const identity = ({ over, quantifier, predicate }: Quantified): string =>
+  `${quantifier} ${over} ${String(predicate)}`;
 
 const distinct = (told: readonly Quantified[]): readonly Quantified[] => {
   const seen = new Map(

@@ -9,7 +9,12 @@ import { Differs } from "./replay-steps.ts";
 import type { Run } from "./retrace.ts";
 
 /** Confirms that a run ends as the trace says: in a violation, in a deadlock, or where the spec is wrong. Gives the error, if it is one. */
-export const confirmEnd = (model: Model, judge: Judge, run: Run, trace: Trace): string | undefined => {
+export const confirmEnd = (
+  model: Model,
+  judge: Judge,
+  run: Run,
+  trace: Trace,
+): string | undefined => {
   const last = trace.steps.length - 1;
   const state = run.steps.at(-1)?.after ?? run.initial;
   if (trace.kind === "deadlock" || trace.kind === "witness") notOutside(judge, state, last);
@@ -24,7 +29,9 @@ export const confirmEnd = (model: Model, judge: Judge, run: Run, trace: Trace): 
     confirmLasso(model, run, trace);
   } else if (!endsAsSaid(model, judge, run, trace)) {
     throw new Differs(
-      trace.kind === "deadlock" ? "it is no deadlock: the protocol can go on." : `${trace.property} is as it should be there.`,
+      trace.kind === "deadlock"
+        ? "it is no deadlock: the protocol can go on."
+        : `${trace.property} is as it should be there.`,
       last,
     );
   }
@@ -34,7 +41,8 @@ export const confirmEnd = (model: Model, judge: Judge, run: Run, trace: Trace): 
 /** What lies beyond a bound is held against invariants and step properties alone. */
 const notOutside = (judge: Judge, state: PlainState, last: number): void => {
   const outside = judge.outside(state);
-  if (outside !== undefined) throw new Differs(`the state is outside ${outside}, where nothing is explored.`, last);
+  if (outside !== undefined)
+    throw new Differs(`the state is outside ${outside}, where nothing is explored.`, last);
 };
 
 /** Whether the last state or step of a run is what a trace of this kind ends with. */
@@ -46,12 +54,16 @@ export const endsAsSaid = (
 ): boolean => {
   const last = steps.at(-1);
   const state = last?.after ?? initial;
-  const names = (violated: readonly { readonly property: string }[]) => violated.some((one) => one.property === property);
+  const names = (violated: readonly { readonly property: string }[]) =>
+    violated.some((one) => one.property === property);
   switch (kind) {
     case "invariant":
       return names(judge.state(state));
     case "step":
-      return last !== undefined && names(judge.step(last.before, last.after, { name: last.action.name, args: last.args }));
+      return (
+        last !== undefined &&
+        names(judge.step(last.before, last.after, { name: last.action.name, args: last.args }))
+      );
     case "refinement":
       return last
         ? names(judge.step(last.before, last.after, { name: last.action.name, args: last.args }))
@@ -67,7 +79,9 @@ export const endsAsSaid = (
 
 const canAct = (model: Model, state: PlainState): boolean =>
   model.actions.some(
-    (action) => !action.environment && argumentsOf(model, action, state).some((args) => enabled(model, action, state, args)),
+    (action) =>
+      !action.environment &&
+      argumentsOf(model, action, state).some((args) => enabled(model, action, state, args)),
   );
 
 /** Why the state cannot be judged or expanded; undefined when it can. */
@@ -91,7 +105,12 @@ const errorAt = (model: Model, judge: Judge, run: Run, state: PlainState): strin
   }
 };
 
-const judgeStep = (judge: Judge, before: PlainState, after: PlainState, step: Parameters<Judge["step"]>[2]): void => {
+const judgeStep = (
+  judge: Judge,
+  before: PlainState,
+  after: PlainState,
+  step: Parameters<Judge["step"]>[2],
+): void => {
   judge.refused(before, after, step);
   judge.step(before, after, step);
   judge.state(after);

@@ -10,19 +10,33 @@ import { Differs } from "./replay-steps.ts";
 import type { Run } from "./retrace.ts";
 
 /** Confirms that a run goes round for ever, that it is fair, and that it breaks the property. */
-export const confirmLasso = (model: Model, { initial, steps }: Run, { property, loop }: Trace): void => {
+export const confirmLasso = (
+  model: Model,
+  { initial, steps }: Run,
+  { property, loop }: Trace,
+): void => {
   const states = [initial, ...steps.map(({ after }) => after)];
-  if (loop === undefined || !Object.hasOwn(states, loop)) throw new Differs("the run does not say where it goes back to.");
+  if (loop === undefined || !Object.hasOwn(states, loop))
+    throw new Differs("the run does not say where it goes back to.");
   const key = (state: PlainState) => keyOf(model.variables, state);
   if (key(states[loop]) !== key(states[states.length - 1]))
-    throw new Differs(`the run does not come back to the state of step ${loop}.`, states.length - 1);
+    throw new Differs(
+      `the run does not come back to the state of step ${loop}.`,
+      states.length - 1,
+    );
   const unfair = putOff(model, states.slice(loop), steps.slice(loop));
-  if (unfair !== undefined) throw new Differs(`the run is not fair: ${unfair} is put off for ever.`, loop);
-  if (!breaks(model, property, states, loop)) throw new Differs(`${property} is as it should be.`, states.length - 1);
+  if (unfair !== undefined)
+    throw new Differs(`the run is not fair: ${unfair} is put off for ever.`, loop);
+  if (!breaks(model, property, states, loop))
+    throw new Differs(`${property} is as it should be.`, states.length - 1);
 };
 
 /** Fair actions that such a round never takes, though it could always, or, where fairness is strong, though it sometimes could. */
-const putOff = (model: Model, round: readonly PlainState[], steps: Run["steps"]): string | undefined => {
+const putOff = (
+  model: Model,
+  round: readonly PlainState[],
+  steps: Run["steps"],
+): string | undefined => {
   const labels = new Labels(model);
   const key = (state: PlainState) => keyOf(model.variables, state);
   // A step that changes nothing is none of its action.
@@ -30,13 +44,16 @@ const putOff = (model: Model, round: readonly PlainState[], steps: Run["steps"])
   const labelled = changes.map(({ action, args }) => labels.of(action.index, args));
   const labelsAt = round.map((state) => changing(model, labels, state));
   const { kinds, constraintsOf } = labels.fairness();
-  const constraintsIn = (some: readonly number[]) => new Set(some.flatMap((label) => constraintsOf[label]));
+  const constraintsIn = (some: readonly number[]) =>
+    new Set(some.flatMap((label) => constraintsOf[label]));
   const taken = constraintsIn(labelled);
   const enabledAt = labelsAt.map(constraintsIn);
   const unfair = kinds.findIndex(
     (kind, constraint) =>
       !taken.has(constraint) &&
-      (kind === "weak" ? enabledAt.every((at) => at.has(constraint)) : enabledAt.some((at) => at.has(constraint))),
+      (kind === "weak"
+        ? enabledAt.every((at) => at.has(constraint))
+        : enabledAt.some((at) => at.has(constraint))),
   );
   if (unfair < 0) return undefined;
   return labels
@@ -52,15 +69,22 @@ const changing = (model: Model, labels: Labels, state: PlainState): number[] => 
   for (const action of model.actions) {
     for (const args of argumentsOf(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
-      if (keyOf(model.variables, applied(model, action, state, args)) !== key) found.add(labels.of(action.index, args));
+      if (keyOf(model.variables, applied(model, action, state, args)) !== key)
+        found.add(labels.of(action.index, args));
     }
   }
   return [...found];
 };
 
-const breaks = (model: Model, property: string | undefined, states: readonly PlainState[], loop: number): boolean => {
+const breaks = (
+  model: Model,
+  property: string | undefined,
+  states: readonly PlainState[],
+  loop: number,
+): boolean => {
   const refinement = model.fairRefinements.find(({ name }) => name === property);
-  if (refinement !== undefined) return breaksAbstractFairness(model, refinement, states.slice(loop));
+  if (refinement !== undefined)
+    return breaksAbstractFairness(model, refinement, states.slice(loop));
   // Of a property for each value any of them will do.
   return model.liveness.some(({ name, of }) => name === property && isBroken(states.map(of), loop));
 };

@@ -24,23 +24,34 @@ export interface Itf {
 type FormatStep = (action: string, args: { readonly [name: string]: Json }) => string;
 
 export const isItf = (value: unknown): value is Itf =>
-  isItfObject(value) && Array.isArray(value.vars) && Array.isArray(value.states) && value.states.every(isItfObject);
+  isItfObject(value) &&
+  Array.isArray(value.vars) &&
+  Array.isArray(value.states) &&
+  value.states.every(isItfObject);
 
 /** The run as the spec takes it. @throws SpecError if the spec has no such run. */
-export const runOfItf = (itf: Itf, model: Model, formatStep: FormatStep = (action) => action): Trace => {
+export const runOfItf = (
+  itf: Itf,
+  model: Model,
+  formatStep: FormatStep = (action) => action,
+): Trace => {
   const { states } = itf;
   const { variables, target, initials, spec } = model;
   if (states.length === 0) throw new SpecError("the run has no states.");
   const loop = readLoop(itf);
   const keys = states.map((state, index) => stateKey(state, index, model));
   const from = initials.findIndex(
-    (initial) => JSON.stringify(stateToJson(variables, build(variables, initial, `${spec.name}: init`))) === keys[0],
+    (initial) =>
+      JSON.stringify(stateToJson(variables, build(variables, initial, `${spec.name}: init`))) ===
+      keys[0],
   );
   if (from < 0) throw new SpecError(`state 0 is no initial state of ${target}.`);
 
   const walker = new Walker(model, from);
   const advance = (before: number, next: number): void => {
-    const ways = walker.choices().possible.filter(({ after }) => JSON.stringify(stateToJson(variables, after)) === keys[next]);
+    const ways = walker
+      .choices()
+      .possible.filter(({ after }) => JSON.stringify(stateToJson(variables, after)) === keys[next]);
     const way = pickStep(ways, states[next], formatStep);
     if (way !== undefined) walker.choose(way);
     // In TLA+ a step may change nothing.
@@ -63,7 +74,9 @@ const readLoop = ({ loop, states }: Itf): number | undefined => {
   if (loop === undefined || loop === null) return undefined;
   const index = decodeItfValue(loop, undefined, "loop");
   if (typeof index === "number" && Object.hasOwn(states, index)) return index;
-  throw new SpecError(`loop is ${JSON.stringify(loop)}, but it must be the index of a state, from 0 to ${states.length - 1}.`);
+  throw new SpecError(
+    `loop is ${JSON.stringify(loop)}, but it must be the index of a state, from 0 to ${states.length - 1}.`,
+  );
 };
 
 /** The state as canonical JSON text. */
@@ -73,7 +86,8 @@ const stateKey = (state: ItfObject, index: number, { variables, target }: Model)
     const names = Object.hasOwn(state, name)
       ? [name]
       : Object.keys(state).filter((key) => key.endsWith(`::${name}`) && !key.startsWith("mbt::"));
-    if (names.length === 0) throw new SpecError(`state ${index} has no ${name}, which is a variable of ${target}.`);
+    if (names.length === 0)
+      throw new SpecError(`state ${index} has no ${name}, which is a variable of ${target}.`);
     if (names.length > 1)
       throw new SpecError(
         `state ${index}: the variable ${name} could be ${names.join(" or ")}. Rename the right one to ${name}.`,
@@ -84,13 +98,19 @@ const stateKey = (state: ItfObject, index: number, { variables, target }: Model)
 };
 
 /** Several steps may lead to one state, and fairness depends on which was taken. Quint and Quorate both record it. */
-const pickStep = (ways: readonly Choice[], state: ItfObject, formatStep: FormatStep): Choice | undefined => {
+const pickStep = (
+  ways: readonly Choice[],
+  state: ItfObject,
+  formatStep: FormatStep,
+): Choice | undefined => {
   const { "#meta": meta, "mbt::actionTaken": taken } = state;
   const recorded = taken ?? (isItfObject(meta) ? meta.action : undefined);
   if (typeof recorded !== "string") return ways[0];
   const name = recorded.split("(")[0].split("::").at(-1);
   return (
-    ways.find(({ action, args }) => formatStep(action.name, argumentsToJson(action, args)) === recorded) ??
+    ways.find(
+      ({ action, args }) => formatStep(action.name, argumentsToJson(action, args)) === recorded,
+    ) ??
     ways.find(({ action }) => action.name === name) ??
     ways[0]
   );
@@ -100,7 +120,14 @@ const pickStep = (ways: readonly Choice[], state: ItfObject, formatStep: FormatS
 const buildLasso = (itf: Itf, model: Model, walker: Walker, loop: number): Trace => {
   const finite = walker.trace();
   const candidates = [...new Set(model.liveness.map(({ name }) => name))].map(
-    (property): Trace => ({ ...headOf(model), verdict: "violated", kind: "liveness", property, steps: finite.steps, loop }),
+    (property): Trace => ({
+      ...headOf(model),
+      verdict: "violated",
+      kind: "liveness",
+      property,
+      steps: finite.steps,
+      loop,
+    }),
   );
   // A violation that the file claims is kept even if it is gone, so that a replay refutes it.
   const lasso =

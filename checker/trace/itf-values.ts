@@ -1,7 +1,12 @@
 // Converts values of the Informal Trace Format to the JSON of saved traces, guided by the types of the spec. A value of the wrong
 // shape is passed on unchanged, so that reading the JSON reports it.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { isScalar, type MapSchema, type ScalarSchema, type Schema } from "../model/definition/schema.ts";
+import {
+  isScalar,
+  type MapSchema,
+  type ScalarSchema,
+  type Schema,
+} from "../model/definition/schema.ts";
 import { toJson } from "../model/semantics/json.ts";
 import { nameOf } from "../model/semantics/show.ts";
 import type { Json } from "../result.ts";
@@ -16,8 +21,10 @@ export const isItfObject = (value: unknown): value is ItfObject =>
 export const decodeItfValue = (value: unknown, schema: Schema | undefined, path: string): Json => {
   if (schema === undefined) return decodeAtom(value, []);
   if (isScalar(schema)) return decodeScalar(value, schema, path);
-  const decodeAll = (items: readonly unknown[] | undefined, decode: (item: unknown, index: number) => Json): Json =>
-    items?.map(decode) ?? (value as Json);
+  const decodeAll = (
+    items: readonly unknown[] | undefined,
+    decode: (item: unknown, index: number) => Json,
+  ): Json => items?.map(decode) ?? (value as Json);
   switch (schema.kind) {
     case "tuple":
       return decodeAll(listItems(value), (item, i) => decodeItfValue(item, schema.items[i], path));
@@ -25,12 +32,16 @@ export const decodeItfValue = (value: unknown, schema: Schema | undefined, path:
     case "set":
       return decodeAll(listItems(value), (item) => decodeItfValue(item, schema.of, path));
     case "network":
-      return decodeAll(listBag(value) ?? listItems(value), (item) => decodeVariant(item, schema.shapes, path));
+      return decodeAll(listBag(value) ?? listItems(value), (item) =>
+        decodeVariant(item, schema.shapes, path),
+      );
     case "variants":
       return decodeVariant(value, schema.shapes, path);
     case "record":
     case "ghost":
-      return isItfObject(value) ? decodeFields(listFields(value), schema.fields, path) : (value as Json);
+      return isItfObject(value)
+        ? decodeFields(listFields(value), schema.fields, path)
+        : (value as Json);
     case "map":
       return decodeMap(value, schema, path);
   }
@@ -38,7 +49,8 @@ export const decodeItfValue = (value: unknown, schema: Schema | undefined, path:
 
 const decodeScalar = (value: unknown, schema: ScalarSchema, path: string): Json => {
   const { kind, of, values } = schema;
-  const isNone = value === "null" || (isVariant(value) && value.tag === "None" && !values.includes("None"));
+  const isNone =
+    value === "null" || (isVariant(value) && value.tag === "None" && !values.includes("None"));
   if (isNone && values.includes(null)) return null;
   if (kind === "optional" && of !== undefined)
     return decodeItfValue(isVariant(value) && value.tag === "Some" ? value.value : value, of, path);
@@ -46,7 +58,8 @@ const decodeScalar = (value: unknown, schema: ScalarSchema, path: string): Json 
   if (kind !== "subsets") return decodeAtom(value, all);
   const members = listItems(value)?.map((member) => decodeItfValue(member, of, path));
   if (members === undefined) return value as Json;
-  const sortedKey = (set: readonly Json[]) => String(set.map((member) => JSON.stringify(member)).sort());
+  const sortedKey = (set: readonly Json[]) =>
+    String(set.map((member) => JSON.stringify(member)).sort());
   return all.find((set) => sortedKey(set as readonly Json[]) === sortedKey(members)) ?? members;
 };
 
@@ -54,13 +67,16 @@ const decodeScalar = (value: unknown, schema: ScalarSchema, path: string): Json 
 const decodeAtom = (value: unknown, known: readonly Json[]): Json => {
   if (isItfObject(value) && typeof value["#bigint"] === "string") return Number(value["#bigint"]);
   if (isVariant(value) && isUnit(value.value)) return matchTag(value.tag, known);
-  if (typeof value === "string" && !known.includes(value)) return value.replace(/_OF_[A-Z][A-Z0-9_]*$/, "");
+  if (typeof value === "string" && !known.includes(value))
+    return value.replace(/_OF_[A-Z][A-Z0-9_]*$/, "");
   return value as Json;
 };
 
 /** Quint capitalizes constructors, so `Idle` stands for "idle" if no other value matches. */
 const matchTag = (tag: string, known: readonly Json[]): string => {
-  const matches = known.filter((name) => typeof name === "string" && name.toLowerCase() === tag.toLowerCase());
+  const matches = known.filter(
+    (name) => typeof name === "string" && name.toLowerCase() === tag.toLowerCase(),
+  );
   return matches.length === 1 ? (matches[0] as string) : tag;
 };
 
@@ -78,7 +94,9 @@ const listItems = (value: unknown): readonly unknown[] | undefined => {
   if (Array.isArray(items)) return items;
   const pairs = listPairs(value);
   const byIndex = new Map(pairs?.map(([key, item]) => [decodeAtom(key, []), item]));
-  return pairs?.every((_, i) => byIndex.has(i + 1)) ? pairs.map((_, i) => byIndex.get(i + 1)) : undefined;
+  return pairs?.every((_, i) => byIndex.has(i + 1))
+    ? pairs.map((_, i) => byIndex.get(i + 1))
+    : undefined;
 };
 
 /** More copies than any network holds. It keeps a wrong count from exhausting memory. */
@@ -86,7 +104,9 @@ const MAX_COPIES = 65_536;
 
 /** The members of a bag, which is a function from each member to its number of copies. */
 const listBag = (value: unknown): readonly unknown[] | undefined => {
-  const pairs = listPairs(value)?.map(([member, copies]) => [member, decodeAtom(copies, [])] as const);
+  const pairs = listPairs(value)?.map(
+    ([member, copies]) => [member, decodeAtom(copies, [])] as const,
+  );
   const isCount = (copies: Json) =>
     typeof copies === "number" && Number.isInteger(copies) && copies >= 0 && copies <= MAX_COPIES;
   if (!pairs?.every(([, copies]) => isCount(copies))) return undefined;
@@ -95,13 +115,20 @@ const listBag = (value: unknown): readonly unknown[] | undefined => {
 
 const listPairs = (value: unknown): readonly (readonly [unknown, unknown])[] | undefined => {
   const pairs = isItfObject(value) ? value["#map"] : undefined;
-  return Array.isArray(pairs) && pairs.every((pair) => Array.isArray(pair) && pair.length === 2) ? pairs : undefined;
+  return Array.isArray(pairs) && pairs.every((pair) => Array.isArray(pair) && pair.length === 2)
+    ? pairs
+    : undefined;
 };
 
 const listFields = (value: ItfObject): readonly (readonly [string, unknown])[] =>
-  listPairs(value)?.map(([key, field]) => [String(decodeAtom(key, [])), field]) ?? Object.entries(value);
+  listPairs(value)?.map(([key, field]) => [String(decodeAtom(key, [])), field]) ??
+  Object.entries(value);
 
-const decodeFields = (entries: readonly (readonly [string, unknown])[], fields: Fields, path: string): Record<string, Json> =>
+const decodeFields = (
+  entries: readonly (readonly [string, unknown])[],
+  fields: Fields,
+  path: string,
+): Record<string, Json> =>
   Object.fromEntries(
     entries
       .filter(([name]) => Object.hasOwn(fields, name))
@@ -110,7 +137,9 @@ const decodeFields = (entries: readonly (readonly [string, unknown])[], fields: 
 
 const decodeMap = (value: unknown, { keys, values }: MapSchema, path: string): Json => {
   if (!isItfObject(value)) return value as Json;
-  const names = new Map(keys.values.map((key) => [JSON.stringify(toJson(keys, key)), nameOf(keys, key)]));
+  const names = new Map(
+    keys.values.map((key) => [JSON.stringify(toJson(keys, key)), nameOf(keys, key)]),
+  );
   const known = new Set(names.values());
   return Object.fromEntries(
     (listPairs(value) ?? Object.entries(value)).map(([key, entry]) => {
@@ -118,26 +147,42 @@ const decodeMap = (value: unknown, { keys, values }: MapSchema, path: string): J
       const name = names.get(JSON.stringify(decoded)) ?? String(decoded);
       // If the key were ignored, the steps of an additional node would pass as stuttering.
       if (!known.has(name))
-        throw new SpecError(`${path} has the key ${JSON.stringify(decoded)}, but the spec has only ${[...known].join(", ")}.`);
+        throw new SpecError(
+          `${path} has the key ${JSON.stringify(decoded)}, but the spec has only ${[...known].join(", ")}.`,
+        );
       return [name, decodeItfValue(entry, values, `${path}[${name}]`)];
     }),
   );
 };
 
 /** Decodes a record with a field `type`, or a constructor whose payload is a record, a tuple of the fields, or the only field. */
-const decodeVariant = (value: unknown, shapes: Readonly<Record<string, Fields>>, path: string): Json => {
+const decodeVariant = (
+  value: unknown,
+  shapes: Readonly<Record<string, Fields>>,
+  path: string,
+): Json => {
   if (!isItfObject(value)) return value as Json;
   const types = Object.keys(shapes);
   const isConstructor = isVariant(value) && !("type" in value);
-  const type = isConstructor ? matchTag(value.tag, types) : decodeAtom(Object.fromEntries(listFields(value)).type, types);
+  const type = isConstructor
+    ? matchTag(value.tag, types)
+    : decodeAtom(Object.fromEntries(listFields(value)).type, types);
   if (typeof type !== "string" || !types.includes(type)) return value as Json;
-  const entries = isConstructor ? listPayload(value.value, Object.keys(shapes[type])) : listFields(value);
+  const entries = isConstructor
+    ? listPayload(value.value, Object.keys(shapes[type]))
+    : listFields(value);
   return { type, ...decodeFields(entries, shapes[type], path) };
 };
 
-const listPayload = (payload: unknown, names: readonly string[]): readonly (readonly [string, unknown])[] => {
+const listPayload = (
+  payload: unknown,
+  names: readonly string[],
+): readonly (readonly [string, unknown])[] => {
   const fields = isItfObject(payload) && !isVariant(payload) ? listFields(payload) : [];
-  if (names.length === 1 && !fields.some(([name]) => name === names[0])) return [[names[0], payload]];
+  if (names.length === 1 && !fields.some(([name]) => name === names[0]))
+    return [[names[0], payload]];
   const tuple = isItfObject(payload) ? payload["#tup"] : undefined;
-  return Array.isArray(tuple) && tuple.length === names.length ? names.map((name, i) => [name, tuple[i]]) : fields;
+  return Array.isArray(tuple) && tuple.length === names.length
+    ? names.map((name, i) => [name, tuple[i]])
+    : fields;
 };

@@ -28,12 +28,18 @@ export const retrace = (
   violated?: string,
   isAllowed: NonNullable<Finding["isTaken"]> = () => true,
 ): Run => {
-  const judge = new Judge({ ...model, steps: model.steps.filter(({ name }) => name === violated), refinements: [] });
+  const judge = new Judge({
+    ...model,
+    steps: model.steps.filter(({ name }) => name === violated),
+    refinements: [],
+  });
   const initial = model.initials
     .map((init) => build(model.variables, init, `${model.spec.name}: init`))
     .find(sameAs(model, states[0]));
   if (!initial)
-    throw new Error(`internal error in ${model.target}: a run starts in no initial state. Please report it with the spec.`);
+    throw new Error(
+      `internal error in ${model.target}: a run starts in no initial state. Please report it with the spec.`,
+    );
   const steps: Retraced[] = [];
   for (let i = 1; i < states.length; i++) {
     const before = steps.at(-1)?.after ?? initial;
@@ -67,10 +73,13 @@ const stepTo = (
       const after = applied(model, action, before, args);
       const step = { name: action.name, args };
       if (!isThere(after) || judge.refused(before, after, step) !== undefined) continue;
-      if (!mustViolate || judge.step(before, after, step).length > 0) return { action, args, before, after };
+      if (!mustViolate || judge.step(before, after, step).length > 0)
+        return { action, args, before, after };
       harmless = { action, args, before, after };
     }
   }
   if (harmless) return harmless;
-  throw new Error(`internal error in ${model.target}: no action takes a step that was found. Please report it with the spec.`);
+  throw new Error(
+    `internal error in ${model.target}: no action takes a step that was found. Please report it with the spec.`,
+  );
 };

@@ -9,7 +9,9 @@ import type { Choice } from "../search/choices.ts";
 import { named, Walker } from "./walker.ts";
 
 /** Each possible step with its part of a route. */
-export const turns = (possible: readonly Choice[]): readonly { readonly turn: string; readonly choice: Choice }[] => {
+export const turns = (
+  possible: readonly Choice[],
+): readonly { readonly turn: string; readonly choice: Choice }[] => {
   const seen = new Map<string, number>();
   return possible.map((choice) => {
     const { name } = choice.action;
@@ -40,19 +42,24 @@ export const follow = (walker: Walker, route: string): Followed => {
           possible.length > 0
             ? `it can be taken in ${possible.length === 1 ? "one way" : `${possible.length} ways`} there`
             : (refused[0]?.reason ?? "it has no choices");
-        return { taken, wrong: `Step ${taken.length + 1}, ${name}, cannot be taken as the address says: ${why}.` };
+        return {
+          taken,
+          wrong: `Step ${taken.length + 1}, ${name}, cannot be taken as the address says: ${why}.`,
+        };
       }
       walker.choose(found.choice);
       taken.push(found.turn);
     } catch (error) {
-      if (error instanceof SpecError) return { taken, wrong: `Step ${taken.length + 1}: ${error.message}` };
+      if (error instanceof SpecError)
+        return { taken, wrong: `Step ${taken.length + 1}: ${error.message}` };
       throw error;
     }
   }
   return { taken };
 };
 
-const encoded = (name: string): string => encodeURIComponent(name).replaceAll(".", "%2E").replaceAll("~", "%7E");
+const encoded = (name: string): string =>
+  encodeURIComponent(name).replaceAll(".", "%2E").replaceAll("~", "%7E");
 
 const nameIn = (turn: string): string => {
   const [name] = turn.split("~");
@@ -77,11 +84,14 @@ export const routeAlong = (model: Model, [{ state }, ...steps]: readonly TraceSt
     const built = build(model.variables, initial, `${model.spec.name}: init`);
     return JSON.stringify(stateToJson(model.variables, built)) === text;
   });
-  if (from < 0) throw new SpecError(`${model.target}: the run begins in a state that is no initial state.`);
+  if (from < 0)
+    throw new SpecError(`${model.target}: the run begins in a state that is no initial state.`);
   const walker = new Walker(model, from);
   const run = steps.map(({ action, args }) => {
     const wanted = JSON.stringify(args);
-    const found = turns(walker.choicesOf(action).possible).find(({ choice }) => JSON.stringify(named(choice).args) === wanted);
+    const found = turns(walker.choicesOf(action).possible).find(
+      ({ choice }) => JSON.stringify(named(choice).args) === wanted,
+    );
     // It says what is wrong.
     if (found === undefined) walker.take(action, args);
     else walker.choose(found.choice);

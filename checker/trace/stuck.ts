@@ -6,17 +6,23 @@ import type { Refused, Why } from "../result.ts";
 
 /** Why nothing of the protocol can happen: what refuses each of its actions. That the environment could go on is worth a word. */
 export const stuck = (model: Model, state: PlainState): Why => {
-  const environment: { readonly action: ModelAction; readonly args: ReturnType<typeof argumentsToJson> }[] = [];
+  const environment: {
+    readonly action: ModelAction;
+    readonly args: ReturnType<typeof argumentsToJson>;
+  }[] = [];
   const refused = model.actions.flatMap((action) => {
     const by = new Map<Condition, number>();
     const choices = argumentsOf(model, action, state);
     for (const args of choices) {
       const condition = refusal(model, action, state, args);
-      if (condition === undefined) environment.push({ action, args: argumentsToJson(action, args) });
+      if (condition === undefined)
+        environment.push({ action, args: argumentsToJson(action, args) });
       else by.set(condition, (by.get(condition) ?? 0) + 1);
     }
     if (action.environment) return [];
-    return choices.length === 0 ? [{ action: action.name, choices: 0 }] : [...by].map((one) => refusedBy(action, ...one));
+    return choices.length === 0
+      ? [{ action: action.name, choices: 0 }]
+      : [...by].map((one) => refusedBy(action, ...one));
   });
   return {
     because: [],

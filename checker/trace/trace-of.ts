@@ -20,7 +20,10 @@ export interface Shown {
   /** Of a run that ends where the spec is wrong: what was said. */
   readonly error?: string;
   /** Of a run that goes on for ever. */
-  readonly lasso?: Pick<Finding, "loop" | "isTaken" | "choice" | "abstractFairness" | "sufficient" | "together">;
+  readonly lasso?: Pick<
+    Finding,
+    "loop" | "isTaken" | "choice" | "abstractFairness" | "sufficient" | "together"
+  >;
   /** Of a run whose steps are known, which those are. */
   readonly isTaken?: Finding["isTaken"];
 }
@@ -30,7 +33,9 @@ export const traceOf = (model: Model, states: readonly PlainState[], shown: Show
   const { verdict, kind, property, lasso, isTaken = lasso?.isTaken } = shown;
   const run = retrace(model, states, kind === "step" ? property : undefined, isTaken);
   if (!lasso && kind && !endsAsSaid(model, new Judge(model), run, shown))
-    throw model.symmetric.length > 0 ? asymmetric(model, property) : unsteady(model, property!, "at the end of a run");
+    throw model.symmetric.length > 0
+      ? asymmetric(model, property)
+      : unsteady(model, property!, "at the end of a run");
   const why = reasons(model, run, shown);
   return {
     ...headOf(model),
@@ -44,7 +49,10 @@ export const traceOf = (model: Model, states: readonly PlainState[], shown: Show
 };
 
 /** What a trace says of its instance, so that it can be found again. */
-export const headOf = ({ target, instance }: Model): Pick<Trace, "schema" | "target" | "module" | "mutant" | "constants"> => {
+export const headOf = ({
+  target,
+  instance,
+}: Model): Pick<Trace, "schema" | "target" | "module" | "mutant" | "constants"> => {
   const { address, constants } = instance;
   const { mutant } = instance as Partial<Mutant<never>>;
   return {
@@ -56,7 +64,11 @@ export const headOf = ({ target, instance }: Model): Pick<Trace, "schema" | "tar
   };
 };
 
-const reasons = (model: Model, run: Run, { kind, property, error, lasso }: Shown): Why | undefined => {
+const reasons = (
+  model: Model,
+  run: Run,
+  { kind, property, error, lasso }: Shown,
+): Why | undefined => {
   if (error !== undefined) return { because: [], error };
   if (kind === "deadlock") return stuck(model, run.steps.at(-1)?.after ?? run.initial);
   if (lasso?.sufficient) {

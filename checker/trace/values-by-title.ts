@@ -15,7 +15,8 @@ export const valuesByTitle = (model: Model): ValuesByTitle => {
     if (schema.kind === "network") known.set(name, messageSchema(schema));
     collect(schema, known);
   }
-  for (const { parameters } of model.actions) for (const { source } of parameters) collect(sourceSchema(source), known);
+  for (const { parameters } of model.actions)
+    for (const { source } of parameters) collect(sourceSchema(source), known);
   return (over, value) => {
     const schema = known.get(over) ?? subsetsOf(over, known);
     return schema ? toJson(schema, value) : asItIs(value);
@@ -50,7 +51,10 @@ const collect = (schema: Schema, known: Map<string, Schema>): void => {
   }
 };
 
-const collectFields = (fields: Readonly<Record<string, Schema>>, known: Map<string, Schema>): void => {
+const collectFields = (
+  fields: Readonly<Record<string, Schema>>,
+  known: Map<string, Schema>,
+): void => {
   for (const field of Object.values(fields)) collect(field, known);
 };
 
@@ -58,7 +62,9 @@ const collectFields = (fields: Readonly<Record<string, Schema>>, known: Map<stri
 const subsetsOf = (over: string, known: Map<string, Schema>): Schema | undefined => {
   const title = /^(?:majorities|subsets|subsetsOfSize)\((.*?)(?:, \d+)?\)$/.exec(over)?.[1];
   const of = title === undefined ? undefined : known.get(title);
-  return of && isScalar(of) ? ({ kind: "subsets", title: over, values: [], of } satisfies ScalarSchema) : undefined;
+  return of && isScalar(of)
+    ? ({ kind: "subsets", title: over, values: [], of } satisfies ScalarSchema)
+    : undefined;
 };
 
 const asItIs = (value: unknown): Json => {

@@ -121,13 +121,21 @@ export class Walker {
     if (broken !== undefined) {
       const { kind, property } = broken;
       const last = this.#taken.at(-1);
-      const step = last && { before: last.before, step: { name: last.action.name, args: last.args } };
+      const step = last && {
+        before: last.before,
+        step: { name: last.action.name, args: last.args },
+      };
       const why = whyOf(model, kind, property, { after: state, ...step });
       return { verdict: "violated", kind, property, ...(why === undefined ? {} : { why }) };
     }
     const isStuck = model.deadlock && this.#judge.outside(state) === undefined;
     if (isStuck && endsAsSaid(model, this.#judge, this.run, { kind: "deadlock" }))
-      return { verdict: "deadlocked", kind: "deadlock", property: DEADLOCK, why: stuck(model, state) };
+      return {
+        verdict: "deadlocked",
+        kind: "deadlock",
+        property: DEADLOCK,
+        why: stuck(model, state),
+      };
     return { verdict: "incomplete" };
   }
 
@@ -146,8 +154,12 @@ export class Walker {
     if (found.length === 1 || (found.length > 1 && args !== undefined)) return found[0];
     const asked = `${name}(${args === undefined ? "" : textOf(args)})`;
     if (found.length > 1)
-      throw new SpecError(`${name} is possible with several arguments; choose one of ${listed(found.map(textOfChoice))}.`);
-    const why = refused.find((one) => one.args === undefined || args === undefined || isGiven(one, args));
+      throw new SpecError(
+        `${name} is possible with several arguments; choose one of ${listed(found.map(textOfChoice))}.`,
+      );
+    const why = refused.find(
+      (one) => one.args === undefined || args === undefined || isGiven(one, args),
+    );
     if (why !== undefined) throw new SpecError(`${asked} is not possible now: ${why.reason}.`);
     throw new SpecError(
       `${asked} has arguments that cannot be chosen now; possible ${choices.length > 0 ? `are ${listed(choices.map(textOfChoice))}` : "is none"}.`,
@@ -161,25 +173,41 @@ interface NamedStep {
 }
 
 /** A step with its arguments by name. */
-export const named = ({ action, args }: { readonly action: ModelAction; readonly args: Arguments }): NamedStep => ({
+export const named = ({
+  action,
+  args,
+}: {
+  readonly action: ModelAction;
+  readonly args: Arguments;
+}): NamedStep => ({
   action: action.name,
   args: argumentsToJson(action, args),
 });
 
 /** Whether these are the arguments, by name or as the values that they are. */
-const isGiven = ({ action, args = {} }: Pick<Obstacle, "action" | "args">, given: Arguments): boolean => {
+const isGiven = (
+  { action, args = {} }: Pick<Obstacle, "action" | "args">,
+  given: Arguments,
+): boolean => {
   const json = argumentsToJson(action, args);
   const names = Object.keys(given);
   return (
     names.length === action.parameters.length &&
-    names.every((name) => Object.hasOwn(args, name) && (same(given[name], json[name]) || same(given[name], args[name])))
+    names.every(
+      (name) =>
+        Object.hasOwn(args, name) &&
+        (same(given[name], json[name]) || same(given[name], args[name])),
+    )
   );
 };
 
-const same = (one: unknown, other: unknown): boolean => one === other || JSON.stringify(one) === JSON.stringify(other);
+const same = (one: unknown, other: unknown): boolean =>
+  one === other || JSON.stringify(one) === JSON.stringify(other);
 const textOf = (args: Arguments): string => JSON.stringify(args);
 const textOfChoice = ({ action, args }: Choice): string => textOf(argumentsToJson(action, args));
 
 const MOST = 8;
 const listed = (texts: readonly string[]): string =>
-  texts.length > MOST ? `${texts.slice(0, MOST).join(", ")} and ${texts.length - MOST} more` : texts.join(", ");
+  texts.length > MOST
+    ? `${texts.slice(0, MOST).join(", ")} and ${texts.length - MOST} more`
+    : texts.join(", ");

@@ -16,7 +16,12 @@ export interface Place {
 }
 
 /** Why a property is violated there; a deadlock has no other reason than that nothing happens. */
-export const whyOf = (model: Model, kind: PropertyKind, property: string, { before, after, step }: Place): Why | undefined => {
+export const whyOf = (
+  model: Model,
+  kind: PropertyKind,
+  property: string,
+  { before, after, step }: Place,
+): Why | undefined => {
   const because = (predicate: () => unknown, parts?: Parts): Why => {
     const explanations = explanationsOf(predicate);
     return {
@@ -35,7 +40,9 @@ export const whyOf = (model: Model, kind: PropertyKind, property: string, { befo
     case "witness":
       return because(() => named(model.witnesses, property).holds(after));
     case "step":
-      return before && step ? because(() => named(model.steps, property).holds(before, after, step)) : undefined;
+      return before && step
+        ? because(() => named(model.steps, property).holds(before, after, step))
+        : undefined;
     case "refinement":
       return refinement(model, property, before, after);
     default:
@@ -44,7 +51,12 @@ export const whyOf = (model: Model, kind: PropertyKind, property: string, { befo
 };
 
 /** The step as the other spec sees it, which has no such step. */
-const refinement = (model: Model, property: string, before: PlainState | undefined, after: PlainState): Why => {
+const refinement = (
+  model: Model,
+  property: string,
+  before: PlainState | undefined,
+  after: PlainState,
+): Why => {
   const check = new RefinementCheck(model, named(model.refinements, property));
   const seen = (state: PlainState) => stateToJson(check.other.variables, check.image(state));
   const abstract = { of: check.other.spec.name, after: seen(after) };

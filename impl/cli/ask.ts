@@ -44,11 +44,13 @@ export const ask = async <P extends Protocol>(
   try {
     return await client.request(command);
   } catch (error) {
-    if (error instanceof RequestFailed) return { type: "no-answer", why: error.message, sent: error.outcome === "unknown" };
+    if (error instanceof RequestFailed)
+      return { type: "no-answer", why: error.message, sent: error.outcome === "unknown" };
     throw error;
   } finally {
     await client.close();
   }
 };
 
-const addressesIn = (text: string): Address[] => text.split(",").map((one) => addressIn("--at", one.trim()));
+const addressesIn = (text: string): Address[] =>
+  text.split(",").map((one) => addressIn("--at", one.trim()));

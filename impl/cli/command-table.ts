@@ -32,7 +32,8 @@ export const positive =
   (noun: string) =>
   (text: string): number => {
     const value = Number(text.replaceAll("_", ""));
-    if (!(value > 0) || !Number.isFinite(value)) throw new InvalidArgumentError(`Expected ${noun}.`);
+    if (!(value > 0) || !Number.isFinite(value))
+      throw new InvalidArgumentError(`Expected ${noun}.`);
     return value;
   };
 
@@ -59,14 +60,17 @@ export const addOptions = <F>(command: Command, table: OptionTable<F>): Command 
 };
 
 const addOption = <T>(command: Command, { flags, says, parse }: OptionRow<T>): Command =>
-  parse === undefined ? command.option(flags, says) : command.option<T | undefined>(flags, says, parse);
+  parse === undefined
+    ? command.option(flags, says)
+    : command.option<T | undefined>(flags, says, parse);
 
 /** Adds a flag for each field of a schema. `valuesOf` parses what the user gives. */
 export const addFields = (command: Command, fields: FieldTypes): Command => {
   for (const [field, type] of Object.entries(fields)) {
     const { success, data } = type.safeParse(undefined);
     const says = type.description ?? "";
-    const help = success && data !== undefined ? `${says} (default: ${formatDefault(data)})`.trim() : says;
+    const help =
+      success && data !== undefined ? `${says} (default: ${formatDefault(data)})`.trim() : says;
     command.option(`${flagOf(field)} <value>`, help);
   }
   return command;

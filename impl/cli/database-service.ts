@@ -33,7 +33,9 @@ const commands = {
 
 type Fields = Readonly<Record<string, never>>;
 
-const callsOf = (db: Database): Record<keyof typeof commands, (fields: Fields) => Promise<object>> => {
+const callsOf = (
+  db: Database,
+): Record<keyof typeof commands, (fields: Fields) => Promise<object>> => {
   const ranges = async (change?: Promise<void>): Promise<object> => {
     await change;
     return { type: "ranges", ranges: await db.ranges() };

@@ -19,8 +19,14 @@ export const getCommand = async ([key]: readonly string[], flags: GetFlags): Pro
     .with({ type: "value", value: P.string }, ({ value }) => [DONE, value] as const)
     .with({ type: "value" }, () => [NOT_DONE, `${JSON.stringify(key)} has no value`] as const)
     .with({ type: "refused" }, ({ why }) => [NOT_DONE, `refused: ${why}`] as const)
-    .with({ type: P.union("unavailable", "unknown") }, ({ why }) => [NOT_KNOWN, `no answer: ${why}`] as const)
+    .with(
+      { type: P.union("unavailable", "unknown") },
+      ({ why }) => [NOT_KNOWN, `no answer: ${why}`] as const,
+    )
     .with({ type: "no-answer" }, ({ why }) => [NOT_KNOWN, why] as const)
-    .otherwise(({ type }) => [NOT_KNOWN, `the node answered with a ${type}, which is no answer to a get`] as const);
+    .otherwise(
+      ({ type }) =>
+        [NOT_KNOWN, `the node answered with a ${type}, which is no answer to a get`] as const,
+    );
   return say(status, text, { key, ...answer }, flags);
 };

@@ -15,9 +15,14 @@ const given = (): Uint8Array | undefined => {
 };
 
 /** @throws SpecError when an argument was no text, since another value would be stored than the one that was given. */
-export const requireText = (args: readonly string[] = process.argv, bytes: () => Uint8Array | undefined = given): void => {
+export const requireText = (
+  args: readonly string[] = process.argv,
+  bytes: () => Uint8Array | undefined = given,
+): void => {
   if (!args.some((arg) => arg.includes(REPLACEMENT))) return;
   const found = bytes();
   if (found !== undefined && isUtf8(found)) return;
-  throw new SpecError("an argument is not UTF-8 text; encode binary data as text, for example with base64");
+  throw new SpecError(
+    "an argument is not UTF-8 text; encode binary data as text, for example with base64",
+  );
 };

@@ -11,7 +11,10 @@ import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
 export const listCommand = (_: readonly string[], flags: AskFlags): Promise<number> =>
   askCoordinator({ type: "inDoubt" }, flags);
 
-export const resolveCommand = async ([transaction, decision]: readonly string[], flags: AskFlags): Promise<number> => {
+export const resolveCommand = async (
+  [transaction, decision]: readonly string[],
+  flags: AskFlags,
+): Promise<number> => {
   if (decision !== "commit" && decision !== "abort")
     throw new SpecError(`${JSON.stringify(decision)} is not an outcome; expected commit or abort`);
   return askCoordinator({ type: "resolve", transaction, decision }, flags);
@@ -22,9 +25,18 @@ const askCoordinator = async (command: Command, flags: AskFlags): Promise<number
   const [status, text] = match(answer)
     .with({ type: "inDoubt" }, (list) => [DONE, listText(list)] as const)
     .with({ type: "resolved" }, () => [DONE, "resolved"] as const)
-    .with({ type: P.union("unavailable", "refused") }, ({ type, why }) => [NOT_DONE, `${type}: ${why}`] as const)
-    .with({ type: "no-answer" }, ({ why }) => [NOT_KNOWN, `${why}; asked again, it does nothing twice`] as const)
-    .otherwise(({ type }) => [NOT_KNOWN, `the node answered with ${type}, which is no answer to this`] as const);
+    .with(
+      { type: P.union("unavailable", "refused") },
+      ({ type, why }) => [NOT_DONE, `${type}: ${why}`] as const,
+    )
+    .with(
+      { type: "no-answer" },
+      ({ why }) => [NOT_KNOWN, `${why}; asked again, it does nothing twice`] as const,
+    )
+    .otherwise(
+      ({ type }) =>
+        [NOT_KNOWN, `the node answered with ${type}, which is no answer to this`] as const,
+    );
   return say(status, text, answer, flags);
 };
 
@@ -34,7 +46,10 @@ const listText = ({ prefix, transactions }: Extract<Result, { type: "inDoubt" }>
       transaction,
       `id ${id === null ? "not known" : JSON.stringify(id)}`,
       `prepared at ${stores.join(", ")}`,
-      ...changes.map(({ store, account, add }) => `${JSON.stringify(`${store}/${account}`)} ${add < 0 ? "" : "+"}${add}`),
+      ...changes.map(
+        ({ store, account, add }) =>
+          `${JSON.stringify(`${store}/${account}`)} ${add < 0 ? "" : "+"}${add}`,
+      ),
     ].join("  "),
   );
   if (lines.length === 0) lines.push("nothing to resolve");

@@ -34,7 +34,10 @@ type Done = (status: number) => void;
 export interface Service {
   readonly name: string;
   readonly commands: Variants;
-  readonly connect: (options: ClientOptions) => Record<string, (fields: object) => Promise<object>> & {
+  readonly connect: (options: ClientOptions) => Record<
+    string,
+    (fields: object) => Promise<object>
+  > & {
     readonly close: () => Promise<void>;
   };
 }
@@ -43,7 +46,10 @@ export interface Service {
 export type Fixed = Readonly<Record<string, string>>;
 
 const machine: OptionTable<{ readonly machine?: string }> = {
-  machine: { flags: "--machine <file>", says: "of a replicated log: the module whose state machine it carries" },
+  machine: {
+    flags: "--machine <file>",
+    says: "of a replicated log: the module whose state machine it carries",
+  },
 };
 
 interface JoinFlags {
@@ -71,35 +77,49 @@ const REDIS = ["raft", "multi-paxos", "zab", "primary-backup"];
 /** An entry holds the commands of many clients, so that fewer entries say as much. */
 const KEPT = { keep: 1_000 } as const;
 
-export const installRun = (running: Command, name: string, protocol: AnyProtocol, done: Done, fixed: Fixed = {}): void => {
+export const installRun = (
+  running: Command,
+  name: string,
+  protocol: AnyProtocol,
+  done: Done,
+  fixed: Fixed = {},
+): void => {
   const command = running.command(name).description(`run a node of ${protocol.name}`);
   if (REDIS.includes(name)) addOptions(command, redis);
   if (protocol.members) addOptions(command, join);
   if (protocol.replacing) addOptions(command, replacing);
-  addOptions(addFields(command, protocol.schema.config), { ...runOptions, ...machine }).action(async () => {
-    const flags = command.opts<RunFlags & JoinFlags & ReplaceFlags & Texts>();
-    const { self, nodes, peers, listen } = membersOf(flags);
-    const data = required(flags.data, `--data data/${self}`);
-    const options = asFlags(() =>
-      nodeOptions(protocol, {
-        ...{ self, peers, listen, data },
-        cluster: flags.cluster ?? CLUSTER,
-        initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
-        replace: flags.replace ?? false,
-        join: flags.join ?? false,
-        config: { ...(flags.redis !== undefined && KEPT), ...valuesOf(protocol.schema.config, flags) },
-      }),
-    );
-    const config = options.config as Readonly<Record<string, unknown>>;
-    const kept = Object.entries(fixed).map(([field, why]) => [flagOf(field), { value: String(config[field]), why }]);
-    // Where members can change, the log says who they are.
-    const members = protocol.members ? {} : sameNodes(nodes);
-    const settings = { ...members, ...Object.fromEntries(kept) };
-    const joining = { ...options, isJoining: flags.join ?? false };
-    if (flags.redis === undefined) return done(await serve(joining, settings, flags));
-    const { serveWithRedis } = await import("./serve-with-redis.ts");
-    done(await serveWithRedis(protocol, flags.redis, joining, settings, flags));
-  });
+  addOptions(addFields(command, protocol.schema.config), { ...runOptions, ...machine }).action(
+    async () => {
+      const flags = command.opts<RunFlags & JoinFlags & ReplaceFlags & Texts>();
+      const { self, nodes, peers, listen } = membersOf(flags);
+      const data = required(flags.data, `--data data/${self}`);
+      const options = asFlags(() =>
+        nodeOptions(protocol, {
+          ...{ self, peers, listen, data },
+          cluster: flags.cluster ?? CLUSTER,
+          initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
+          replace: flags.replace ?? false,
+          join: flags.join ?? false,
+          config: {
+            ...(flags.redis !== undefined && KEPT),
+            ...valuesOf(protocol.schema.config, flags),
+          },
+        }),
+      );
+      const config = options.config as Readonly<Record<string, unknown>>;
+      const kept = Object.entries(fixed).map(([field, why]) => [
+        flagOf(field),
+        { value: String(config[field]), why },
+      ]);
+      // Where members can change, the log says who they are.
+      const members = protocol.members ? {} : sameNodes(nodes);
+      const settings = { ...members, ...Object.fromEntries(kept) };
+      const joining = { ...options, isJoining: flags.join ?? false };
+      if (flags.redis === undefined) return done(await serve(joining, settings, flags));
+      const { serveWithRedis } = await import("./serve-with-redis.ts");
+      done(await serveWithRedis(protocol, flags.redis, joining, settings, flags));
+    },
+  );
 };
 
 export const serviceOf = (protocol: AnyProtocol): Service => ({
@@ -117,13 +137,24 @@ Exit status:
   2  an error: the call is wrong`;
 
 /** What a request says, as its options: `--key --value`. */
-const fieldsOf = (fields: FieldTypes): string => Object.keys(withoutClock(fields)).map(flagOf).join(" ");
+const fieldsOf = (fields: FieldTypes): string =>
+  Object.keys(withoutClock(fields)).map(flagOf).join(" ");
 
 export const installAsk = (asking: Command, name: string, service: Service, done: Done): void => {
-  const all = addOptions(asking.command(name).description(`ask a node of ${service.name}`), machine);
+  const all = addOptions(
+    asking.command(name).description(`ask a node of ${service.name}`),
+    machine,
+  );
   for (const [type, fields] of Object.entries(service.commands)) {
-    const command = all.command(type).description(fieldsOf(fields)).addHelpText("after", `\n${STATUS}`);
-    addOptions(addFields(command, withoutClock(fields)), { ...askOptions, at: anyNode, ...machine }).action(async () => {
+    const command = all
+      .command(type)
+      .description(fieldsOf(fields))
+      .addHelpText("after", `\n${STATUS}`);
+    addOptions(addFields(command, withoutClock(fields)), {
+      ...askOptions,
+      at: anyNode,
+      ...machine,
+    }).action(async () => {
       const flags = command.opts<AskFlags & Texts>();
       const given = asFlags(() => valuesOf(fields, flags));
       done(await ask(service, type, given, flags));
@@ -131,7 +162,12 @@ export const installAsk = (asking: Command, name: string, service: Service, done
   }
 };
 
-const ask = async (service: Service, type: string, fields: object, flags: AskFlags): Promise<number> => {
+const ask = async (
+  service: Service,
+  type: string,
+  fields: object,
+  flags: AskFlags,
+): Promise<number> => {
   const at = required(flags.at, "--at 127.0.0.1:7001");
   securityIn(flags);
   const client = service.connect({
@@ -142,11 +178,17 @@ const ask = async (service: Service, type: string, fields: object, flags: AskFla
   });
   try {
     const answer = (await client[type](fields)) as Tagged & { readonly why?: string };
-    const status = answer.type === "refused" ? NOT_DONE : answer.type === "unknown" ? NOT_KNOWN : DONE;
+    const status =
+      answer.type === "refused" ? NOT_DONE : answer.type === "unknown" ? NOT_KNOWN : DONE;
     return say(status, JSON.stringify(answer), answer, flags);
   } catch (error) {
     if (!(error instanceof RequestFailed)) throw error;
-    return say(NOT_KNOWN, error.message, { type: "no-answer", why: error.message, sent: error.outcome === "unknown" }, flags);
+    return say(
+      NOT_KNOWN,
+      error.message,
+      { type: "no-answer", why: error.message, sent: error.outcome === "unknown" },
+      flags,
+    );
   } finally {
     await client.close();
   }

@@ -20,16 +20,24 @@ interface Row {
 }
 
 /** Loads the state machine that `--machine` names, or else the key-value store. */
-const loadStateMachine = async (path: string | undefined, loadModule: LoadModule): Promise<AnyStateMachine> => {
+const loadStateMachine = async (
+  path: string | undefined,
+  loadModule: LoadModule,
+): Promise<AnyStateMachine> => {
   if (path === undefined) return (await import("../services/key-value/key-value.ts")).keyValue;
   const machines = Object.values(await loadModule(resolve(path), process.cwd())).filter(isMachine);
   if (machines.length === 1) return machines[0];
-  throw new SpecError(`--machine: ${path} exports ${machines.length} state machines, made by replicated(); expected one`);
+  throw new SpecError(
+    `--machine: ${path} exports ${machines.length} state machines, made by replicated(); expected one`,
+  );
 };
 
 const isMachine = (value: unknown): value is AnyStateMachine => {
   const { commands, results, initial, apply } = (value ?? {}) as Partial<AnyStateMachine>;
-  return [commands, results, apply].every((part) => typeof part === "object") && typeof initial === "function";
+  return (
+    [commands, results, apply].every((part) => typeof part === "object") &&
+    typeof initial === "function"
+  );
 };
 
 export const kitProtocols: Readonly<Record<string, Row>> = {
@@ -39,11 +47,13 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
   },
   raft: {
     says: "a state machine replicated by Raft: a key-value store, or your own, given as --machine ./file.ts",
-    load: async (loadMachine) => (await import("../consensus/raft/raft.ts")).raft(await loadMachine()),
+    load: async (loadMachine) =>
+      (await import("../consensus/raft/raft.ts")).raft(await loadMachine()),
   },
   "multi-paxos": {
     says: "a state machine replicated by Multi-Paxos, with --machine as for raft",
-    load: async (loadMachine) => (await import("../consensus/multi-paxos/multi-paxos.ts")).multiPaxos(await loadMachine()),
+    load: async (loadMachine) =>
+      (await import("../consensus/multi-paxos/multi-paxos.ts")).multiPaxos(await loadMachine()),
   },
   zab: {
     says: "a state machine replicated by Zab, with --machine as for raft",
@@ -53,12 +63,16 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
     says: "a state machine on a leader and its followers, with --machine as for raft",
     of: ["leader-follower", "read-concerns"],
     load: async (loadMachine) =>
-      (await import("../replication/leader-follower/leader-follower.ts")).leaderFollower(await loadMachine()),
+      (await import("../replication/leader-follower/leader-follower.ts")).leaderFollower(
+        await loadMachine(),
+      ),
   },
   "primary-backup": {
     says: "a state machine on a primary and its backup, which spares replace, with --machine as for raft",
     load: async (loadMachine) =>
-      (await import("../consensus/primary-backup/primary-backup.ts")).primaryBackup(await loadMachine()),
+      (await import("../consensus/primary-backup/primary-backup.ts")).primaryBackup(
+        await loadMachine(),
+      ),
   },
   "sloppy-quorum": {
     says: "a key-value store over data centres, in which other nodes stand in for replicas that are down",
@@ -82,7 +96,8 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
   },
   "three-phase-commit": {
     says: "sites that commit a transaction together; no crash blocks them, but a partition can split them",
-    load: async () => (await import("../commit/three-phase-commit/three-phase-commit.ts")).threePhaseCommit,
+    load: async () =>
+      (await import("../commit/three-phase-commit/three-phase-commit.ts")).threePhaseCommit,
   },
   "byzantine-broadcast": {
     says: "reliable broadcast, though fewer than a third of the nodes lie",
@@ -126,7 +141,8 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
   "hash-partitioning": {
     says: "a store whose keys are spread over the nodes by hash, in slots that move",
     service: async () => (await import("./router-service.ts")).routerService,
-    load: async () => (await import("../partitioning/hash-partitioning/hash-partitioning.ts")).hashPartitioning,
+    load: async () =>
+      (await import("../partitioning/hash-partitioning/hash-partitioning.ts")).hashPartitioning,
   },
   "commit-coordinator": {
     says: "a coordinator of two-phase commit, replicated by Raft",
@@ -149,7 +165,9 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
 };
 
 /** Protocols that are run by commands of their own. */
-const others: Readonly<Record<string, { readonly says: string; readonly load: () => Promise<Service> }>> = {
+const others: Readonly<
+  Record<string, { readonly says: string; readonly load: () => Promise<Service> }>
+> = {
   "quorum-store": {
     says: "a replicated key-value store with quorums of your choice",
     load: async () => ({
@@ -165,14 +183,24 @@ const ownRow = (path: string, loadModule: LoadModule): Readonly<Record<string, R
   const load = async (): Promise<unknown> => {
     const found = protocolsIn(await loadModule(resolve(path), process.cwd()));
     if (found.length === 1) return found[0];
-    throw new SpecError(`${path} exports ${found.length} protocols, made by protocol(); expected one`);
+    throw new SpecError(
+      `${path} exports ${found.length} protocols, made by protocol(); expected one`,
+    );
   };
-  return /^[^\s-]\S*\.[cm]?[jt]s$/.test(path) ? { [path]: { says: "a protocol of your own", load } } : {};
+  return /^[^\s-]\S*\.[cm]?[jt]s$/.test(path)
+    ? { [path]: { says: "a protocol of your own", load } }
+    : {};
 };
 
 /** The arguments that decide which schema is loaded. Commander parses the rest once that schema has given it the flags. */
-const parseSelection = (argv: readonly string[]): { verb: string; called: string; machine: string | undefined } => {
-  const { positionals, values } = parseArgs({ args: [...argv], options: { machine: { type: "string" } }, strict: false });
+const parseSelection = (
+  argv: readonly string[],
+): { verb: string; called: string; machine: string | undefined } => {
+  const { positionals, values } = parseArgs({
+    args: [...argv],
+    options: { machine: { type: "string" } },
+    strict: false,
+  });
   const [verb = "", called = ""] = positionals;
   return { verb, called, machine: typeof values.machine === "string" ? values.machine : undefined };
 };
@@ -191,13 +219,19 @@ export const installKit = async (
 ): Promise<void> => {
   const { verb, called, machine } = parseSelection(argv);
   for (const [name, { says, load }] of Object.entries(others)) {
-    if (called === name && verb === "ask") (await import("./kit-commands.ts")).installAsk(asking, name, await load(), done);
+    if (called === name && verb === "ask")
+      (await import("./kit-commands.ts")).installAsk(asking, name, await load(), done);
     else asking.command(name).description(says);
   }
-  for (const [name, { says, load, service, fixed }] of Object.entries({ ...kitProtocols, ...ownRow(called, loadModule) })) {
+  for (const [name, { says, load, service, fixed }] of Object.entries({
+    ...kitProtocols,
+    ...ownRow(called, loadModule),
+  })) {
     if (called === name && (verb === "run" || verb === "ask")) {
       const { installAsk, installRun, serviceOf } = await import("./kit-commands.ts");
-      const protocol = (await load(() => loadStateMachine(machine, loadModule))) as Parameters<typeof installRun>[2];
+      const protocol = (await load(() => loadStateMachine(machine, loadModule))) as Parameters<
+        typeof installRun
+      >[2];
       if (verb === "run") installRun(running, name, protocol, done, fixed);
       else installAsk(asking, name, service ? await service() : serviceOf(protocol), done);
     } else {

@@ -78,7 +78,9 @@ ${status("the keys are on stdout", "it was refused")}`,
 type Install = <F extends object>(program: Command, row: CommandRow<F>) => void;
 
 export const installKv = (program: Command, install: Install): void => {
-  const kv = program.command("kv").description("read and write the key-value store that raft or multi-paxos replicates");
+  const kv = program
+    .command("kv")
+    .description("read and write the key-value store that raft or multi-paxos replicates");
   install(kv, get);
   install(kv, put);
   install(kv, remove);

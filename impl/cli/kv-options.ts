@@ -22,13 +22,17 @@ export interface KvListFlags extends KvFlags {
 
 export const kvOptions: OptionTable<KvFlags> = {
   ...askOptions,
-  at: { flags: "--at <list>", says: "comma-separated host:port of one or more nodes; any of them finds the leader" },
+  at: {
+    flags: "--at <list>",
+    says: "comma-separated host:port of one or more nodes; any of them finds the leader",
+  },
   protocol: {
     flags: "--protocol <name>",
     says: `what the nodes run: ${PROTOCOLS.join(", ")} (default: ask them)`,
     parse: (text) => {
       const found = PROTOCOLS.find((name) => name === text);
-      if (found === undefined) throw new InvalidArgumentError(`Allowed choices are ${PROTOCOLS.join(", ")}.`);
+      if (found === undefined)
+        throw new InvalidArgumentError(`Allowed choices are ${PROTOCOLS.join(", ")}.`);
       return found;
     },
   },
@@ -44,12 +48,19 @@ export const kvPutOptions: OptionTable<KvPutFlags> = { ...kvOptions, ttl };
 
 export const kvCasOptions: OptionTable<KvCasFlags> = {
   ...kvPutOptions,
-  expected: { flags: "--expected <value>", says: "the value that it must have (default: there must be no such key)" },
+  expected: {
+    flags: "--expected <value>",
+    says: "the value that it must have (default: there must be no such key)",
+  },
   value: { flags: "--value <value>", says: "the new value (default: delete the key)" },
 };
 
 export const kvListOptions: OptionTable<KvListFlags> = {
   ...kvOptions,
   after: { flags: "--after <key>", says: "only keys after this one" },
-  most: { flags: "--most <n>", says: "at most so many (default: all)", parse: whole("a whole number of keys, at least 1") },
+  most: {
+    flags: "--most <n>",
+    says: "at most so many (default: all)",
+    parse: whole("a whole number of keys, at least 1"),
+  },
 };

@@ -11,7 +11,13 @@ import type { Security } from "../runtime/tcp/security.ts";
 import { keyValue } from "../services/key-value/key-value.ts";
 import { bytesOf, isText } from "../services/key-value/texts.ts";
 import { requireText } from "./given-text.ts";
-import { type KvCasFlags, type KvFlags, type KvListFlags, type KvPutFlags, PROTOCOLS } from "./kv-options.ts";
+import {
+  type KvCasFlags,
+  type KvFlags,
+  type KvListFlags,
+  type KvPutFlags,
+  PROTOCOLS,
+} from "./kv-options.ts";
 import { addressIn, CLUSTER } from "./members.ts";
 import { required } from "./required.ts";
 import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
@@ -29,7 +35,9 @@ const protocolAt = async (
   timeoutMs: number,
   security?: Security,
 ): Promise<keyof typeof logs> => {
-  const status = await Promise.any(addresses.map((address) => askStatus(address, timeoutMs, security))).catch(() => undefined);
+  const status = await Promise.any(
+    addresses.map((address) => askStatus(address, timeoutMs, security)),
+  ).catch(() => undefined);
   return PROTOCOLS.find((name) => status?.protocol === `${name}-${keyValue.name}`) ?? "raft";
 };
 
@@ -50,20 +58,29 @@ const asked = async <A extends Answer>(
     .split(",")
     .map((one) => addressIn("--at", one.trim()));
   const security = securityIn(flags);
-  const store = connected(protocol ?? (await protocolAt(nodes, Math.min(timeout * 1000, 2_000), security)), {
-    ...tlsIn(flags),
-    at: nodes,
-    cluster,
-    timeoutMs: timeout * 1000,
-  });
+  const store = connected(
+    protocol ?? (await protocolAt(nodes, Math.min(timeout * 1000, 2_000), security)),
+    {
+      ...tlsIn(flags),
+      at: nodes,
+      cluster,
+      timeoutMs: timeout * 1000,
+    },
+  );
   try {
     const answer = await ask(store);
-    const [status, text]: Said = answer.type === "refused" ? [NOT_DONE, `refused: ${answer.why}`] : told(answer);
+    const [status, text]: Said =
+      answer.type === "refused" ? [NOT_DONE, `refused: ${answer.why}`] : told(answer);
     if (text === undefined && !flags.json) return status;
     return say(status, text ?? "", { ...(key !== undefined && { key }), ...plain(answer) }, flags);
   } catch (error) {
     if (!(error instanceof RequestFailed)) throw error;
-    return say(NOT_KNOWN, error.message, { type: "no-answer", why: error.message, sent: error.outcome === "unknown" }, flags);
+    return say(
+      NOT_KNOWN,
+      error.message,
+      { type: "no-answer", why: error.message, sent: error.outcome === "unknown" },
+      flags,
+    );
   } finally {
     await store.close();
   }
@@ -83,12 +100,18 @@ export const kvGet = ([key]: readonly string[], flags: KvFlags): Promise<number>
     (answer) => {
       const value = "value" in answer ? answer.value : null;
       if (value === null) return [NOT_DONE, `there is no key ${JSON.stringify(key)}`];
-      return isText(value) || flags.json ? [DONE, value] : [NOT_DONE, "the value is not text; --json prints it as base64"];
+      return isText(value) || flags.json
+        ? [DONE, value]
+        : [NOT_DONE, "the value is not text; --json prints it as base64"];
     },
   );
 
-const written = (answer: Answer): Said => [DONE, `written, as version ${"version" in answer ? answer.version : 0}`];
-const millisecondsOf = ({ ttl }: KvPutFlags): number | undefined => (ttl === undefined ? undefined : Math.ceil(ttl * 1000));
+const written = (answer: Answer): Said => [
+  DONE,
+  `written, as version ${"version" in answer ? answer.version : 0}`,
+];
+const millisecondsOf = ({ ttl }: KvPutFlags): number | undefined =>
+  ttl === undefined ? undefined : Math.ceil(ttl * 1000);
 
 export const kvPut = ([key, value]: readonly string[], flags: KvPutFlags): Promise<number> =>
   asked(flags, key, (store) => store.put({ key, value, ttl: millisecondsOf(flags) }), written);
@@ -109,7 +132,10 @@ export const kvCas = ([key]: readonly string[], flags: KvCasFlags): Promise<numb
     (store) => store.cas({ key, expected, value, ttl: millisecondsOf(flags) }),
     (answer) => {
       if (answer.type !== "different") return value === null ? [DONE, "deleted"] : written(answer);
-      const found = answer.value === null ? "there is no such key" : `the value is ${JSON.stringify(answer.value)}`;
+      const found =
+        answer.value === null
+          ? "there is no such key"
+          : `the value is ${JSON.stringify(answer.value)}`;
       return [NOT_DONE, `not changed: ${found}`];
     },
   );

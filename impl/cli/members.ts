@@ -24,7 +24,8 @@ const LIST = "--peers a=127.0.0.1:7001,b=127.0.0.1:7002";
 export const membersOf = ({ id, peers, listen }: RunFlags): Members => {
   const self = nameIn("--id", required(id, "--id a"));
   const own = listen === undefined ? undefined : addressIn("--listen", listen);
-  if (peers === undefined && own !== undefined) return { self, nodes: [self], peers: { [self]: own }, listen: own };
+  if (peers === undefined && own !== undefined)
+    return { self, nodes: [self], peers: { [self]: own }, listen: own };
   const all = peersIn(required(peers, LIST));
   const named = all.get(self);
   if (named === undefined)
@@ -39,12 +40,17 @@ const peersIn = (text: string): Map<NodeId, Address> => {
   for (const peer of text.split(",")) {
     const [, id, at] = /^\s*([^=]*)=(.*?)\s*$/.exec(peer) ?? [];
     if (id === undefined)
-      throw new SpecError(`--peers: ${quoteAddress(peer)} is not a node; expected a list of id=host:port, for example ${LIST}`);
+      throw new SpecError(
+        `--peers: ${quoteAddress(peer)} is not a node; expected a list of id=host:port, for example ${LIST}`,
+      );
     const name = nameIn("--peers", id);
     const address = addressIn(`--peers: ${name}`, at);
     if (address.port === 0)
-      throw new SpecError(`--peers: the port of ${name} is 0, which no other node can reach; port 0 is only for --listen`);
-    if (all.has(name)) throw new SpecError(`--peers: ${name} is listed twice; each node needs its own name`);
+      throw new SpecError(
+        `--peers: the port of ${name} is 0, which no other node can reach; port 0 is only for --listen`,
+      );
+    if (all.has(name))
+      throw new SpecError(`--peers: ${name} is listed twice; each node needs its own name`);
     const there = [...all].find(([, other]) => addressText(other) === addressText(address));
     if (there !== undefined)
       throw new SpecError(

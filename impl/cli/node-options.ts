@@ -18,7 +18,10 @@ export interface RunFlags extends ClusterFlags {
   readonly initialise?: true;
   readonly metrics?: number;
 }
-export type StatusFlags = Pick<AskFlags, "at" | "timeout" | "json" | keyof TlsFlags | keyof CommonFlags>;
+export type StatusFlags = Pick<
+  AskFlags,
+  "at" | "timeout" | "json" | keyof TlsFlags | keyof CommonFlags
+>;
 export interface RunStoreFlags extends RunFlags {
   readonly replace?: true;
   readonly maxValue?: number;
@@ -67,9 +70,15 @@ const port = (text: string): number => {
 };
 
 const tls: OptionTable<TlsFlags> = {
-  tlsCert: { flags: "--tls-cert <file>", says: "certificate of this node or client, in PEM; with it all connections use TLS" },
+  tlsCert: {
+    flags: "--tls-cert <file>",
+    says: "certificate of this node or client, in PEM; with it all connections use TLS",
+  },
   tlsKey: { flags: "--tls-key <file>", says: "its key" },
-  tlsCa: { flags: "--tls-ca <file>", says: "certificate of the authority that all nodes and clients of the cluster share" },
+  tlsCa: {
+    flags: "--tls-ca <file>",
+    says: "certificate of the authority that all nodes and clients of the cluster share",
+  },
 };
 
 const cluster: OptionTable<ClusterFlags> = {
@@ -92,7 +101,10 @@ export const runOptions: OptionTable<RunFlags> = {
     says: "address to listen at (default: the node's address in --peers); port 0 lets the system choose",
   },
   data: { flags: "--data <dir>", says: "folder of the node's log; no other process may use it" },
-  initialise: { flags: "--initialise", says: "create the folder; only for a node that has never run before" },
+  initialise: {
+    flags: "--initialise",
+    says: "create the folder; only for a node that has never run before",
+  },
   metrics: {
     flags: "--metrics <port>",
     says: "serve Prometheus metrics at http://127.0.0.1:<port>/metrics; port 0 lets the system choose",
@@ -102,7 +114,11 @@ export const runOptions: OptionTable<RunFlags> = {
 };
 
 const replicas = whole("a whole number of replicas, at least 1");
-const read = { flags: "--read <n>", says: "number of replicas to read from (default: a majority)", parse: replicas };
+const read = {
+  flags: "--read <n>",
+  says: "number of replicas to read from (default: a majority)",
+  parse: replicas,
+};
 const write = {
   flags: "--write <n>",
   says: "number of replicas that must store a write (default: a majority)",
@@ -164,14 +180,25 @@ export const anyNode = {
 };
 const asConfigured = "(default: as configured at the node)";
 const readOnce = { ...read, says: `number of replicas to read from ${asConfigured}` };
-const writeOnce = { ...write, says: `number of replicas that must store the value ${asConfigured}` };
+const writeOnce = {
+  ...write,
+  says: `number of replicas that must store the value ${asConfigured}`,
+};
 
-export const putOptions: OptionTable<PutFlags> = { read: readOnce, write: writeOnce, ...askOptions, at: anyNode };
+export const putOptions: OptionTable<PutFlags> = {
+  read: readOnce,
+  write: writeOnce,
+  ...askOptions,
+  at: anyNode,
+};
 
 export const getOptions: OptionTable<GetFlags> = {
   read: readOnce,
   write: writeOnce,
-  writeBack: { flags: "--no-write-back", says: "do not wait until --write replicas have stored the returned value" },
+  writeBack: {
+    flags: "--no-write-back",
+    says: "do not wait until --write replicas have stored the returned value",
+  },
   ...askOptions,
   at: anyNode,
 };
@@ -195,9 +222,16 @@ export const transferOptions: OptionTable<TransferFlags> = {
 export const inDoubtOptions: OptionTable<AskFlags> = { ...askOptions, at: transferOptions.at };
 
 export const openOptions: OptionTable<OpenFlags> = {
-  amount: { flags: "--amount <n>", says: "initial balance in the smallest unit of money", parse: natural },
+  amount: {
+    flags: "--amount <n>",
+    says: "initial balance in the smallest unit of money",
+    parse: natural,
+  },
   ...askOptions,
   at: { flags: "--at <host:port>", says: "the store" },
 };
 
-export const balanceOptions: OptionTable<AskFlags> = { ...askOptions, at: { flags: "--at <host:port>", says: "the store" } };
+export const balanceOptions: OptionTable<AskFlags> = {
+  ...askOptions,
+  at: { flags: "--at <host:port>", says: "the store" },
+};

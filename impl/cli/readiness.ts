@@ -24,7 +24,8 @@ export const readiness = (peers: readonly NodeId[], telling: Telling) => {
       if (event.kind === "connected") return ready();
       if (event.kind !== "unreachable") return;
       const { peer, refusal, why } = event;
-      if (refusal === undefined || refusal.code === "busy" || refusal.code === "late") return ready();
+      if (refusal === undefined || refusal.code === "busy" || refusal.code === "late")
+        return ready();
       if (refusing.has(peer)) return;
       refusing.add(peer);
       if (refusing.size === peers.length) telling.refused(why);

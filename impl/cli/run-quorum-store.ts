@@ -2,7 +2,11 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { valuesOf } from "../kit/flags.ts";
 import { nodeOptions } from "../kit/node-options.ts";
 import type { FieldTypes } from "../kit/schema.ts";
-import { type QuorumStoreConfig, type QuorumStoreOptions, quorumStoreConfig } from "../replication/quorum-store/config.ts";
+import {
+  type QuorumStoreConfig,
+  type QuorumStoreOptions,
+  quorumStoreConfig,
+} from "../replication/quorum-store/config.ts";
 import { store } from "../replication/quorum-store/store.ts";
 import { words } from "../replication/quorum-store/words.ts";
 import type { NodeId } from "../runtime/core.ts";
@@ -18,7 +22,10 @@ const { nodes: _nodes, ...settings } = words.config;
 /** The settings that become flags. The nodes come from `--peers`. */
 export const storeFields: FieldTypes = settings;
 
-export const runQuorumStore = async (_: readonly string[], flags: RunStoreFlags): Promise<number> => {
+export const runQuorumStore = async (
+  _: readonly string[],
+  flags: RunStoreFlags,
+): Promise<number> => {
   const { self, nodes, peers, listen } = membersOf(flags);
   const data = required(flags.data, `--data data/${self}`);
   const config = configOf(nodes, flags);
@@ -26,9 +33,20 @@ export const runQuorumStore = async (_: readonly string[], flags: RunStoreFlags)
   const cluster = flags.cluster ?? CLUSTER;
   const replace = flags.replace ?? false;
   if (replace && nodes.length === 1)
-    throw new SpecError("--replace: there is no other node to get the lost values from; start anew with --initialise");
+    throw new SpecError(
+      "--replace: there is no other node to get the lost values from; start anew with --initialise",
+    );
   const initialise = replace || (flags.initialise ?? false);
-  const options = nodeOptions(store, { config, cluster, self, peers, listen, data, initialise, replace });
+  const options = nodeOptions(store, {
+    config,
+    cluster,
+    self,
+    peers,
+    listen,
+    data,
+    initialise,
+    replace,
+  });
   return serve(options, sameNodes(nodes), flags);
 };
 
@@ -38,7 +56,9 @@ const LONGEST_VALUE = 5_000_000;
 const configOf = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreConfig => {
   const { read, write, maxValue } = flags;
   // Commander gives booleans for --no-write-back and --no-read-repair, and the schema's parser takes text.
-  const texts = Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, String(value)]));
+  const texts = Object.fromEntries(
+    Object.entries(flags).map(([name, value]) => [name, String(value)]),
+  );
   const given: Partial<QuorumStoreOptions> = asFlags(() => valuesOf(storeFields, texts));
   const longest = maxValue ?? given.limits?.value;
   if (longest !== undefined && longest > LONGEST_VALUE) {

@@ -18,7 +18,10 @@ const { participants: _participants, ...settings } = words.config;
 /** The settings that become flags. The participants come from `--peers`. */
 export const commitFields: FieldTypes = settings;
 
-export const runTwoPhaseCommit = async (_: readonly string[], flags: RunCommitFlags): Promise<number> => {
+export const runTwoPhaseCommit = async (
+  _: readonly string[],
+  flags: RunCommitFlags,
+): Promise<number> => {
   const { self, nodes, peers, listen } = membersOf(flags);
   const data = required(flags.data, `--data data/${self}`);
   // Commander adds the text of each schema flag to the declared flags.
@@ -30,7 +33,9 @@ export const runTwoPhaseCommit = async (_: readonly string[], flags: RunCommitFl
     );
   const participants = nodes.filter((node) => node !== coordinator);
   if (participants.length === 0)
-    throw new SpecError(`--peers: expected at least one store beside the coordinator ${coordinator}`);
+    throw new SpecError(
+      `--peers: expected at least one store beside the coordinator ${coordinator}`,
+    );
   const config = asFlags(() =>
     commitConfig({
       ...valuesOf(commitFields, texts),
@@ -43,6 +48,15 @@ export const runTwoPhaseCommit = async (_: readonly string[], flags: RunCommitFl
   const replace = flags.replace ?? false;
   const initialise = replace || (flags.initialise ?? false);
   const protocol = self === coordinator ? replaceableCoordinator : replaceableStore;
-  const options = nodeOptions(protocol, { config, cluster, self, peers, listen, data, initialise, replace });
+  const options = nodeOptions(protocol, {
+    config,
+    cluster,
+    self,
+    peers,
+    listen,
+    data,
+    initialise,
+    replace,
+  });
   return serve(options, commitSettings(config), flags);
 };

@@ -6,13 +6,20 @@ import type { TlsFlags } from "./node-options.ts";
 const NAMES: TlsOptions = { cert: "tls-cert", key: "tls-key", ca: "tls-ca" };
 
 /** @throws SpecError when one of the three is missing. */
-export const tlsIn = ({ tlsCert: cert, tlsKey: key, tlsCa: ca }: TlsFlags): { readonly tls?: TlsOptions } => {
-  if (cert !== undefined && key !== undefined && ca !== undefined) return { tls: { cert, key, ca } };
+export const tlsIn = ({
+  tlsCert: cert,
+  tlsKey: key,
+  tlsCa: ca,
+}: TlsFlags): { readonly tls?: TlsOptions } => {
+  if (cert !== undefined && key !== undefined && ca !== undefined)
+    return { tls: { cert, key, ca } };
   const missing = Object.entries({ cert, key, ca }).flatMap(([part, file]) =>
     file === undefined ? [`--${NAMES[part as keyof TlsOptions]}`] : [],
   );
   if (missing.length === 3) return {};
-  throw new SpecError(`${missing.join(" and ")}: missing; --tls-cert, --tls-key and --tls-ca are given together`);
+  throw new SpecError(
+    `${missing.join(" and ")}: missing; --tls-cert, --tls-key and --tls-ca are given together`,
+  );
 };
 
 /** @throws SpecError when one of them cannot be used, as well. */

@@ -23,15 +23,20 @@ export const serveWithRedis = async <P extends RuntimeProtocol>(
 ): Promise<number> => {
   const { commands } = protocol.schema;
   if (Object.entries(keyValue.commands).some(([type, fields]) => commands[type] !== fields))
-    throw new SpecError("--redis: only the built-in key-value store serves clients of Redis; leave --machine out");
+    throw new SpecError(
+      "--redis: only the built-in key-value store serves clients of Redis; leave --machine out",
+    );
   const listen = addressIn("--redis", at);
   let begin: (node: Calls<Schema>) => void = () => undefined;
   const started = new Promise<Calls<Schema>>((resolve) => {
     begin = resolve;
   });
-  const asked = (name: "run" | "read") => async (command: object) => (await started)[name](command as never);
+  const asked = (name: "run" | "read") => async (command: object) =>
+    (await started)[name](command as never);
   // It listens first: a port that is taken is told before the node has done anything.
-  const server = await startRedis({ run: asked("run"), read: asked("read") } as KeyValueNode, { listen }).catch((error) => {
+  const server = await startRedis({ run: asked("run"), read: asked("read") } as KeyValueNode, {
+    listen,
+  }).catch((error) => {
     throw new SpecError(`--redis: cannot listen at ${addressText(listen)}: ${error.message}`);
   });
   process.stdout.write(`clients of Redis are served at ${addressText(server.address)}\n`);

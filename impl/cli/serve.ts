@@ -24,7 +24,8 @@ export const serve = async <P extends Protocol>(
   let isReady = false;
   // Peers may take a node before it has heard them all, and runs.
   const announce = (): void => {
-    if (isReady && at !== undefined) process.stdout.write(`${core.name} ${self} is ready at ${at}\n`);
+    if (isReady && at !== undefined)
+      process.stdout.write(`${core.name} ${self} is ready at ${at}\n`);
   };
   const state = readiness(
     // The others refuse whoever is no member yet.
@@ -34,7 +35,10 @@ export const serve = async <P extends Protocol>(
         isReady = true;
         announce();
       },
-      refused: (why) => void process.stderr.write(`quorate: ${self} is not ready: every other node refuses it: ${why}\n`),
+      refused: (why) =>
+        void process.stderr.write(
+          `quorate: ${self} is not ready: every other node refuses it: ${why}\n`,
+        ),
     },
   );
   const onEvent: RunOptions<P>["onEvent"] = (event) => {
@@ -68,7 +72,9 @@ const measure = async <P extends Protocol>(node: RunningNode<P>, port: number): 
     process.stderr.write(`quorate: metrics are at http://127.0.0.1:${metrics.port}/metrics\n`);
     void node.ended.then(metrics.close);
   } catch (error) {
-    process.stderr.write(`quorate: --metrics: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(
+      `quorate: --metrics: ${error instanceof Error ? error.message : String(error)}\n`,
+    );
   }
 };
 
@@ -80,7 +86,9 @@ const explain = (error: unknown, ifLost: string | undefined): string => {
   const said = error instanceof Error ? error.message : String(error);
   if (error instanceof LogError) {
     const isLost = error.code === "corrupt" || error.code === "not-initialised";
-    return [said, adviceOn[error.code], isLost ? ifLost : undefined].filter((part) => part !== undefined).join(" ");
+    return [said, adviceOn[error.code], isLost ? ifLost : undefined]
+      .filter((part) => part !== undefined)
+      .join(" ");
   }
   const { code = "" } = error as NodeJS.ErrnoException;
   const advice = adviceOnListening[code];

@@ -1,7 +1,11 @@
 // The settings that a node keeps, and what is wrong with them in words of the command line.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { requireSame as require, type Settings, SettingsError } from "../runtime/server/settings.ts";
+import {
+  requireSame as require,
+  type Settings,
+  SettingsError,
+} from "../runtime/server/settings.ts";
 
 export { keep, type Settings } from "../runtime/server/settings.ts";
 

@@ -13,40 +13,75 @@ export const statusCommand = async (_: readonly string[], flags: StatusFlags): P
   const addresses = required(at, "--at 127.0.0.1:7001")
     .split(",")
     .map((one) => addressIn("--at", one.trim()));
-  const answers = await Promise.allSettled(addresses.map((address) => askStatus(address, timeout * 1000, security)));
+  const answers = await Promise.allSettled(
+    addresses.map((address) => askStatus(address, timeout * 1000, security)),
+  );
   const told = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
   if (json) for (const status of told) process.stdout.write(`${JSON.stringify(status)}\n`);
   else if (told.length > 0) process.stdout.write(`${told.map(statusText).join("\n\n")}\n`);
   for (const answer of answers)
-    if (answer.status === "rejected") process.stderr.write(`quorate: ${(answer.reason as Error).message}\n`);
+    if (answer.status === "rejected")
+      process.stderr.write(`quorate: ${(answer.reason as Error).message}\n`);
   return told.length === answers.length ? DONE : NOT_KNOWN;
 };
 
 export const statusText = (status: NodeStatus): string => {
-  const { node, protocol, version, cluster, address, role = "node", also = {}, log, requests, seconds, peers } = status;
+  const {
+    node,
+    protocol,
+    version,
+    cluster,
+    address,
+    role = "node",
+    also = {},
+    log,
+    requests,
+    seconds,
+    peers,
+  } = status;
   const others = Object.entries(also).map(([name, value]) => `${name} ${value}`);
   const pending = log.last - log.durable;
   const rows = [
     ["role", [role, ...others].join(", ")],
     ["log", `${log.last} records${pending > 0 ? `, ${pending} of them not on disk yet` : ""}`],
     ["disk", bytesText(log.bytes)],
-    ["requests", `${requests.taken} taken, ${requests.answered} answered; ${requests.clients} clients`],
+    [
+      "requests",
+      `${requests.taken} taken, ${requests.answered} answered; ${requests.clients} clients`,
+    ],
     ["running for", durationText(seconds)],
   ];
-  const peerRows = Object.entries(peers).map(([peer, { address, connected, waiting, dropped, behind, silentSeconds }]) => {
-    const state = connected ? "connected" : "not connected";
-    const silent = silentSeconds === undefined ? "-" : durationText(silentSeconds);
-    return [peer, address, state, behind === undefined ? "-" : String(behind), String(waiting), String(dropped), silent];
-  });
+  const peerRows = Object.entries(peers).map(
+    ([peer, { address, connected, waiting, dropped, behind, silentSeconds }]) => {
+      const state = connected ? "connected" : "not connected";
+      const silent = silentSeconds === undefined ? "-" : durationText(silentSeconds);
+      return [
+        peer,
+        address,
+        state,
+        behind === undefined ? "-" : String(behind),
+        String(waiting),
+        String(dropped),
+        silent,
+      ];
+    },
+  );
   const head = `${node} at ${address}: ${protocol} ${version}, cluster ${cluster}`;
   const table =
-    peerRows.length === 0 ? [] : columns([["peer", "address", "state", "behind", "waiting", "dropped", "silent"], ...peerRows]);
+    peerRows.length === 0
+      ? []
+      : columns([
+          ["peer", "address", "state", "behind", "waiting", "dropped", "silent"],
+          ...peerRows,
+        ]);
   return [head, ...columns(rows), ...table].join("\n");
 };
 
 const columns = (rows: readonly (readonly string[])[]): string[] => {
   const widths = rows[0].map((_, i) => Math.max(...rows.map((row) => row[i].length)));
-  return rows.map((row) => `  ${row.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`.trimEnd());
+  return rows.map((row) =>
+    `  ${row.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`.trimEnd(),
+  );
 };
 
 const bytesText = (bytes: number): string => {
@@ -56,7 +91,13 @@ const bytesText = (bytes: number): string => {
 };
 
 const durationText = (seconds: number): string => {
-  const [days, hours, minutes] = [seconds / 86_400, (seconds / 3600) % 24, (seconds / 60) % 60].map(Math.floor);
+  const [days, hours, minutes] = [seconds / 86_400, (seconds / 3600) % 24, (seconds / 60) % 60].map(
+    Math.floor,
+  );
   if (days > 0) return `${days} d ${hours} h`;
-  return hours > 0 ? `${hours} h ${minutes} min` : minutes > 0 ? `${minutes} min ${seconds % 60} s` : `${seconds} s`;
+  return hours > 0
+    ? `${hours} h ${minutes} min`
+    : minutes > 0
+      ? `${minutes} min ${seconds % 60} s`
+      : `${seconds} s`;
 };

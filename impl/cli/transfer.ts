@@ -10,26 +10,48 @@ import type { TransferFlags } from "./node-options.ts";
 import { required } from "./required.ts";
 import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
 
-export const transferCommand = async (_: readonly string[], flags: TransferFlags): Promise<number> => {
+export const transferCommand = async (
+  _: readonly string[],
+  flags: TransferFlags,
+): Promise<number> => {
   const from = placeIn("--from", required(flags.from, "--from east/alice"));
   const to = placeIn("--to", required(flags.to, "--to west/bob"));
   const amount = required(flags.amount, "--amount 30");
   // A coordinator that replaces a lost one says in each refusal how ids must begin, and every release refuses `balance`. To ask
   // afterwards would not do: the transfer may have reached the lost coordinator first.
-  const asked = (command: TwoPhaseCommit["command"]) => ask<TwoPhaseCommit>({ core: commit, command, isResult }, flags);
-  const first = flags.id === undefined ? await asked({ type: "balance", account: from.account }) : undefined;
-  const id = flags.id ?? `${first !== undefined && "prefix" in first ? first.prefix : ""}${randomUUID()}`;
+  const asked = (command: TwoPhaseCommit["command"]) =>
+    ask<TwoPhaseCommit>({ core: commit, command, isResult }, flags);
+  const first =
+    flags.id === undefined ? await asked({ type: "balance", account: from.account }) : undefined;
+  const id =
+    flags.id ?? `${first !== undefined && "prefix" in first ? first.prefix : ""}${randomUUID()}`;
   const command: TwoPhaseCommit["command"] = { type: "transfer", id, from, to, amount };
   const answer = first?.type === "no-answer" ? first : await asked(command);
   const again = `ask again with --id ${id}, and it is done once`;
   const [status, text] = match(answer)
-    .with({ type: "committed" }, () => [DONE, `committed: ${amount} from ${textOf(from)} to ${textOf(to)}, as ${id}`] as const)
-    .with({ type: "aborted" }, (outcome) => [NOT_DONE, `${abortText(outcome)}; another try takes another --id`] as const)
-    .with({ type: "refused", outcome: "unknown" }, ({ why }) => [NOT_KNOWN, `refused: ${why}`] as const)
-    .with({ type: P.union("unavailable", "refused") }, ({ type, why }) => [NOT_DONE, `${type}: ${why}`] as const)
+    .with(
+      { type: "committed" },
+      () => [DONE, `committed: ${amount} from ${textOf(from)} to ${textOf(to)}, as ${id}`] as const,
+    )
+    .with(
+      { type: "aborted" },
+      (outcome) => [NOT_DONE, `${abortText(outcome)}; another try takes another --id`] as const,
+    )
+    .with(
+      { type: "refused", outcome: "unknown" },
+      ({ why }) => [NOT_KNOWN, `refused: ${why}`] as const,
+    )
+    .with(
+      { type: P.union("unavailable", "refused") },
+      ({ type, why }) => [NOT_DONE, `${type}: ${why}`] as const,
+    )
     .with({ type: "no-answer" }, ({ why }) => [NOT_KNOWN, `${why}; ${again}`] as const)
     .otherwise(
-      ({ type }) => [NOT_KNOWN, `the node answered with ${type}, which is no answer to a transfer; ${again}`] as const,
+      ({ type }) =>
+        [
+          NOT_KNOWN,
+          `the node answered with ${type}, which is no answer to a transfer; ${again}`,
+        ] as const,
     );
   return say(status, text, { id, ...answer }, flags);
 };
@@ -38,7 +60,9 @@ export const transferCommand = async (_: readonly string[], flags: TransferFlags
 const placeIn = (option: string, text: string): Place => {
   const [, store, account] = /^([^/]+)\/(.+)$/.exec(text) ?? [];
   if (store !== undefined) return { store, account };
-  throw new SpecError(`${option}: ${JSON.stringify(text)} is not an account; expected store/account, for example east/alice`);
+  throw new SpecError(
+    `${option}: ${JSON.stringify(text)} is not an account; expected store/account, for example east/alice`,
+  );
 };
 
 const abortText = ({ reason, store }: Extract<Outcome, { type: "aborted" }>): string =>

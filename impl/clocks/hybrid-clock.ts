@@ -33,6 +33,8 @@ const next = (last: HybridStamp, now: number, received?: HybridStamp): HybridSta
 
 /** For `sort`: negative if the first stamp is less. */
 const compare = (one: HybridStamp, other: HybridStamp): number =>
-  one.time - other.time || one.count - other.count || Number(one.node > other.node) - Number(one.node < other.node);
+  one.time - other.time ||
+  one.count - other.count ||
+  Number(one.node > other.node) - Number(one.node < other.node);
 
 export const hybridClock = { start, next, compare } as const;

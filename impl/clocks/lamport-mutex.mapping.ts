@@ -24,7 +24,9 @@ export const lamportMutexMapping = (
           return {
             ...{ clock, critical },
             request: (q) => (q === p ? request : peers[nodes[ids.indexOf(q)]].request),
-            acknowledged: ids.filter((q, i) => (q === p ? request > 0 : peers[nodes[i]].acknowledged)),
+            acknowledged: ids.filter((q, i) =>
+              q === p ? request > 0 : peers[nodes[i]].acknowledged,
+            ),
             asked: unobserved,
           };
         },

@@ -80,8 +80,20 @@ export const lamportMutex = protocol(
   {
     initial: ({ nodes }, self): LamportMutexState => {
       const others = nodes.filter((id) => id !== self);
-      const peers = others.map((id) => [id, { request: 0, acknowledged: false, received: 0, confirmed: 0, outbox: [] }]);
-      return { process: { clock: 1, request: 0, critical: false, line: [], peers: Object.fromEntries(peers) }, waiting: [] };
+      const peers = others.map((id) => [
+        id,
+        { request: 0, acknowledged: false, received: 0, confirmed: 0, outbox: [] },
+      ]);
+      return {
+        process: {
+          clock: 1,
+          request: 0,
+          critical: false,
+          line: [],
+          peers: Object.fromEntries(peers),
+        },
+        waiting: [],
+      };
     },
     start: (node) => {
       proceed(node);
@@ -126,7 +138,8 @@ export const lamportMutex = protocol(
     serve: {
       acquire: (node, { owner }, request) => {
         const { process, waiting } = node.state;
-        if (!process.line.includes(owner)) node.append({ type: "Line", line: [...process.line, owner] });
+        if (!process.line.includes(owner))
+          node.append({ type: "Line", line: [...process.line, owner] });
         waiting.push({ owner, request });
         node.expireIn(patienceOf(request), node.config.patience);
         if (proceed(node)) postAll(node);
@@ -134,7 +147,8 @@ export const lamportMutex = protocol(
       release: (node, { owner }, request) => {
         const { critical, line } = node.state.process;
         if (critical && line[0] === owner) node.append({ type: "Left" });
-        else if (line.includes(owner)) node.append({ type: "Line", line: line.filter((one) => one !== owner) });
+        else if (line.includes(owner))
+          node.append({ type: "Line", line: line.filter((one) => one !== owner) });
         answer(node, (one) => one.owner === owner, "released");
         node.reply(request, { type: "released" });
         proceed(node);
@@ -166,7 +180,11 @@ export const lamportMutex = protocol(
         node.expireIn({ type: "again" }, node.config.again);
       },
       patience: (node, { session, seq }) =>
-        answer(node, ({ request }) => request.session === session && request.seq === seq, "waiting"),
+        answer(
+          node,
+          ({ request }) => request.session === session && request.seq === seq,
+          "waiting",
+        ),
     },
     standing: ({ process: { critical, clock, line } }) => ({
       role: critical ? "holder" : "member",
@@ -192,7 +210,8 @@ const postAll = (node: Member): void => {
 
 const mayEnter = ({ request: own, peers }: Process, self: string): boolean =>
   Object.entries(peers).every(
-    ([id, { acknowledged, request }]) => acknowledged && (request === 0 || own < request || (own === request && self < id)),
+    ([id, { acknowledged, request }]) =>
+      acknowledged && (request === 0 || own < request || (own === request && self < id)),
   );
 
 /** Asks and enters as far as it can. Says whether there are new letters. */
@@ -200,7 +219,8 @@ const proceed = (node: Member): boolean => {
   const { process } = node.state;
   const asks = process.request === 0 && process.line.length > 0;
   if (asks) node.append({ type: "Asked" });
-  if (process.request > 0 && !process.critical && mayEnter(process, node.self)) node.append({ type: "Entered" });
+  if (process.request > 0 && !process.critical && mayEnter(process, node.self))
+    node.append({ type: "Entered" });
   // A request cannot be taken back. If its clients have given up, the node leaves at once.
   const leaves = process.critical && process.line.length === 0;
   if (leaves) node.append({ type: "Left" });

@@ -35,7 +35,9 @@ export interface UncertainClock {
 export const uncertainClock = (options: UncertainClockOptions): UncertainClock => {
   const { uncertainty, now: read = Date.now, sleep = timer } = options;
   if (!(uncertainty >= 0 && uncertainty < Number.POSITIVE_INFINITY))
-    throw new RangeError(`uncertainty: expected a number of milliseconds, at least 0, got ${uncertainty}`);
+    throw new RangeError(
+      `uncertainty: expected a number of milliseconds, at least 0, got ${uncertainty}`,
+    );
   let last = Number.NEGATIVE_INFINITY;
   const now = (): Interval => {
     const time = read();
@@ -48,9 +50,11 @@ export const uncertainClock = (options: UncertainClockOptions): UncertainClock =
       return last;
     },
     passed: async (timestamp) => {
-      for (let { earliest } = now(); earliest <= timestamp; { earliest } = now()) await sleep(timestamp - earliest + 1);
+      for (let { earliest } = now(); earliest <= timestamp; { earliest } = now())
+        await sleep(timestamp - earliest + 1);
     },
   };
 };
 
-const timer = (milliseconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, milliseconds));
+const timer = (milliseconds: number): Promise<void> =>
+  new Promise((resolve) => setTimeout(resolve, milliseconds));

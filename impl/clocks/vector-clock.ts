@@ -14,7 +14,8 @@ export type VectorStamp = Readonly<Record<string, number>>;
 /** What every node has before its first event. */
 const start: VectorStamp = {};
 
-const countOf = (stamp: VectorStamp, node: string): number => (Object.hasOwn(stamp, node) ? stamp[node] : 0);
+const countOf = (stamp: VectorStamp, node: string): number =>
+  Object.hasOwn(stamp, node) ? stamp[node] : 0;
 
 /** A stamp that is after both, or equal to the later one. */
 const merge = (one: VectorStamp, other: VectorStamp): VectorStamp =>
@@ -29,7 +30,10 @@ const next = (last: VectorStamp, node: string, received: VectorStamp = start): V
   merge(merge(last, received), { [node]: countOf(last, node) + 1 });
 
 /** How the first event is related to the second one. */
-const compare = (one: VectorStamp, other: VectorStamp): "before" | "after" | "equal" | "concurrent" => {
+const compare = (
+  one: VectorStamp,
+  other: VectorStamp,
+): "before" | "after" | "equal" | "concurrent" => {
   const nodes = Object.keys({ ...one, ...other });
   const isLess = nodes.some((node) => countOf(one, node) < countOf(other, node));
   const isGreater = nodes.some((node) => countOf(one, node) > countOf(other, node));

@@ -16,15 +16,19 @@ export const paxosCommitMapping = (
 ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
   const ids = spec.state.rm.keys.values;
   const statesOf = onDisks(paxosCommit, nodes);
-  const numberOf = ({ round, leader }: Ballot) => (round === 0 ? 0 : (round - 1) * nodes.length + nodes.indexOf(leader) + 1);
+  const numberOf = ({ round, leader }: Ballot) =>
+    round === 0 ? 0 : (round - 1) * nodes.length + nodes.indexOf(leader) + 1;
   return {
     view: (cluster) => {
       const sites = statesOf(cluster).map((state) => Object.values(state).at(0));
       return {
-        rm: (rm) => ({ state: sites[ids.indexOf(rm)]?.outcome ?? sites[ids.indexOf(rm)]?.vote ?? "working" }),
+        rm: (rm) => ({
+          state: sites[ids.indexOf(rm)]?.outcome ?? sites[ids.indexOf(rm)]?.vote ?? "working",
+        }),
         acceptor: (id) => {
           // A site that knows the outcome drops what it has accepted. The spec keeps it.
-          const { records } = cluster.nodes[nodes[spec.state.acceptor.keys.values.indexOf(id)]].disk;
+          const { records } =
+            cluster.nodes[nodes[spec.state.acceptor.keys.values.indexOf(id)]].disk;
           const mbal = numberOf(records.findLast((record) => "bal" in record)?.bal ?? first);
           const votes = records.filter((record) => record.type === "Accepted");
           return {
@@ -32,7 +36,11 @@ export const paxosCommitMapping = (
             instance: (rm) => {
               const site = nodes[ids.indexOf(rm)];
               const vote = votes.findLast(({ values }) => site in values);
-              return { mbal, bal: vote === undefined ? -1 : numberOf(vote.bal), val: vote?.values[site] ?? "none" };
+              return {
+                mbal,
+                bal: vote === undefined ? -1 : numberOf(vote.bal),
+                val: vote?.values[site] ?? "none",
+              };
             },
           };
         },

@@ -26,7 +26,11 @@ const reports = z.record(z.string(), z.object({ bal: ballot, val: vote }));
 type Vote = z.infer<typeof vote>;
 
 const words = schema({
-  config: { patience: interval(3_000, 5_000).describe("milliseconds after which a site that waits asks for a decision") },
+  config: {
+    patience: interval(3_000, 5_000).describe(
+      "milliseconds after which a site that waits asks for a decision",
+    ),
+  },
   messages: {
     Phase1a: { transaction, bal: ballot },
     Phase1b: { transaction, bal: ballot, reports },
@@ -60,7 +64,10 @@ interface Transaction {
   /** Of each instance, which acceptors have accepted what in the latest ballot. */
   heard: Record<string, { readonly bal: Ballot; readonly val: Vote; readonly from: string[] }>;
   /** The ballot that this node leads, until it has proposed. */
-  leads: { readonly bal: Ballot; readonly promises: Record<string, z.infer<typeof reports>> } | null;
+  leads: {
+    readonly bal: Ballot;
+    readonly promises: Record<string, z.infer<typeof reports>>;
+  } | null;
 }
 
 export type PaxosCommitState = Record<string, Transaction>;
@@ -72,7 +79,8 @@ export const paxosCommit = protocol(
     initial: (): PaxosCommitState => dictionary(),
     start: (node) => {
       for (const [transaction, { outcome }] of Object.entries(node.state))
-        if (outcome === null) node.expireIn({ type: "patience", transaction }, node.config.patience);
+        if (outcome === null)
+          node.expireIn({ type: "patience", transaction }, node.config.patience);
     },
 
     apply: {
@@ -136,7 +144,9 @@ export const paxosCommit = protocol(
         const promises = Object.values(one.leads.promises);
         if (promises.length <= node.config.nodes.length / 2) return;
         one.leads = null;
-        const values = Object.fromEntries(node.config.nodes.map((rm) => [rm, safeFor(rm, promises)]));
+        const values = Object.fromEntries(
+          node.config.nodes.map((rm) => [rm, safeFor(rm, promises)]),
+        );
         node.sendAll(node.config.nodes, { type: "Phase2a", transaction, bal, values });
       },
 
@@ -145,11 +155,15 @@ export const paxosCommit = protocol(
         const { heard, outcome } = at(node.state, transaction);
         if (outcome !== null) return;
         for (const [rm, val] of Object.entries(values)) {
-          if (heard[rm] === undefined || isBefore(heard[rm].bal, bal)) heard[rm] = { bal, val, from: [] };
-          if (isSame(heard[rm].bal, bal) && !heard[rm].from.includes(from)) heard[rm].from.push(from);
+          if (heard[rm] === undefined || isBefore(heard[rm].bal, bal))
+            heard[rm] = { bal, val, from: [] };
+          if (isSame(heard[rm].bal, bal) && !heard[rm].from.includes(from))
+            heard[rm].from.push(from);
         }
         const { nodes } = node.config;
-        const chosen = nodes.map((rm) => (heard[rm]?.from.length > nodes.length / 2 ? heard[rm].val : null));
+        const chosen = nodes.map((rm) =>
+          heard[rm]?.from.length > nodes.length / 2 ? heard[rm].val : null,
+        );
         if (chosen.includes("aborted")) decide(node, transaction, "aborted");
         else if (chosen.every((val) => val === "prepared")) decide(node, transaction, "committed");
       },
@@ -173,7 +187,13 @@ export const paxosCommit = protocol(
     },
     standing: (state) => {
       const all = Object.values(state);
-      return { role: "site", also: { transactions: all.length, open: all.filter(({ outcome }) => outcome === null).length } };
+      return {
+        role: "site",
+        also: {
+          transactions: all.length,
+          open: all.filter(({ outcome }) => outcome === null).length,
+        },
+      };
     },
   },
 );
@@ -195,13 +215,21 @@ const propose = (node: Site, transaction: string, vote: Vote, request: RequestId
   if (one.vote !== null) return;
   node.append({ type: "Voted", transaction, vote });
   node.expireIn({ type: "patience", transaction }, node.config.patience);
-  node.sendAll(node.config.nodes, { type: "Phase2a", transaction, bal: first, values: { [node.self]: vote } });
+  node.sendAll(node.config.nodes, {
+    type: "Phase2a",
+    transaction,
+    bal: first,
+    values: { [node.self]: vote },
+  });
 };
 
 /** What may have been chosen for a site: the latest vote that is reported. If there is none, nothing has. */
 const safeFor = (rm: string, promises: readonly z.infer<typeof reports>[]): Vote => {
   const votes = promises.flatMap((each) => (each[rm] === undefined ? [] : [each[rm]]));
-  return votes.reduce((latest, one) => (isBefore(latest.bal, one.bal) ? one : latest), votes[0])?.val ?? "aborted";
+  return (
+    votes.reduce((latest, one) => (isBefore(latest.bal, one.bal) ? one : latest), votes[0])?.val ??
+    "aborted"
+  );
 };
 
 const decide = (node: Site, transaction: string, outcome: "committed" | "aborted"): void => {

@@ -11,5 +11,7 @@ export const ballot: z.ZodType<Ballot> = z.object({ round: natural, leader: z.st
 /** Before all others. */
 export const first: Ballot = { round: 0, leader: "" };
 
-export const isBefore = (a: Ballot, b: Ballot): boolean => a.round < b.round || (a.round === b.round && a.leader < b.leader);
-export const isSame = (a: Ballot, b: Ballot): boolean => a.round === b.round && a.leader === b.leader;
+export const isBefore = (a: Ballot, b: Ballot): boolean =>
+  a.round < b.round || (a.round === b.round && a.leader < b.leader);
+export const isSame = (a: Ballot, b: Ballot): boolean =>
+  a.round === b.round && a.leader === b.leader;

@@ -24,7 +24,11 @@ export const byzantineBroadcastMapping = (
       return {
         node: (id) => {
           const { echoed, ready, delivered } = Object.values(states[ids.indexOf(id)]).at(0) ?? {};
-          return { echoed: setOf(echoed), ready: setOf(ready), delivered: setOf(delivered)[0] ?? null };
+          return {
+            echoed: setOf(echoed),
+            ready: setOf(ready),
+            delivered: setOf(delivered)[0] ?? null,
+          };
         },
       };
     },

@@ -20,7 +20,11 @@ const value = text(65_536);
 const broadcast = { sender: node, name: name() };
 
 const words = schema({
-  config: { again: interval(500, 1_000).describe("milliseconds after which nodes that were not heard are asked again") },
+  config: {
+    again: interval(500, 1_000).describe(
+      "milliseconds after which nodes that were not heard are asked again",
+    ),
+  },
   messages: {
     /** From the sender itself. */
     Send: { name: name(), value },
@@ -29,7 +33,11 @@ const words = schema({
     /** Messages can be lost: what have you said of this broadcast? */
     Ask: broadcast,
   },
-  records: { Echoed: { ...broadcast, value }, BecameReady: { ...broadcast, value }, Delivered: { ...broadcast, value } },
+  records: {
+    Echoed: { ...broadcast, value },
+    BecameReady: { ...broadcast, value },
+    Delivered: { ...broadcast, value },
+  },
   commands: { broadcast: { name: name(), value }, read: broadcast },
   results: { delivered: { value }, nothing: {} },
   timers: { again: broadcast },
@@ -88,14 +96,18 @@ export const byzantineBroadcast = protocol(
       /** Answered once this node has delivered it. */
       broadcast: (node, { name, value }, request) => {
         const one = at(node, node.self, name);
-        if (one.delivered !== null) return node.reply(request, { type: "delivered", value: one.delivered });
+        if (one.delivered !== null)
+          return node.reply(request, { type: "delivered", value: one.delivered });
         one.waiting.push(request);
         if (one.echoed === null) echo(node, one, value);
         node.sendAll(node.config.nodes, { type: "Send", name, value: one.echoed ?? value });
       },
       read: (node, { sender, name }, request) => {
         const delivered = node.state[idOf(sender, name)]?.delivered ?? null;
-        node.reply(request, delivered === null ? { type: "nothing" } : { type: "delivered", value: delivered });
+        node.reply(
+          request,
+          delivered === null ? { type: "nothing" } : { type: "delivered", value: delivered },
+        );
       },
     },
 
@@ -116,7 +128,8 @@ export const byzantineBroadcast = protocol(
       },
       Ask: (node, { sender, name }, from) => {
         const { echoed, ready } = at(node, sender, name);
-        if (echoed !== null && sender === node.self) node.send(from, { type: "Send", name, value: echoed });
+        if (echoed !== null && sender === node.self)
+          node.send(from, { type: "Send", name, value: echoed });
         if (echoed !== null) node.send(from, { type: "Echo", sender, name, value: echoed });
         if (ready !== null) node.send(from, { type: "Ready", sender, name, value: ready });
       },
@@ -134,7 +147,10 @@ export const byzantineBroadcast = protocol(
     },
     standing: (state) => {
       const all = Object.values(state);
-      return { role: "member", also: { broadcasts: all.length, open: all.filter((one) => one.delivered === null).length } };
+      return {
+        role: "member",
+        also: { broadcasts: all.length, open: all.filter((one) => one.delivered === null).length },
+      };
     },
   },
 );
@@ -150,7 +166,8 @@ const entry = (state: ByzantineBroadcastState, sender: string, name: string): Br
 };
 
 const at = (node: Member, sender: string, name: string): Broadcast => {
-  if (node.state[idOf(sender, name)] === undefined) node.expireIn({ type: "again", sender, name }, node.config.again);
+  if (node.state[idOf(sender, name)] === undefined)
+    node.expireIn({ type: "again", sender, name }, node.config.again);
   return entry(node.state, sender, name);
 };
 
@@ -162,7 +179,8 @@ const echo = (node: Member, { sender, name }: Broadcast, value: string): void =>
 /** What follows from another node's word for this value. */
 const advance = (node: Member, one: Broadcast, value: string): void => {
   const { sender, name } = one;
-  const count = (said: Record<string, string>) => Object.values(said).filter((each) => each === value).length;
+  const count = (said: Record<string, string>) =>
+    Object.values(said).filter((each) => each === value).length;
   const all = node.config.nodes.length;
   const faulty = Math.floor((all - 1) / 3);
   // Any two sets of so many nodes have a correct node in common, which has echoed one value only.

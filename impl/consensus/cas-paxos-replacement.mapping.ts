@@ -21,7 +21,8 @@ export const replacementMapping = (
   proposers: readonly NodeId[],
   lost: NodeId,
 ): Replacement => {
-  const idOf = ({ nodes }: Cluster<Types>, node: NodeId) => spec.state.node.keys.values[Object.keys(nodes).indexOf(node)];
+  const idOf = ({ nodes }: Cluster<Types>, node: NodeId) =>
+    spec.state.node.keys.values[Object.keys(nodes).indexOf(node)];
   const phaseOf = ({ nodes }: Cluster<Types>) => {
     const types = nodes[lost].disk.records.map(({ type }) => type);
     return types.includes("Joined") ? "joined" : types.includes("Joining") ? "joining" : "none";
@@ -35,20 +36,32 @@ export const replacementMapping = (
         lost: {
           node: phase === "none" ? null : idOf(cluster, lost),
           phase,
-          ...({ fenced: unobserved, fence: unobserved, told: unobserved, accepted: unobserved, value: unobserved } as const),
+          ...({
+            fenced: unobserved,
+            fence: unobserved,
+            told: unobserved,
+            accepted: unobserved,
+            value: unobserved,
+          } as const),
         },
       };
     },
     actions: byNode<Types, ReturnType<Replacement["actions"]["sync"]>>((node, before, after) => {
-      if (phaseOf(before) !== phaseOf(after)) return phaseOf(after) === "joined" ? "join" : "loseDisk";
+      if (phaseOf(before) !== phaseOf(after))
+        return phaseOf(after) === "joined" ? "join" : "loseDisk";
       const leaves = (type: string): boolean => {
-        const [was, is] = [before, after].map(({ network }) => network.filter(({ message }) => message.type === type).length);
+        const [was, is] = [before, after].map(
+          ({ network }) => network.filter(({ message }) => message.type === type).length,
+        );
         return is > was;
       };
       const op = spec.state.proposal.keys.values[proposers.indexOf(node)];
       // An answer may be a repeated one, or never be heard.
-      if (leaves("Recalled")) return [{ action: "tell", args: { node: idOf(after, node) } }, "stutter"];
-      return leaves("Fenced") && op !== undefined ? [{ action: "fence", args: { op } }, "stutter"] : "stutter";
+      if (leaves("Recalled"))
+        return [{ action: "tell", args: { node: idOf(after, node) } }, "stutter"];
+      return leaves("Fenced") && op !== undefined
+        ? [{ action: "fence", args: { op } }, "stutter"]
+        : "stutter";
     }),
     hidden: ["prepare", "retry", "accept", "finish", "promise", "accepted"],
     maxHidden: 6,

@@ -25,13 +25,28 @@ export interface Planned {
 
 /** The spec's ballots stand for `rounds`, or for 1, 2, 3, …: each proposer has one in each, in the order of their names. */
 export const casPaxosMapping =
-  (nodes: readonly NodeId[], proposers: readonly NodeId[], plan: readonly Planned[], rounds?: readonly number[]) =>
+  (
+    nodes: readonly NodeId[],
+    proposers: readonly NodeId[],
+    plan: readonly Planned[],
+    rounds?: readonly number[],
+  ) =>
   ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, Event<Types>> => {
     const operations = spec.state.proposal.keys.values;
     const writerOf = (value: string | null) =>
       value === null ? null : operations[plan.findIndex((one) => one.value === value)];
-    const ballotOf = ({ round, proposer }: { readonly round: number; readonly proposer: string }) =>
-      round === 0 ? 0 : (rounds?.indexOf(round) ?? round - 1) * proposers.length + proposers.indexOf(proposer) + 1;
+    const ballotOf = ({
+      round,
+      proposer,
+    }: {
+      readonly round: number;
+      readonly proposer: string;
+    }) =>
+      round === 0
+        ? 0
+        : (rounds?.indexOf(round) ?? round - 1) * proposers.length +
+          proposers.indexOf(proposer) +
+          1;
     const step = (): typeof unobserved => unobserved;
     const steps: Record<HappeningName, typeof step> = {
       ...{ request: step, deliver: step, lose: step, duplicate: step, timer: step },
@@ -40,10 +55,16 @@ export const casPaxosMapping =
     return {
       view: (cluster) => ({
         node: (node) => {
-          const [register] = Object.values(durable(cluster, nodes[spec.state.node.keys.values.indexOf(node)]).registers);
+          const [register] = Object.values(
+            durable(cluster, nodes[spec.state.node.keys.values.indexOf(node)]).registers,
+          );
           if (register === undefined) return { promised: 0, accepted: 0, value: null };
           const { promised, accepted, value } = register;
-          return { promised: ballotOf(promised), accepted: ballotOf(accepted), value: writerOf(value) };
+          return {
+            promised: ballotOf(promised),
+            accepted: ballotOf(accepted),
+            value: writerOf(value),
+          };
         },
         proposal: unobserved,
         messages: unobserved,
@@ -62,7 +83,11 @@ export const casPaxosMapping =
 
 const durable = onDisk(casPaxos);
 
-const resultOf = <V>({ replies }: Cluster<Types>, { session }: Planned, writerOf: (value: string | null) => V) => {
+const resultOf = <V>(
+  { replies }: Cluster<Types>,
+  { session }: Planned,
+  writerOf: (value: string | null) => V,
+) => {
   const result = replies.find((reply) => reply.session === session)?.result;
   if (result?.type !== "value" && result?.type !== "different") return { type: "None" as const };
   return { type: result.type, value: writerOf(result.value) };

@@ -24,7 +24,11 @@ export type Ballot = z.infer<typeof ballot>;
 export const words = schema({
   config: {
     retry: interval(150, 300),
-    maxValue: natural.min(1).max(LONGEST).default(65_536).describe(`the longest value, in UTF-16 units, up to ${LONGEST}`),
+    maxValue: natural
+      .min(1)
+      .max(LONGEST)
+      .default(65_536)
+      .describe(`the longest value, in UTF-16 units, up to ${LONGEST}`),
   },
 
   messages: {
@@ -114,13 +118,22 @@ const BLOCK = 1000;
 
 export const rejoin = rejoining<z.infer<typeof vote>, CasPaxosNode>({
   fence: ({ state: { proposals, registers, reserved } }, lost) => {
-    for (const proposal of Object.values(proposals)) proposal.answered = proposal.answered.filter((one) => one !== lost);
+    for (const proposal of Object.values(proposals))
+      proposal.answered = proposal.answered.filter((one) => one !== lost);
     // What the lost node proposed is known by what this one has promised.
-    return Object.values(registers).reduce((most, { promised }) => Math.max(most, promised.round), reserved);
+    return Object.values(registers).reduce(
+      (most, { promised }) => Math.max(most, promised.round),
+      reserved,
+    );
   },
-  tell: ({ state: { registers } }, key) => ({ key, accepted: registers[key].accepted, value: registers[key].value }),
+  tell: ({ state: { registers } }, key) => ({
+    key,
+    accepted: registers[key].accepted,
+    value: registers[key].value,
+  }),
   learn: (node, { key, accepted: ballot, value }) => {
-    if (isBefore(registerOf(node.state, key).accepted, ballot)) node.append({ type: "Accepted", key, ballot, value });
+    if (isBefore(registerOf(node.state, key).accepted, ballot))
+      node.append({ type: "Accepted", key, ballot, value });
   },
 });
 
@@ -145,7 +158,11 @@ export const casPaxos = protocol(
       Accepted: (state, { key, ballot, value }) => {
         const { promised } = registerOf(state, key);
         // The vote in a checkpoint may be older than the last promise, and a crash may cut the checkpoint off after it.
-        state.registers[key] = { promised: isBefore(promised, ballot) ? ballot : promised, accepted: ballot, value };
+        state.registers[key] = {
+          promised: isBefore(promised, ballot) ? ballot : promised,
+          accepted: ballot,
+          value,
+        };
       },
       ...rejoin.apply,
     },
@@ -164,7 +181,8 @@ export const casPaxos = protocol(
     serve: {
       get: (node, { key }, request) => begin(node, { key, request }),
       put: (node, { key, value }, request) => begin(node, { key, request, value }),
-      cas: (node, { key, expected, value }, request) => begin(node, { key, request, expected, value }),
+      cas: (node, { key, expected, value }, request) =>
+        begin(node, { key, request, expected, value }),
     },
 
     receive: {
@@ -172,14 +190,16 @@ export const casPaxos = protocol(
       Prepare: (node, { key, ballot }, from) => {
         if (isBarred(node, from, key, ballot)) return;
         const { promised, accepted, value } = registerOf(node.state, key);
-        if (!isBefore(promised, ballot)) return node.send(from, { type: "Conflict", key, ballot, promised });
+        if (!isBefore(promised, ballot))
+          return node.send(from, { type: "Conflict", key, ballot, promised });
         node.append({ type: "Promised", key, ballot });
         node.send(from, { type: "Promise", key, ballot, accepted, value });
       },
       Accept: (node, { key, ballot, value }, from) => {
         if (isBarred(node, from, key, ballot)) return;
         const { promised } = registerOf(node.state, key);
-        if (isBefore(ballot, promised)) return node.send(from, { type: "Conflict", key, ballot, promised });
+        if (isBefore(ballot, promised))
+          return node.send(from, { type: "Conflict", key, ballot, promised });
         node.append({ type: "Accepted", key, ballot, value });
         node.send(from, { type: "Accepted", key, ballot });
       },
@@ -188,19 +208,24 @@ export const casPaxos = protocol(
       Promise: (node, { ballot, accepted, value }, from) => {
         const proposal = proposalOf(node, ballot);
         if (proposal?.phase !== "prepare") return;
-        if (isBefore(proposal.newest.ballot, accepted)) proposal.newest = { ballot: accepted, value };
+        if (isBefore(proposal.newest.ballot, accepted))
+          proposal.newest = { ballot: accepted, value };
         if (majorityAnswered(node, proposal, from)) accept(node, proposal);
       },
       Accepted: (node, { ballot }, from) => {
         const proposal = proposalOf(node, ballot);
         if (proposal?.phase !== "accept" || !majorityAnswered(node, proposal, from)) return;
         const isDifferent = proposal.expected !== undefined && !proposal.changes;
-        finish(node, proposal, { type: isDifferent ? "different" : "value", value: proposal.newest.value });
+        finish(node, proposal, {
+          type: isDifferent ? "different" : "value",
+          value: proposal.newest.value,
+        });
       },
       Conflict: (node, { ballot, promised }) => {
         const proposal = proposalOf(node, ballot);
         if (proposal === undefined) return;
-        if (promised.round > node.state.reserved) node.append({ type: "Round", round: promised.round });
+        if (promised.round > node.state.reserved)
+          node.append({ type: "Round", round: promised.round });
         node.state.left = Math.min(node.state.left, node.state.reserved - promised.round);
         // To begin again at once would let two proposers keep each other from ever finishing.
         node.expireIn({ type: "retry", round: ballot.round }, patience(node, proposal.tries));
@@ -213,7 +238,8 @@ export const casPaxos = protocol(
         const proposal = node.state.proposals[round];
         if (proposal === undefined) return;
         // The new value may have been chosen already, and changed again since. To write it once more could undo that.
-        if (proposal.changes || proposal.tries === TRIES) return finish(node, proposal, { type: "unknown" });
+        if (proposal.changes || proposal.tries === TRIES)
+          return finish(node, proposal, { type: "unknown" });
         delete node.state.proposals[round];
         propose(node, proposal, proposal.tries + 1);
       },
@@ -223,7 +249,12 @@ export const casPaxos = protocol(
 );
 
 /** Whether the node does not answer to this ballot. Who proposes a later one is answered. */
-export const isBarred = (node: CasPaxosNode, from: string, key: string, ballot: Ballot): boolean => {
+export const isBarred = (
+  node: CasPaxosNode,
+  from: string,
+  key: string,
+  ballot: Ballot,
+): boolean => {
   const { joining, fence } = node.state;
   if (joining !== null) return true;
   if (ballot.round > fence) return false;
@@ -249,16 +280,31 @@ const begin = (node: CasPaxosNode, change: Change): void => {
   propose(node, change);
 };
 
-const patience = ({ config: { retry } }: CasPaxosNode, tries: number): [least: number, most: number] => {
+const patience = (
+  { config: { retry } }: CasPaxosNode,
+  tries: number,
+): [least: number, most: number] => {
   const times = Math.min(2 ** tries, SLOWEST);
   return [retry[0] * times, retry[1] * times];
 };
 
-const propose = (node: CasPaxosNode, { key, request, expected, value }: Change, tries = 0): void => {
+const propose = (
+  node: CasPaxosNode,
+  { key, request, expected, value }: Change,
+  tries = 0,
+): void => {
   const round = nextRound(node);
   // No earlier life of the node has proposed under this name.
-  const ballot = { round, proposer: node.state.start === 0 ? node.self : `${node.self}+${node.state.start}` };
-  const progress = { phase: "prepare" as const, changes: false, answered: [], newest: { ballot: none, value: null } };
+  const ballot = {
+    round,
+    proposer: node.state.start === 0 ? node.self : `${node.self}+${node.state.start}`,
+  };
+  const progress = {
+    phase: "prepare" as const,
+    changes: false,
+    answered: [],
+    newest: { ballot: none, value: null },
+  };
   node.state.proposals[round] = { key, request, expected, value, ballot, tries, ...progress };
   node.expireIn({ type: "retry", round }, patience(node, tries));
   node.sendAll(node.config.nodes, { type: "Prepare", key, ballot });
@@ -288,7 +334,11 @@ const majorityAnswered = ({ config }: CasPaxosNode, proposal: Proposal, from: st
   return proposal.answered.length > config.nodes.length / 2;
 };
 
-const finish = (node: CasPaxosNode, { key, ballot, request }: Proposal, result: Union<(typeof words)["results"]>): void => {
+const finish = (
+  node: CasPaxosNode,
+  { key, ballot, request }: Proposal,
+  result: Union<(typeof words)["results"]>,
+): void => {
   const { waiting } = node.state;
   node.cancel({ type: "retry", round: ballot.round });
   delete node.state.proposals[ballot.round];

@@ -1,6 +1,11 @@
 // The disks of the acceptors, for one name, seen as specs/consensus/paxos.ts. Proposers are not observed.
 import type { paxos as specOf } from "../../specs/consensus/paxos.ts";
-import { type Instance, ids as idsOf, type Mapping, unobserved } from "../../specs/language/index.ts";
+import {
+  type Instance,
+  ids as idsOf,
+  type Mapping,
+  unobserved,
+} from "../../specs/language/index.ts";
 import type { Words } from "../kit/core-of.ts";
 import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../runtime/cluster.ts";
@@ -18,15 +23,15 @@ export const paxosMapping = (
   const ids = spec.state.acceptor.keys.values;
   const { values } = idsOf("value", nodes.length);
   const statesOf = onDisks(paxos, nodes);
-  const numberOf = ({ round, leader }: Ballot) => (round === 0 ? -1 : (round - 1) * nodes.length + nodes.indexOf(leader));
+  const numberOf = ({ round, leader }: Ballot) =>
+    round === 0 ? -1 : (round - 1) * nodes.length + nodes.indexOf(leader);
   return {
     view: (cluster) => {
       const states = statesOf(cluster);
       return {
         acceptor: (id) => {
-          const [{ promised, voted, value } = { promised: first, voted: first, value: null }] = Object.values(
-            states[ids.indexOf(id)].acceptors,
-          );
+          const [{ promised, voted, value } = { promised: first, voted: first, value: null }] =
+            Object.values(states[ids.indexOf(id)].acceptors);
           return {
             maxBal: numberOf(promised),
             maxVBal: numberOf(voted),

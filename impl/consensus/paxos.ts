@@ -15,7 +15,11 @@ const name = nameOf().describe("what is to be decided");
 const value = text(65_536);
 
 const words = schema({
-  config: { retry: interval(150, 450).describe("milliseconds after which a proposer begins a greater ballot") },
+  config: {
+    retry: interval(150, 450).describe(
+      "milliseconds after which a proposer begins a greater ballot",
+    ),
+  },
   messages: {
     Prepare: { name, ballot },
     Promise: { name, ballot, voted: ballot, value: value.nullable() },
@@ -67,7 +71,11 @@ type PaxosNode = Node<typeof words, PaxosState>;
 export const paxos = protocol(
   { name: "paxos", version: 1, schema: words, repeatable: true },
   {
-    initial: (): PaxosState => ({ acceptors: dictionary(), proposals: dictionary(), chosen: dictionary() }),
+    initial: (): PaxosState => ({
+      acceptors: dictionary(),
+      proposals: dictionary(),
+      chosen: dictionary(),
+    }),
 
     apply: {
       Promised: (state, { name, ballot }) => {
@@ -76,7 +84,11 @@ export const paxos = protocol(
       Voted: (state, { name, ballot, value }) => {
         // The vote of a checkpoint may be older than the last promise.
         const { promised } = acceptorOf(state, name);
-        state.acceptors[name] = { promised: isBefore(promised, ballot) ? ballot : promised, voted: ballot, value };
+        state.acceptors[name] = {
+          promised: isBefore(promised, ballot) ? ballot : promised,
+          voted: ballot,
+          value,
+        };
       },
     },
     ...inParts<PaxosState, Union<(typeof words)["records"]>>({
@@ -98,13 +110,15 @@ export const paxos = protocol(
       // The acceptor.
       Prepare: (node, { name, ballot }, from) => {
         const { promised, voted, value } = acceptorOf(node.state, name);
-        if (isBefore(ballot, promised)) return node.send(from, { type: "Conflict", name, promised });
+        if (isBefore(ballot, promised))
+          return node.send(from, { type: "Conflict", name, promised });
         if (!isSame(ballot, promised)) node.append({ type: "Promised", name, ballot });
         node.send(from, { type: "Promise", name, ballot, voted, value });
       },
       Accept: (node, { name, ballot, value }, from) => {
         const { promised } = acceptorOf(node.state, name);
-        if (isBefore(ballot, promised)) return node.send(from, { type: "Conflict", name, promised });
+        if (isBefore(ballot, promised))
+          return node.send(from, { type: "Conflict", name, promised });
         node.append({ type: "Voted", name, ballot, value });
         node.send(from, { type: "Accepted", name, ballot });
       },
@@ -115,7 +129,8 @@ export const paxos = protocol(
         if (proposal?.phase !== "prepare" || !isSame(proposal.ballot, ballot)) return;
         if (isBefore(proposal.latest.voted, voted)) proposal.latest = { voted, value: reported };
         if (!majorityAnswered(node, proposal, from)) return;
-        const value = proposal.latest.value ?? proposal.asked.find((one) => one.value !== null)?.value ?? null;
+        const value =
+          proposal.latest.value ?? proposal.asked.find((one) => one.value !== null)?.value ?? null;
         if (value === null) return finish(node, name, { type: "undecided" });
         proposal.phase = "accept";
         proposal.answered = [];
@@ -124,7 +139,12 @@ export const paxos = protocol(
       },
       Accepted: (node, { name, ballot }, from) => {
         const proposal = node.state.proposals[name];
-        if (proposal?.phase !== "accept" || !isSame(proposal.ballot, ballot) || !majorityAnswered(node, proposal, from)) return;
+        if (
+          proposal?.phase !== "accept" ||
+          !isSame(proposal.ballot, ballot) ||
+          !majorityAnswered(node, proposal, from)
+        )
+          return;
         const value = proposal.latest.value as string;
         node.state.chosen[name] = value;
         finish(node, name, { type: "chosen", value });
@@ -160,11 +180,22 @@ const ask = (node: PaxosNode, name: string, asked: Asked): void => {
 };
 
 const begin = (node: PaxosNode, name: string, asked: Asked[], heard: number): void => {
-  const ballot = { round: Math.max(acceptorOf(node.state, name).promised.round, heard) + 1, leader: node.self };
+  const ballot = {
+    round: Math.max(acceptorOf(node.state, name).promised.round, heard) + 1,
+    leader: node.self,
+  };
   // On disk before anybody hears of it: after a crash this node must not lead the same ballot again.
   node.append({ type: "Promised", name, ballot });
   const latest = { voted: first, value: null };
-  node.state.proposals[name] = { ballot, asked, late: [], phase: "prepare", answered: [], latest, heard };
+  node.state.proposals[name] = {
+    ballot,
+    asked,
+    late: [],
+    phase: "prepare",
+    answered: [],
+    latest,
+    heard,
+  };
   node.sendAll(node.config.nodes, { type: "Prepare", name, ballot });
   node.expireIn({ type: "retry", name }, node.config.retry);
 };
@@ -178,6 +209,7 @@ const finish = (node: PaxosNode, name: string, result: Union<(typeof words)["res
   const { asked, late } = node.state.proposals[name];
   delete node.state.proposals[name];
   node.cancel({ type: "retry", name });
-  for (const { request } of result.type === "chosen" ? [...asked, ...late] : asked) node.reply(request, result);
+  for (const { request } of result.type === "chosen" ? [...asked, ...late] : asked)
+    node.reply(request, result);
   if (result.type === "undecided" && late.length > 0) begin(node, name, late, 0);
 };

@@ -16,8 +16,13 @@ import { schema } from "../kit/schema.ts";
 const words = schema({
   config: {
     heartbeat: interval(200, 200).describe("milliseconds between heartbeats"),
-    timeout: natural.min(1).default(1_000).describe("milliseconds of silence after which a node is suspected at first"),
-    longer: natural.default(500).describe("milliseconds by which a node's timeout grows when it was suspected wrongly"),
+    timeout: natural
+      .min(1)
+      .default(1_000)
+      .describe("milliseconds of silence after which a node is suspected at first"),
+    longer: natural
+      .default(500)
+      .describe("milliseconds by which a node's timeout grows when it was suspected wrongly"),
   },
   messages: { Heartbeat: {} },
   records: {},
@@ -50,7 +55,8 @@ export const failureDetector = protocol(
     checkpoint: () => [],
 
     serve: {
-      suspects: (node, _, request) => node.reply(request, { type: "suspects", nodes: [...node.state.suspects].sort() }),
+      suspects: (node, _, request) =>
+        node.reply(request, { type: "suspects", nodes: [...node.state.suspects].sort() }),
     },
 
     receive: {
@@ -70,7 +76,10 @@ export const failureDetector = protocol(
         if (!node.state.suspects.includes(of)) node.state.suspects.push(of);
       },
     },
-    standing: ({ suspects }) => ({ role: "watcher", also: { suspects: [...suspects].sort().join(" ") || "none" } }),
+    standing: ({ suspects }) => ({
+      role: "watcher",
+      also: { suspects: [...suspects].sort().join(" ") || "none" },
+    }),
   },
 );
 

@@ -34,9 +34,13 @@ const members = z.array(z.object(news));
 const words = schema({
   config: {
     period: interval(200, 300).describe("milliseconds between the pings of a node"),
-    patience: interval(300, 300).describe("milliseconds in which a node can answer; as long again when others ping it"),
+    patience: interval(300, 300).describe(
+      "milliseconds in which a node can answer; as long again when others ping it",
+    ),
     helpers: natural.default(3).describe("nodes that are asked to ping one that does not answer"),
-    suspicion: interval(3_000, 3_000).describe("milliseconds after which a suspected node is declared dead"),
+    suspicion: interval(3_000, 3_000).describe(
+      "milliseconds after which a suspected node is declared dead",
+    ),
   },
   messages: {
     /** `origin` wants to know whether the receiver is alive; it may have asked the sender to find out. */
@@ -82,13 +86,25 @@ type Member = Node<typeof words, GossipMembershipState>;
 export const gossipMembership = protocol(
   { name: "gossip-membership", version: 1, schema: words },
   {
-    initial: (_, self): GossipMembershipState => ({ self, members: dictionary(), list: [], pings: 0, awaited: dictionary() }),
+    initial: (_, self): GossipMembershipState => ({
+      self,
+      members: dictionary(),
+      list: [],
+      pings: 0,
+      awaited: dictionary(),
+    }),
     start: (node) => {
       const { state, config } = node;
       if (Object.keys(state.members).length === 0)
         for (const id of config.nodes)
-          note(node, { id, address: config.addresses?.[id] ?? null, status: "alive", incarnation: 0 });
-      for (const one of Object.values(state.members)) if (one.status === "suspect") giveTime(node, one);
+          note(node, {
+            id,
+            address: config.addresses?.[id] ?? null,
+            status: "alive",
+            incarnation: 0,
+          });
+      for (const one of Object.values(state.members))
+        if (one.status === "suspect") giveTime(node, one);
       node.expireIn({ type: "period" }, config.period);
     },
     members: ({ list }) => list,
@@ -97,8 +113,10 @@ export const gossipMembership = protocol(
       Learned: (state, { id, address, status, incarnation }) => {
         const before = state.members[id];
         state.members[id] = { id, address, status, incarnation };
-        const isSame = before?.address === address && (before.status === "left") === (status === "left");
-        if (!isSame) state.list = present(state).map((one) => ({ id: one.id, address: one.address }));
+        const isSame =
+          before?.address === address && (before.status === "left") === (status === "left");
+        if (!isSame)
+          state.list = present(state).map((one) => ({ id: one.id, address: one.address }));
       },
     },
     *checkpoint({ members }) {
@@ -110,7 +128,12 @@ export const gossipMembership = protocol(
       /** Also for a member that has moved to another address. */
       "add-member": (node, { id, address }, request) => {
         const before = node.state.members[id];
-        note(node, { id, address, status: "alive", incarnation: before === undefined ? 0 : before.incarnation + 1 });
+        note(node, {
+          id,
+          address,
+          status: "alive",
+          incarnation: before === undefined ? 0 : before.incarnation + 1,
+        });
         ping(node, id);
         node.reply(request, { type: "members", members: known(node) });
       },
@@ -136,7 +159,8 @@ export const gossipMembership = protocol(
         node.cancel({ type: "silence", id });
       },
       PingForMe: (node, { id }, from) => {
-        if (isPresent(node, id)) node.send(id, { type: "Ping", origin: from, members: known(node) });
+        if (isPresent(node, id))
+          node.send(id, { type: "Ping", origin: from, members: known(node) });
       },
     },
 
@@ -145,14 +169,18 @@ export const gossipMembership = protocol(
         const { state, config, self } = node;
         const others = othersOf(node);
         // A new node waits until it hears that it is a member.
-        if (others.length > 0 && isPresent(node, self)) ping(node, others[state.pings++ % others.length]);
+        if (others.length > 0 && isPresent(node, self))
+          ping(node, others[state.pings++ % others.length]);
         node.expireIn({ type: "period" }, config.period);
       },
       patience: (node, { id }) => {
         const { state, config } = node;
         const others = othersOf(node).filter((one) => one !== id);
         const first = others.length === 0 ? 0 : state.pings % others.length;
-        const helpers = [...others.slice(first), ...others.slice(0, first)].slice(0, config.helpers);
+        const helpers = [...others.slice(first), ...others.slice(0, first)].slice(
+          0,
+          config.helpers,
+        );
         node.sendAll(helpers, { type: "PingForMe", id });
         node.expireIn({ type: "silence", id }, config.patience);
       },
@@ -163,20 +191,27 @@ export const gossipMembership = protocol(
       },
       suspicion: (node, { id, incarnation }) => {
         const one = node.state.members[id];
-        if (one?.status === "suspect" && one.incarnation === incarnation) note(node, { ...one, status: "dead" });
+        if (one?.status === "suspect" && one.incarnation === incarnation)
+          note(node, { ...one, status: "dead" });
       },
     },
     standing: ({ members }) => {
-      const count = (status: News["status"]) => Object.values(members).filter((one) => one.status === status).length;
-      return { role: "member", also: { alive: count("alive"), suspect: count("suspect"), dead: count("dead") } };
+      const count = (status: News["status"]) =>
+        Object.values(members).filter((one) => one.status === status).length;
+      return {
+        role: "member",
+        also: { alive: count("alive"), suspect: count("suspect"), dead: count("dead") },
+      };
     },
   },
 );
 
-const known = ({ state }: Member): News[] => Object.values(state.members).sort((one, other) => (one.id < other.id ? -1 : 1));
+const known = ({ state }: Member): News[] =>
+  Object.values(state.members).sort((one, other) => (one.id < other.id ? -1 : 1));
 const present = ({ members }: GossipMembershipState): News[] =>
   Object.values(members).filter(({ status }) => status !== "left");
-const isPresent = ({ state }: Member, id: string): boolean => (state.members[id]?.status ?? "left") !== "left";
+const isPresent = ({ state }: Member, id: string): boolean =>
+  (state.members[id]?.status ?? "left") !== "left";
 const othersOf = ({ state, self }: Member): string[] =>
   present(state)
     .map(({ id }) => id)
@@ -203,7 +238,8 @@ const learn = (node: Member, members: readonly News[]): void => {
 
 const overrides = (one: News, before: News): boolean =>
   one.incarnation > before.incarnation ||
-  (one.incarnation === before.incarnation && statuses.indexOf(one.status) > statuses.indexOf(before.status));
+  (one.incarnation === before.incarnation &&
+    statuses.indexOf(one.status) > statuses.indexOf(before.status));
 
 const note = (node: Member, one: News): void => {
   node.append({ type: "Learned", ...one });

@@ -11,13 +11,19 @@ type Types = Words<typeof gossip.schema, GossipState>;
 
 export const gossipMapping =
   (key: string) =>
-  ({ spec }: Instance<Spec>, nodes: readonly string[]): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  (
+    { spec }: Instance<Spec>,
+    nodes: readonly string[],
+  ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
     const ids = spec.state.node.keys.values;
     const statesOf = onDisks(gossip, nodes);
     return {
       view: (cluster) => {
         const versions = statesOf(cluster).map((state) => itemOf(state, key)?.time ?? 0);
-        return { node: (id) => ({ version: versions[ids.indexOf(id)], interest: unobserved }), latest: Math.max(...versions) };
+        return {
+          node: (id) => ({ version: versions[ids.indexOf(id)], interest: unobserved }),
+          latest: Math.max(...versions),
+        };
       },
       actions: diskSteps,
     };

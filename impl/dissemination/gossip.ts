@@ -14,14 +14,25 @@ import { dictionary, interval, name, natural, node as nodeName, text, z } from "
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema, type Union } from "../kit/schema.ts";
 import { hashOf } from "../partitioning/hash.ts";
-import { change, childrenOf, type DigestTree, differing, isLeaf, leafOf } from "../replication/digest-tree.ts";
+import {
+  change,
+  childrenOf,
+  type DigestTree,
+  differing,
+  isLeaf,
+  leafOf,
+} from "../replication/digest-tree.ts";
 
 const key = name(1_024);
 const value = text(65_536);
 const version = z.object({ key, time: natural, by: nodeName });
 const item = version.extend({ value: value.nullable() });
 /** A node of the tree, and whether the sender gives and takes what is newer below it. */
-const compared = { path: z.string().regex(/^[0-9a-f]{0,3}$/), gives: z.boolean(), takes: z.boolean() };
+const compared = {
+  path: z.string().regex(/^[0-9a-f]{0,3}$/),
+  gives: z.boolean(),
+  takes: z.boolean(),
+};
 
 const words = schema({
   config: {
@@ -29,7 +40,9 @@ const words = schema({
       .enum(["push", "pull", "push-pull", "none"])
       .default("push-pull")
       .describe("what a node does when it compares: push, pull, push-pull, or none"),
-    rumour: natural.default(2).describe("a node spreads news until so many others knew already; 0 for no rumours"),
+    rumour: natural
+      .default(2)
+      .describe("a node spreads news until so many others knew already; 0 for no rumours"),
     round: interval(100, 200).describe("milliseconds between two rounds of rumours"),
     compare: interval(1_000, 2_000).describe("milliseconds between two comparisons"),
   },
@@ -69,7 +82,13 @@ const MOST = 100;
 export const gossip = protocol(
   { name: "gossip", version: 1, schema: words },
   {
-    initial: (): GossipState => ({ items: dictionary(), digests: {}, interest: dictionary(), rounds: 0, comparisons: 0 }),
+    initial: (): GossipState => ({
+      items: dictionary(),
+      digests: {},
+      interest: dictionary(),
+      rounds: 0,
+      comparisons: 0,
+    }),
     start: (node) => {
       const { nodes, rumour, round, antiEntropy, compare } = node.config;
       if (nodes.length === 1) return;
@@ -92,7 +111,8 @@ export const gossip = protocol(
     }),
 
     serve: {
-      get: (node, { key }, request) => node.reply(request, { type: "value", value: itemOf(node.state, key)?.value ?? null }),
+      get: (node, { key }, request) =>
+        node.reply(request, { type: "value", value: itemOf(node.state, key)?.value ?? null }),
       put: (node, { key, value, now = 0 }, request) => write(node, key, value, now, request),
       delete: (node, { key, now = 0 }, request) => write(node, key, null, now, request),
     },
@@ -113,8 +133,18 @@ export const gossip = protocol(
         const { state } = node;
         for (const path of differing(state.digests, parent, digests)) {
           const below = { path, gives: takes, takes: gives };
-          if (isLeaf(path)) node.send(from, { type: "Versions", ...below, versions: itemsIn(state, path).map(versionOf) });
-          else node.send(from, { type: "Digests", ...below, digests: childrenOf(state.digests, path) });
+          if (isLeaf(path))
+            node.send(from, {
+              type: "Versions",
+              ...below,
+              versions: itemsIn(state, path).map(versionOf),
+            });
+          else
+            node.send(from, {
+              type: "Digests",
+              ...below,
+              digests: childrenOf(state.digests, path),
+            });
         }
       },
       Versions: (node, { path, versions, gives, takes }, from) => {
@@ -122,7 +152,8 @@ export const gossip = protocol(
         for (const item of takes ? itemsIn(node.state, path) : [])
           if (isLater(item, theirs.get(item.key))) node.send(from, { type: "Item", item });
         for (const one of gives ? versions : [])
-          if (isLater(one, itemOf(node.state, one.key))) node.send(from, { type: "Want", key: one.key });
+          if (isLater(one, itemOf(node.state, one.key)))
+            node.send(from, { type: "Want", key: one.key });
       },
       Want: (node, { key }, from) => {
         const item = itemOf(node.state, key);
@@ -142,8 +173,16 @@ export const gossip = protocol(
       },
       compare: (node) => {
         const { state, config } = node;
-        const root = { path: "", gives: config.antiEntropy !== "pull", takes: config.antiEntropy !== "push" };
-        node.send(partnerOf(node, state.comparisons++), { type: "Digests", ...root, digests: childrenOf(state.digests, "") });
+        const root = {
+          path: "",
+          gives: config.antiEntropy !== "pull",
+          takes: config.antiEntropy !== "push",
+        };
+        node.send(partnerOf(node, state.comparisons++), {
+          type: "Digests",
+          ...root,
+          digests: childrenOf(state.digests, ""),
+        });
         node.expireIn({ type: "compare" }, config.compare);
       },
     },
@@ -154,7 +193,8 @@ export const gossip = protocol(
   },
 );
 
-export const itemOf = ({ items }: GossipState, key: string): Item | undefined => items[leafOf(key)]?.[key];
+export const itemOf = ({ items }: GossipState, key: string): Item | undefined =>
+  items[leafOf(key)]?.[key];
 const itemsIn = ({ items }: GossipState, leaf: string): Item[] => Object.values(items[leaf] ?? {});
 const versionOf = ({ key, time, by }: Version): Version => ({ key, time, by });
 const textOf = ({ time, by }: Version): string => `${time} ${by}`;
@@ -172,8 +212,19 @@ const learn = (node: Member, item: Item): boolean => {
   return true;
 };
 
-const write = (node: Member, key: string, value: string | null, now: number, request: RequestId): void => {
+const write = (
+  node: Member,
+  key: string,
+  value: string | null,
+  now: number,
+  request: RequestId,
+): void => {
   // A write replaces what this node knows, even if its clock is behind.
-  learn(node, { key, value, time: Math.max(now, (itemOf(node.state, key)?.time ?? 0) + 1), by: node.self });
+  learn(node, {
+    key,
+    value,
+    time: Math.max(now, (itemOf(node.state, key)?.time ?? 0) + 1),
+    by: node.self,
+  });
   node.reply(request, { type: "written" });
 };

@@ -1,5 +1,10 @@
 // `quorate/commit-coordinator`: two-phase commit whose coordinator keeps its log on Raft, as `raft(coordinator)`.
-export { type Coordinated, type Coordinator, coordinated, type Outcome } from "../commit/replicated-coordinator/coordinated.ts";
+export {
+  type Coordinated,
+  type Coordinator,
+  coordinated,
+  type Outcome,
+} from "../commit/replicated-coordinator/coordinated.ts";
 export { coordinator } from "../commit/replicated-coordinator/coordinator.ts";
 export type { ResourceManager } from "../commit/two-phase-commit/resource.ts";
 export { raft } from "../consensus/raft/raft.ts";

@@ -4,4 +4,8 @@ export type { Database, Range, TransactionOptions } from "../services/database/c
 export type { Transaction, Wanted } from "../services/database/client/transaction.ts";
 export { TransactionFailed } from "../services/database/client/transaction-failed.ts";
 export { connectDatabase } from "../services/database/connect-database.ts";
-export { type DatabaseOptions, type RunningDatabase, startDatabase } from "../services/database/start-database.ts";
+export {
+  type DatabaseOptions,
+  type RunningDatabase,
+  startDatabase,
+} from "../services/database/start-database.ts";

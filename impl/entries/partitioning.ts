@@ -1,4 +1,8 @@
 // `quorate/partitioning`: assigns keys to nodes by a hash ring or by key ranges.
-export { type HashRing, type HashRingOptions, hashRing } from "../partitioning/consistent-hashing.ts";
+export {
+  type HashRing,
+  type HashRingOptions,
+  hashRing,
+} from "../partitioning/consistent-hashing.ts";
 export { type OwnedRanges, ownedRanges } from "../partitioning/owned-ranges.ts";
 export { type OwnedRange, type RangeTable, rangeTable } from "../partitioning/range-table.ts";

@@ -1,4 +1,8 @@
 // `quorate/redis`: serves clients of Redis from a node of the replicated key-value store.
 export type { RedisLimits } from "../services/key-value/redis/limits.ts";
-export { type RedisOptions, type RedisServer, startRedis } from "../services/key-value/redis/start-redis.ts";
+export {
+  type RedisOptions,
+  type RedisServer,
+  startRedis,
+} from "../services/key-value/redis/start-redis.ts";
 export type { KeyValueNode } from "../services/key-value/redis/store.ts";

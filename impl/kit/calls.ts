@@ -6,13 +6,18 @@ import type { FieldTypes, Schema, Union } from "./schema.ts";
 /** Fields as a caller gives them: those with a default may be left out. */
 export type Given<F extends FieldTypes> = {
   readonly [K in keyof F as undefined extends z.input<F[K]> ? never : K]: z.input<F[K]>;
-} & { readonly [K in keyof F as undefined extends z.input<F[K]> ? K : never]?: z.input<F[K]> | undefined };
+} & {
+  readonly [K in keyof F as undefined extends z.input<F[K]> ? K : never]?:
+    | z.input<F[K]>
+    | undefined;
+};
 
 type Asked = Pick<Schema, "commands" | "results">;
 type Answer<W extends Asked> = Promise<Union<W["results"]> | Refused>;
 
 /** `put({ key, value })`. Rejects with `RequestFailed` when there is no answer; its `outcome` says whether it may have happened. */
-export type Calls<W extends Asked> = Each<W> & (W extends { readonly beside: infer B extends Asked } ? Each<B> : unknown);
+export type Calls<W extends Asked> = Each<W> &
+  (W extends { readonly beside: infer B extends Asked } ? Each<B> : unknown);
 
 type Each<W extends Asked> = {
   readonly [T in keyof W["commands"]]: Record<never, never> extends Given<W["commands"][T]>
@@ -21,12 +26,16 @@ type Each<W extends Asked> = {
 };
 
 /** A spread with a new field after it would make a hidden class for each command. */
-const tagged = (type: string, fields: object): { readonly type: string } => Object.assign({ type }, fields, { type });
+const tagged = (type: string, fields: object): { readonly type: string } =>
+  Object.assign({ type }, fields, { type });
 
 export const callsOf = <W extends Asked>(
   { schema }: { readonly schema: W },
   request: (command: { readonly type: string }) => Promise<unknown>,
 ): Calls<W> => {
-  const calls = Object.keys(schema.commands).map((type) => [type, (fields: object = {}) => request(tagged(type, fields))]);
+  const calls = Object.keys(schema.commands).map((type) => [
+    type,
+    (fields: object = {}) => request(tagged(type, fields)),
+  ]);
   return Object.fromEntries(calls) as Calls<W>;
 };

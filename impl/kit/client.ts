@@ -22,7 +22,10 @@ export interface ClientOptions {
   readonly tls?: TlsOptions;
 }
 
-export const connect = <W extends Schema, S>(protocol: Protocol<W, S>, options: ClientOptions): Client<W> => {
+export const connect = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  options: ClientOptions,
+): Client<W> => {
   const { at, cluster = "quorate", timeoutMs, tls } = options;
   const addresses: readonly Address[] = placesOf(at);
   const { checks, repeats } = protocol;
@@ -34,11 +37,15 @@ export const connect = <W extends Schema, S>(protocol: Protocol<W, S>, options: 
     ...(protocol.longestCommand && { limits: { requestBytes: LIMITS.frameBytes } }),
     security: tls && securityOf(tls),
     isResult: (value): value is never =>
-      checks?.isResult(value) ?? ((value as Tagged | null)?.type === "refused" || z.validate(results, value)),
+      checks?.isResult(value) ??
+      ((value as Tagged | null)?.type === "refused" || z.validate(results, value)),
     isBound: (command) => repeats?.isBound(command as never) ?? false,
   });
   // A node that restarts has forgotten what it was asked, and would do it again, unless the protocol remembers.
-  const isOnce = (command: Tagged): boolean => repeats?.isOnce(command as never) ?? !protocol.repeatable;
-  const calls = callsOf(protocol, (command) => client.request(command as never, { once: isOnce(command) }));
+  const isOnce = (command: Tagged): boolean =>
+    repeats?.isOnce(command as never) ?? !protocol.repeatable;
+  const calls = callsOf(protocol, (command) =>
+    client.request(command as never, { once: isOnce(command) }),
+  );
   return { ...calls, close: client.close };
 };

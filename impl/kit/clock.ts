@@ -14,17 +14,28 @@ export const withoutClock = (fields: FieldTypes): FieldTypes =>
   Object.fromEntries(Object.entries(fields).filter(([, type]) => type !== clock));
 
 /** Fills in the time of requests as they arrive. */
-export const timed = <P extends RuntimeProtocol>(core: Core<P>, commands: Variants, now: () => number = Date.now): Core<P> => {
+export const timed = <P extends RuntimeProtocol>(
+  core: Core<P>,
+  commands: Variants,
+  now: () => number = Date.now,
+): Core<P> => {
   const names = new Map(
-    Object.entries(commands).map(([type, fields]) => [type, Object.keys(fields).filter((field) => fields[field] === clock)]),
+    Object.entries(commands).map(([type, fields]) => [
+      type,
+      Object.keys(fields).filter((field) => fields[field] === clock),
+    ]),
   );
   return {
     ...core,
     step: (state, input) => {
       const timely = input.kind === "request" ? names.get(input.command.type) : undefined;
-      if (input.kind !== "request" || timely === undefined || timely.length === 0) return core.step(state, input);
+      if (input.kind !== "request" || timely === undefined || timely.length === 0)
+        return core.step(state, input);
       const { kind, session, seq } = input;
-      const command: Record<string, unknown> = Object.assign({}, input.command as object as Record<string, unknown>);
+      const command: Record<string, unknown> = Object.assign(
+        {},
+        input.command as object as Record<string, unknown>,
+      );
       for (const field of timely) command[field] = now();
       return core.step(state, { kind, session, seq, command: command as object as P["command"] });
     },

@@ -4,7 +4,10 @@ import type { ConfigOf, Protocol } from "./protocol.ts";
 import { faultsIn, type Schema } from "./schema.ts";
 
 /** The configuration of a protocol's nodes, with the defaults filled in. Throws a RangeError that names what is wrong. */
-export const configOf = <W extends Schema, S>(protocol: Protocol<W, S>, given: object): ConfigOf<W> => {
+export const configOf = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  given: object,
+): ConfigOf<W> => {
   if (protocol.configure) return protocol.configure(given as never) as ConfigOf<W>;
   const type = z.strictObject({
     nodes: z.array(node).min(1),

@@ -16,7 +16,10 @@ export const isJson = (value: unknown): boolean => {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
   if (typeof value !== "object") return typeof value === "string" || typeof value === "boolean";
   if (value === null) return true;
-  if (Array.isArray(value)) return value.findIndex((item) => !isJson(item)) < 0 && Object.keys(value).length === value.length;
+  if (Array.isArray(value))
+    return (
+      value.findIndex((item) => !isJson(item)) < 0 && Object.keys(value).length === value.length
+    );
   if (value.constructor !== Object) return false;
   for (const name in value) if (!isJson((value as Record<string, unknown>)[name])) return false;
   return true;

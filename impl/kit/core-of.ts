@@ -39,7 +39,10 @@ export interface CoreOptions {
 }
 
 /** A pure core: it never changes the state that it is given. For the explorer and the simulator. */
-export const coreOf = <W extends Schema, S>(protocol: Protocol<W, S>, options: CoreOptions = {}): Core<Words<W, S>> => {
+export const coreOf = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  options: CoreOptions = {},
+): Core<Words<W, S>> => {
   const handlers = handlersOf(protocol);
   const step = (memory: Memory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
     let effects: Step<RuntimeProtocol>["effects"] = [];
@@ -52,7 +55,8 @@ export const coreOf = <W extends Schema, S>(protocol: Protocol<W, S>, options: C
   };
   return {
     ...outlineOf(protocol),
-    boot: (config, self, disk) => step(recovered(handlers, config, self, disk), (runner) => runner.start(disk.records)),
+    boot: (config, self, disk) =>
+      step(recovered(handlers, config, self, disk), (runner) => runner.start(disk.records)),
     step: (state, input) => step(state, (runner) => runner.take(input as never)),
   } as Core<Words<W, S>>;
 };
@@ -61,7 +65,10 @@ export const coreOf = <W extends Schema, S>(protocol: Protocol<W, S>, options: C
  * A core that edits its state in place: for servers, where nobody looks at an earlier state, and a copy for each step would cost more
  * than the protocol itself.
  */
-export const liveCoreOf = <W extends Schema, S>(protocol: Protocol<W, S>, options: CoreOptions = {}): Core<Words<W, S>> => {
+export const liveCoreOf = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  options: CoreOptions = {},
+): Core<Words<W, S>> => {
   const handlers = handlersOf(protocol);
   const copy = protocol.shares ? itself : copied;
   const step = (state: Memory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
@@ -71,14 +78,26 @@ export const liveCoreOf = <W extends Schema, S>(protocol: Protocol<W, S>, option
   };
   return {
     ...outlineOf(protocol),
-    boot: (config, self, disk) => step(recovered(handlers, config, self, disk), (runner) => runner.start(disk.records)),
+    boot: (config, self, disk) =>
+      step(recovered(handlers, config, self, disk), (runner) => runner.start(disk.records)),
     step: (state, input) => step(state, (runner) => runner.take(input as never)),
   } as Core<Words<W, S>>;
 };
 
 export const outlineOf = <W extends Schema, S>(protocol: Protocol<W, S>) => {
-  const { name, version, opens, members, isServing, stopping, standing, replacing, missed, isRedundant, ifLost } =
-    guardHandlers(protocol.name, protocol);
+  const {
+    name,
+    version,
+    opens,
+    members,
+    isServing,
+    stopping,
+    standing,
+    replacing,
+    missed,
+    isRedundant,
+    ifLost,
+  } = guardHandlers(protocol.name, protocol);
   return {
     ...{ name, version, opens },
     ...(replacing && { replacing }),
@@ -87,7 +106,12 @@ export const outlineOf = <W extends Schema, S>(protocol: Protocol<W, S>) => {
     ...(ifLost && { ifLost }),
     ...(members && { members: ({ state }: Memory<S>) => members(state) }),
     ...(isServing && { isServing: ({ state }: Memory<S>) => isServing(state) }),
-    ...(stopping && { stopping: { message: stopping.message, isDone: ({ state }: Memory<S>) => stopping.isDone(state) } }),
+    ...(stopping && {
+      stopping: {
+        message: stopping.message,
+        isDone: ({ state }: Memory<S>) => stopping.isDone(state),
+      },
+    }),
     ...(standing && { standing: ({ state }: Memory<S>) => standing(state) }),
   };
 };
@@ -100,7 +124,10 @@ export const handlersOf = <W extends Schema, S>(protocol: Protocol<W, S>): AnyHa
     const { data, error } = commands.safeParse(command);
     return error === undefined ? { command: data } : { why: faultsIn(error, command) };
   };
-  return { ...(guardHandlers(protocol.name, protocol) as unknown as Omit<AnyHandlers<S>, "read">), read };
+  return {
+    ...(guardHandlers(protocol.name, protocol) as unknown as Omit<AnyHandlers<S>, "read">),
+    read,
+  };
 };
 
 /** What a node knows once its log has been replayed. */
@@ -111,7 +138,8 @@ export const recovered = <S>(
   { lsn, records }: Pick<Durable<RuntimeProtocol>, "lsn" | "records">,
 ): Memory<S> => {
   const state = handlers.initial(config, self);
-  for (const record of joinRecords(records)) handlers.apply[record.type](state, handlers.shares ? record : thawed(record));
+  for (const record of joinRecords(records))
+    handlers.apply[record.type](state, handlers.shares ? record : thawed(record));
   const discarded = lsn - records.length;
   return {
     config,

@@ -8,7 +8,10 @@ export const natural: z.ZodInt = z.int().min(0);
 export const node: z.ZodString = name();
 
 /** Milliseconds: a time drawn from the interval, which keeps nodes from acting in step. */
-export const interval = (least: number, most: number): z.ZodDefault<z.ZodTuple<[z.ZodInt, z.ZodInt], null>> =>
+export const interval = (
+  least: number,
+  most: number,
+): z.ZodDefault<z.ZodTuple<[z.ZodInt, z.ZodInt], null>> =>
   z
     .tuple([z.int().min(1), z.int().min(1)])
     .refine(([from, to]) => from <= to, "expected the shorter time first")

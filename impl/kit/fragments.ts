@@ -90,7 +90,12 @@ const extend = (target: unknown, addition: unknown): unknown => {
 /** An assignment to `__proto__` would change the prototype instead of adding a field. */
 const setField = (container: Container, key: string | number, value: unknown): void => {
   if (key === "__proto__")
-    Object.defineProperty(container, key, { value, enumerable: true, writable: true, configurable: true });
+    Object.defineProperty(container, key, {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
   else container[key] = value;
 };
 

@@ -81,7 +81,8 @@ export class Group implements AnyNode {
   }
   reply(request: RequestId, result: Tagged, options?: When): void {
     // Nobody waits for what the node itself has asked.
-    if (request.session !== sessionOf(this.self)) this.#node.reply(request, { type: this.#type, result } as never, options);
+    if (request.session !== sessionOf(this.self))
+      this.#node.reply(request, { type: this.#type, result } as never, options);
   }
   expireIn(timer: Tagged, milliseconds: readonly [number, number]): void {
     this.#node.expireIn({ type: this.#type, of: this.#of, timer } as never, milliseconds);
@@ -106,8 +107,10 @@ export const groups = <K extends string, F extends FieldTypes, S>({
   const names = Object.keys(kinds) as K[];
   const each = <T>(make: (kind: K, protocol: AnyProtocol) => T): Record<string, T> =>
     Object.fromEntries(names.map((kind) => [kind, make(kind, kinds[kind])]));
-  const enveloped = (field: string, variants: keyof Pick<Schema, "messages" | "records" | "commands" | "timers">): Variants =>
-    each((_, { schema }) => ({ of: natural, [field]: unionOf(schema[variants]) }));
+  const enveloped = (
+    field: string,
+    variants: keyof Pick<Schema, "messages" | "records" | "commands" | "timers">,
+  ): Variants => each((_, { schema }) => ({ of: natural, [field]: unionOf(schema[variants]) }));
 
   /** Undefined if there is no such group here. */
   const within = (node: AnyNode, type: K, of: number): AnyNode | undefined => {
@@ -116,9 +119,14 @@ export const groups = <K extends string, F extends FieldTypes, S>({
   };
 
   /** Lists of the groups' members, with what they are together: it has to be the same list as long as they are. */
-  const together = new WeakMap<object, { readonly lists: readonly Members[]; readonly members: Members }>();
+  const together = new WeakMap<
+    object,
+    { readonly lists: readonly Members[]; readonly members: Members }
+  >();
   const members = (state: Groups<K, S>): Members => {
-    const lists = names.flatMap((kind) => state[kind].map((group) => kinds[kind].members?.(group) ?? []));
+    const lists = names.flatMap((kind) =>
+      state[kind].map((group) => kinds[kind].members?.(group) ?? []),
+    );
     const known = together.get(state);
     if (known?.lists.every((list, i) => list === lists[i])) return known.members;
     const all = [...new Map(lists.flat().map((member) => [member.id, member])).values()];
@@ -129,24 +137,36 @@ export const groups = <K extends string, F extends FieldTypes, S>({
   const serve = (node: AnyNode, { type, of, command }: Asked<K>, request: RequestId): void => {
     const group = within(node, type, of);
     const { serve } = kinds[type];
-    if (group === undefined) node.reply(request, { type: "refused", why: `of: there is no ${type} ${of}` } as never);
+    if (group === undefined)
+      node.reply(request, { type: "refused", why: `of: there is no ${type} ${of}` } as never);
     else if (typeof serve === "function") serve(group, command as never, request);
     else serve[command.type](group, command as never, request);
   };
 
   const handlers = {
     initial: (config: Config<F>, self: NodeId) =>
-      each((kind, { initial }) => Array.from({ length: count(config)[kind] }, () => initial(config as never, self))),
+      each((kind, { initial }) =>
+        Array.from({ length: count(config)[kind] }, () => initial(config as never, self)),
+      ),
     start: (node: AnyNode) => {
       for (const kind of names)
-        (node.state as Groups<K, S>)[kind].forEach((_, of) => void kinds[kind].start?.(within(node, kind, of)!));
-      asks(node.config as Config<F>).forEach((asked, seq) => serve(node, asked, { session: sessionOf(node.self), seq }));
+        (node.state as Groups<K, S>)[kind].forEach(
+          (_, of) => void kinds[kind].start?.(within(node, kind, of)!),
+        );
+      asks(node.config as Config<F>).forEach((asked, seq) =>
+        serve(node, asked, { session: sessionOf(node.self), seq }),
+      );
     },
-    apply: each((kind, { apply }) => (state: Groups<K, S>, { of, record }: Within & { readonly record: Tagged }, at?: Lsn) => {
-      if (state[kind][of] === undefined)
-        throw new RangeError(`the log has a ${kind} ${of}, and fewer are configured; start the node as before`);
-      apply[record.type](state[kind][of], record as never, at);
-    }),
+    apply: each(
+      (kind, { apply }) =>
+        (state: Groups<K, S>, { of, record }: Within & { readonly record: Tagged }, at?: Lsn) => {
+          if (state[kind][of] === undefined)
+            throw new RangeError(
+              `the log has a ${kind} ${of}, and fewer are configured; start the node as before`,
+            );
+          apply[record.type](state[kind][of], record as never, at);
+        },
+    ),
     *checkpoint(state: Groups<K, S>) {
       for (const type of names)
         for (const [of, group] of state[type].entries())
@@ -160,10 +180,13 @@ export const groups = <K extends string, F extends FieldTypes, S>({
         },
     ),
     serve,
-    expire: each((kind, { expire }) => (node: AnyNode, { of, timer }: Within & { readonly timer: Tagged }) => {
-      const group = within(node, kind, of);
-      if (group !== undefined) expire[timer.type](group, timer as never);
-    }),
+    expire: each(
+      (kind, { expire }) =>
+        (node: AnyNode, { of, timer }: Within & { readonly timer: Tagged }) => {
+          const group = within(node, kind, of);
+          if (group !== undefined) expire[timer.type](group, timer as never);
+        },
+    ),
   };
   const schema: Schema = {
     config,
@@ -174,6 +197,14 @@ export const groups = <K extends string, F extends FieldTypes, S>({
     results: each((_, protocol) => ({ result: unionOf(protocol.schema.results) })),
   };
   const canChange = names.every((kind) => kinds[kind].members !== undefined);
-  const identity = { name, version, schema, opens: [], repeatable: true, early: [], ...(canChange && { members }) };
+  const identity = {
+    name,
+    version,
+    schema,
+    opens: [],
+    repeatable: true,
+    early: [],
+    ...(canChange && { members }),
+  };
   return { ...identity, ...handlers } as unknown as ReturnType<typeof groups<K, F, S>>;
 };

@@ -2,4 +2,6 @@ import { type Buckets, having, holding } from "../runtime/buckets.ts";
 
 /** The map with this value. It is edited in place, unless it is frozen: then an earlier state shares it, and what changes is copied. */
 export const withValue = <V>(buckets: Buckets<V>, name: string, value: V): Buckets<V> =>
-  Object.isFrozen(buckets) ? Object.freeze(having(buckets, name, value)) : holding(buckets, name, value);
+  Object.isFrozen(buckets)
+    ? Object.freeze(having(buckets, name, value))
+    : holding(buckets, name, value);

@@ -16,7 +16,13 @@ interface FragmentRecord extends Fragment {
 /** The records to write in place of one that is larger than `maxSize`. */
 export const splitRecord = (record: Tagged, maxSize: number): Tagged[] =>
   [...splitValue(record, maxSize)].map(
-    ({ path, value }, index, all): FragmentRecord => ({ type: FRAGMENT_TYPE, index, count: all.length, path, value }),
+    ({ path, value }, index, all): FragmentRecord => ({
+      type: FRAGMENT_TYPE,
+      index,
+      count: all.length,
+      path,
+      value,
+    }),
   );
 
 /**

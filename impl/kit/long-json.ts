@@ -1,5 +1,11 @@
 // JSON of a value that may not fit into one string, which V8 limits to about 2^29 characters.
-import { type Fragment, joinFragments, MAX_FRAGMENT_SIZE, sliceText, splitValue } from "./fragments.ts";
+import {
+  type Fragment,
+  joinFragments,
+  MAX_FRAGMENT_SIZE,
+  sliceText,
+  splitValue,
+} from "./fragments.ts";
 
 /**
  * If the value fits into a string, `text` is its JSON and there is no `more`. Otherwise `text` holds its first fragment, and each
@@ -23,13 +29,18 @@ export const stringifyLong = (value: unknown): LongJson => {
 /** The form for values that do not fit into a string. */
 export const stringifyInFragments = (value: unknown, maxSize: number): LongJson => {
   const [first, ...rest] = splitValue(value, maxSize);
-  return { text: JSON.stringify(first.value), more: rest.map((fragment) => `\n${JSON.stringify(fragment)}`) };
+  return {
+    text: JSON.stringify(first.value),
+    more: rest.map((fragment) => `\n${JSON.stringify(fragment)}`),
+  };
 };
 
 /** The inverse of `stringifyLong`. */
 export const parseLong = ({ text, more }: Readonly<LongJson>): unknown => {
   const value: unknown = JSON.parse(text);
-  return more === undefined ? value : joinFragments([{ path: [], value }, ...more.map((line) => JSON.parse(line) as Fragment)]);
+  return more === undefined
+    ? value
+    : joinFragments([{ path: [], value }, ...more.map((line) => JSON.parse(line) as Fragment)]);
 };
 
 /** The number of characters in all of its strings. */
@@ -37,7 +48,11 @@ export const lengthOfLong = ({ text, more = [] }: Readonly<LongJson>): number =>
   more.reduce((length, line) => length + line.length, text.length);
 
 /** Up to `length` characters from `at`, all from the same string. */
-export const sliceLong = ({ text, more = [] }: Readonly<LongJson>, at: number, length: number): string => {
+export const sliceLong = (
+  { text, more = [] }: Readonly<LongJson>,
+  at: number,
+  length: number,
+): string => {
   let offset = at;
   for (const line of [text, ...more]) {
     if (offset < line.length) return sliceText(line, offset, length);

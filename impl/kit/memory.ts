@@ -28,7 +28,11 @@ export interface Memory<S> {
   /** A server goes by size: of the records since the last checkpoint began, and of that checkpoint. */
   bytes?: { log: number; checkpoint: number };
   /** A checkpoint that is being written: records up to `upTo` may go at the end. These parts or pages are still to come. */
-  rewriting: { readonly upTo: Lsn; readonly left?: string[]; readonly after?: string | null } | null;
+  rewriting: {
+    readonly upTo: Lsn;
+    readonly left?: string[];
+    readonly after?: string | null;
+  } | null;
   /** Messages to itself that wait for the log. */
   toItself: { readonly message: Tagged; readonly after: Lsn }[];
   requests: Requests;
@@ -37,12 +41,20 @@ export interface Memory<S> {
 /** Answers that are remembered, in each generation. */
 const MOST = 10_000;
 
-export const noRequests = (): Requests => ({ pending: dictionary(), young: dictionary(), old: dictionary(), count: 0 });
+export const noRequests = (): Requests => ({
+  pending: dictionary(),
+  young: dictionary(),
+  old: dictionary(),
+  count: 0,
+});
 
 const nameOf = ({ session, seq }: RequestId): string => `${seq} ${session}`;
 
 /** `new`, `pending`, or what was answered before. */
-export const known = ({ pending, young, old }: Requests, request: RequestId): "new" | "pending" | Tagged => {
+export const known = (
+  { pending, young, old }: Requests,
+  request: RequestId,
+): "new" | "pending" | Tagged => {
   const name = nameOf(request);
   return young[name] ?? old[name] ?? (name in pending ? "pending" : "new");
 };
@@ -54,7 +66,8 @@ export const served = (requests: Requests, request: RequestId): void => {
 export const answered = (requests: Requests, request: RequestId, result: Tagged): void => {
   const name = nameOf(request);
   delete requests.pending[name];
-  if (requests.count === MOST) Object.assign(requests, { old: requests.young, young: dictionary(), count: 0 });
+  if (requests.count === MOST)
+    Object.assign(requests, { old: requests.young, young: dictionary(), count: 0 });
   requests.young[name] = result;
   requests.count++;
 };

@@ -31,20 +31,29 @@ export const nodeOptions = <W extends Schema, S>(
   { cluster = "quorate", config, join = false, ...place }: KitOptions<W, S>,
 ): NodeOptions<Words<W, S>> => {
   const messages = compiledUnionOf(protocol.schema.messages);
-  if (join && !protocol.members) throw new RangeError(`join: the members of ${protocol.name} are fixed when it is initialised`);
+  if (join && !protocol.members)
+    throw new RangeError(`join: the members of ${protocol.name} are fixed when it is initialised`);
   const nodes = Object.keys(place.peers).filter((id) => !join || id !== place.self);
   if (nodes.length === 0) throw new RangeError("join: peers: none of the nodes that run is named");
   const addresses = Object.entries(place.peers).map(([id, address]) => [id, addressText(address)]);
-  const configured = configOf(protocol, { ...config, nodes, addresses: Object.fromEntries(addresses) });
+  const configured = configOf(protocol, {
+    ...config,
+    nodes,
+    addresses: Object.fromEntries(addresses),
+  });
   return {
     ...place,
     cluster,
-    core: timed(liveCoreOf(protocol, { gathers: true, slackBytes: SLACK_BYTES }), protocol.schema.commands),
+    core: timed(
+      liveCoreOf(protocol, { gathers: true, slackBytes: SLACK_BYTES }),
+      protocol.schema.commands,
+    ),
     config: configured,
     ...(protocol.longestCommand && { limits: roomFor(protocol.longestCommand(configured)) }),
     isMessage: (value): value is never => z.validate(messages, value),
     // Whoever asks for something that makes no sense is told so by the core.
-    isCommand: (value): value is never => typeof value === "object" && value !== null && "type" in value,
+    isCommand: (value): value is never =>
+      typeof value === "object" && value !== null && "type" in value,
     ...(protocol.checks as object | undefined),
   };
 };

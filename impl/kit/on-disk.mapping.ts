@@ -8,7 +8,10 @@ import type { Protocol } from "./protocol.ts";
 import type { Schema } from "./schema.ts";
 
 /** Gives what each of the nodes would know if it started now. */
-export const onDisks = <W extends Schema, S>(protocol: Protocol<W, S>, nodes: readonly NodeId[]) => {
+export const onDisks = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  nodes: readonly NodeId[],
+) => {
   const stateOf = onDisk(protocol);
   return (cluster: Cluster<Words<W, S>>): S[] => nodes.map((node) => stateOf(cluster, node));
 };
@@ -18,6 +21,13 @@ const any = (): Unobserved => unobserved;
 
 /** The spec moves when records reach a disk. Several can do so at once: the mapping allows for that with hidden steps. */
 export const diskSteps: Readonly<Record<HappeningName, () => "stutter" | Unobserved>> = {
-  ...{ request: stutter, deliver: stutter, lose: stutter, duplicate: stutter, timer: stutter, choice: stutter },
+  ...{
+    request: stutter,
+    deliver: stutter,
+    lose: stutter,
+    duplicate: stutter,
+    timer: stutter,
+    choice: stutter,
+  },
   ...{ restart: stutter, sync: any, crash: any },
 };

@@ -14,7 +14,8 @@ export const onDisk = <W extends Schema, S>(protocol: Protocol<W, S>, given: obj
     const all = Object.keys(nodes);
     config ??= configOf(protocol, { nodes: all, ...given });
     const state = protocol.initial({ ...config, nodes: all }, node);
-    for (const record of joinRecords(nodes[node].disk.records)) protocol.apply[record.type](state, thawed(record));
+    for (const record of joinRecords(nodes[node].disk.records))
+      protocol.apply[record.type](state, thawed(record));
     return state;
   };
 };

@@ -91,7 +91,10 @@ export const inParts = <S, R>(parts: Parts<S, R>) => ({
 export interface Pages<S, R> {
   readonly first: (state: S) => Iterable<R>;
   /** Of the parts after this one; null is before all. `next` is the last of them, or null at the end. */
-  readonly page: (state: S, after: string | null) => { readonly records: readonly R[]; readonly next: string | null };
+  readonly page: (
+    state: S,
+    after: string | null,
+  ) => { readonly records: readonly R[]; readonly next: string | null };
 }
 
 export const inPages = <S, R>(pages: Pages<S, R>) => ({
@@ -113,7 +116,13 @@ export interface Handlers<W extends Schema, S> {
   /** At each start, after the log was replayed: for example to set the first timers. */
   readonly start?: (node: Node<W, S>) => void;
   /** What each record means. Runs when the record is appended, with its number, and when the log is replayed, without. */
-  readonly apply: { readonly [T in keyof W["records"]]: (state: S, record: Member<W["records"], T>, at?: Lsn) => void };
+  readonly apply: {
+    readonly [T in keyof W["records"]]: (
+      state: S,
+      record: Member<W["records"], T>,
+      at?: Lsn,
+    ) => void;
+  };
   /** Records that say the same as the whole log so far. The kit decides when to write them, and drops what came before. */
   readonly checkpoint: (state: S) => Iterable<Union<W["records"]>>;
   /** The same in parts, see `inParts`, for a state that may be too large for one step. */
@@ -122,19 +131,35 @@ export interface Handlers<W extends Schema, S> {
   /** Whether a log of so many records is due for a checkpoint, if that is not left to the kit. */
   readonly isLong?: (state: S, records: number) => boolean;
   /** Why this message is not taken from this node. */
-  readonly refuses?: (node: Node<W, S>, message: Union<W["messages"]>, from: NodeId) => string | undefined;
+  readonly refuses?: (
+    node: Node<W, S>,
+    message: Union<W["messages"]>,
+    from: NodeId,
+  ) => string | undefined;
   /** More of the log is on disk. */
   readonly synced?: (node: Node<W, S>) => void;
   /** What a node tells itself when its connection to another was lost, and messages with it. */
   readonly missed?: (from: NodeId) => Union<W["messages"]>;
   readonly receive: {
-    readonly [T in keyof W["messages"]]: (node: Node<W, S>, message: Member<W["messages"], T>, from: NodeId) => void;
+    readonly [T in keyof W["messages"]]: (
+      node: Node<W, S>,
+      message: Member<W["messages"], T>,
+      from: NodeId,
+    ) => void;
   };
   /** One function where all commands are alike, because only a state machine knows what they mean. */
   readonly serve:
-    | { readonly [T in keyof W["commands"]]: (node: Node<W, S>, command: Member<W["commands"], T>, request: RequestId) => void }
+    | {
+        readonly [T in keyof W["commands"]]: (
+          node: Node<W, S>,
+          command: Member<W["commands"], T>,
+          request: RequestId,
+        ) => void;
+      }
     | ((node: Node<W, S>, command: Union<W["commands"]>, request: RequestId) => void);
-  readonly expire: { readonly [T in keyof W["timers"]]: (node: Node<W, S>, timer: Member<W["timers"], T>) => void };
+  readonly expire: {
+    readonly [T in keyof W["timers"]]: (node: Node<W, S>, timer: Member<W["timers"], T>) => void;
+  };
   /**
    * The first record of a node that takes the place of one whose disk was lost. It must count nowhere before it has all that others
    * may rely upon; `start` is later than any such before. Without it, a lost disk is lost for good.
@@ -151,7 +176,10 @@ export interface Handlers<W extends Schema, S> {
   /** Whether it can serve clients now, as far as it knows: if not for some time, they are sent to other nodes. */
   readonly isServing?: (state: S) => boolean;
   /** What a node tells itself before it is stopped in an orderly way, and whether it may go then. */
-  readonly stopping?: { readonly message: Union<W["messages"]>; readonly isDone: (state: S) => boolean };
+  readonly stopping?: {
+    readonly message: Union<W["messages"]>;
+    readonly isDone: (state: S) => boolean;
+  };
 }
 
 /** What few protocols need to say. */
@@ -159,7 +187,9 @@ export interface Particulars {
   /** Checks settings that depend on each other, and fills in their defaults. Throws a RangeError. */
   readonly configure?: (given: never) => object;
   /** In place of the schema's strict checks, where fields were added within a version. Then `serve` judges commands itself. */
-  readonly checks?: Readonly<Record<"isMessage" | "isCommand" | "isResult", (value: unknown) => boolean>>;
+  readonly checks?: Readonly<
+    Record<"isMessage" | "isCommand" | "isResult", (value: unknown) => boolean>
+  >;
   /** Exceptions to `repeatable`: commands that a client repeats only to the same node, and those that it never repeats. */
   readonly repeats?: Readonly<Record<"isBound" | "isOnce", (command: never) => boolean>>;
   /** Handlers never edit what they have sent or appended, so a server need not copy it. */
@@ -194,7 +224,9 @@ export const protocol = <W extends Schema, S>(
 
 /** Replaces handlers by name. Messages in `early` do not wait for the log. */
 export type Mistake<W extends Schema, S> = {
-  readonly [Part in keyof Handlers<W, S>]?: NonNullable<Handlers<W, S>[Part]> extends (...args: never) => unknown
+  readonly [Part in keyof Handlers<W, S>]?: NonNullable<Handlers<W, S>[Part]> extends (
+    ...args: never
+  ) => unknown
     ? Handlers<W, S>[Part]
     : Partial<Handlers<W, S>[Part]>;
 } & { readonly early?: readonly (keyof W["messages"] & string)[] };

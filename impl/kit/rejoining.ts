@@ -60,7 +60,10 @@ export interface Joiner<T = never> {
   readonly config: { readonly nodes: readonly NodeId[]; readonly retry: readonly [number, number] };
   readonly state: Rejoining;
   readonly append: (record: Logged) => unknown;
-  readonly send: (to: NodeId, message: Message<"Fence"> | Message<"Fenced"> | Message<"Recall"> | Recalled<T>) => void;
+  readonly send: (
+    to: NodeId,
+    message: Message<"Fence"> | Message<"Fenced"> | Message<"Recall"> | Recalled<T>,
+  ) => void;
   readonly expireIn: (timer: { type: "join" }, milliseconds: readonly [number, number]) => void;
   readonly cancel: (timer: { type: "join" }) => void;
 }
@@ -79,7 +82,11 @@ const KEYS = 1_000;
 const SIZE = 1_000_000;
 
 /** Each part goes into the protocol's handler of the same name; `handlers` go beside them. */
-export const rejoining = <T extends Keyed, N extends Joiner<T>>({ fence, tell, learn }: Registers<N, T>) => ({
+export const rejoining = <T extends Keyed, N extends Joiner<T>>({
+  fence,
+  tell,
+  learn,
+}: Registers<N, T>) => ({
   initial: { start: 0, fence: 0, joining: null },
   handlers: {
     start: askOthers,
@@ -106,7 +113,11 @@ export const rejoining = <T extends Keyed, N extends Joiner<T>>({ fence, tell, l
   },
   receive: {
     Fence: (node: N, _: Message<"Fence">, from: NodeId): void =>
-      node.send(from, { type: "Fenced", round: fence(node, from), isWhole: node.state.joining === null }),
+      node.send(from, {
+        type: "Fenced",
+        round: fence(node, from),
+        isWhole: node.state.joining === null,
+      }),
     Fenced: onFenced,
     Recall: (node: N, { after }: Message<"Recall">, from: NodeId): void => {
       const keys = Object.keys(node.state.registers).filter((key) => after === null || key > after);
@@ -117,11 +128,21 @@ export const rejoining = <T extends Keyed, N extends Joiner<T>>({ fence, tell, l
         size += sizeOf(registers.at(-1));
         if (size >= SIZE) break;
       }
-      node.send(from, { type: "Recalled", after, registers, isLast: registers.length === keys.length });
+      node.send(from, {
+        type: "Recalled",
+        after,
+        registers,
+        isLast: registers.length === keys.length,
+      });
     },
     Recalled: (node: N, { after, registers, isLast }: Recalled<T>, from: NodeId): void => {
       const { joining } = node.state;
-      if (joining === null || !joining.fenced[from]?.isWhole || (joining.told[from] ?? null) !== after) return;
+      if (
+        joining === null ||
+        !joining.fenced[from]?.isWhole ||
+        (joining.told[from] ?? null) !== after
+      )
+        return;
       for (const told of registers) learn(node, told);
       const last = isLast ? true : (registers.at(-1)?.key ?? true);
       joining.told[from] = last;
@@ -132,7 +153,8 @@ export const rejoining = <T extends Keyed, N extends Joiner<T>>({ fence, tell, l
   expire: { join: askOthers },
 });
 
-const othersOf = ({ config, self }: Joiner): string[] => config.nodes.filter((node) => node !== self);
+const othersOf = ({ config, self }: Joiner): string[] =>
+  config.nodes.filter((node) => node !== self);
 
 /** At the start, and again as long as somebody has not answered, or is joining itself. */
 const askOthers = (node: Joiner): void => {

@@ -3,7 +3,14 @@
 import { z } from "zod";
 import { NotPlain, pack } from "../runtime/pack.ts";
 import { type SavedState, type Snapshot, withState } from "./saved-state.ts";
-import { type Member, type Schema, type Tagged, type Union, unionOf, type Variants } from "./schema.ts";
+import {
+  type Member,
+  type Schema,
+  type Tagged,
+  type Union,
+  unionOf,
+  type Variants,
+} from "./schema.ts";
 import { guardHandlers, rejectAsyncFunctions, requireSync } from "./synchronous.ts";
 
 export interface StateMachine<Q extends Variants, A extends Variants, S> {
@@ -40,19 +47,26 @@ export const replicated = <const Q extends Variants, const A extends Variants, S
 > => {
   rejectAsyncFunctions(machine.name, { ...machine, snapshot });
   const whole = { ...machine, reads } as AnyStateMachine;
-  const carried = snapshot === undefined ? whole : saving(whole, guardHandlers(machine.name, snapshot));
+  const carried =
+    snapshot === undefined ? whole : saving(whole, guardHandlers(machine.name, snapshot));
   requirePlain(carried);
   return carried as never;
 };
 
-const saving = <S, Saved>(machine: AnyStateMachine, snapshot: Snapshot<S, Saved>): AnyStateMachine => {
+const saving = <S, Saved>(
+  machine: AnyStateMachine,
+  snapshot: Snapshot<S, Saved>,
+): AnyStateMachine => {
   const apply = Object.entries(machine.apply).map(([type, apply]) => [
     type,
-    (holder: SavedState<Saved>, command: never) => withState(snapshot, holder, (state) => apply(state, command)),
+    (holder: SavedState<Saved>, command: never) =>
+      withState(snapshot, holder, (state) => apply(state, command)),
   ]);
   return {
     ...machine,
-    initial: () => ({ saved: snapshot.save(requireSync(machine.initial(), `${machine.name}: initial`)) }),
+    initial: () => ({
+      saved: snapshot.save(requireSync(machine.initial(), `${machine.name}: initial`)),
+    }),
     apply: Object.fromEntries(apply),
   };
 };
@@ -63,7 +77,8 @@ const requirePlain = ({ name, initial }: AnyStateMachine): void => {
     pack(requireSync(initial(), `${name}: initial`), 64);
   } catch (error) {
     if (!(error instanceof NotPlain)) throw error;
-    const allowed = "A state is plain JSON, or snapshot: { save, load } turns it into plain JSON and back.";
+    const allowed =
+      "A state is plain JSON, or snapshot: { save, load } turns it into plain JSON and back.";
     throw new TypeError(`${name}: state${error.where} ${error.message}. ${allowed}`);
   }
 };
@@ -77,10 +92,14 @@ export const resultOf = (machine: AnyStateMachine, state: unknown, command: Tagg
     return requireSync(machine.apply[command.type](state, command), "apply") as Tagged;
   } catch (cause) {
     const why = `${machine.name}: the command ${JSON.stringify(command).slice(0, 200)} threw: ${cause instanceof Error ? cause.message : cause}`;
-    if (machine.reads.includes(command.type)) return { type: "refused", why: Buffer.from(why).toString() } as Tagged;
-    throw new Error(`${why}. The command is in the log: make \`apply\` answer it with a result, and start all nodes again.`, {
-      cause,
-    });
+    if (machine.reads.includes(command.type))
+      return { type: "refused", why: Buffer.from(why).toString() } as Tagged;
+    throw new Error(
+      `${why}. The command is in the log: make \`apply\` answer it with a result, and start all nodes again.`,
+      {
+        cause,
+      },
+    );
   }
 };
 
@@ -89,7 +108,10 @@ export const answerOf = (results: Variants): z.ZodType<Tagged> =>
   z.union([unionOf(results), unionOf({ refused: { why: z.string() } })]);
 
 /** The words of a protocol that carries a state machine with these commands and results. */
-export type Carrying<Q extends Variants, A extends Variants> = Omit<Schema, "commands" | "results"> & {
+export type Carrying<Q extends Variants, A extends Variants> = Omit<
+  Schema,
+  "commands" | "results"
+> & {
   readonly commands: Q;
   readonly results: A;
 };

@@ -85,7 +85,8 @@ export class Runner<S> {
   }
 
   start(replayed: readonly Tagged[]): void {
-    if (this.#slackBytes > 0 && !this.#handlers.isLong) this.#memory.bytes = { log: sizeOf(replayed), checkpoint: 0 };
+    if (this.#slackBytes > 0 && !this.#handlers.isLong)
+      this.#memory.bytes = { log: sizeOf(replayed), checkpoint: 0 };
     this.#handlers.start?.(this);
     this.#finish();
   }
@@ -181,7 +182,13 @@ export class Runner<S> {
     }
     const checked = read(asked);
     if ("why" in checked) {
-      this.effects.push({ kind: "reply", session, seq, result: { type: "refused", why: checked.why } as Tagged, after: 0 });
+      this.effects.push({
+        kind: "reply",
+        session,
+        seq,
+        result: { type: "refused", why: checked.why } as Tagged,
+        after: 0,
+      });
       return;
     }
     const { command } = checked;
@@ -194,7 +201,8 @@ export class Runner<S> {
     const memory = this.#memory;
     if (lsn <= memory.durable || lsn > memory.lsn) return;
     memory.durable = lsn;
-    for (const { message, after } of memory.toItself) if (after <= lsn) this.local.push(this.#copy(message));
+    for (const { message, after } of memory.toItself)
+      if (after <= lsn) this.local.push(this.#copy(message));
     if (this.local.length > 0) memory.toItself = memory.toItself.filter(({ after }) => after > lsn);
     this.#handlers.synced?.(this);
   }
@@ -230,7 +238,9 @@ export class Runner<S> {
   #isLong(): boolean {
     const { bytes, lsn, discarded, checkpoint } = this.#memory;
     if (this.#handlers.isLong) return this.#handlers.isLong(this.state, lsn - discarded);
-    return bytes ? bytes.log > 2 * bytes.checkpoint + this.#slackBytes : lsn - discarded > 2 * checkpoint + this.#slack;
+    return bytes
+      ? bytes.log > 2 * bytes.checkpoint + this.#slackBytes
+      : lsn - discarded > 2 * checkpoint + this.#slack;
   }
 
   /** Begins a checkpoint if one is due, or goes on with it. */
@@ -240,7 +250,10 @@ export class Runner<S> {
     if (isNew && !this.#isLong()) return;
     const { parts, pages, checkpoint } = this.#handlers;
     if (isNew && memory.bytes) memory.bytes.log = 0;
-    memory.rewriting ??= { upTo: memory.lsn, left: [...(parts?.names(this.state) ?? [])].reverse() };
+    memory.rewriting ??= {
+      upTo: memory.lsn,
+      left: [...(parts?.names(this.state) ?? [])].reverse(),
+    };
     const { upTo, left = [], after = null } = memory.rewriting;
     const first = isNew ? ((parts ?? pages)?.first ?? checkpoint)(this.state) : [];
     const { records = [], next = null } = pages?.page(this.state, after) ?? {};

@@ -9,25 +9,37 @@ export type Variants = Readonly<Record<string, FieldTypes>>;
 /** The value of such fields. Those that may be undefined may be left out. */
 export type Shape<F extends FieldTypes> = {
   [K in keyof F as undefined extends z.infer<F[K]> ? never : K]: z.infer<F[K]>;
-} & { [K in keyof F as undefined extends z.infer<F[K]> ? K : never]?: F[K] extends Exact<infer T> ? T : z.infer<F[K]> };
+} & {
+  [K in keyof F as undefined extends z.infer<F[K]> ? K : never]?: F[K] extends Exact<infer T>
+    ? T
+    : z.infer<F[K]>;
+};
 
 export type Member<V extends Variants, T extends keyof V> = { readonly type: T } & Shape<V[T]>;
 /** A union by `type`, with one member for each name. */
 export type Union<V extends Variants> = { [T in keyof V & string]: Member<V, T> }[keyof V & string];
 
 /** Read-only all the way down. */
-export type Frozen<T> = T extends object ? { readonly [K in keyof T]: Frozen<Exclude<T[K], undefined>> } : T;
+export type Frozen<T> = T extends object
+  ? { readonly [K in keyof T]: Frozen<Exclude<T[K], undefined>> }
+  : T;
 
 /** Marks the type of a field that is there or not, but never undefined. */
 export interface Exact<T> {
   readonly exact: T;
 }
-type FrozenField<Z> = z.ZodType<Frozen<z.infer<Z>>, z.input<Z>> & Exact<Frozen<Exclude<z.infer<Z>, undefined>>>;
-type FrozenVariants<V> = { readonly [T in keyof V]: { readonly [K in keyof V[T]]: FrozenField<V[T][K]> } };
-type FrozenSchema<W> = { readonly [P in keyof W]: P extends "config" ? W[P] : FrozenVariants<W[P]> };
+type FrozenField<Z> = z.ZodType<Frozen<z.infer<Z>>, z.input<Z>> &
+  Exact<Frozen<Exclude<z.infer<Z>, undefined>>>;
+type FrozenVariants<V> = {
+  readonly [T in keyof V]: { readonly [K in keyof V[T]]: FrozenField<V[T][K]> };
+};
+type FrozenSchema<W> = {
+  readonly [P in keyof W]: P extends "config" ? W[P] : FrozenVariants<W[P]>;
+};
 
 /** As `schema`, but handlers get `Frozen` values: for a protocol that `shares` them. */
-export const frozenSchema = <const W extends Schema>(words: W): FrozenSchema<W> => words as FrozenSchema<W>;
+export const frozenSchema = <const W extends Schema>(words: W): FrozenSchema<W> =>
+  words as FrozenSchema<W>;
 
 /**
  * All that nodes say, keep, are asked and answer. Types, the checks of everything that comes from outside, the wire format, and the
@@ -60,12 +72,18 @@ export const unionOf = (
   variants: Variants,
   object: (fields: FieldTypes) => z.ZodObject = z.strictObject,
 ): z.ZodType<Tagged> => {
-  const each = Object.entries(variants).map(([type, fields]) => object({ type: z.literal(type), ...fields }));
-  return z.discriminatedUnion("type", each as unknown as [(typeof each)[0]]) as unknown as z.ZodType<Tagged>;
+  const each = Object.entries(variants).map(([type, fields]) =>
+    object({ type: z.literal(type), ...fields }),
+  );
+  return z.discriminatedUnion(
+    "type",
+    each as unknown as [(typeof each)[0]],
+  ) as unknown as z.ZodType<Tagged>;
 };
 
 /** The same as code of its own, for what a server or client checks all the time. */
-export const compiledUnionOf = (variants: Variants): z.ZodType<Tagged> => z.compile(unionOf(variants));
+export const compiledUnionOf = (variants: Variants): z.ZodType<Tagged> =>
+  z.compile(unionOf(variants));
 
 /** Faults that are told, and characters of a value that are shown. */
 const [FAULTS, SHOWN] = [10, 40];
@@ -80,9 +98,10 @@ export const faultsIn = ({ issues }: z.ZodError, given?: unknown): string => {
     const value = path.reduce((part: unknown, name) => Object(part)[name], given);
     return `${path.join(".")}: ${message}${value === undefined ? "" : ` (got ${shown(value)})`}`;
   };
-  return [...issues.slice(0, FAULTS).map(textOf), ...(issues.length > FAULTS ? [`${issues.length - FAULTS} more`] : [])].join(
-    "; ",
-  );
+  return [
+    ...issues.slice(0, FAULTS).map(textOf),
+    ...(issues.length > FAULTS ? [`${issues.length - FAULTS} more`] : []),
+  ].join("; ");
 };
 
 const shown = (value: unknown): string => {

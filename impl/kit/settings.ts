@@ -16,7 +16,8 @@ export const between = (least: number, most: number) =>
   z
     .tuple([whole(1), whole(1)])
     .superRefine(([from, to], context) => {
-      if (from > to) context.addIssue({ code: "custom", path: [0], message: notWhole(from, 1, to) });
+      if (from > to)
+        context.addIssue({ code: "custom", path: [0], message: notWhole(from, 1, to) });
     })
     .default([least, most]);
 
@@ -27,7 +28,8 @@ export const distinct = (ifNone: string) =>
     .min(1, ifNone)
     .superRefine((nodes, context) => {
       const twice = nodes.find((node, i) => nodes.indexOf(node) !== i);
-      if (twice !== undefined) context.addIssue({ code: "custom", message: `${JSON.stringify(twice)} is named twice` });
+      if (twice !== undefined)
+        context.addIssue({ code: "custom", message: `${JSON.stringify(twice)} is named twice` });
     });
 
 /** With the defaults filled in. @throws RangeError that names the first field that is wrong. */

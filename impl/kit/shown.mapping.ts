@@ -9,12 +9,25 @@ export const shownTo = <D extends AnySpec, P extends Protocol, Q extends Protoco
 ): Mapping<D, Cluster<P>, Event<P>> => {
   const seen = (cluster: Cluster<P>): Cluster<Q> => {
     const { nodes, network, requests, replies } = cluster;
-    const hosts = Object.entries(nodes).map(([id, host]) => [id, host.up ? { ...host, core: show(host.core) } : host]);
-    return { nodes: Object.fromEntries(hosts), network, requests, replies } as unknown as Cluster<Q>;
+    const hosts = Object.entries(nodes).map(([id, host]) => [
+      id,
+      host.up ? { ...host, core: show(host.core) } : host,
+    ]);
+    return {
+      nodes: Object.fromEntries(hosts),
+      network,
+      requests,
+      replies,
+    } as unknown as Cluster<Q>;
   };
   const actions = Object.entries(mapping.actions).map(([name, hints]) => [
     name,
-    (args: never, before: Cluster<P>, after: Cluster<P>, step: never) => hints(args, seen(before), seen(after), step),
+    (args: never, before: Cluster<P>, after: Cluster<P>, step: never) =>
+      hints(args, seen(before), seen(after), step),
   ]);
-  return { ...mapping, view: (cluster) => mapping.view(seen(cluster)), actions: Object.fromEntries(actions) };
+  return {
+    ...mapping,
+    view: (cluster) => mapping.view(seen(cluster)),
+    actions: Object.fromEntries(actions),
+  };
 };

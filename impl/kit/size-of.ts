@@ -4,6 +4,8 @@ export const sizeOf = (value: unknown): number => {
   if (typeof value !== "object" || value === null) return 8;
   let size = 2;
   if (Array.isArray(value)) for (let i = 0; i < value.length; i++) size += sizeOf(value[i]) + 1;
-  else for (const name in value) size += name.length + sizeOf((value as Record<string, unknown>)[name]);
+  else
+    for (const name in value)
+      size += name.length + sizeOf((value as Record<string, unknown>)[name]);
   return size;
 };

@@ -76,12 +76,27 @@ export const start = async <W extends Schema, S>(
 
 /** What `startNode` wants to know of it. */
 export const placed = (standing: Standing) => {
-  const { data, id, peers, listen, cluster = "quorate", initialise, replace = false, join: joins = false, tls, log } = standing;
+  const {
+    data,
+    id,
+    peers,
+    listen,
+    cluster = "quorate",
+    initialise,
+    replace = false,
+    join: joins = false,
+    tls,
+    log,
+  } = standing;
   const at = listen === undefined ? undefined : placeOf(listen);
-  const all = Object.fromEntries(Object.entries(peers ?? {}).map(([node, place]) => [node, placeOf(place)]));
+  const all = Object.fromEntries(
+    Object.entries(peers ?? {}).map(([node, place]) => [node, placeOf(place)]),
+  );
   const self = id ?? (Object.keys(all).length === 0 ? "a" : undefined);
   if (self === undefined || (peers !== undefined && !(self in all)))
-    throw new RangeError(`id: ${self ?? "nothing"} is none of the nodes in \`peers\`: ${Object.keys(all).join(", ")}`);
+    throw new RangeError(
+      `id: ${self ?? "nothing"} is none of the nodes in \`peers\`: ${Object.keys(all).join(", ")}`,
+    );
   const alone = { [self]: at ?? { host: "127.0.0.1", port: 0 } };
   return {
     ...{ self, data, cluster, join: joins, peers: peers === undefined ? alone : all },

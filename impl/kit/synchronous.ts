@@ -7,7 +7,12 @@ const ADVICE = "but it must be synchronous. Remove async and await.";
 
 /** Returns the result of a callback unchanged. @throws TypeError if it is a promise. */
 export const requireSync = <T>(result: T, callback: string): T => {
-  if (typeof result !== "object" || result === null || typeof (result as { then?: unknown }).then !== "function") return result;
+  if (
+    typeof result !== "object" ||
+    result === null ||
+    typeof (result as { then?: unknown }).then !== "function"
+  )
+    return result;
   // An unhandled rejection would end the process before the clearer error is reported.
   (result as unknown as PromiseLike<unknown>).then(undefined, () => {});
   throw new TypeError(`${callback} returned a promise, ${ADVICE}`);
@@ -32,7 +37,18 @@ export const guardHandlers = <T extends object>(owner: string, handlers: T): T =
   });
 
 /** The fields of a protocol or state machine that hold several callbacks. */
-const GROUPS = ["apply", "receive", "serve", "expire", "parts", "pages", "stopping", "checks", "repeats", "snapshot"];
+const GROUPS = [
+  "apply",
+  "receive",
+  "serve",
+  "expire",
+  "parts",
+  "pages",
+  "stopping",
+  "checks",
+  "repeats",
+  "snapshot",
+];
 
 const mapCallbacks = <T extends object>(
   declaration: T,
@@ -42,7 +58,8 @@ const mapCallbacks = <T extends object>(
   Object.fromEntries(
     Object.entries(declaration).map(([name, value]) => {
       if (typeof value === "function") return [name, replace(value, prefix + name)];
-      const isGroup = prefix === "" && GROUPS.includes(name) && typeof value === "object" && value !== null;
+      const isGroup =
+        prefix === "" && GROUPS.includes(name) && typeof value === "object" && value !== null;
       return [name, isGroup ? mapCallbacks(value, replace, `${name}.`) : value];
     }),
   ) as T;

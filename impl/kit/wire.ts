@@ -8,7 +8,8 @@ const LIMITS: readonly string[] = ["too_small", "too_big"];
 
 /** Numbers of the wrong size are left to the protocol, which knows its limits and answers `refused`. */
 const isOfSize = (issue: z.core.$ZodIssue): boolean =>
-  LIMITS.includes(issue.code) || (issue.code === "invalid_type" && (issue.expected === "int" || "received" in issue));
+  LIMITS.includes(issue.code) ||
+  (issue.code === "invalid_type" && (issue.expected === "int" || "received" in issue));
 
 export const wireOf = (words: Pick<Schema, "messages" | "commands" | "results">) => {
   const [messages, commands, results] = [words.messages, words.commands, words.results].map((all) =>
@@ -17,7 +18,9 @@ export const wireOf = (words: Pick<Schema, "messages" | "commands" | "results">)
   /** Why the value is no command, if it is none. */
   const malformed = (value: unknown): string | undefined => {
     const { error } = commands.safeParse(value);
-    return error === undefined || error.issues.every(isOfSize) ? undefined : `not a command: ${faultsIn(error, value)}`;
+    return error === undefined || error.issues.every(isOfSize)
+      ? undefined
+      : `not a command: ${faultsIn(error, value)}`;
   };
   return {
     malformed,
@@ -28,7 +31,8 @@ export const wireOf = (words: Pick<Schema, "messages" | "commands" | "results">)
       callsOf({ schema: words }, (command) =>
         request(command as never).catch((error: unknown) => {
           const why = malformed(command);
-          const isRefused = why !== undefined && error instanceof RequestFailed && error.outcome === "not-sent";
+          const isRefused =
+            why !== undefined && error instanceof RequestFailed && error.outcome === "not-sent";
           throw isRefused ? new RequestFailed(error.seq, "refused", why) : error;
         }),
       ),

@@ -1,5 +1,10 @@
 import { rejoin } from "../consensus/cas-paxos.ts";
 
 export { isBarred } from "../consensus/cas-paxos.ts";
-export const { Fence: onFence, Fenced: onFenced, Recall: onRecall, Recalled: onRecalled } = rejoin.receive;
+export const {
+  Fence: onFence,
+  Fenced: onFenced,
+  Recall: onRecall,
+  Recalled: onRecalled,
+} = rejoin.receive;
 export const askOthers = rejoin.expire.join;

@@ -5,7 +5,11 @@ export interface Inputs<N, P extends Protocol> {
   /** Why this message is not taken from this node. */
   readonly refuses: (node: N, from: NodeId, message: P["message"]) => string | undefined;
   readonly receive: {
-    readonly [T in P["message"]["type"]]: (node: N, from: NodeId, message: Extract<P["message"], { type: T }>) => void;
+    readonly [T in P["message"]["type"]]: (
+      node: N,
+      from: NodeId,
+      message: Extract<P["message"], { type: T }>,
+    ) => void;
   };
   readonly serve: (node: N, request: Request<P>) => void;
   readonly expire: (node: N, timer: P["timer"]) => void;
@@ -20,7 +24,11 @@ interface Logging<P extends Protocol> {
   durable: Lsn;
 }
 
-export const dispatch = <N extends Logging<P>, P extends Protocol>(handlers: Inputs<N, P>, node: N, input: Input<P>): void => {
+export const dispatch = <N extends Logging<P>, P extends Protocol>(
+  handlers: Inputs<N, P>,
+  node: N,
+  input: Input<P>,
+): void => {
   switch (input.kind) {
     case "message": {
       const { from, message } = input;
@@ -37,6 +45,10 @@ export const dispatch = <N extends Logging<P>, P extends Protocol>(handlers: Inp
       node.durable = input.lsn;
       return handlers.synced?.(node);
     case "choice":
-      node.effects.push({ kind: "reject", from: node.self, why: `nothing was to be chosen: ${input.label}` });
+      node.effects.push({
+        kind: "reject",
+        from: node.self,
+        why: `nothing was to be chosen: ${input.label}`,
+      });
   }
 };

@@ -29,7 +29,18 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
     const { config, self, lsn, durable, discarded } = before;
     const state: Writable<S> = tables ? { ...before } : before;
     for (const name of tables ?? []) state[name] = copyOf(before[name]);
-    const memory = { config, self, state, lsn, durable, discarded, checkpoint: 0, rewriting: null, toItself: [], requests };
+    const memory = {
+      config,
+      self,
+      state,
+      lsn,
+      durable,
+      discarded,
+      checkpoint: 0,
+      rewriting: null,
+      toItself: [],
+      requests,
+    };
     super(handlers as AnyHandlers<Writable<S>>, memory, itself);
     this.memory = memory;
     this.#before = before;
@@ -79,7 +90,11 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
     const upTo = this.memory.discarded;
     if (upTo === discarded) return;
     this.state.discarded = upTo;
-    this.effects.splice(-1, 1, { kind: "discard", upTo, after: this.discardAfter(lsn + 1, this.lsn) });
+    this.effects.splice(-1, 1, {
+      kind: "discard",
+      upTo,
+      after: this.discardAfter(lsn + 1, this.lsn),
+    });
   }
 
   /** What has not changed is the same object as before. */
@@ -90,7 +105,8 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
     const state = this.state === before ? this.state : { ...this.state };
     state.lsn = this.lsn;
     state.durable = this.durable;
-    for (const name of this.#tables) if (isAlike(state[name], before[name])) state[name] = before[name];
+    for (const name of this.#tables)
+      if (isAlike(state[name], before[name])) state[name] = before[name];
     return { state: state === before || isAlike(state, before) ? before : state, effects };
   }
 }

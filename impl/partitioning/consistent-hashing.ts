@@ -37,10 +37,16 @@ interface Token {
 export const hashRing = (names: Iterable<string>, options: HashRingOptions = {}): HashRing => {
   const { virtualNodes = 128, hash = hashOf } = options;
   checkCount("number of virtual nodes", virtualNodes);
-  if (typeof names === "string") throw new TypeError(`the nodes are the text ${JSON.stringify(names)}. Give a list of names.`);
+  if (typeof names === "string")
+    throw new TypeError(`the nodes are the text ${JSON.stringify(names)}. Give a list of names.`);
   const nodes = [...new Set(names)].sort();
   const tokens = nodes
-    .flatMap((node) => Array.from({ length: virtualNodes }, (_, i): Token => ({ position: hash(`${node}#${i}`), node })))
+    .flatMap((node) =>
+      Array.from(
+        { length: virtualNodes },
+        (_, i): Token => ({ position: hash(`${node}#${i}`), node }),
+      ),
+    )
     // Sorting is stable: of two nodes at the same position the first by name is first.
     .sort((one, other) => one.position - other.position);
 
@@ -48,7 +54,8 @@ export const hashRing = (names: Iterable<string>, options: HashRingOptions = {})
     checkCount("number of replicas", count);
     const first = firstFrom(tokens, hash(key));
     const found = new Set<string>();
-    for (let i = 0; i < tokens.length && found.size < count; i++) found.add(tokens[(first + i) % tokens.length].node);
+    for (let i = 0; i < tokens.length && found.size < count; i++)
+      found.add(tokens[(first + i) % tokens.length].node);
     return [...found];
   };
 
@@ -56,7 +63,8 @@ export const hashRing = (names: Iterable<string>, options: HashRingOptions = {})
     nodes,
     ownerOf: (key) => {
       const [owner] = replicasOf(key, 1);
-      if (owner === undefined) throw new RangeError("the ring has no nodes, so that no key has an owner.");
+      if (owner === undefined)
+        throw new RangeError("the ring has no nodes, so that no key has an owner.");
       return owner;
     },
     replicasOf,
@@ -70,7 +78,8 @@ export const hashRing = (names: Iterable<string>, options: HashRingOptions = {})
 };
 
 const checkCount = (what: string, count: number): void => {
-  if (!Number.isSafeInteger(count) || count < 1) throw new RangeError(`the ${what} is ${count}. Give a whole number from 1.`);
+  if (!Number.isSafeInteger(count) || count < 1)
+    throw new RangeError(`the ${what} is ${count}. Give a whole number from 1.`);
 };
 
 /** The place of the first token at or after a position. Past the last one it is their number. */

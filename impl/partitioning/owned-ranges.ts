@@ -32,7 +32,9 @@ const cutAt = (ranges: OwnedRanges, key: string | null): void => {
 };
 
 const piecesIn = (ranges: OwnedRanges, span: Span): Piece[] =>
-  ranges.filter((piece, i) => overlap(span, { from: piece.from, until: ranges[i + 1]?.from ?? null }));
+  ranges.filter((piece, i) =>
+    overlap(span, { from: piece.from, until: ranges[i + 1]?.from ?? null }),
+  );
 
 const cut = (ranges: OwnedRanges, span: Span): Piece[] => {
   cutAt(ranges, span.from);
@@ -43,13 +45,18 @@ const cut = (ranges: OwnedRanges, span: Span): Piece[] => {
 /** Joins neighbours that do not differ. */
 const tidy = (ranges: OwnedRanges): void => {
   for (let i = ranges.length - 1; i > 0; i--)
-    if (ranges[i].state === ranges[i - 1].state && ranges[i].epoch === ranges[i - 1].epoch) ranges.splice(i, 1);
+    if (ranges[i].state === ranges[i - 1].state && ranges[i].epoch === ranges[i - 1].epoch)
+      ranges.splice(i, 1);
 };
 
 /** Of a span that lies in several pieces, the state that leaves the least to do there. */
 const stateOf = (ranges: OwnedRanges, span: Span): Exclude<Piece["state"], "coming"> => {
   const states = piecesIn(ranges, span).map(({ state }) => state);
-  return states.includes("away") || states.includes("coming") ? "away" : states.includes("closing") ? "closing" : "served";
+  return states.includes("away") || states.includes("coming")
+    ? "away"
+    : states.includes("closing")
+      ? "closing"
+      : "served";
 };
 
 /** Whether it can still take the whole span under this epoch. */
@@ -63,20 +70,23 @@ const expect = (ranges: OwnedRanges, span: Span): void => {
 };
 
 const take = (ranges: OwnedRanges, span: Span, epoch: number): void => {
-  if (isNews(ranges, span, epoch)) for (const piece of cut(ranges, span)) Object.assign(piece, { epoch, state: "served" });
+  if (isNews(ranges, span, epoch))
+    for (const piece of cut(ranges, span)) Object.assign(piece, { epoch, state: "served" });
   tidy(ranges);
 };
 
 /** The directory gives the span to another owner under this epoch. */
 const close = (ranges: OwnedRanges, span: Span, epoch: number): void => {
-  for (const piece of cut(ranges, span)) if (piece.state === "served" && piece.epoch < epoch) piece.state = "closing";
+  for (const piece of cut(ranges, span))
+    if (piece.state === "served" && piece.epoch < epoch) piece.state = "closing";
   tidy(ranges);
 };
 
 /** Nothing is left to end there. */
 const leave = (ranges: OwnedRanges, span: Span, epoch: number): void => {
   for (const piece of cut(ranges, span))
-    if (piece.state === "closing" && piece.epoch < epoch) Object.assign(piece, { epoch, state: "away" });
+    if (piece.state === "closing" && piece.epoch < epoch)
+      Object.assign(piece, { epoch, state: "away" });
   tidy(ranges);
 };
 
@@ -84,4 +94,13 @@ const leave = (ranges: OwnedRanges, span: Span, epoch: number): void => {
 const hasLeft = (ranges: OwnedRanges, span: Span, epoch: number): boolean =>
   piecesIn(ranges, span).every((piece) => piece.state === "away" && piece.epoch === epoch);
 
-export const ownedRanges = { initial, stateOf, isNews, expect, take, close, leave, hasLeft } as const;
+export const ownedRanges = {
+  initial,
+  stateOf,
+  isNews,
+  expect,
+  take,
+  close,
+  leave,
+  hasLeft,
+} as const;

@@ -27,7 +27,9 @@ const untilOf = (table: RangeTable, { from }: OwnedRange): string | null =>
 /** Both halves keep the owner and the epoch. */
 const split = <R extends OwnedRange>(table: RangeTable<R>, key: string): RangeTable<R> => {
   const whole = rangeOf(table, key);
-  return whole.from === key ? table : table.flatMap((range) => (range === whole ? [range, { ...range, from: key }] : [range]));
+  return whole.from === key
+    ? table
+    : table.flatMap((range) => (range === whole ? [range, { ...range, from: key }] : [range]));
 };
 
 /** Merges the range that starts at the key into the one before it, if both have the same owner. The greater epoch counts for both. */
@@ -39,7 +41,11 @@ const merge = <R extends OwnedRange>(table: RangeTable<R>, key: string): RangeTa
 };
 
 /** Gives the range that starts at the key to another owner. */
-const move = <R extends OwnedRange>(table: RangeTable<R>, key: string, owner: number): RangeTable<R> =>
+const move = <R extends OwnedRange>(
+  table: RangeTable<R>,
+  key: string,
+  owner: number,
+): RangeTable<R> =>
   table.map((range) => (range.from === key ? { ...range, owner, epoch: range.epoch + 1 } : range));
 
 export const rangeTable = { rangeOf, untilOf, split, merge, move } as const;

@@ -23,7 +23,12 @@ export const leafOf = (key: string): string => hashed(key).slice(0, DEPTH);
 export const isLeaf = (path: string): boolean => path.length === DEPTH;
 
 /** A key had the first content, and has the second one now; undefined stands for none. */
-export const change = (tree: DigestTree, key: string, before: string | undefined, after: string | undefined): void => {
+export const change = (
+  tree: DigestTree,
+  key: string,
+  before: string | undefined,
+  after: string | undefined,
+): void => {
   for (const content of [before, after]) {
     if (content === undefined) continue;
     const digest = hashed(JSON.stringify([key, content]));
@@ -35,17 +40,26 @@ export const change = (tree: DigestTree, key: string, before: string | undefined
 /** Exclusive or: what is added twice is gone. */
 const add = (tree: DigestTree, path: string, digest: string): void => {
   const [one, other] = tree[path] ?? [0, 0];
-  const sum: [number, number] = [one ^ Number.parseInt(digest.slice(0, 8), 16), other ^ Number.parseInt(digest.slice(8), 16)];
+  const sum: [number, number] = [
+    one ^ Number.parseInt(digest.slice(0, 8), 16),
+    other ^ Number.parseInt(digest.slice(8), 16),
+  ];
   if (sum[0] === 0 && sum[1] === 0) delete tree[path];
   else tree[path] = sum;
 };
 
 /** The digests of a node's children, by digit. */
 export const childrenOf = (tree: DigestTree, path: string): Record<string, string> =>
-  Object.fromEntries(DIGITS.flatMap((digit) => (tree[path + digit] ? [[digit, tree[path + digit].join()]] : [])));
+  Object.fromEntries(
+    DIGITS.flatMap((digit) => (tree[path + digit] ? [[digit, tree[path + digit].join()]] : [])),
+  );
 
 /** The paths of the children that are not the same in another tree. */
-export const differing = (tree: DigestTree, path: string, theirs: Readonly<Record<string, string>>): string[] => {
+export const differing = (
+  tree: DigestTree,
+  path: string,
+  theirs: Readonly<Record<string, string>>,
+): string[] => {
   const own = childrenOf(tree, path);
   return DIGITS.filter((digit) => own[digit] !== theirs[digit]).map((digit) => path + digit);
 };

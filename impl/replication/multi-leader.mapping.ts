@@ -25,14 +25,21 @@ export const multiLeaderMapping = (
           cluster.nodes[node].disk.records.flatMap(({ versions, seen }) =>
             versions
               .filter((one) => one.node === node)
-              .map(({ time, count }) => ({ time, count, by, vector: nodes.map((id) => seen[id] ?? 0) })),
+              .map(({ time, count }) => ({
+                time,
+                count,
+                by,
+                vector: nodes.map((id) => seen[id] ?? 0),
+              })),
           ),
         )
         .filter(({ time }, i, all) => all.findIndex((one) => one.time === time) === i)
         .sort((one, other) => one.time - other.time);
       return {
         replica: (id) => {
-          const held = Object.values(states[ids.indexOf(id)].keys).flatMap((leaf) => Object.values(leaf));
+          const held = Object.values(states[ids.indexOf(id)].keys).flatMap((leaf) =>
+            Object.values(leaf),
+          );
           return {
             versions: (held.at(0)?.versions ?? []).map(({ time }) => {
               const { by, vector } = writes[time - 1];

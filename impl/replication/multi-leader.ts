@@ -24,11 +24,18 @@ const key = name(1_024);
 const value = text(65_536);
 /** How many writes of each node have been seen. */
 const vector = z.record(nodeName, natural);
-const version = z.object({ node: nodeName, count: natural, time: natural, value: value.nullable() });
+const version = z.object({
+  node: nodeName,
+  count: natural,
+  time: natural,
+  value: value.nullable(),
+});
 const held = { key, seen: vector, versions: z.array(version) };
 const path = z.string().regex(/^[0-9a-f]{0,3}$/);
 
-const seen = vector.optional().describe("what you have read, as `get` gave it; left out, all that the node holds is replaced");
+const seen = vector
+  .optional()
+  .describe("what you have read, as `get` gave it; left out, all that the node holds is replaced");
 
 const words = schema({
   config: {
@@ -36,7 +43,9 @@ const words = schema({
       .enum(["siblings", "last-writer-wins"])
       .default("siblings")
       .describe("what becomes of concurrent writes: siblings (all are kept) or last-writer-wins"),
-    compare: interval(1_000, 2_000).describe("milliseconds after which a node compares what it holds with another one"),
+    compare: interval(1_000, 2_000).describe(
+      "milliseconds after which a node compares what it holds with another one",
+    ),
   },
   messages: {
     /** All that the sender knows of a key. */
@@ -116,13 +125,24 @@ export const multiLeader = protocol(
         const { state } = node;
         for (const child of differing(state.digests, path, digests)) {
           if (isLeaf(child)) {
-            const keys = Object.entries(state.keys[child] ?? {}).map(([key, { seen }]) => [key, seen]);
+            const keys = Object.entries(state.keys[child] ?? {}).map(([key, { seen }]) => [
+              key,
+              seen,
+            ]);
             node.send(from, { type: "Seen", path: child, keys: Object.fromEntries(keys) });
-          } else node.send(from, { type: "Digests", path: child, digests: childrenOf(state.digests, child) });
+          } else
+            node.send(from, {
+              type: "Digests",
+              path: child,
+              digests: childrenOf(state.digests, child),
+            });
         }
       },
       Seen: (node, { path, keys }, from) => {
-        for (const key of new Set([...Object.keys(node.state.keys[path] ?? {}), ...Object.keys(keys)])) {
+        for (const key of new Set([
+          ...Object.keys(node.state.keys[path] ?? {}),
+          ...Object.keys(keys),
+        ])) {
           const own = find(node.state, key);
           // Whoever knows more answers.
           if (!isSame(own.seen, Object.hasOwn(keys, key) ? keys[key] : {}))
@@ -157,16 +177,29 @@ const othersOf = ({ config, self }: Leader): string[] => config.nodes.filter((on
 const isSame = (one: Vector, other: Vector): boolean => vectorClock.compare(one, other) === "equal";
 /** Vectors that are merged name the nodes in order. */
 const textOf = (seen: Vector): string => JSON.stringify(vectorClock.merge(seen, {}));
-const includes = (seen: Vector, { node, count }: Version): boolean => Object.hasOwn(seen, node) && seen[node] >= count;
+const includes = (seen: Vector, { node, count }: Version): boolean =>
+  Object.hasOwn(seen, node) && seen[node] >= count;
 
 const answer = (node: Leader, key: string, request: RequestId): void => {
   const { seen, versions } = find(node.state, key);
-  node.reply(request, { type: "values", values: versions.flatMap(({ value }) => value ?? []), seen });
+  node.reply(request, {
+    type: "values",
+    values: versions.flatMap(({ value }) => value ?? []),
+    seen,
+  });
 };
 
 const write = (
   node: Leader,
-  { key, seen, now = 0 }: { readonly key: string; readonly seen?: Vector | undefined; readonly now?: number | undefined },
+  {
+    key,
+    seen,
+    now = 0,
+  }: {
+    readonly key: string;
+    readonly seen?: Vector | undefined;
+    readonly now?: number | undefined;
+  },
   value: string | null,
   request: RequestId,
 ): void => {
@@ -191,11 +224,18 @@ const merged = ({ config }: Leader, one: Held, other: Held) => {
   const seen = { ...vectorClock.merge(one.seen, other.seen) };
   if (config.conflicts === "last-writer-wins") {
     const all = [...one.versions, ...added];
-    return { seen, versions: all.length === 0 ? [] : [all.reduce((best, each) => (isLater(each, best) ? each : best))] };
+    return {
+      seen,
+      versions:
+        all.length === 0 ? [] : [all.reduce((best, each) => (isLater(each, best) ? each : best))],
+    };
   }
   // What one of them has seen and does not hold any more was replaced.
   const kept = one.versions.filter((each) => isIn(other, each) || !includes(other.seen, each));
-  return { seen, versions: inOrder([...kept, ...added.filter((each) => !includes(one.seen, each))]) };
+  return {
+    seen,
+    versions: inOrder([...kept, ...added.filter((each) => !includes(one.seen, each))]),
+  };
 };
 
 const isLater = (one: Version, other: Version): boolean =>

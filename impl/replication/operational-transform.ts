@@ -61,23 +61,41 @@ const submit = (server: TextServer, { by, number, revision, change }: Submission
   const { text, changes } = server;
   if (changes.some((entry) => entry.by === by && entry.number >= number)) return server;
   if (!(revision >= 0 && revision <= changes.length))
-    throw new RangeError(`the change is for revision ${revision}, and the server is at ${changes.length}.`);
-  const now = changes.slice(revision).reduce((now, entry) => transformed(now, entry.change, by < entry.by), change);
+    throw new RangeError(
+      `the change is for revision ${revision}, and the server is at ${changes.length}.`,
+    );
+  const now = changes
+    .slice(revision)
+    .reduce((now, entry) => transformed(now, entry.change, by < entry.by), change);
   return { text: apply(text, now), changes: [...changes, { by, number, change: now }] };
 };
 
 /** The server's changes for a site that knows as many as `revision` says. */
-const since = ({ changes }: TextServer, revision: number): Update => ({ revision, changes: changes.slice(revision) });
+const since = ({ changes }: TextServer, revision: number): Update => ({
+  revision,
+  changes: changes.slice(revision),
+});
 
 /**
  * A site that begins with the server's text. Each needs a name of its own, and a new one if it begins again.
  * @throws RangeError where the server has changes by that name: it would take new ones for repetitions.
  */
 const join = ({ text, changes }: TextServer, name: string): TextSite => {
-  if (typeof name !== "string" || name === "") throw new TypeError("the site has no name. Give each site a text of its own.");
+  if (typeof name !== "string" || name === "")
+    throw new TypeError("the site has no name. Give each site a text of its own.");
   if (changes.some(({ by }) => by === name))
-    throw new RangeError(`the name ${name} has been used for this text. A site that joins again needs a new one.`);
-  return { name, text, revision: changes.length, sent: null, pending: null, waiting: null, count: 0 };
+    throw new RangeError(
+      `the name ${name} has been used for this text. A site that joins again needs a new one.`,
+    );
+  return {
+    name,
+    text,
+    revision: changes.length,
+    sent: null,
+    pending: null,
+    waiting: null,
+    count: 0,
+  };
 };
 
 /** What waits is sent as soon as nothing else is on its way. */
@@ -100,7 +118,9 @@ const edit = (site: TextSite, at: number, count: number, inserted = ""): TextSit
 
 /** Applies changes of the server. Those that it knows are skipped; where some are missing before them, nothing changes: ask again. */
 const receive = (site: TextSite, { revision, changes }: Update): TextSite =>
-  revision > site.revision ? site : changes.slice(site.revision - revision).reduce(receiveOne, site);
+  revision > site.revision
+    ? site
+    : changes.slice(site.revision - revision).reduce(receiveOne, site);
 
 const receiveOne = (site: TextSite, { by, change }: Entry): TextSite => {
   const { name, text, pending, waiting } = site;

@@ -4,7 +4,9 @@ import type { RequestId } from "../kit/protocol.ts";
 import type { Cluster } from "../runtime/cluster.ts";
 import type { Protocol } from "../runtime/core.ts";
 
-type Result = { readonly type: "Written" } | { readonly type: "Value"; readonly value: "old" | "new" };
+type Result =
+  | { readonly type: "Written" }
+  | { readonly type: "Value"; readonly value: "old" | "new" };
 
 const isRequest =
   (one: RequestId) =>
@@ -12,13 +14,19 @@ const isRequest =
     one.session === other.session && one.seq === other.seq;
 
 /** The specs read in one step, which may come at any time between request and answer. A key without a value is "old". */
-export const clientsView = <P extends Protocol, Op>(cluster: Cluster<P>, requestOf: (op: Op) => RequestId) => {
+export const clientsView = <P extends Protocol, Op>(
+  cluster: Cluster<P>,
+  requestOf: (op: Op) => RequestId,
+) => {
   const resultOf = (op: Op): Result | Unobserved => {
     const reply = cluster.replies.find(isRequest(requestOf(op)));
     if (reply === undefined) return unobserved;
     if (reply.command.type === "put") return { type: "Written" };
     const { value } = reply.result as { readonly value?: "new" | null };
-    if (value === undefined) throw new Error(`a read was answered with ${reply.result.type}, which the spec does not have`);
+    if (value === undefined)
+      throw new Error(
+        `a read was answered with ${reply.result.type}, which the spec does not have`,
+      );
     return { type: "Value", value: value ?? "old" };
   };
   return {
@@ -27,7 +35,13 @@ export const clientsView = <P extends Protocol, Op>(cluster: Cluster<P>, request
       return cluster.requests.some(isRequest(requestOf(op))) ? unobserved : { phase: "waiting" };
     },
     history: {
-      observed: (op: Op) => ({ client: unobserved, call: unobserved, after: unobserved, result: resultOf(op) }) as const,
+      observed: (op: Op) =>
+        ({
+          client: unobserved,
+          call: unobserved,
+          after: unobserved,
+          result: resultOf(op),
+        }) as const,
     },
   };
 };

@@ -31,7 +31,9 @@ export const apply = (text: string, change: Change): string => {
     }
   }
   if (at !== text.length)
-    throw new RangeError(`the change is for a text of ${at} characters, and this one has ${text.length}.`);
+    throw new RangeError(
+      `the change is for a text of ${at} characters, and this one has ${text.length}.`,
+    );
   return changed;
 };
 
@@ -59,7 +61,8 @@ export const transformed = (change: Change, other: Change, isFirst: boolean): Ch
   const [ours, theirs] = [new Reader(change), new Reader(other)];
   const parts: Part[] = [];
   for (;;) {
-    if (typeof ours.part === "string" && (isFirst || typeof theirs.part !== "string")) parts.push(ours.take());
+    if (typeof ours.part === "string" && (isFirst || typeof theirs.part !== "string"))
+      parts.push(ours.take());
     else if (typeof theirs.part === "string") parts.push(theirs.take().toString().length);
     else if (ours.part === undefined && theirs.part === undefined) return tidy(parts);
     else {

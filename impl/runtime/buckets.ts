@@ -57,18 +57,26 @@ export const holding: typeof having = (buckets, name, value) => {
 export const entries = <V>(buckets: Buckets<V>): (readonly [name: string, value: V])[] =>
   Object.values(plain(buckets))
     .flatMap((row) => Object.values(row))
-    .flatMap((bucket) => Object.entries(bucket).map(([slot, value]) => [slot.slice(1), value] as const));
+    .flatMap((bucket) =>
+      Object.entries(bucket).map(([slot, value]) => [slot.slice(1), value] as const),
+    );
 
 /**
  * The first names after this one, at most so many, in an order that is the same at every node: by bucket, and within it by name.
  * So a node can be asked chunk by chunk and need not remember by whom.
  */
-export const namesAfter = (buckets: Buckets<unknown>, after: string | null, most: number): string[] => {
+export const namesAfter = (
+  buckets: Buckets<unknown>,
+  after: string | null,
+  most: number,
+): string[] => {
   const found: string[] = [];
   const first = after === null ? 0 : numberOf(after);
   for (let bucket = first; bucket < BUCKETS && found.length < most; bucket++) {
     const names = namesIn(bucketOf(buckets, bucket));
-    found.push(...(after !== null && bucket === first ? names.filter((name) => name > after) : names));
+    found.push(
+      ...(after !== null && bucket === first ? names.filter((name) => name > after) : names),
+    );
   }
   return found.slice(0, most);
 };

@@ -16,16 +16,22 @@ export interface Standing {
 /** @throws ContractError for an effect that makes no sense. */
 export const requireSense = <P extends Protocol>(effect: Effect<P>, standing: Standing): void => {
   const why = senselessIn(effect, standing);
-  if (why !== undefined) throw new ContractError(standing.core, standing.self, `the effect \`${effect.kind}\` ${why}.`);
+  if (why !== undefined)
+    throw new ContractError(standing.core, standing.self, `the effect \`${effect.kind}\` ${why}.`);
 };
 
-const senselessIn = <P extends Protocol>(effect: Effect<P>, { nodes, last, choice }: Standing): string | undefined => {
+const senselessIn = <P extends Protocol>(
+  effect: Effect<P>,
+  { nodes, last, choice }: Standing,
+): string | undefined => {
   switch (effect.kind) {
     case "append":
-      if (effect.lsn !== last + 1) return `numbers its records from ${effect.lsn}, but the log goes on at ${last + 1}`;
+      if (effect.lsn !== last + 1)
+        return `numbers its records from ${effect.lsn}, but the log goes on at ${last + 1}`;
       return effect.records.length === 0 ? "appends no record; leave the effect out" : undefined;
     case "send":
-      if (!nodes.includes(effect.to)) return `goes to "${effect.to}", who is none of the nodes ${nodes.join(", ")}`;
+      if (!nodes.includes(effect.to))
+        return `goes to "${effect.to}", who is none of the nodes ${nodes.join(", ")}`;
       return tooLate(effect.after, last);
     case "reply":
       return tooLate(effect.after, last);
@@ -39,7 +45,8 @@ const senselessIn = <P extends Protocol>(effect: Effect<P>, { nodes, last, choic
       return `has the interval ${least} to ${most}; it must be finite, ascending and not negative`;
     }
     case "choose":
-      if (choice !== undefined) return `comes before the choice "${choice.label}" of the same step is answered`;
+      if (choice !== undefined)
+        return `comes before the choice "${choice.label}" of the same step is answered`;
       if (Number.isInteger(effect.of) && effect.of >= 1) return undefined;
       return `has ${effect.of} possibilities; at least one is needed`;
     case "cancelTimer":
@@ -51,4 +58,6 @@ const senselessIn = <P extends Protocol>(effect: Effect<P>, { nodes, last, choic
 };
 
 const tooLate = (after: Lsn, last: Lsn): string | undefined =>
-  after >= 0 && after <= last ? undefined : `waits for record ${after}, but the last one appended before it is ${last}`;
+  after >= 0 && after <= last
+    ? undefined
+    : `waits for record ${after}, but the last one appended before it is ${last}`;

@@ -52,7 +52,12 @@ export type Effect<P extends Protocol> =
    */
   | { readonly kind: "discard"; readonly upTo: Lsn; readonly after: Lsn }
   /** May leave only when the log is durable up to `after`; 0 is at once. A node that crashes before that has not sent it. */
-  | { readonly kind: "send"; readonly to: NodeId; readonly message: P["message"]; readonly after: Lsn }
+  | {
+      readonly kind: "send";
+      readonly to: NodeId;
+      readonly message: P["message"];
+      readonly after: Lsn;
+    }
   | {
       readonly kind: "reply";
       readonly session: string;
@@ -61,7 +66,11 @@ export type Effect<P extends Protocol> =
       readonly after: Lsn;
     }
   /** The explorer lets a timer fire at any time; a runtime draws the time from the interval. */
-  | { readonly kind: "setTimer"; readonly timer: P["timer"]; readonly milliseconds: readonly [least: number, most: number] }
+  | {
+      readonly kind: "setTimer";
+      readonly timer: P["timer"];
+      readonly milliseconds: readonly [least: number, most: number];
+    }
   | { readonly kind: "cancelTimer"; readonly timer: P["timer"] }
   /** One of `of` possibilities, by chance: answered by the input `choice` with an index from 0, before any other input. */
   | { readonly kind: "choose"; readonly label: string; readonly of: number }

@@ -12,7 +12,8 @@ for (let at = 0; at < table.length; at++) {
   table[at] = sum;
 }
 
-export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+export const viewOf = (bytes: Uint8Array): DataView =>
+  new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
 /** As a signed number. The seed is the checksum of what goes before. */
 export const crc32c = (view: DataView, start: number, end: number, seed = 0): number => {
@@ -23,7 +24,10 @@ export const crc32c = (view: DataView, start: number, end: number, seed = 0): nu
     const low = view.getInt32(at, true) ^ sum;
     const high = view.getInt32(at + 4, true);
     sum =
-      rows[0x300 + (high & 255)] ^ rows[0x200 + ((high >>> 8) & 255)] ^ rows[0x100 + ((high >>> 16) & 255)] ^ rows[high >>> 24];
+      rows[0x300 + (high & 255)] ^
+      rows[0x200 + ((high >>> 8) & 255)] ^
+      rows[0x100 + ((high >>> 16) & 255)] ^
+      rows[high >>> 24];
     sum ^= rows[0x700 + (low & 255)] ^ rows[0x600 + ((low >>> 8) & 255)];
     sum ^= rows[0x500 + ((low >>> 16) & 255)] ^ rows[0x400 + (low >>> 24)];
   }

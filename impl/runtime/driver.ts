@@ -23,14 +23,24 @@ export const plainDriver = <P extends Protocol>(core: Core<P>, configs: Configs<
  * Calls the core twice with frozen arguments, and compares what it returns, which has to be plain data and is frozen too.
  * @throws ContractError when the core changes its arguments, depends on anything but them, or returns more than plain data.
  */
-export const checkedDriver = <P extends Protocol>(core: Core<P>, configs: Configs<P>): Driver<P> => ({
+export const checkedDriver = <P extends Protocol>(
+  core: Core<P>,
+  configs: Configs<P>,
+): Driver<P> => ({
   name: core.name,
   nodes: Object.keys(configs),
-  boot: (node, disk) => twice(core, node, "boot", () => core.boot(deepFreeze(configs[node]), node, deepFreeze(disk))),
-  step: (node, state, input) => twice(core, node, input, () => core.step(deepFreeze(state), deepFreeze(input))),
+  boot: (node, disk) =>
+    twice(core, node, "boot", () => core.boot(deepFreeze(configs[node]), node, deepFreeze(disk))),
+  step: (node, state, input) =>
+    twice(core, node, input, () => core.step(deepFreeze(state), deepFreeze(input))),
 });
 
-const twice = <P extends Protocol>(core: Core<P>, node: NodeId, what: "boot" | Input<P>, run: () => Step<P>): Step<P> => {
+const twice = <P extends Protocol>(
+  core: Core<P>,
+  node: NodeId,
+  what: "boot" | Input<P>,
+  run: () => Step<P>,
+): Step<P> => {
   const [first, second] = [attempt(core, node, what, run), attempt(core, node, what, run)];
   if (!isSame(first, second)) {
     const [a, b] = [asText(core, node, what, first), asText(core, node, what, second)];
@@ -44,24 +54,46 @@ const twice = <P extends Protocol>(core: Core<P>, node: NodeId, what: "boot" | I
   return deepFreeze(first);
 };
 
-const attempt = <P extends Protocol>(core: Core<P>, node: NodeId, what: "boot" | Input<P>, run: () => Step<P>): Step<P> => {
+const attempt = <P extends Protocol>(
+  core: Core<P>,
+  node: NodeId,
+  what: "boot" | Input<P>,
+  run: () => Step<P>,
+): Step<P> => {
   try {
     return run();
   } catch (error) {
-    if (!(error instanceof TypeError) || !/read only|not extensible|Cannot (delete|define|add)/.test(error.message))
+    if (
+      !(error instanceof TypeError) ||
+      !/read only|not extensible|Cannot (delete|define|add)/.test(error.message)
+    )
       throw error;
     const hint = "a core leaves its arguments as they are; edit the state with immer's produce";
-    throw new ContractError(core.name, node, `${inWords(what)} changes what it was given (${error.message}); ${hint}`);
+    throw new ContractError(
+      core.name,
+      node,
+      `${inWords(what)} changes what it was given (${error.message}); ${hint}`,
+    );
   }
 };
 
-const asText = <P extends Protocol>(core: Core<P>, node: NodeId, what: "boot" | Input<P>, step: Step<P>): string => {
+const asText = <P extends Protocol>(
+  core: Core<P>,
+  node: NodeId,
+  what: "boot" | Input<P>,
+  step: Step<P>,
+): string => {
   try {
     return textOf(step);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    throw new ContractError(core.name, node, `${inWords(what)} returned something else than plain data: ${error.message}`);
+    throw new ContractError(
+      core.name,
+      node,
+      `${inWords(what)} returned something else than plain data: ${error.message}`,
+    );
   }
 };
 
-const inWords = (what: "boot" | Input<Protocol>): string => (what === "boot" ? what : `step on ${textOf(what)}`);
+const inWords = (what: "boot" | Input<Protocol>): string =>
+  what === "boot" ? what : `step on ${textOf(what)}`;

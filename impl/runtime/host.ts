@@ -37,7 +37,9 @@ export interface Disk<P extends Protocol> {
   readonly discarded: Lsn;
 }
 
-export type Timers<P extends Protocol> = Readonly<Partial<Record<P["timer"], readonly [least: number, most: number]>>>;
+export type Timers<P extends Protocol> = Readonly<
+  Partial<Record<P["timer"], readonly [least: number, most: number]>>
+>;
 
 export interface Choice {
   readonly label: string;
@@ -65,7 +67,8 @@ export interface Moved<P extends Protocol> {
 export const lastLsn = <P extends Protocol>(disk: Disk<P>): Lsn => disk.lsn + disk.pending.length;
 
 /** The number of the first record that the disk still holds; when it holds none, of the next that it will. */
-export const firstLsn = <P extends Protocol>(disk: Disk<P>): Lsn => disk.lsn - disk.records.length + 1;
+export const firstLsn = <P extends Protocol>(disk: Disk<P>): Lsn =>
+  disk.lsn - disk.records.length + 1;
 
 /** A disk that was never written to. */
 export const emptyDisk: Disk<never> = Object.freeze({

@@ -6,7 +6,8 @@ const REPLACES = "ffffffff";
 const TIME = 12;
 
 export const newIncarnation = (replaces: boolean, now: number = Date.now()): string => {
-  if (replaces) return REPLACES + now.toString(16).padStart(TIME, "0") + randomBytes(6).toString("hex");
+  if (replaces)
+    return REPLACES + now.toString(16).padStart(TIME, "0") + randomBytes(6).toString("hex");
   const drawn = randomBytes(16).toString("hex");
   return drawn.startsWith(REPLACES) ? newIncarnation(replaces) : drawn;
 };

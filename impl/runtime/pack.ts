@@ -157,7 +157,8 @@ const writeList = (list: readonly unknown[], left: number): void => {
 };
 
 const writeObject = (object: Readonly<Record<string, unknown>>, left: number): void => {
-  if (object.constructor !== Object && !isObject(object)) throw new NotPlain(`is a ${object.constructor?.name ?? "object"}`);
+  if (object.constructor !== Object && !isObject(object))
+    throw new NotPlain(`is a ${object.constructor?.name ?? "object"}`);
   let count = 0;
   for (const key in object) if (object[key] !== undefined) count++;
   writeCount(count, 0x80, 0xde);
@@ -165,7 +166,8 @@ const writeObject = (object: Readonly<Record<string, unknown>>, left: number): v
     const value = object[key];
     if (value === undefined) continue;
     if (key === "__proto__") throw new NotPlain("has a key __proto__");
-    if (!writeText(key)) throw new NotPlain(`has a key, ${JSON.stringify(key)}, that is ${NO_TEXT}`);
+    if (!writeText(key))
+      throw new NotPlain(`has a key, ${JSON.stringify(key)}, that is ${NO_TEXT}`);
     try {
       write(value, left);
     } catch (error) {

@@ -1,17 +1,35 @@
 import { requireSense } from "./contract.ts";
 import type { Effect, NodeId, Protocol, Step } from "./core.ts";
 import type { Driver } from "./driver.ts";
-import { type Choice, type Disk, type Held, type Leaving, lastLsn, type Moved, type Timers, type UpHost } from "./host.ts";
+import {
+  type Choice,
+  type Disk,
+  type Held,
+  type Leaving,
+  lastLsn,
+  type Moved,
+  type Timers,
+  type UpHost,
+} from "./host.ts";
 
 /**
  * Does what a core wants, in the order in which it wants it, as far as the disk allows; what was held back before goes first.
  * @throws ContractError for an effect that makes no sense.
  */
-export const perform = <P extends Protocol>(driver: Driver<P>, node: NodeId, host: UpHost<P>, step: Step<P>): Moved<P> => {
+export const perform = <P extends Protocol>(
+  driver: Driver<P>,
+  node: NodeId,
+  host: UpHost<P>,
+  step: Step<P>,
+): Moved<P> => {
   const work = new Work(driver, node, host);
   for (const effect of step.effects) work.perform(effect);
   const { disk, held, timers, choice, leaving } = work;
-  return { host: { up: true, core: step.state, disk, held, timers, choice }, leaving, effects: step.effects };
+  return {
+    host: { up: true, core: step.state, disk, held, timers, choice },
+    leaving,
+    effects: step.effects,
+  };
 };
 
 const none: readonly never[] = Object.freeze([]);
@@ -36,7 +54,13 @@ class Work<P extends Protocol> {
 
   perform(effect: Effect<P>): void {
     const { driver, node, disk, choice } = this;
-    requireSense(effect, { core: driver.name, self: node, nodes: driver.nodes, last: lastLsn(disk), choice });
+    requireSense(effect, {
+      core: driver.name,
+      self: node,
+      nodes: driver.nodes,
+      last: lastLsn(disk),
+      choice,
+    });
     switch (effect.kind) {
       case "append":
         return this.append(effect.records);
@@ -63,7 +87,8 @@ class Work<P extends Protocol> {
   private whenDurable(effect: Held<P>): void {
     if (effect.after > this.disk.lsn) this.held = added(this.held, effect);
     else if (effect.kind !== "discard") this.leaving = added(this.leaving, effect);
-    else if (effect.upTo > this.disk.discarded) this.disk = { ...this.disk, discarded: effect.upTo };
+    else if (effect.upTo > this.disk.discarded)
+      this.disk = { ...this.disk, discarded: effect.upTo };
   }
 
   /** A timer that is not armed may be cancelled: the core need not know whether it has just fired. */

@@ -69,13 +69,15 @@ const quoted = (name: string): string => {
 export const isSame = (a: unknown, b: unknown): boolean => {
   if (typeof a !== "object" || a === null || typeof b !== "object" || b === null)
     return Object.is(a, b) && typeof a !== "function";
-  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => isSame(item, b[i]));
+  if (Array.isArray(a))
+    return Array.isArray(b) && a.length === b.length && a.every((item, i) => isSame(item, b[i]));
   if (!isPlainObject(a) || !isPlainObject(b)) return false;
   const names = Object.keys(a);
   if (names.length !== Object.keys(b).length) return false;
   for (const name of names) {
     if (!Object.hasOwn(b, name)) return false;
-    if (!isSame((a as Record<string, unknown>)[name], (b as Record<string, unknown>)[name])) return false;
+    if (!isSame((a as Record<string, unknown>)[name], (b as Record<string, unknown>)[name]))
+      return false;
   }
   return true;
 };
@@ -91,14 +93,21 @@ class NotPlain extends TypeError {
 
   constructor(kind: string, path: readonly (string | number)[]) {
     const where = path.length === 0 ? "The value" : path.join(".");
-    super(`${where} is ${kind}, which is no plain data; use objects, arrays, strings, numbers, booleans and null`);
+    super(
+      `${where} is ${kind}, which is no plain data; use objects, arrays, strings, numbers, booleans and null`,
+    );
     this.kind = kind;
     this.path = path;
   }
 }
 
 const notPlain = (value: unknown): NotPlain =>
-  new NotPlain(typeof value === "object" ? `a ${value?.constructor?.name ?? "strange object"}` : `a ${typeof value}`, []);
+  new NotPlain(
+    typeof value === "object"
+      ? `a ${value?.constructor?.name ?? "strange object"}`
+      : `a ${typeof value}`,
+    [],
+  );
 
 const frozen = new WeakSet<object>();
 

@@ -6,7 +6,9 @@ export const requireSupportedPlatform = (feature: string): void => {
   const { platform } = process;
   if (SUPPORTED_PLATFORMS.includes(platform)) return;
   const [name, advice] =
-    platform === "win32" ? ["Windows", "WSL 2 or a Linux container"] : [platform, "a Linux virtual machine"];
+    platform === "win32"
+      ? ["Windows", "WSL 2 or a Linux container"]
+      : [platform, "a Linux virtual machine"];
   throw new Error(
     `${feature} cannot run on ${name}: Quorate can keep files safe across a crash only on Linux and macOS. Use ${advice}.`,
   );

@@ -1,4 +1,5 @@
-const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g;
+const PRIVATE_KEY =
+  /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g;
 const CREDENTIALS = /(:\/\/|:)\S{0,512}@/g;
 
 /** Removes private keys in PEM, and the passwords of URLs, from input that an error message repeats. */

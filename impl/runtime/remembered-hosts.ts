@@ -27,11 +27,18 @@ export class RememberedHosts<P extends Protocol> {
   }
 
   restart(node: NodeId, host: DownHost<P>, forgotten: Lsn): Moved<P> {
-    return this.remember(node, host, `restart ${forgotten}`, () => start(this.driver, node, host.disk, forgotten));
+    return this.remember(node, host, `restart ${forgotten}`, () =>
+      start(this.driver, node, host.disk, forgotten),
+    );
   }
 
   /** `name` tells the inputs apart that this system's hosts get. */
-  handle(node: NodeId, host: UpHost<P>, name: string, input: Exclude<Input<P>, { kind: "durable" }>): Moved<P> {
+  handle(
+    node: NodeId,
+    host: UpHost<P>,
+    name: string,
+    input: Exclude<Input<P>, { kind: "durable" }>,
+  ): Moved<P> {
     return this.remember(node, host, name, () => handle(this.driver, node, host, input));
   }
 
@@ -55,8 +62,14 @@ export class RememberedHosts<P extends Protocol> {
 
   private tidy(moved: Moved<P>): Moved<P> {
     const { host } = moved;
-    const kept = this.keepsDiscarded ? host : { ...host, disk: forget(host.disk, host.disk.discarded) };
-    return { host: this.canonical(kept) as UpHost<P>, leaving: moved.leaving, effects: moved.effects };
+    const kept = this.keepsDiscarded
+      ? host
+      : { ...host, disk: forget(host.disk, host.disk.discarded) };
+    return {
+      host: this.canonical(kept) as UpHost<P>,
+      leaving: moved.leaving,
+      effects: moved.effects,
+    };
   }
 
   private canonical(host: Host<P>): Host<P> {

@@ -10,7 +10,9 @@ const MOST = 64;
 
 export const areStarts = (value: unknown): value is Starts =>
   Array.isArray(value) &&
-  value.every((one) => Array.isArray(one) && typeof one[0] === "string" && Number.isSafeInteger(one[1]));
+  value.every(
+    (one) => Array.isArray(one) && typeof one[0] === "string" && Number.isSafeInteger(one[1]),
+  );
 
 /** Runs that wrote nothing are dropped, so that a node which fails again and again does not push out the others. */
 export const withStart = (starts: Starts, run: string, after: Lsn): Starts =>

@@ -40,10 +40,15 @@ export const withHost = <P extends Protocol>(
   let { network, requests, replies } = state;
   for (const effect of leaving) {
     if (effect.kind === "send")
-      network = sent(canon, network, deepFreeze({ from: node, to: effect.to, message: effect.message }));
+      network = sent(
+        canon,
+        network,
+        deepFreeze({ from: node, to: effect.to, message: effect.message }),
+      );
     else {
       const reply = answerTo(canon, { requests, replies }, node, effect);
-      if (!replies.some((other) => canon.texts.of(other) === canon.texts.of(reply))) replies = canon.texts.with(replies, reply);
+      if (!replies.some((other) => canon.texts.of(other) === canon.texts.of(reply)))
+        replies = canon.texts.with(replies, reply);
       requests = Object.freeze(requests.filter((request) => !isOf(request, effect)));
     }
   }
@@ -52,14 +57,20 @@ export const withHost = <P extends Protocol>(
 };
 
 /** A further equal message beyond the bound is as if the network had lost it. */
-const sent = <P extends Protocol>({ texts, copies }: Canon, network: readonly Envelope<P>[], envelope: Envelope<P>) => {
+const sent = <P extends Protocol>(
+  { texts, copies }: Canon,
+  network: readonly Envelope<P>[],
+  envelope: Envelope<P>,
+) => {
   const text = texts.of(envelope);
   const copiesNow = network.reduce((count, other) => count + (texts.of(other) === text ? 1 : 0), 0);
   return copiesNow < copies ? texts.with(network, envelope) : network;
 };
 
-export const isOf = (a: { session: string; seq: number }, b: { session: string; seq: number }): boolean =>
-  a.session === b.session && a.seq === b.seq;
+export const isOf = (
+  a: { session: string; seq: number },
+  b: { session: string; seq: number },
+): boolean => a.session === b.session && a.seq === b.seq;
 
 const answerTo = <P extends Protocol>(
   canon: Canon,
@@ -68,16 +79,29 @@ const answerTo = <P extends Protocol>(
   { session, seq, result }: Extract<Leaving<P>, { kind: "reply" }>,
 ): Reply<P> => {
   const asked: Request<P> | undefined =
-    requests.find((request) => isOf(request, { session, seq })) ?? replies.find((reply) => isOf(reply, { session, seq }));
+    requests.find((request) => isOf(request, { session, seq })) ??
+    replies.find((reply) => isOf(reply, { session, seq }));
   if (asked === undefined) throw neverAsked(canon.core, node, session, seq);
   return deepFreeze({ session, seq, command: asked.command, result });
 };
 
-export const neverAsked = (core: string, node: NodeId, session: string, seq: number): ContractError =>
-  new ContractError(core, node, `the effect \`reply\` answers request ${seq} of session "${session}", which nobody made.`);
+export const neverAsked = (
+  core: string,
+  node: NodeId,
+  session: string,
+  seq: number,
+): ContractError =>
+  new ContractError(
+    core,
+    node,
+    `the effect \`reply\` answers request ${seq} of session "${session}", which nobody made.`,
+  );
 
 /** The state without one of these messages. */
-export const withoutMessage = <P extends Protocol>(state: SystemState<P>, at: number): SystemState<P> => ({
+export const withoutMessage = <P extends Protocol>(
+  state: SystemState<P>,
+  at: number,
+): SystemState<P> => ({
   ...state,
   network: Object.freeze([...state.network.slice(0, at), ...state.network.slice(at + 1)]),
 });

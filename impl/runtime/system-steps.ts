@@ -1,11 +1,26 @@
 import type { Happening } from "./cluster.ts";
 import type { NodeId, Protocol } from "./core.ts";
 import type { Driver } from "./driver.ts";
-import { type DownHost, emptyDisk, firstLsn, type Host, lastLsn, type Moved, type UpHost } from "./host.ts";
+import {
+  type DownHost,
+  emptyDisk,
+  firstLsn,
+  type Host,
+  lastLsn,
+  type Moved,
+  type UpHost,
+} from "./host.ts";
 import { deepFreeze } from "./plain-data.ts";
 import { RememberedHosts } from "./remembered-hosts.ts";
 import type { ClientRequest, SystemOptions, SystemTransition } from "./system-options.ts";
-import { type Canon, isOf, type Left, type SystemState, withHost, withoutMessage } from "./system-state.ts";
+import {
+  type Canon,
+  isOf,
+  type Left,
+  type SystemState,
+  withHost,
+  withoutMessage,
+} from "./system-state.ts";
 import { Texts } from "./texts.ts";
 
 type Transitions<P extends Protocol> = Generator<SystemTransition<P>, void>;
@@ -26,12 +41,27 @@ export class Successors<P extends Protocol> {
     this.requests = options.requests ?? [];
     this.nodes = driver.nodes;
     this.hosts = new RememberedHosts(driver, this.texts, options.keepsDiscarded ?? false);
-    this.canon = { core: driver.name, texts: this.texts, copies: options.copies ?? Number.POSITIVE_INFINITY };
+    this.canon = {
+      core: driver.name,
+      texts: this.texts,
+      copies: options.copies ?? Number.POSITIVE_INFINITY,
+    };
   }
 
   initial(): SystemState<P> {
-    const { crashes = 0, losses = 0, duplicates = 0, timers = Number.POSITIVE_INFINITY } = this.options;
-    const left = { requests: this.requests.map(({ attempts = 1 }) => attempts), crashes, losses, duplicates, timers };
+    const {
+      crashes = 0,
+      losses = 0,
+      duplicates = 0,
+      timers = Number.POSITIVE_INFINITY,
+    } = this.options;
+    const left = {
+      requests: this.requests.map(({ attempts = 1 }) => attempts),
+      crashes,
+      losses,
+      duplicates,
+      timers,
+    };
     let state: SystemState<P> = { nodes: {}, network: [], requests: [], replies: [], left };
     for (const node of this.nodes) {
       state = this.moved(state, node, this.hosts.boot(node, emptyDisk));
@@ -42,7 +72,9 @@ export class Successors<P extends Protocol> {
   key({ nodes, network, requests, replies, left }: SystemState<P>): string {
     const { texts } = this;
     const hosts = this.nodes.map((node) => texts.nameOfParts(nodes[node]));
-    const bags = [network, requests, replies].map((bag) => bag.map((item) => texts.nameOf(item)).join());
+    const bags = [network, requests, replies].map((bag) =>
+      bag.map((item) => texts.nameOf(item)).join(),
+    );
     return `${hosts.join()};${bags.join(";")};${texts.nameOf(left)}`;
   }
 
@@ -55,7 +87,8 @@ export class Successors<P extends Protocol> {
     }
     yield* this.asked(state);
     yield* this.messages(state);
-    for (const [node, host] of Object.entries(state.nodes)) if (host.up) yield* this.own(state, node, host);
+    for (const [node, host] of Object.entries(state.nodes))
+      if (host.up) yield* this.own(state, node, host);
     for (const [node, host] of Object.entries(state.nodes)) {
       if (host.up) yield* this.crashes(state, node, host);
       else yield* this.restarts(state, node, host);
@@ -66,15 +99,29 @@ export class Successors<P extends Protocol> {
     for (const [i, request] of this.requests.entries()) {
       if (state.left.requests[i] === 0 || !this.isTurnOf(state, i)) continue;
       const { session, seq, command } = request;
-      const left = { ...state.left, requests: Object.freeze(state.left.requests.with(i, state.left.requests[i] - 1)) };
+      const left = {
+        ...state.left,
+        requests: Object.freeze(state.left.requests.with(i, state.left.requests[i] - 1)),
+      };
       const isKnown = state.requests.some((other) => isOf(other, request));
-      const requests = isKnown ? state.requests : this.texts.with(state.requests, deepFreeze({ session, seq, command }));
+      const requests = isKnown
+        ? state.requests
+        : this.texts.with(state.requests, deepFreeze({ session, seq, command }));
       for (const node of [request.to].flat()) {
         const host = state.nodes[node];
         if (!host.up) continue;
-        const moved = this.hosts.handle(node, host, `request ${i}`, { kind: "request", session, seq, command });
+        const moved = this.hosts.handle(node, host, `request ${i}`, {
+          kind: "request",
+          session,
+          seq,
+          command,
+        });
         const args = { node, session, seq, command };
-        yield this.step({ action: "request", args }, this.moved({ ...state, requests }, node, moved, left), moved);
+        yield this.step(
+          { action: "request", args },
+          this.moved({ ...state, requests }, node, moved, left),
+          moved,
+        );
       }
     }
   }
@@ -84,7 +131,10 @@ export class Successors<P extends Protocol> {
     const next = this.requests[i];
     const isAnswered = (request: ClientRequest<P>) => replies.some((reply) => isOf(reply, request));
     return (
-      !isAnswered(next) && this.requests.slice(0, i).every((request) => request.session !== next.session || isAnswered(request))
+      !isAnswered(next) &&
+      this.requests
+        .slice(0, i)
+        .every((request) => request.session !== next.session || isAnswered(request))
     );
   }
 
@@ -97,10 +147,22 @@ export class Successors<P extends Protocol> {
       const host = state.nodes[to];
       const without = withoutMessage(state, i);
       if (host.up) {
-        const moved = this.hosts.handle(to, host, this.texts.nameOf(envelope), { kind: "message", from, message });
-        yield this.step({ action: "deliver", args: envelope }, this.moved(without, to, moved), moved);
+        const moved = this.hosts.handle(to, host, this.texts.nameOf(envelope), {
+          kind: "message",
+          from,
+          message,
+        });
+        yield this.step(
+          { action: "deliver", args: envelope },
+          this.moved(without, to, moved),
+          moved,
+        );
       }
-      if (left.losses > 0) yield this.step({ action: "lose", args: envelope }, { ...without, left: spent(left, "losses") });
+      if (left.losses > 0)
+        yield this.step(
+          { action: "lose", args: envelope },
+          { ...without, left: spent(left, "losses") },
+        );
       if (left.duplicates > 0) {
         const twice = this.texts.with(network, envelope);
         const after = { ...state, network: twice, left: spent(left, "duplicates") };
@@ -114,20 +176,36 @@ export class Successors<P extends Protocol> {
       const left = spent(state.left, "timers");
       for (const timer of Object.keys(host.timers).sort() as P["timer"][]) {
         const moved = this.hosts.handle(node, host, `timer ${timer}`, { kind: "timer", timer });
-        yield this.step({ action: "timer", args: { node, timer } }, this.moved(state, node, moved, left), moved);
+        yield this.step(
+          { action: "timer", args: { node, timer } },
+          this.moved(state, node, moved, left),
+          moved,
+        );
       }
     }
     for (let lsn = host.disk.lsn + 1; lsn <= lastLsn(host.disk); lsn++) {
       const moved = this.hosts.sync(node, host, lsn);
-      yield this.step({ action: "sync", args: { node, lsn } }, this.moved(state, node, moved), moved);
+      yield this.step(
+        { action: "sync", args: { node, lsn } },
+        this.moved(state, node, moved),
+        moved,
+      );
     }
   }
 
   private *choices(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
     const { label, of } = host.choice ?? { label: "", of: 0 };
     for (let index = 0; index < of; index++) {
-      const moved = this.hosts.handle(node, host, `choice ${index}`, { kind: "choice", label, index });
-      yield this.step({ action: "choice", args: { node, label, index } }, this.moved(state, node, moved), moved);
+      const moved = this.hosts.handle(node, host, `choice ${index}`, {
+        kind: "choice",
+        label,
+        index,
+      });
+      yield this.step(
+        { action: "choice", args: { node, label, index } },
+        this.moved(state, node, moved),
+        moved,
+      );
     }
   }
 
@@ -135,18 +213,34 @@ export class Successors<P extends Protocol> {
     if (state.left.crashes === 0) return;
     const left = spent(state.left, "crashes");
     for (let lsn = host.disk.lsn; lsn <= lastLsn(host.disk); lsn++)
-      yield this.step({ action: "crash", args: { node, lsn } }, this.hosted(state, node, this.hosts.crash(host, lsn), left));
+      yield this.step(
+        { action: "crash", args: { node, lsn } },
+        this.hosted(state, node, this.hosts.crash(host, lsn), left),
+      );
   }
 
   private *restarts(state: SystemState<P>, node: NodeId, host: DownHost<P>): Transitions<P> {
     const { disk } = host;
-    for (let forgotten = Math.min(firstLsn(disk) - 1, disk.discarded); forgotten <= disk.discarded; forgotten++) {
+    for (
+      let forgotten = Math.min(firstLsn(disk) - 1, disk.discarded);
+      forgotten <= disk.discarded;
+      forgotten++
+    ) {
       const moved = this.hosts.restart(node, host, forgotten);
-      yield this.step({ action: "restart", args: { node, forgotten } }, this.moved(state, node, moved), moved);
+      yield this.step(
+        { action: "restart", args: { node, forgotten } },
+        this.moved(state, node, moved),
+        moved,
+      );
     }
   }
 
-  private moved(state: SystemState<P>, node: NodeId, { host, leaving }: Moved<P>, left?: Left): SystemState<P> {
+  private moved(
+    state: SystemState<P>,
+    node: NodeId,
+    { host, leaving }: Moved<P>,
+    left?: Left,
+  ): SystemState<P> {
     return withHost(this.canon, state, node, host, leaving, left);
   }
 
@@ -154,7 +248,11 @@ export class Successors<P extends Protocol> {
     return withHost(this.canon, state, node, host, noEffects, left);
   }
 
-  private step(happening: Happening<P>, state: SystemState<P>, moved?: Moved<P>): SystemTransition<P> {
+  private step(
+    happening: Happening<P>,
+    state: SystemState<P>,
+    moved?: Moved<P>,
+  ): SystemTransition<P> {
     return { ...happening, effects: moved?.effects ?? noEffects, state: Object.freeze(state) };
   }
 }

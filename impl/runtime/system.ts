@@ -45,8 +45,16 @@ export const system = <P extends Protocol>(options: SystemOptions<P>): System<P>
 
 const validate = <P extends Protocol>(options: SystemOptions<P>): void => {
   const nodes = Object.keys(options.nodes);
-  if (nodes.length === 0) throw new RangeError("A system needs at least one node: `nodes` is empty.");
-  for (const bound of ["crashes", "losses", "duplicates", "timers", "inFlight", "copies"] as const) {
+  if (nodes.length === 0)
+    throw new RangeError("A system needs at least one node: `nodes` is empty.");
+  for (const bound of [
+    "crashes",
+    "losses",
+    "duplicates",
+    "timers",
+    "inFlight",
+    "copies",
+  ] as const) {
     const value = options[bound] ?? 0;
     if (!(value >= 0)) throw new RangeError(`\`${bound}\` is ${value}; it must be 0 or more.`);
   }
@@ -54,8 +62,11 @@ const validate = <P extends Protocol>(options: SystemOptions<P>): void => {
   for (const { session, seq, to } of options.requests ?? []) {
     const stranger = [to].flat().find((node) => !nodes.includes(node));
     if (stranger !== undefined)
-      throw new RangeError(`Request ${seq} of session "${session}" goes to "${stranger}"; the nodes are ${nodes.join(", ")}.`);
-    if (seen.has(`${session}\n${seq}`)) throw new RangeError(`Request ${seq} of session "${session}" is there twice.`);
+      throw new RangeError(
+        `Request ${seq} of session "${session}" goes to "${stranger}"; the nodes are ${nodes.join(", ")}.`,
+      );
+    if (seen.has(`${session}\n${seq}`))
+      throw new RangeError(`Request ${seq} of session "${session}" is there twice.`);
     seen.add(`${session}\n${seq}`);
   }
 };

@@ -41,6 +41,8 @@ export class Texts {
   with<T extends object>(sorted: readonly T[], item: T): readonly T[] {
     const text = this.of(item);
     const at = sorted.findIndex((other) => this.of(other) > text);
-    return Object.freeze(at < 0 ? [...sorted, item] : [...sorted.slice(0, at), item, ...sorted.slice(at)]);
+    return Object.freeze(
+      at < 0 ? [...sorted, item] : [...sorted.slice(0, at), item, ...sorted.slice(at)],
+    );
   }
 }

@@ -33,7 +33,9 @@ class Reader {
   private at = 0;
 
   constructor(bytes: Uint8Array, depth: number) {
-    this.bytes = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.bytes = Buffer.isBuffer(bytes)
+      ? bytes
+      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     this.depth = depth;
   }
 
@@ -75,11 +77,14 @@ class Reader {
   private number(head: number): number {
     const { bytes } = this;
     const size = 1 << (head & 3);
-    if (head === 0xd3) return bytes.readInt32BE(this.skip(4)) * 2 ** 32 + bytes.readUInt32BE(this.skip(4));
-    if (head === 0xcf) return bytes.readUInt32BE(this.skip(4)) * 2 ** 32 + bytes.readUInt32BE(this.skip(4));
+    if (head === 0xd3)
+      return bytes.readInt32BE(this.skip(4)) * 2 ** 32 + bytes.readUInt32BE(this.skip(4));
+    if (head === 0xcf)
+      return bytes.readUInt32BE(this.skip(4)) * 2 ** 32 + bytes.readUInt32BE(this.skip(4));
     if (head >= 0xd0) return bytes.readIntBE(this.skip(size), size);
     if (head >= 0xcc) return this.natural(size);
-    const value = head === 0xca ? bytes.readFloatBE(this.skip(4)) : bytes.readDoubleBE(this.skip(8));
+    const value =
+      head === 0xca ? bytes.readFloatBE(this.skip(4)) : bytes.readDoubleBE(this.skip(8));
     if (!Number.isFinite(value)) throw new Unreadable("holds a number that is not finite");
     return value;
   }
@@ -88,7 +93,10 @@ class Reader {
     const { bytes } = this;
     const start = this.skip(length);
     if (length === 0 || length > SHORT) return textIn(bytes, start, length);
-    const slot = (((length * 31 + bytes[start]) * 31 + bytes[start + (length >> 1)]) * 31 + bytes[start + length - 1]) % SLOTS;
+    const slot =
+      (((length * 31 + bytes[start]) * 31 + bytes[start + (length >> 1)]) * 31 +
+        bytes[start + length - 1]) %
+      SLOTS;
     const place = slot * SHORT;
     let same = 0;
     while (same < length && spellings[place + same] === bytes[start + same]) same++;

@@ -29,9 +29,16 @@ export const writeIntent = async (journal: Disk, array: string, intent: Intent):
 };
 
 /** Nothing if the journal is new, or was being written when the machine stopped: then no disk was touched. */
-export const readIntent = async (journal: Disk, array: string, blockSize: number): Promise<Intent | undefined> => {
+export const readIntent = async (
+  journal: Disk,
+  array: string,
+  blockSize: number,
+): Promise<Intent | undefined> => {
   const bytes = Buffer.from(await journal.read(0, HEAD + 2 * blockSize));
-  if (bytes.readUInt32LE(0) !== checksum(bytes.subarray(4)) || bytes.toString("latin1", 4, 4 + ID_BYTES) !== array)
+  if (
+    bytes.readUInt32LE(0) !== checksum(bytes.subarray(4)) ||
+    bytes.toString("latin1", 4, 4 + ID_BYTES) !== array
+  )
     return undefined;
   return {
     stripe: bytes.readDoubleLE(40),

@@ -11,7 +11,8 @@ export interface Place {
 }
 
 /** How many of the disks the data alone would fill. */
-export const dataDisks = (level: RaidLevel, disks: number): number => (level === 1 ? disks / 2 : disks - 1);
+export const dataDisks = (level: RaidLevel, disks: number): number =>
+  level === 1 ? disks / 2 : disks - 1;
 
 export const placeOf = (level: RaidLevel, disks: number, block: number): Place => {
   const data = dataDisks(level, disks);
@@ -24,4 +25,6 @@ export const placeOf = (level: RaidLevel, disks: number, block: number): Place =
 
 /** The disks whose exclusive or is the content of a lost one. */
 export const othersOf = (level: RaidLevel, disks: number, lost: number): readonly number[] =>
-  level === 1 ? [(lost + disks / 2) % disks] : Array.from({ length: disks }, (_, disk) => disk).filter((disk) => disk !== lost);
+  level === 1
+    ? [(lost + disks / 2) % disks]
+    : Array.from({ length: disks }, (_, disk) => disk).filter((disk) => disk !== lost);

@@ -37,11 +37,16 @@ export const createRaid = async (options: RaidOptions, files: Disks = fileDisks)
   const { level, blocks, blockSize = 4096, disks, journal } = options;
   const problem =
     (![1, 4, 5].includes(level) && "the level is 1, 4 or 5") ||
-    (level === 1 && (disks.length < 2 || disks.length % 2 === 1) && "level 1 needs an even number of disks") ||
+    (level === 1 &&
+      (disks.length < 2 || disks.length % 2 === 1) &&
+      "level 1 needs an even number of disks") ||
     (level !== 1 && disks.length < 3 && `level ${level} needs at least 3 disks`) ||
-    (new Set([...disks, journal]).size <= disks.length && "each disk and the journal need a file of their own") ||
-    (!(Number.isSafeInteger(blocks) && blocks > 0) && "the number of blocks is a whole number from 1") ||
-    (!(Number.isSafeInteger(blockSize) && blockSize > 0) && "the size of a block is a whole number from 1");
+    (new Set([...disks, journal]).size <= disks.length &&
+      "each disk and the journal need a file of their own") ||
+    (!(Number.isSafeInteger(blocks) && blocks > 0) &&
+      "the number of blocks is a whole number from 1") ||
+    (!(Number.isSafeInteger(blockSize) && blockSize > 0) &&
+      "the size of a block is a whole number from 1");
   if (problem) throw new RaidError(problem);
   for (const path of [...disks, journal]) {
     const existing = await files.open(path);
@@ -49,7 +54,15 @@ export const createRaid = async (options: RaidOptions, files: Disks = fileDisks)
     if (existing) throw new RaidError(`${path} exists: open the array, or name other files`);
   }
   await (await files.create(journal)).close();
-  const header = { array: randomUUID(), level, disks: disks.length, blocks, blockSize, generation: 0, lost: null };
+  const header = {
+    array: randomUUID(),
+    level,
+    disks: disks.length,
+    blocks,
+    blockSize,
+    generation: 0,
+    lost: null,
+  };
   for (const [disk, path] of disks.entries()) {
     const made = await files.create(path);
     await writeHeader(made, { ...header, disk });
@@ -59,23 +72,35 @@ export const createRaid = async (options: RaidOptions, files: Disks = fileDisks)
 };
 
 /** Opens an array of which at most one file is missing, and finishes the write that a crash has interrupted. */
-export const openRaid = async ({ disks: paths, journal: journalPath }: RaidFiles, files: Disks = fileDisks): Promise<Raid> => {
+export const openRaid = async (
+  { disks: paths, journal: journalPath }: RaidFiles,
+  files: Disks = fileDisks,
+): Promise<Raid> => {
   const disks = await Promise.all(paths.map((path) => files.open(path)));
   const headers = await Promise.all(disks.map((disk) => disk && readHeader(disk)));
   const journal = await files.open(journalPath);
-  const closeAll = async () => void (await Promise.all([...disks, journal].map((disk) => disk?.close())));
+  const closeAll = async () =>
+    void (await Promise.all([...disks, journal].map((disk) => disk?.close())));
   const refuse = async (why: string): Promise<never> => {
     await closeAll();
     throw new RaidError(why);
   };
-  const [latest] = headers.flatMap((header) => header ?? []).sort((a, b) => b.generation - a.generation);
+  const [latest] = headers
+    .flatMap((header) => header ?? [])
+    .sort((a, b) => b.generation - a.generation);
   if (latest === undefined) return refuse(`no array is in ${paths.join(", ")}`);
-  if (latest.disks !== paths.length) return refuse(`the array has ${latest.disks} disks, not ${paths.length}`);
+  if (latest.disks !== paths.length)
+    return refuse(`the array has ${latest.disks} disks, not ${paths.length}`);
   for (const [i, header] of headers.entries())
     if (header && (header.array !== latest.array || header.disk !== i))
-      return refuse(`${paths[i]} is disk ${header.disk + 1} of ${header.array === latest.array ? "the" : "another"} array`);
-  const missing = headers.flatMap((header, i) => (header === undefined || i === latest.lost ? [i] : []));
-  if (missing.length > 1) return refuse(`${missing.map((i) => paths[i]).join(" and ")} are lost: only one disk can be`);
+      return refuse(
+        `${paths[i]} is disk ${header.disk + 1} of ${header.array === latest.array ? "the" : "another"} array`,
+      );
+  const missing = headers.flatMap((header, i) =>
+    header === undefined || i === latest.lost ? [i] : [],
+  );
+  if (missing.length > 1)
+    return refuse(`${missing.map((i) => paths[i]).join(" and ")} are lost: only one disk can be`);
   if (journal === undefined) return refuse(`the journal ${journalPath} is missing`);
 
   const { array, level, blocks, blockSize } = latest;
@@ -149,7 +174,8 @@ export const openRaid = async ({ disks: paths, journal: journalPath }: RaidFiles
     if (disk === undefined) return;
     const stripes = Math.ceil(blocks / dataDisks(level, disks.length));
     const expectRebuilt = (count: number): void => {
-      if (lost !== disk || rebuilt !== count) throw new RaidError(`${paths[disk]} has failed again while it was rebuilt`);
+      if (lost !== disk || rebuilt !== count)
+        throw new RaidError(`${paths[disk]} has failed again while it was rebuilt`);
     };
     await inTurn(async () => {
       await disks[disk]?.close().catch(() => {});
@@ -175,7 +201,8 @@ export const openRaid = async ({ disks: paths, journal: journalPath }: RaidFiles
 
   // A crash may have come before all disks had the latest header. Each keeps its last two, so none may leave one out.
   for (const [i, header] of headers.entries())
-    if (!missing.includes(i) && header!.generation < generation) await writeHeader(disks[i]!, { ...latest, disk: i });
+    if (!missing.includes(i) && header!.generation < generation)
+      await writeHeader(disks[i]!, { ...latest, disk: i });
   if (missing.length === 1 && latest.lost === null) await lose(missing[0]);
   const interrupted = await readIntent(journal, array, blockSize);
   if (interrupted !== undefined) await put(interrupted);
@@ -194,9 +221,11 @@ export const openRaid = async ({ disks: paths, journal: journalPath }: RaidFiles
     write: (block, bytes) =>
       inTurn(async () => {
         const place = placeOf(level, disks.length, known(block));
-        if (bytes.length !== blockSize) throw new RaidError(`a block has ${blockSize} bytes, not ${bytes.length}`);
+        if (bytes.length !== blockSize)
+          throw new RaidError(`a block has ${blockSize} bytes, not ${bytes.length}`);
         const { disk, check, stripe } = place;
-        const checkBlock = level === 1 ? bytes : sumOf([bytes, await read(disk, stripe), await read(check, stripe)]);
+        const checkBlock =
+          level === 1 ? bytes : sumOf([bytes, await read(disk, stripe), await read(check, stripe)]);
         const intent = { ...place, block: Uint8Array.from(bytes), checkBlock };
         await writeIntent(journal, array, intent);
         await put(intent);

@@ -41,7 +41,12 @@ const whereItLeads = (path: string): string => {
 };
 
 export const saveAs = (files: Files, path: string, content: string | Uint8Array): Promise<void> =>
-  replaceIn(files, dirname(path), basename(path), typeof content === "string" ? Buffer.from(content) : content);
+  replaceIn(
+    files,
+    dirname(path),
+    basename(path),
+    typeof content === "string" ? Buffer.from(content) : content,
+  );
 
 /** Whoever could not read the old content cannot read the new one, not even while it is being written. */
 const keepMode = async (path: string): Promise<void> => {

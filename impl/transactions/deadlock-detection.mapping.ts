@@ -13,7 +13,10 @@ type Types = Words<typeof deadlockDetection.schema, DeadlockDetectionState>;
 
 export const deadlockDetectionMapping =
   (detection: "probes" | "central") =>
-  ({ spec }: Instance<Spec>, nodes: readonly string[]): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  (
+    { spec }: Instance<Spec>,
+    nodes: readonly string[],
+  ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
     const nameOf = (t: Txn) => `t${spec.state.txn.keys.values.indexOf(t) + 1}`;
     const statesOf = onDisks(deadlockDetection, nodes);
     return {
@@ -21,13 +24,18 @@ export const deadlockDetectionMapping =
         const records = nodes.flatMap((node) => cluster.nodes[node].disk.records);
         const has = (type: "Aborted" | "Released", t: Txn) =>
           records.some((one) => one.type === type && one.transaction === nameOf(t));
-        const stateOf = (t: Txn) => (has("Aborted", t) ? "aborted" : has("Released", t) ? "committed" : "running");
-        const granted = statesOf(cluster).flatMap(({ locks }) => locks.filter(({ isGranted }) => isGranted));
+        const stateOf = (t: Txn) =>
+          has("Aborted", t) ? "aborted" : has("Released", t) ? "committed" : "running";
+        const granted = statesOf(cluster).flatMap(({ locks }) =>
+          locks.filter(({ isGranted }) => isGranted),
+        );
         const running = spec.state.txn.keys.filter((t) => stateOf(t) === "running");
         return {
           txn: (t) => ({ state: stateOf(t), done: unobserved }),
           lock: (key) =>
-            running.find((t) => granted.some(({ from, transaction }) => from === key && transaction === nameOf(t))) ?? null,
+            running.find((t) =>
+              granted.some(({ from, transaction }) => from === key && transaction === nameOf(t)),
+            ) ?? null,
           reported: unobserved,
           probes: unobserved,
         };

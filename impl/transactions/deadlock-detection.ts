@@ -19,7 +19,9 @@ import { type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema } from "../kit/schema.ts";
 import { type LockTable, lockManager, onKey, type Wait } from "./lock-manager.ts";
 
-const transaction = name().describe("a name that is not used again; the greatest in a deadlock is its victim");
+const transaction = name().describe(
+  "a name that is not used again; the greatest in a deadlock is its victim",
+);
 const wanted = {
   transaction,
   key: name(1_024),
@@ -35,7 +37,10 @@ const lock = z.object({
 
 const words = schema({
   config: {
-    detection: z.enum(["probes", "central", "timeouts"]).default("probes").describe("probes, central or timeouts"),
+    detection: z
+      .enum(["probes", "central", "timeouts"])
+      .default("probes")
+      .describe("probes, central or timeouts"),
     period: interval(500, 1_000).describe("milliseconds between two searches for deadlocks"),
     patience: interval(5_000, 5_000).describe("milliseconds after which lock answers `waiting`"),
   },
@@ -112,9 +117,11 @@ export const deadlockDetection = protocol(
 
     serve: {
       lock: (node, { transaction, key, mode }, request) => {
-        if (node.state.victims.includes(transaction)) return node.reply(request, { type: "victim" });
+        if (node.state.victims.includes(transaction))
+          return node.reply(request, { type: "victim" });
         node.append({ type: "Wanted", transaction, key, mode });
-        if (!waitersOf(node.state).has(transaction)) return node.reply(request, { type: "granted" });
+        if (!waitersOf(node.state).has(transaction))
+          return node.reply(request, { type: "granted" });
         node.state.waiting.push({ transaction, request });
         node.expireIn(patienceOf(request), node.config.patience);
       },
@@ -138,10 +145,13 @@ export const deadlockDetection = protocol(
         const { reports } = node.state;
         reports[from] = waits;
         for (const waiter of new Set(waits.map((wait) => wait.from))) {
-          const transaction = lockManager.victimOf(lockManager.deadlockOf(Object.values(reports).flat(), waiter));
+          const transaction = lockManager.victimOf(
+            lockManager.deadlockOf(Object.values(reports).flat(), waiter),
+          );
           if (transaction === undefined) continue;
           node.sendAll(node.config.nodes, { type: "Victim", transaction });
-          for (const site of Object.keys(reports)) reports[site] = reports[site].filter((wait) => wait.from !== transaction);
+          for (const site of Object.keys(reports))
+            reports[site] = reports[site].filter((wait) => wait.from !== transaction);
         }
       },
       Victim: (node, { transaction }) => abort(node, transaction),
@@ -154,7 +164,8 @@ export const deadlockDetection = protocol(
         if (config.detection === "probes") {
           state.passed = dictionary();
           for (const { from, to } of waits) probe(node, from, to, self);
-        } else if (config.detection === "central") node.send([...config.nodes].sort()[0], { type: "Report", waits });
+        } else if (config.detection === "central")
+          node.send([...config.nodes].sort()[0], { type: "Report", waits });
         else {
           for (const transaction of [...state.overdue]) abort(node, transaction);
           state.overdue = [...waitersOf(state)];
@@ -162,7 +173,11 @@ export const deadlockDetection = protocol(
         node.expireIn({ type: "search" }, config.period);
       },
       patience: (node, { session, seq }) =>
-        answer(node, ({ request }) => request.session === session && request.seq === seq, "waiting"),
+        answer(
+          node,
+          ({ request }) => request.session === session && request.seq === seq,
+          "waiting",
+        ),
     },
     standing: (state) => ({
       role: "site",
@@ -199,7 +214,11 @@ const ended = (node: Site, transaction: string, how: "victim" | "released"): voi
   node.state.overdue = node.state.overdue.filter((one) => waiters.has(one));
 };
 
-const answer = (node: Site, isMeant: (one: Waiting) => boolean, type: keyof (typeof words)["results"]): void => {
+const answer = (
+  node: Site,
+  isMeant: (one: Waiting) => boolean,
+  type: keyof (typeof words)["results"],
+): void => {
   const { state } = node;
   for (const { request } of state.waiting.filter(isMeant)) {
     node.cancel(patienceOf(request));

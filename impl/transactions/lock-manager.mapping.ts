@@ -20,21 +20,33 @@ export interface Used {
 /** Transactions have numbers, in the order of the spec's programs. */
 export interface LockingRun {
   readonly locks: LockTable;
-  readonly transactions: readonly { readonly state: "running" | "committed" | "aborted"; readonly used: readonly Used[] }[];
+  readonly transactions: readonly {
+    readonly state: "running" | "committed" | "aborted";
+    readonly used: readonly Used[];
+  }[];
   /** Who wrote each key, the latest last, but for those who aborted. */
   readonly store: Readonly<Record<string, readonly number[]>>;
 }
 
 export type LockingStep =
-  | { readonly action: "use"; readonly args: { readonly transaction: number; readonly kind: "read" | "write" } }
-  | { readonly action: "commit" | "abort" | "wait"; readonly args: { readonly transaction: number } };
+  | {
+      readonly action: "use";
+      readonly args: { readonly transaction: number; readonly kind: "read" | "write" };
+    }
+  | {
+      readonly action: "commit" | "abort" | "wait";
+      readonly args: { readonly transaction: number };
+    };
 
-export const lockManagerMapping = ({ spec }: Instance<Spec>): Mapping<Spec, LockingRun, LockingStep> => {
+export const lockManagerMapping = ({
+  spec,
+}: Instance<Spec>): Mapping<Spec, LockingRun, LockingStep> => {
   const names = spec.state.txn.keys.values;
   const holdersOf = ({ locks, transactions }: LockingRun, key: string, kind: Used["kind"]) =>
     names.filter((_, i) => {
       const isUsed = transactions[i].used.some((one) => one.kind === kind && one.key === key);
-      const isIts = (lock: LockTable[number]) => lock.transaction === String(i) && lock.isGranted && overlap(lock, onKey(key));
+      const isIts = (lock: LockTable[number]) =>
+        lock.transaction === String(i) && lock.isGranted && overlap(lock, onKey(key));
       return isUsed && locks.some((lock) => isIts(lock) && lock.isExclusive === (kind === "write"));
     });
   return {
@@ -43,7 +55,10 @@ export const lockManagerMapping = ({ spec }: Instance<Spec>): Mapping<Spec, Lock
         const { state, used } = run.transactions[names.indexOf(t)];
         return { state, done: used.length };
       },
-      lock: (key) => ({ shared: holdersOf(run, key, "read"), exclusive: holdersOf(run, key, "write")[0] ?? null }),
+      lock: (key) => ({
+        shared: holdersOf(run, key, "read"),
+        exclusive: holdersOf(run, key, "write")[0] ?? null,
+      }),
       store: (key) => (run.store[key] ?? []).map((writer) => names[writer]),
       history: {
         reads: (t) => {
@@ -52,7 +67,9 @@ export const lockManagerMapping = ({ spec }: Instance<Spec>): Mapping<Spec, Lock
           const others = used.filter(({ kind, from }) => kind === "read" && from !== own);
           return state === "aborted"
             ? []
-            : others.map(({ key, from }) => [key, from === null ? null : names[from], "read"] as const);
+            : others.map(
+                ({ key, from }) => [key, from === null ? null : names[from], "read"] as const,
+              );
         },
         ...{ committed: unobserved, aborted: unobserved, after: unobserved, versions: unobserved },
       },

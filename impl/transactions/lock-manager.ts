@@ -36,13 +36,17 @@ export const onKey = (key: string): Span => ({ from: key, until: `${key}\0` });
 
 const reaches = (until: string | null, key: string): boolean => until === null || key < until;
 
-export const overlap = (one: Span, other: Span): boolean => reaches(one.until, other.from) && reaches(other.until, one.from);
+export const overlap = (one: Span, other: Span): boolean =>
+  reaches(one.until, other.from) && reaches(other.until, one.from);
 
 const covers = (one: Span, other: Span): boolean =>
-  one.from <= other.from && (one.until === null || (other.until !== null && other.until <= one.until));
+  one.from <= other.from &&
+  (one.until === null || (other.until !== null && other.until <= one.until));
 
 const conflict = (one: Lock, other: Lock): boolean =>
-  one.transaction !== other.transaction && (one.isExclusive || other.isExclusive) && overlap(one, other);
+  one.transaction !== other.transaction &&
+  (one.isExclusive || other.isExclusive) &&
+  overlap(one, other);
 
 /** Locks that have to go first: those that are granted, and those that wait in front. */
 const blockersOf = (locks: LockTable, lock: Lock): Lock[] => {
@@ -51,14 +55,20 @@ const blockersOf = (locks: LockTable, lock: Lock): Lock[] => {
 };
 
 const grant = (locks: LockTable): void => {
-  for (const lock of locks) if (!lock.isGranted && blockersOf(locks, lock).length === 0) lock.isGranted = true;
+  for (const lock of locks)
+    if (!lock.isGranted && blockersOf(locks, lock).length === 0) lock.isGranted = true;
 };
 
 /**
  * Whether the transaction has the lock now. If not, it stands in line and can ask again: the answer changes once others have
  * released theirs.
  */
-const acquire = (locks: LockTable, transaction: string, span: Span, isExclusive: boolean): boolean => {
+const acquire = (
+  locks: LockTable,
+  transaction: string,
+  span: Span,
+  isExclusive: boolean,
+): boolean => {
   const own = locks.filter((lock) => lock.transaction === transaction);
   const enough = own.filter((lock) => covers(lock, span) && (lock.isExclusive || !isExclusive));
   if (enough.length > 0) return enough.some(({ isGranted }) => isGranted);
@@ -83,7 +93,11 @@ const release = (locks: LockTable, transaction: string): void => {
 
 /** The transaction waits no more, and keeps the locks that it has. */
 const withdraw = (locks: LockTable, transaction: string): void => {
-  locks.splice(0, locks.length, ...locks.filter((lock) => lock.isGranted || lock.transaction !== transaction));
+  locks.splice(
+    0,
+    locks.length,
+    ...locks.filter((lock) => lock.isGranted || lock.transaction !== transaction),
+  );
   grant(locks);
 };
 
@@ -92,7 +106,9 @@ const waits = (locks: LockTable): Wait[] =>
   locks
     .filter(({ isGranted }) => !isGranted)
     .flatMap((lock) =>
-      [...new Set(blockersOf(locks, lock).map(({ transaction }) => transaction))].map((to) => [lock, to] as const),
+      [...new Set(blockersOf(locks, lock).map(({ transaction }) => transaction))].map(
+        (to) => [lock, to] as const,
+      ),
     )
     .map(([{ transaction: from }, to]) => ({ from, to }));
 

@@ -38,7 +38,9 @@ export const lockService = replicated({
     acquire: {
       name,
       milliseconds: milliseconds.default(30_000).describe("length of the lease"),
-      waited: natural.optional().describe("the lease that kept you out, if you have waited for its whole length since"),
+      waited: natural
+        .optional()
+        .describe("the lease that kept you out, if you have waited for its whole length since"),
     },
     renew: { name, token },
     release: { name, token },
@@ -84,6 +86,9 @@ export const lockService = replicated({
 
 const lockOf = ({ locks }: LockService, name: string): Lock | undefined => locks[name];
 
-const heldBy = ({ lease, milliseconds }: Lock): { type: "held"; lease: number; milliseconds: number } => ({
+const heldBy = ({
+  lease,
+  milliseconds,
+}: Lock): { type: "held"; lease: number; milliseconds: number } => ({
   ...{ type: "held", lease, milliseconds },
 });

@@ -41,13 +41,19 @@ const read = (table: TimestampTable, transaction: number, key: string): ReadAnsw
   const found = (table.keys[key] ??= { reader: 0, writes: [] });
   const last = found.writes.at(-1);
   if (last !== undefined && last.by > transaction) return { type: "late" };
-  if (last !== undefined && last.by !== transaction && last.by in table.running) return { type: "waits", for: last.by };
+  if (last !== undefined && last.by !== transaction && last.by in table.running)
+    return { type: "waits", for: last.by };
   found.reader = Math.max(found.reader, transaction);
   return { type: "value", value: last?.value ?? null };
 };
 
 /** Whether the write came in time. If not: abort, and start again. */
-const write = (table: TimestampTable, transaction: number, key: string, value: string | null): boolean => {
+const write = (
+  table: TimestampTable,
+  transaction: number,
+  key: string,
+  value: string | null,
+): boolean => {
   const found = (table.keys[key] ??= { reader: 0, writes: [] });
   const last = found.writes.at(-1);
   if (found.reader > transaction || (last !== undefined && last.by > transaction)) return false;

@@ -20,7 +20,9 @@ export interface SnapshotStep {
   readonly args: { readonly transaction: number };
 }
 
-export const versionedStoreMapping = ({ spec }: Instance<Spec>): Mapping<Spec, SnapshotRun, SnapshotStep> => {
+export const versionedStoreMapping = ({
+  spec,
+}: Instance<Spec>): Mapping<Spec, SnapshotRun, SnapshotStep> => {
   const names = spec.state.txn.keys.values;
   const named =
     <A extends SnapshotStep["action"]>(action: A) =>
@@ -37,14 +39,20 @@ export const versionedStoreMapping = ({ spec }: Instance<Spec>): Mapping<Spec, S
         reads: (t) => {
           const { state, found } = transactions[names.indexOf(t)];
           if (state === "aborted") return [];
-          return found.map(({ key, value }) => [key, value === null ? null : names[Number(value)], "read"] as const);
+          return found.map(
+            ({ key, value }) =>
+              [key, value === null ? null : names[Number(value)], "read"] as const,
+          );
         },
         ...{ committed: unobserved, aborted: unobserved, after: unobserved, versions: unobserved },
       },
     }),
     actions: {
       begin: named("begin"),
-      read: ({ transaction }) => ({ action: "read", args: { t: names[transaction], n: unobserved } }),
+      read: ({ transaction }) => ({
+        action: "read",
+        args: { t: names[transaction], n: unobserved },
+      }),
       commit: named("commit"),
       abort: named("abort"),
     },

@@ -43,8 +43,11 @@ const rowOf = (store: VersionedStore, key: string): Row | undefined => {
 };
 
 /** The value of a key in a snapshot, or the latest one. null if there is none. */
-const read = (store: VersionedStore, key: string, snapshot = Number.POSITIVE_INFINITY): string | null =>
-  rowOf(store, key)?.versions.findLast(({ at }) => at <= snapshot)?.value ?? null;
+const read = (
+  store: VersionedStore,
+  key: string,
+  snapshot = Number.POSITIVE_INFINITY,
+): string | null => rowOf(store, key)?.versions.findLast(({ at }) => at <= snapshot)?.value ?? null;
 
 /** The rows of a span, with all their versions. */
 const rowsIn = (store: VersionedStore, { from, until }: Span): Row[] =>
@@ -55,7 +58,12 @@ const isChanged = (store: VersionedStore, key: string, snapshot: number): boolea
   (rowOf(store, key)?.versions.at(-1)?.at ?? 0) > snapshot;
 
 /** Adds a version, and drops those that no snapshot from `oldest` on can show. */
-const write = (store: VersionedStore, key: string, version: Version, oldest = Number.POSITIVE_INFINITY): void => {
+const write = (
+  store: VersionedStore,
+  key: string,
+  version: Version,
+  oldest = Number.POSITIVE_INFINITY,
+): void => {
   const place = placeOf(store, key);
   if (store[place]?.key !== key) store.splice(place, 0, { key, versions: [] });
   const { versions } = store[place];
@@ -63,7 +71,8 @@ const write = (store: VersionedStore, key: string, version: Version, oldest = Nu
   const shown = versions.findLastIndex(({ at }) => at <= oldest);
   if (shown > 0) versions.splice(0, shown);
   // Where a deletion is all that is left, no snapshot shows the key.
-  if (versions.length === 1 && versions[0].value === null && versions[0].at <= oldest) store.splice(place, 1);
+  if (versions.length === 1 && versions[0].value === null && versions[0].at <= oldest)
+    store.splice(place, 1);
 };
 
 /** Takes all rows of a span out of the store. */

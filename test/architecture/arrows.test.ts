@@ -35,12 +35,21 @@ const broken: Record<string, [from: string, to: string, text?: string]> = {
   "the-language-stands-alone": ["specs/language/type.ts", "specs/commit/commit.ts"],
   "specs-know-only-specs": ["specs/commit/commit.ts", "checker/check/check.ts"],
   "the-checker-knows-only-the-language": ["checker/check/check.ts", "specs/commit/commit.ts"],
-  "the-command-line-knows-the-catalogue-and-implementations": ["checker/cli/main.ts", "specs/commit/commit.ts"],
+  "the-command-line-knows-the-catalogue-and-implementations": [
+    "checker/cli/main.ts",
+    "specs/commit/commit.ts",
+  ],
   "the-checker-does-not-know-its-command-line": ["checker/check/check.ts", "checker/cli/main.ts"],
-  "tests-of-the-kit-know-no-protocol": ["checker/testing/protocol/rows.ts", "impl/consensus/cas-paxos.ts"],
+  "tests-of-the-kit-know-no-protocol": [
+    "checker/testing/protocol/rows.ts",
+    "impl/consensus/cas-paxos.ts",
+  ],
   "implementations-know-no-checker": ["impl/runtime/core.ts", "checker/check/check.ts"],
   "only-mappings-know-specs": ["impl/commit/two-phase/participant.ts", "specs/commit/commit.ts"],
-  "the-services-command-line-knows-only-the-language": ["impl/cli/serve.ts", "specs/commit/commit.ts"],
+  "the-services-command-line-knows-only-the-language": [
+    "impl/cli/serve.ts",
+    "specs/commit/commit.ts",
+  ],
   "nothing-imports-tests": ["impl/runtime/core.ts", "test/some.test.ts"],
   "the-core-runs-in-a-browser": ["checker/model/model.ts", "node:fs"],
   "the-core-needs-only-immer-and-watr": ["checker/model/model.ts", "commander"],
@@ -57,7 +66,11 @@ describe("each rule bites", () => {
     symlinkSync(join(top, "node_modules"), join(house, "node_modules"), "dir");
     write(
       "package.json",
-      JSON.stringify({ type: "module", dependencies: { commander: "*" }, devDependencies: { vitest: "*" } }),
+      JSON.stringify({
+        type: "module",
+        dependencies: { commander: "*" },
+        devDependencies: { vitest: "*" },
+      }),
     );
   });
 
@@ -86,7 +99,10 @@ describe("each rule bites", () => {
 
   test("a mapping may know the spec", async () => {
     write("specs/commit/commit.ts", "export type Thing = number;\n");
-    write("impl/commit/two-phase/mapping.ts", `export type { Thing } from "../../../specs/commit/commit.ts";\n`);
+    write(
+      "impl/commit/two-phase/mapping.ts",
+      `export type { Thing } from "../../../specs/commit/commit.ts";\n`,
+    );
     expect(await survey(house)).toMatchObject({ modules: 2, violations: [] });
   });
 });

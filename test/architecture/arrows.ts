@@ -1,13 +1,19 @@
 // The import rules of the project. Each rule is named for what it guarantees.
 import { builtinModules } from "node:module";
-import type { IForbiddenRuleType, IReachabilityForbiddenRuleType, IRegularForbiddenRuleType } from "dependency-cruiser";
+import type {
+  IForbiddenRuleType,
+  IReachabilityForbiddenRuleType,
+  IRegularForbiddenRuleType,
+} from "dependency-cruiser";
 
 /** The language and the core of the checker, which must also run in a browser. */
-const core = "^(specs/language|checker/(model|trace|search/liveness|engines/(reference|compiled)|conform))/";
+const core =
+  "^(specs/language|checker/(model|trace|search/liveness|engines/(reference|compiled)|conform))/";
 /** The parts of those folders that start threads or read files. */
 const nodeOnly = "^checker/(engines/compiled/threads/workers|conform/logs)/";
 /** Libraries that web pages may load. */
-const libraries = "^impl/(clocks/|entries/crdt|replication/(crdts/|operational-transform)|partitioning/(hash|consistent-hashing)\\.ts)";
+const libraries =
+  "^impl/(clocks/|entries/crdt|replication/(crdts/|operational-transform)|partitioning/(hash|consistent-hashing)\\.ts)";
 const ours = "^(specs|checker|impl|test)/";
 const mapping = "^impl/.*(^|[/.])mapping\\.ts$";
 
@@ -21,7 +27,11 @@ const forbid = (name: string, from: Rule["from"], to: Rule["to"]): IForbiddenRul
 });
 
 export const arrows: IForbiddenRuleType[] = [
-  forbid("the-language-stands-alone", { path: "^specs/language/" }, { path: ours, pathNot: "^specs/language/" }),
+  forbid(
+    "the-language-stands-alone",
+    { path: "^specs/language/" },
+    { path: ours, pathNot: "^specs/language/" },
+  ),
   forbid("specs-know-only-specs", { path: "^specs/" }, { path: ours, pathNot: "^specs/" }),
   forbid(
     "the-checker-knows-only-the-language",
@@ -44,8 +54,16 @@ export const arrows: IForbiddenRuleType[] = [
     { path: ours, pathNot: "^(checker|specs/language|impl/(kit|runtime))/" },
   ),
   forbid("implementations-know-no-checker", { path: "^impl/" }, { path: "^checker/" }),
-  forbid("only-mappings-know-specs", { path: "^impl/", pathNot: [mapping, "^impl/cli/"] }, { path: "^specs/" }),
-  forbid("the-services-command-line-knows-only-the-language", { path: "^impl/cli/" }, { path: "^specs/", pathNot: "^specs/language/" }),
+  forbid(
+    "only-mappings-know-specs",
+    { path: "^impl/", pathNot: [mapping, "^impl/cli/"] },
+    { path: "^specs/" },
+  ),
+  forbid(
+    "the-services-command-line-knows-only-the-language",
+    { path: "^impl/cli/" },
+    { path: "^specs/", pathNot: "^specs/language/" },
+  ),
   forbid("nothing-imports-tests", { path: "^(specs|checker|impl)/" }, { path: "^test/" }),
   forbid(
     "the-core-runs-in-a-browser",
@@ -55,17 +73,24 @@ export const arrows: IForbiddenRuleType[] = [
   forbid(
     "the-core-needs-only-immer-and-watr",
     { path: core, pathNot: nodeOnly },
-    { dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer"], pathNot: "(^|/)node_modules/(immer|watr)/" },
+    {
+      dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer"],
+      pathNot: "(^|/)node_modules/(immer|watr)/",
+    },
   ),
   forbid(
     "what-runs-is-a-dependency",
     // Optional peer dependencies: vitest for tests, BullMQ and DuckDB for a cluster, PGlite for queries.
     {
       path: "^(specs|checker|impl)/",
-      pathNot: "^(checker/(testing/vitest|testing/protocol/conformance|engines/cluster/peers)|impl/services/queries/(open-tables|sites))\\.ts$",
+      pathNot:
+        "^(checker/(testing/vitest|testing/protocol/conformance|engines/cluster/peers)|impl/services/queries/(open-tables|sites))\\.ts$",
     },
     // Only types are imported from @babel/types, which @babel/parser depends on.
-    { dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown"], pathNot: "(^|/)node_modules/@babel/types/" },
+    {
+      dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown"],
+      pathNot: "(^|/)node_modules/@babel/types/",
+    },
   ),
   forbid("every-import-resolves", {}, { couldNotResolve: true }),
   forbid("no-cycles", {}, { circular: true }),

@@ -23,7 +23,10 @@ export const survey = async (top: string): Promise<Survey> => {
     parser: "swc",
     tsPreCompilationDeps: true,
     doNotFollow: { path: "node_modules" },
-    enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["node", "import", "default", "types"] },
+    enhancedResolveOptions: {
+      exportsFields: ["exports"],
+      conditionNames: ["node", "import", "default", "types"],
+    },
   });
   const { modules, summary } = output as ICruiseResult;
   const isOurs = (file: string) => wings.some((wing) => file.startsWith(`${wing}/`));
@@ -31,7 +34,9 @@ export const survey = async (top: string): Promise<Survey> => {
   return {
     modules: ours.length,
     imports: ours
-      .flatMap(({ source, dependencies }) => dependencies.map(({ resolved }) => ({ from: source, to: resolved })))
+      .flatMap(({ source, dependencies }) =>
+        dependencies.map(({ resolved }) => ({ from: source, to: resolved })),
+      )
       .filter(({ to }) => isOurs(to)),
     violations: summary.violations.map(({ rule, from, to }) => `${rule.name}: ${from} -> ${to}`),
   };

@@ -7,7 +7,9 @@ const sources = all.filter((file) => /^(specs|checker|impl|test)\/.*\.ts$/.test(
 /** What people wrote, and not a tool; without this file, which has to name what it forbids. */
 const written = all.filter(
   (file) =>
-    /\.(ts|js|mjs|json|md|c|tla|ya?ml)$|^\.ci\//.test(file) && file !== "package-lock.json" && !file.endsWith("files.test.ts"),
+    /\.(ts|js|mjs|json|md|c|tla|ya?ml)$|^\.ci\//.test(file) &&
+    file !== "package-lock.json" &&
+    !file.endsWith("files.test.ts"),
 );
 
 test("there are files to look at", () => {
@@ -24,7 +26,9 @@ test("the top level holds the wings, what names them, and what tools insist on",
 
 test("only the language, the catalogue and the checker have an index: a folder holds no barrel", () => {
   const faces = ["specs/language/index.ts", "specs/index.ts", "checker/index.ts"];
-  expect(sources.filter((file) => basename(file) === "index.ts" && !faces.includes(file))).toEqual([]);
+  expect(sources.filter((file) => basename(file) === "index.ts" && !faces.includes(file))).toEqual(
+    [],
+  );
 });
 
 test("nothing is left for later", () => {

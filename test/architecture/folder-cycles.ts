@@ -21,7 +21,8 @@ export const findFolderCycles = (imports: readonly Import[]): Import[] => {
   }
   const reaches = (start: string, goal: string): boolean => {
     const reached = new Set([start]);
-    for (const sibling of reached) for (const next of dependencies.get(sibling) ?? []) reached.add(next);
+    for (const sibling of reached)
+      for (const next of dependencies.get(sibling) ?? []) reached.add(next);
     return reached.has(goal);
   };
   return imports.filter((each) => {

@@ -23,7 +23,11 @@ export const baseline = (): Baseline | undefined =>
 /** Rows that were not measured this time keep what they had. */
 export const save = (figures: Baseline["figures"]): void => {
   const all = { ...baseline()?.figures, ...figures };
-  const saved: Baseline = { recorded: new Date().toISOString().slice(0, 10), ...machine(), figures: all };
+  const saved: Baseline = {
+    recorded: new Date().toISOString().slice(0, 10),
+    ...machine(),
+    figures: all,
+  };
   writeFileSync(file, `${JSON.stringify(saved, null, 2)}\n`);
 };
 

@@ -11,9 +11,17 @@ const ROUNDS = 9;
 const BYTES_PER_ROUND = 2_000_000;
 
 const requestOf = (seq: number) => ({ session: "3f9a1c0e5b7d2846", seq: 100_000 + seq });
-const putOf = (seq: number) => ({ type: "put", key: `key-${seq}`, value: String(seq).padEnd(100, "v") });
+const putOf = (seq: number) => ({
+  type: "put",
+  key: `key-${seq}`,
+  value: String(seq).padEnd(100, "v"),
+});
 const entriesOf = (count: number) =>
-  Array.from({ length: count }, (_, seq) => ({ term: 3, request: requestOf(seq), command: putOf(seq) }));
+  Array.from({ length: count }, (_, seq) => ({
+    term: 3,
+    request: requestOf(seq),
+    command: putOf(seq),
+  }));
 
 const samples: Readonly<Record<string, object>> = {
   reply: { type: "Answer", request: requestOf(1), result: { type: "ok" } },
@@ -33,7 +41,10 @@ const cpuMicroseconds = (job: Job, calls: number): number => {
 /** The median of the library's CPU time divided by ours. The two take turns, after a round that warms them up. */
 const cpuRatio = (library: Job, ours: Job, bytes: number): string => {
   const calls = Math.ceil(BYTES_PER_ROUND / bytes);
-  const ratios = Array.from({ length: 1 + ROUNDS }, () => cpuMicroseconds(library, calls) / cpuMicroseconds(ours, calls));
+  const ratios = Array.from(
+    { length: 1 + ROUNDS },
+    () => cpuMicroseconds(library, calls) / cpuMicroseconds(ours, calls),
+  );
   return ratios
     .slice(1)
     .sort((a, b) => a - b)

@@ -12,11 +12,15 @@ const main = join(top, "dist/checker/cli/main.js");
 const decided = [0, 3];
 
 const run = (nodeArgs: readonly string[], args: readonly string[]) => {
-  const { status, stdout, stderr, error } = spawnSync(process.execPath, [...nodeArgs, main, "check", ...args], {
-    cwd: top,
-    encoding: "utf8",
-    maxBuffer: 2 ** 28,
-  });
+  const { status, stdout, stderr, error } = spawnSync(
+    process.execPath,
+    [...nodeArgs, main, "check", ...args],
+    {
+      cwd: top,
+      encoding: "utf8",
+      maxBuffer: 2 ** 28,
+    },
+  );
   if (error) throw error;
   if (!decided.includes(status ?? -1))
     throw new Error(`quorate check ${args.join(" ")} ended with ${status}: ${stderr || stdout}`);
@@ -38,7 +42,10 @@ const tellsMemory = `process.on("exit", () => process.stderr.write("${mark}=" + 
 /** A whole command, as its user waits for it: wall time, and the most memory that it held. */
 export const started = (target: string): { seconds: number; mebibytes: number } => {
   const before = performance.now();
-  const { stderr } = run(["--import", `data:text/javascript,${encodeURIComponent(tellsMemory)}`], [target]);
+  const { stderr } = run(
+    ["--import", `data:text/javascript,${encodeURIComponent(tellsMemory)}`],
+    [target],
+  );
   const seconds = (performance.now() - before) / 1000;
   const [, kibibytes] = stderr.match(new RegExp(`${mark}=(\\d+)`)) ?? [];
   return { seconds, mebibytes: Number(kibibytes) / 1024 };

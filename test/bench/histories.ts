@@ -33,7 +33,8 @@ const generateHistory = ({ clients, operations, unknownPercent }: Workload): His
   let register: number | null = null;
   const execute = (call: HistoryEvent): HistoryEvent => {
     if (call.f === "read") return { ...call, type: "ok", value: register };
-    const [expected, next] = call.f === "cas" ? (call.value as number[]) : [register, call.value as number];
+    const [expected, next] =
+      call.f === "cas" ? (call.value as number[]) : [register, call.value as number];
     if (register !== expected) return { ...call, type: "fail" };
     register = next;
     return { ...call, type: "ok" };
@@ -73,7 +74,9 @@ _, _, usage = os.wait4(os.spawnv(os.P_NOWAIT, sys.argv[1], sys.argv[1:]), 0)
 print(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / (2**20 if sys.platform == "darwin" else 2**10))`;
 
 const measure = (command: readonly string[]): Usage => {
-  const { stdout, stderr, error } = spawnSync("python3", ["-c", MEASURE, ...command], { encoding: "utf8" });
+  const { stdout, stderr, error } = spawnSync("python3", ["-c", MEASURE, ...command], {
+    encoding: "utf8",
+  });
   if (error) throw error;
   const match = /^(holds|violated|incomplete)\b.*\n(\S+) (\S+)\n$/m.exec(stdout);
   if (!match) throw new Error(`${command.join(" ")} gave no verdict: ${stderr || stdout}`);
@@ -88,7 +91,10 @@ export const benchHistories = (runs: number): void => {
   try {
     const porcupine = buildGoProgram(join(import.meta.dirname, "porcupine.go"), PORCUPINE, folder);
     const file = join(folder, "history.ndjson");
-    const commands = [[process.execPath, MAIN, "history", file], ...(porcupine ? [[porcupine, file]] : [])];
+    const commands = [
+      [process.execPath, MAIN, "history", file],
+      ...(porcupine ? [[porcupine, file]] : []),
+    ];
     const rows = WORKLOADS.map((workload) => {
       const name = `${workload.clients} clients, ${workload.operations} operations, ${workload.unknownPercent} % unknown`;
       process.stderr.write(`${name} ...\n`);

@@ -14,14 +14,19 @@ export const rowsBy = (rows: readonly Row[], text: string): readonly Row[] => {
 };
 
 const comparedWith = ({ promises }: Row): readonly string[] =>
-  [...(promises?.of ?? []), promises?.timeOf].flatMap((other) => (other === undefined ? [] : [other.row]));
+  [...(promises?.of ?? []), promises?.timeOf].flatMap((other) =>
+    other === undefined ? [] : [other.row],
+  );
 
 /** Each row with those that it is compared with, and with whatever these are compared with. */
 const groupsOf = (rows: readonly Row[]): Row[][] =>
   rows.reduce<Row[][]>((groups, row) => {
     const others = comparedWith(row);
     const isRelated = (group: readonly Row[]) => group.some(({ name }) => others.includes(name));
-    return [...groups.filter((group) => !isRelated(group)), [...groups.filter(isRelated).flat(), row]];
+    return [
+      ...groups.filter((group) => !isRelated(group)),
+      [...groups.filter(isRelated).flat(), row],
+    ];
   }, []);
 
 type Run = (row: Row) => Figures;
@@ -41,5 +46,9 @@ const inTurn = (group: readonly Row[], run: Run, runs: number): [string, Figures
 };
 
 /** Of each row the run in the middle, of so many at least. */
-export const measured = (rows: readonly Row[], run: Run, runs: number): ReadonlyMap<string, Figures> =>
+export const measured = (
+  rows: readonly Row[],
+  run: Run,
+  runs: number,
+): ReadonlyMap<string, Figures> =>
   new Map(groupsOf(rows).flatMap((group) => inTurn(group, run, runs)));

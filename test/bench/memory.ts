@@ -7,11 +7,16 @@ import type { Engine } from "../../impl/runtime/server/engine.ts";
 const built = <Module>(path: string): Promise<Module> =>
   import(pathToFileURL(join(resolve(import.meta.dirname, "../../dist/impl"), path)).href);
 
-const { engine } = await built<typeof import("../../impl/runtime/server/engine.ts")>("runtime/server/engine.js");
+const { engine } = await built<typeof import("../../impl/runtime/server/engine.ts")>(
+  "runtime/server/engine.js",
+);
 const { liveCoreOf } = await built<typeof import("../../impl/kit/core-of.ts")>("kit/core-of.js");
 const { configOf } = await built<typeof import("../../impl/kit/config-of.ts")>("kit/config-of.js");
-const { raft } = await built<typeof import("../../impl/consensus/raft/raft.ts")>("consensus/raft/raft.js");
-const { keyValue } = await built<typeof import("../../impl/services/key-value/key-value.ts")>("replication/key-value.js");
+const { raft } =
+  await built<typeof import("../../impl/consensus/raft/raft.ts")>("consensus/raft/raft.js");
+const { keyValue } = await built<typeof import("../../impl/services/key-value/key-value.ts")>(
+  "replication/key-value.js",
+);
 
 const PUTS = Number(process.env.PUTS ?? 50_000);
 const nodes = ["a", "b", "c"];
@@ -28,7 +33,8 @@ const cluster = () => {
     const driver = {
       name: core.name,
       nodes,
-      boot: (node: string, disk: never) => (core as never as { boot(...args: unknown[]): never }).boot(config, node, disk),
+      boot: (node: string, disk: never) =>
+        (core as never as { boot(...args: unknown[]): never }).boot(config, node, disk),
       step: (_: string, state: never, input: never) =>
         (core as never as { step(...args: unknown[]): never }).step(state, input),
     };
@@ -43,7 +49,8 @@ const cluster = () => {
           sync: () => new Promise<number>((resolve) => setImmediate(() => resolve(lsn))),
           discard: () => Promise.resolve(),
         } as never,
-        send: (to, message) => void setImmediate(() => engines[to].take({ kind: "message", from: self, message })),
+        send: (to, message) =>
+          void setImmediate(() => engines[to].take({ kind: "message", from: self, message })),
         reply: (_, seq) => answered.get(seq)?.(),
         rejected: () => undefined,
         failed: (error) => {
@@ -57,7 +64,9 @@ const cluster = () => {
 
 const { engines, answered } = cluster();
 const leader = (): string | undefined =>
-  nodes.find((node) => (engines[node].state as { state: { role: string } }).state.role === "leader");
+  nodes.find(
+    (node) => (engines[node].state as { state: { role: string } }).state.role === "leader",
+  );
 while (leader() === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
 
 let seq = 0;
@@ -85,5 +94,7 @@ const measure = async (inFlight: number, puts: number): Promise<number> => {
 };
 await measure(64, 10_000);
 for (const inFlight of [64, 512])
-  console.log(`${inFlight} in flight: ${(await measure(inFlight, PUTS)).toFixed(1)} µs of CPU a put`);
+  console.log(
+    `${inFlight} in flight: ${(await measure(inFlight, PUTS)).toFixed(1)} µs of CPU a put`,
+  );
 for (const one of Object.values(engines)) one.halt();

@@ -8,7 +8,8 @@ const source = join(import.meta.dirname, "two-phase-native.c");
 export const native = (folder: string, resourceManagers: number): (() => Figures) | undefined => {
   const program = join(folder, `two-phase-${resourceManagers}`);
   const flags = ["-O3", "-march=native", `-DN=${resourceManagers}`, source, "-o", program];
-  if (spawnSync("cc", flags, { stdio: ["ignore", "ignore", "inherit"] }).status !== 0) return undefined;
+  if (spawnSync("cc", flags, { stdio: ["ignore", "ignore", "inherit"] }).status !== 0)
+    return undefined;
   return () => {
     const { stdout, status } = spawnSync(program, { encoding: "utf8" });
     if (status !== 0) throw new Error(`${program} ended with ${status}`);

@@ -12,7 +12,10 @@ const peers = {
 };
 
 /** By the names of these rows: how to run each program that this machine has, made ready in a folder. Says which it has not. */
-export const peersFor = (folder: string, rows: readonly Row[]): ReadonlyMap<string, () => Figures> => {
+export const peersFor = (
+  folder: string,
+  rows: readonly Row[],
+): ReadonlyMap<string, () => Figures> => {
   const found = new Map<string, () => Figures>();
   for (const { name, engine, resourceManagers: managers = resourceManagers } of rows) {
     if (engine === "compiled" || engine === "reference") continue;

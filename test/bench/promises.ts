@@ -5,7 +5,10 @@ import { short } from "./table.ts";
 const verdict = (met: boolean, text: string) => `${met ? "met    " : "NOT MET"}  ${text}`;
 
 /** Each promise of a row, met or not. They are printed and never asserted: a test that times something fails on its own. */
-export const promisesOf = ({ name, promises }: Row, measured: ReadonlyMap<string, Figures>): string[] => {
+export const promisesOf = (
+  { name, promises }: Row,
+  measured: ReadonlyMap<string, Figures>,
+): string[] => {
   const figures = measured.get(name);
   if (figures === undefined) return [];
   const { of = [], timeOf, statesPerSecond: rate, bytesPerState: most } = promises ?? {};
@@ -14,7 +17,9 @@ export const promisesOf = ({ name, promises }: Row, measured: ReadonlyMap<string
     if (other === undefined) return [];
     const share = generatedPerSecond(figures) / generatedPerSecond(other);
     const wanted = `promised are ${least}${goal === undefined ? "" : `, the goal is ${goal}`}`;
-    return [verdict(share >= least, `${name}: ${share.toFixed(2)} times the rate of ${row}; ${wanted}`)];
+    return [
+      verdict(share >= least, `${name}: ${share.toFixed(2)} times the rate of ${row}; ${wanted}`),
+    ];
   });
   if (rate !== undefined) {
     const found = statesPerSecond(figures);
@@ -23,17 +28,30 @@ export const promisesOf = ({ name, promises }: Row, measured: ReadonlyMap<string
   }
   if (most !== undefined) {
     const bytes = figures.bytesPerState ?? Number.NaN;
-    lines.push(verdict(bytes <= most, `${name}: ${bytes.toFixed(1)} bytes a state; promised are ${most}`));
+    lines.push(
+      verdict(bytes <= most, `${name}: ${bytes.toFixed(1)} bytes a state; promised are ${most}`),
+    );
   }
   const whole = timeOf && measured.get(timeOf.row);
   if (whole) {
     const share = figures.seconds / whole.seconds;
-    lines.push(verdict(share <= timeOf.most, `${name}: ${share.toFixed(2)} of the time; promised are ${timeOf.most}`));
+    lines.push(
+      verdict(
+        share <= timeOf.most,
+        `${name}: ${share.toFixed(2)} of the time; promised are ${timeOf.most}`,
+      ),
+    );
   }
   return lines;
 };
 
-export const promiseOfStartUp = ({ seconds, mebibytes }: { seconds: number; mebibytes: number }): string =>
+export const promiseOfStartUp = ({
+  seconds,
+  mebibytes,
+}: {
+  seconds: number;
+  mebibytes: number;
+}): string =>
   verdict(
     seconds <= startUp.seconds && mebibytes <= startUp.mebibytes,
     `start-up of ${startUp.target}: ${seconds.toFixed(2)} s and ${mebibytes.toFixed(0)} MiB; ` +

@@ -34,7 +34,13 @@ const nineOthers = [
   "transaction-commit/3",
 ];
 
-const tenManagers = ["two-phase-commit", "--constants", '{"resourceManagers":10}', "--property", "consistent"];
+const tenManagers = [
+  "two-phase-commit",
+  "--constants",
+  '{"resourceManagers":10}',
+  "--property",
+  "consistent",
+];
 
 const withTwoWorkers = (alone: Row): Row[] => [
   alone,
@@ -91,7 +97,11 @@ export const rows: readonly Row[] = [
     args: ["raft/3-2-1-2-crashes"],
     promises: { statesPerSecond: { least: 250_000, goal: 800_000 }, bytesPerState: 120 },
   },
-  { name: "two-phase-commit/5, one invariant", engine: "reference", args: ["two-phase-commit/5", "--property", "consistent"] },
+  {
+    name: "two-phase-commit/5, one invariant",
+    engine: "reference",
+    args: ["two-phase-commit/5", "--property", "consistent"],
+  },
   { name: "two-phase-commit/8, all properties", engine: "compiled", args: ["two-phase-commit/8"] },
   {
     name: "the same, the last of ten in one process",
@@ -103,14 +113,22 @@ export const rows: readonly Row[] = [
   LONGER_C,
   // Each worker warms up by itself, which only a long search hides.
   ...withTwoWorkers({ name: "10 managers, one invariant", engine: "compiled", args: tenManagers }),
-  ...withTwoWorkers({ name: "raft/3-2-2-2-crashes", engine: "compiled", args: ["raft/3-2-2-2-crashes"] }),
+  ...withTwoWorkers({
+    name: "raft/3-2-2-2-crashes",
+    engine: "compiled",
+    args: ["raft/3-2-2-2-crashes"],
+  }),
   ...withTwoWorkers({
     name: "two-phase-commit/9, one invariant",
     engine: "compiled",
     args: ["two-phase-commit/9", "--property", "consistent"],
     promises: { of: [{ row: LONGER_C.name, least: 0.5 }] },
   }),
-  ...withTwoWorkers({ name: "two-phase-commit/9, all properties", engine: "compiled", args: ["two-phase-commit/9"] }),
+  ...withTwoWorkers({
+    name: "two-phase-commit/9, all properties",
+    engine: "compiled",
+    args: ["two-phase-commit/9"],
+  }),
   {
     name: "raft, the same compressed",
     engine: "compiled",
@@ -125,17 +143,18 @@ export const rows: readonly Row[] = [
     }),
   ),
   // Up to symmetry there is less to search, and more to do for each state: that must pay from three processes on.
-  ...[...[3, 4, 5, 6, 7].map((resourceManagers) => `two-phase-commit/${resourceManagers}`), "paxos/3-2-3"].flatMap(
-    (target): Row[] => [
-      { name: `${target}, whole`, engine: "compiled", args: [target] },
-      {
-        name: `${target}, up to symmetry`,
-        engine: "compiled",
-        args: [target, "--symmetry"],
-        promises: { timeOf: { row: `${target}, whole`, most: 1 } },
-      },
-    ],
-  ),
+  ...[
+    ...[3, 4, 5, 6, 7].map((resourceManagers) => `two-phase-commit/${resourceManagers}`),
+    "paxos/3-2-3",
+  ].flatMap((target): Row[] => [
+    { name: `${target}, whole`, engine: "compiled", args: [target] },
+    {
+      name: `${target}, up to symmetry`,
+      engine: "compiled",
+      args: [target, "--symmetry"],
+      promises: { timeOf: { row: `${target}, whole`, most: 1 } },
+    },
+  ]),
 ];
 
 /** From the shell's prompt to a verdict: what a learner, a hook or an editor waits for. */

@@ -52,7 +52,8 @@ const starts = Array.from({ length: runs }, () => started(startUp.target));
 
 const share = (one: Figures, other: Figures | undefined) =>
   other === undefined ? "" : (generatedPerSecond(one) / generatedPerSecond(other)).toFixed(3);
-const rateOf = (engine: Row["engine"]) => figures.get(rows.find((row) => row.engine === engine)?.name ?? "");
+const rateOf = (engine: Row["engine"]) =>
+  figures.get(rows.find((row) => row.engine === engine)?.name ?? "");
 
 const line = ({ name, engine }: Row, found: Figures) => [
   name,
@@ -68,8 +69,18 @@ const line = ({ name, engine }: Row, found: Figures) => [
 console.log(
   `\n${machine().cpu}, Node ${machine().node}; median of ${runs} runs, of short ones more, each in a process of its own`,
 );
-if (before && before.cpu !== machine().cpu) console.log(`the baseline is of another machine: ${before.cpu}`);
-const heading = ["", "engine", "states", "states/s", "generated/s", "bytes/state", "of C", `since ${before?.recorded ?? "-"}`];
+if (before && before.cpu !== machine().cpu)
+  console.log(`the baseline is of another machine: ${before.cpu}`);
+const heading = [
+  "",
+  "engine",
+  "states",
+  "states/s",
+  "generated/s",
+  "bytes/state",
+  "of C",
+  `since ${before?.recorded ?? "-"}`,
+];
 const lines = runnable.flatMap((row) => {
   const found = figures.get(row.name);
   return found === undefined ? [] : [line(row, found)];
@@ -89,4 +100,9 @@ for (const row of chosen) for (const promise of promisesOf(row, figures)) consol
 console.log(promiseOfStartUp(median(starts, ({ seconds }) => seconds)));
 if ("simulated".includes(values.only)) for (const said of simulatedLines()) console.log(said);
 
-if (values.save) save(Object.fromEntries([...figures].map(([name, found]) => [name, Math.round(generatedPerSecond(found))])));
+if (values.save)
+  save(
+    Object.fromEntries(
+      [...figures].map(([name, found]) => [name, Math.round(generatedPerSecond(found))]),
+    ),
+  );

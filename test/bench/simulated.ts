@@ -10,19 +10,21 @@ import { built } from "./built.ts";
 
 const LEAST = 100_000;
 
-const { quorumStoreConfig } = await built<typeof import("../../impl/replication/quorum-store/config.ts")>(
-  "replication/quorum-store/config.js",
-);
-const { quorumStore } = await built<typeof import("../../impl/legacy/quorum-store/quorum-store.ts")>(
-  "compat/quorum-store/quorum-store.js",
-);
+const { quorumStoreConfig } = await built<
+  typeof import("../../impl/replication/quorum-store/config.ts")
+>("replication/quorum-store/config.js");
+const { quorumStore } = await built<
+  typeof import("../../impl/legacy/quorum-store/quorum-store.ts")
+>("compat/quorum-store/quorum-store.js");
 const { commitConfig } = await built<typeof import("../../impl/commit/two-phase-commit/config.ts")>(
   "commit/two-phase-commit/config.js",
 );
-const { twoPhaseCommit } = await built<typeof import("../../impl/legacy/two-phase-commit/two-phase-commit.ts")>(
-  "compat/two-phase-commit/two-phase-commit.js",
+const { twoPhaseCommit } = await built<
+  typeof import("../../impl/legacy/two-phase-commit/two-phase-commit.ts")
+>("compat/two-phase-commit/two-phase-commit.js");
+const { simulate } = await built<typeof import("../../impl/runtime/simulator/simulate.ts")>(
+  "runtime/simulator/simulate.js",
 );
-const { simulate } = await built<typeof import("../../impl/runtime/simulator/simulate.ts")>("runtime/simulator/simulate.js");
 
 /** Long runs, with the faults that each seed draws. */
 const long = { clients: 8, requests: 400, patience: 2_000, impatient: "gives up" } as const;
@@ -34,7 +36,9 @@ const store = (): Simulation<QuorumStore> => {
   let writes = 0;
   const command = (draw: Draw): QuorumStore["command"] => {
     const key = `k${draw.choose(20)}`;
-    return draw.choose(2) === 1 ? { type: "get", key } : { type: "put", key, value: `v${writes++}` };
+    return draw.choose(2) === 1
+      ? { type: "get", key }
+      : { type: "put", key, value: `v${writes++}` };
   };
   return {
     core: quorumStore(),
@@ -54,7 +58,9 @@ const store = (): Simulation<QuorumStore> => {
 const bank = (): Simulation<TwoPhaseCommit> => {
   const [coordinator, ...participants] = ["c", "a", "b"];
   const config = commitConfig({ coordinator, participants });
-  const places = participants.flatMap((store) => Array.from({ length: 20 }, (_, i) => ({ store, account: `x${i}` })));
+  const places = participants.flatMap((store) =>
+    Array.from({ length: 20 }, (_, i) => ({ store, account: `x${i}` })),
+  );
   let opened = 0;
   let transfers = 0;
   return {
@@ -65,9 +71,16 @@ const bank = (): Simulation<TwoPhaseCommit> => {
       next: (draw) => {
         const one = places[opened];
         opened++;
-        if (one) return { to: one.store, command: { type: "open", account: one.account, amount: 1_000_000 } };
+        if (one)
+          return {
+            to: one.store,
+            command: { type: "open", account: one.account, amount: 1_000_000 },
+          };
         const [from, to] = [draw.choose(20), 20 + draw.choose(20)].map((i) => places[i]);
-        return { to: coordinator, command: { type: "transfer", id: `t${transfers++}`, from, to, amount: 1 } };
+        return {
+          to: coordinator,
+          command: { type: "transfer", id: `t${transfers++}`, from, to, amount: 1 },
+        };
       },
     },
     faulty,

@@ -12,9 +12,13 @@ export const spin = (folder: string, resourceManagers: number): (() => Figures) 
   if (!made("cc", ["-O3", "-march=native", "-DSAFETY", "-o", "pan", "pan.c"])) return undefined;
   return () => {
     // No run is longer than 1,000 steps, and with 2^24 slots the table need not grow.
-    const { stdout, status } = spawnSync(join(folder, "pan"), ["-m1000", "-w24"], { cwd: folder, encoding: "utf8" });
+    const { stdout, status } = spawnSync(join(folder, "pan"), ["-m1000", "-w24"], {
+      cwd: folder,
+      encoding: "utf8",
+    });
     const figure = (pattern: RegExp) => Number(stdout?.match(pattern)?.[1] ?? Number.NaN);
-    if (status !== 0 || !stdout.includes("errors: 0")) throw new Error(`pan ended with ${status}:\n${stdout}`);
+    if (status !== 0 || !stdout.includes("errors: 0"))
+      throw new Error(`pan ended with ${status}:\n${stdout}`);
     const states = figure(/^ *(\d+) states, stored$/m);
     return {
       states,

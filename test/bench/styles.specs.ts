@@ -114,7 +114,11 @@ export const lists = instance(
           guard: (s, { n }) => s.jobs[n].length === 0,
           effect: (s, { n, job }) => void s.jobs[n].push(job),
         },
-        finish: { params: any, guard: (s, { n }) => s.jobs[n].length > 0, effect: (s, { n }) => void s.jobs[n].shift() },
+        finish: {
+          params: any,
+          guard: (s, { n }) => s.jobs[n].length > 0,
+          effect: (s, { n }) => void s.jobs[n].shift(),
+        },
       },
     }),
   {},
@@ -127,8 +131,16 @@ export const sets = instance(
       state: { jobs: mapOf(Node, setOf(Job)) },
       init: { jobs: [] },
       actions: {
-        take: { params: anyJob, guard: (s, { n }) => s.jobs[n].size === 0, effect: (s, { n, job }) => void s.jobs[n].add(job) },
-        finish: { params: any, guard: (s, { n }) => s.jobs[n].size > 0, effect: (s, { n }) => void s.jobs[n].clear() },
+        take: {
+          params: anyJob,
+          guard: (s, { n }) => s.jobs[n].size === 0,
+          effect: (s, { n, job }) => void s.jobs[n].add(job),
+        },
+        finish: {
+          params: any,
+          guard: (s, { n }) => s.jobs[n].size > 0,
+          effect: (s, { n }) => void s.jobs[n].clear(),
+        },
       },
     }),
   {},

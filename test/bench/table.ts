@@ -1,7 +1,8 @@
 /** Rows of text in columns: the first flush left, the figures flush right. */
 export const table = (rows: readonly (readonly string[])[]): string => {
   const widths = rows[0].map((_, column) => Math.max(...rows.map((row) => row[column].length)));
-  const aligned = (text: string, column: number) => (column === 0 ? text.padEnd(widths[0]) : text.padStart(widths[column]));
+  const aligned = (text: string, column: number) =>
+    column === 0 ? text.padEnd(widths[0]) : text.padStart(widths[column]);
   return rows.map((row) => row.map(aligned).join("   ").trimEnd()).join("\n");
 };
 

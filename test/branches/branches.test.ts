@@ -3,7 +3,11 @@ import { expect, test } from "vitest";
 import { branchesOf, tableOf, together } from "./branches.ts";
 
 const run = (a: readonly number[], b: readonly number[]) =>
-  branchesOf({ "/src/core/b.ts": { b: { 0: b } }, "/src/core/a.ts": { b: { 10: [0], 9: a } }, "/src/core/none.ts": { b: {} } });
+  branchesOf({
+    "/src/core/b.ts": { b: { 0: b } },
+    "/src/core/a.ts": { b: { 10: [0], 9: a } },
+    "/src/core/none.ts": { b: {} },
+  });
 
 test("each way of each branch counts, in the order of the file", () => {
   expect([...run([1, 0], [3])]).toEqual([
@@ -27,7 +31,10 @@ test("what any run took, and the share of each", () => {
 
 /** To measure it again takes minutes: so it is not known whether the shares are today's, but each line is of a file that there is. */
 test("the recorded table is of files that there are", () => {
-  const recorded = readFileSync(new URL("../golden/conformance-coverage.txt", import.meta.url), "utf8").split("\n");
+  const recorded = readFileSync(
+    new URL("../golden/conformance-coverage.txt", import.meta.url),
+    "utf8",
+  ).split("\n");
   const there = ["commit/two-phase-commit", "replication/quorum-store"].flatMap((core) =>
     readdirSync(new URL(`../../impl/${core}/`, import.meta.url)),
   );

@@ -29,7 +29,8 @@ export const together = (runs: readonly ReadonlyMap<string, Taken>[]): ReadonlyM
   new Map(
     [...(runs[0] ?? new Map())].map(([file, first]: readonly [string, Taken]) => {
       const all = runs.map((run) => run.get(file) ?? []);
-      if (all.some(({ length }) => length !== first.length)) throw new RangeError(`${file} has changed between the runs`);
+      if (all.some(({ length }) => length !== first.length))
+        throw new RangeError(`${file} has changed between the runs`);
       return [file, first.map((_, i) => all.some((taken) => taken[i]))] as const;
     }),
   );
@@ -55,4 +56,5 @@ export const tableOf = (runs: Readonly<Record<string, ReadonlyMap<string, Taken>
 };
 
 /** Rounded down, so that only all is 100 %. */
-const share = (taken: Taken): string => `${Math.floor((100 * taken.filter(Boolean).length) / taken.length)} %`;
+const share = (taken: Taken): string =>
+  `${Math.floor((100 * taken.filter(Boolean).length) / taken.length)} %`;

@@ -12,7 +12,10 @@ import { branchesOf, type Coverage, type Taken, tableOf, together } from "./bran
 const CORES = ["impl/commit/two-phase-commit", "impl/replication/quorum-store"];
 const MODES: Readonly<Record<string, readonly string[]>> = {
   tours: ["commit/two-phase-commit/tours.large", "replication/quorum-store/toured"],
-  exploration: ["commit/two-phase-commit/conformance.large", "replication/quorum-store/explored.large"],
+  exploration: [
+    "commit/two-phase-commit/conformance.large",
+    "replication/quorum-store/explored.large",
+  ],
   simulation: ["commit/two-phase-commit/simulation", "replication/quorum-store/simulated"],
 };
 
@@ -26,7 +29,8 @@ const covered = (mode: string): ReadonlyMap<string, Taken> => {
     const args = ["run", "--config", "test/vitest.config.ts"];
     const tests = MODES[mode].map((name) => `test/impl/${name}.test.ts`);
     const missing = tests.find((file) => !existsSync(new URL(file, root)));
-    if (missing !== undefined) throw new Error(`${missing} does not exist, so its branches would count as not taken`);
+    if (missing !== undefined)
+      throw new Error(`${missing} does not exist, so its branches would count as not taken`);
     const coverage = [
       "--coverage.enabled",
       ...CORES.map((core) => `--coverage.include=${core}/*.ts`),
@@ -35,14 +39,20 @@ const covered = (mode: string): ReadonlyMap<string, Taken> => {
       `--coverage.reportsDirectory=${folder}`,
     ];
     // Everything slows down when it is watched.
-    const { status } = spawnSync(process.execPath, [vitest, ...args, ...tests, ...coverage, "--testTimeout=900000"], {
-      cwd: root,
-      // The tables of the tests themselves stay as they are.
-      env: { ...process.env, UPDATE_GOLDEN: "", CONFORMANCE: "coverage" },
-      stdio: ["ignore", "ignore", "inherit"],
-    });
+    const { status } = spawnSync(
+      process.execPath,
+      [vitest, ...args, ...tests, ...coverage, "--testTimeout=900000"],
+      {
+        cwd: root,
+        // The tables of the tests themselves stay as they are.
+        env: { ...process.env, UPDATE_GOLDEN: "", CONFORMANCE: "coverage" },
+        stdio: ["ignore", "ignore", "inherit"],
+      },
+    );
     if (status !== 0) throw new Error(`the tests of ${mode} fail: ${tests.join(", ")}`);
-    return branchesOf(JSON.parse(readFileSync(join(folder, "coverage-final.json"), "utf8")) as Coverage);
+    return branchesOf(
+      JSON.parse(readFileSync(join(folder, "coverage-final.json"), "utf8")) as Coverage,
+    );
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -50,7 +60,8 @@ const covered = (mode: string): ReadonlyMap<string, Taken> => {
 
 const main = (asked: readonly string[]): void => {
   const unknown = asked.find((mode) => !Object.hasOwn(MODES, mode));
-  if (unknown !== undefined) throw new RangeError(`there is no mode ${unknown}; there are ${Object.keys(MODES).join(", ")}`);
+  if (unknown !== undefined)
+    throw new RangeError(`there is no mode ${unknown}; there are ${Object.keys(MODES).join(", ")}`);
   const runs = Object.fromEntries(asked.map((mode) => [mode, covered(mode)]));
   const table = tableOf(asked.length > 1 ? { ...runs, any: together(Object.values(runs)) } : runs);
   process.stdout.write(`${table}\n`);

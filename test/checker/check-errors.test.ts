@@ -6,22 +6,50 @@ import { counter, counting } from "./counter.ts";
 
 const reference = (of: Parameters<typeof check>[0], options: CheckOptions = {}) =>
   check(of, { engine: "reference", ...options });
-const outcome = ({ verdict, message, violations }: Result) => [verdict, message, violations.map(({ property }) => property)];
+const outcome = ({ verdict, message, violations }: Result) => [
+  verdict,
+  message,
+  violations.map(({ property }) => property),
+];
 
 describe("an error", () => {
   test.each<[string, CheckOptions, string]>([
-    ["an unknown property", { properties: ["tall"] }, 'counter: unknown property "tall"; did you mean small?'],
-    ["a limit that is none", { states: 0 }, "the limit states is 0. Give a positive number, or leave it out."],
+    [
+      "an unknown property",
+      { properties: ["tall"] },
+      'counter: unknown property "tall"; did you mean small?',
+    ],
+    [
+      "a limit that is none",
+      { states: 0 },
+      "the limit states is 0. Give a positive number, or leave it out.",
+    ],
     ["a limit that is no number", { seconds: Number.NaN }, "the limit seconds is NaN."],
-    ["no workers", { workers: 0 }, "workers is 0. Give a whole number from 1 to 16, or leave it out."],
-    ["more workers than there can be", { workers: 17 }, "workers is 17. Give a whole number from 1 to 16, or leave it out."],
+    [
+      "no workers",
+      { workers: 0 },
+      "workers is 0. Give a whole number from 1 to 16, or leave it out.",
+    ],
+    [
+      "more workers than there can be",
+      { workers: 17 },
+      "workers is 17. Give a whole number from 1 to 16, or leave it out.",
+    ],
     [
       "an unknown option",
       { second: 60 } as object,
       'the options of check: unknown member "second"; did you mean seconds? The members are states, memory,',
     ],
-    ["a name for a list of names", { properties: "tall" as never }, 'properties is "tall". Give a list of names,'],
-    ["an unknown engine", { engine: "steam" as "compiled" }, 'there is no engine "steam"; there are compiled and reference.'],
+    [
+      "a name for a list of names",
+      { properties: "tall" as never },
+      'properties is "tall". Give a list of names,',
+    ],
+    [
+      "an unknown engine",
+      { engine: "steam" as "compiled" },
+      'there is no engine "steam"; there are compiled and reference.',
+    ],
   ])("of the call: %s", async (_name, options, message) => {
     const result = await check(counting(6), options);
     expect(result).toMatchObject({
@@ -98,7 +126,10 @@ describe("an error", () => {
     };
     const odd = { ...counting(3), spec: { ...counting(3).spec, actions } };
     const surprised = await reference(odd as never);
-    expect(surprised).toMatchObject({ verdict: "error", message: expect.stringMatching(/^unexpected TypeError: /) });
+    expect(surprised).toMatchObject({
+      verdict: "error",
+      message: expect.stringMatching(/^unexpected TypeError: /),
+    });
     expect((surprised as { stack?: string }).stack).toContain("get up");
   });
 
@@ -114,6 +145,10 @@ describe("an error", () => {
         },
         invariants: { zero: (s) => s.n === 0 },
       });
-    expect(outcome(await reference(instance(both, {})))).toEqual(["violated", expect.stringContaining("both.far()"), ["zero"]]);
+    expect(outcome(await reference(instance(both, {})))).toEqual([
+      "violated",
+      expect.stringContaining("both.far()"),
+      ["zero"],
+    ]);
   });
 });

@@ -2,12 +2,26 @@ import { describe, expect, test, vi } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, Result } from "../../checker/result.ts";
 import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.ts";
-import { ids, implies, instance, mapOf, mutant, oneOf, range, record, spec } from "../../specs/language/index.ts";
+import {
+  ids,
+  implies,
+  instance,
+  mapOf,
+  mutant,
+  oneOf,
+  range,
+  record,
+  spec,
+} from "../../specs/language/index.ts";
 import { counter, counting } from "./counter.ts";
 
 const reference = (of: Parameters<typeof check>[0], options: CheckOptions = {}) =>
   check(of, { engine: "reference", ...options });
-const outcome = ({ verdict, message, violations }: Result) => [verdict, message, violations.map(({ property }) => property)];
+const outcome = ({ verdict, message, violations }: Result) => [
+  verdict,
+  message,
+  violations.map(({ property }) => property),
+];
 const right = ["three", "top"];
 
 describe("a verdict", () => {
@@ -54,7 +68,11 @@ describe("a verdict", () => {
   });
 
   test("shows all that is violated so far when asked to", async () => {
-    expect(outcome(await reference(counting(6), { all: true }))).toEqual(["violated", undefined, ["even", "slow"]]);
+    expect(outcome(await reference(counting(6), { all: true }))).toEqual([
+      "violated",
+      undefined,
+      ["even", "slow"],
+    ]);
   });
 
   test("is deadlocked when that is the shortest", async () => {
@@ -72,12 +90,18 @@ describe("a verdict", () => {
     const result = await reference(counting(6, bounded), { properties: right });
     expect(outcome(result)).toEqual(["unwitnessed", undefined, []]);
     expect(result.properties.three).toEqual({ kind: "witness", verdict: "unwitnessed" });
-    expect(outcome(await reference(counting(6, { ...bounded, outOfReach: ["three"] }), { properties: right }))[0]).toBe(
-      "unwitnessed",
-    );
-    expect(outcome(await reference(counting(6, { ...bounded, outOfReach: ["three", "top"] }), { properties: right }))[0]).toBe(
-      "verified",
-    );
+    expect(
+      outcome(
+        await reference(counting(6, { ...bounded, outOfReach: ["three"] }), { properties: right }),
+      )[0],
+    ).toBe("unwitnessed");
+    expect(
+      outcome(
+        await reference(counting(6, { ...bounded, outOfReach: ["three", "top"] }), {
+          properties: right,
+        }),
+      )[0],
+    ).toBe("verified");
   });
 
   test("is an error when a witness out of reach is reached", async () => {
@@ -92,7 +116,10 @@ describe("a verdict", () => {
 
   test("is incomplete when a limit comes first, and says which", async () => {
     const stopped = async (options: CheckOptions) => {
-      const { verdict, stoppedBy, states, message, properties } = await reference(twoPhaseCommit.five, options);
+      const { verdict, stoppedBy, states, message, properties } = await reference(
+        twoPhaseCommit.five,
+        options,
+      );
       expect(properties.consistent).toEqual({ kind: "invariant", verdict: "incomplete" });
       expect(message).toMatch(/came first|interrupted/);
       return [verdict, stoppedBy, states <= 1_000];
@@ -100,7 +127,11 @@ describe("a verdict", () => {
     expect(await stopped({ states: 1_000 })).toEqual(["incomplete", "states", true]);
     expect(await stopped({ memory: 0.1 })).toEqual(["incomplete", "memory", true]);
     expect(await stopped({ seconds: 0.02 })).toEqual(["incomplete", "time", true]);
-    expect(await stopped({ signal: AbortSignal.abort() })).toEqual(["incomplete", "interrupted", true]);
+    expect(await stopped({ signal: AbortSignal.abort() })).toEqual([
+      "incomplete",
+      "interrupted",
+      true,
+    ]);
   });
 
   test("is violated, and not incomplete, when a limit comes only after a violation", async () => {
@@ -118,19 +149,28 @@ describe("a verdict", () => {
 });
 
 describe("counts that an instance records", () => {
-  const wrong = counting(3, { expect: { states: 5, generated: 9, depth: 4 }, deadlockAllowed: "it ends" });
+  const wrong = counting(3, {
+    expect: { states: 5, generated: 9, depth: 4 },
+    deadlockAllowed: "it ends",
+  });
 
   test("are compared, and what differs is told", async () => {
     const { mismatches, verdict } = await reference(
       instance(counter, { most: 3 }, { expect: { verdict: "violated", states: 4, generated: 3 } }),
     );
-    expect([verdict, mismatches]).toEqual(["violated", [{ what: "states", expected: 4, found: 3 }]]);
+    expect([verdict, mismatches]).toEqual([
+      "violated",
+      [{ what: "states", expected: 4, found: 3 }],
+    ]);
   });
 
   test("go with the property that is broken: another one is told", async () => {
-    const breaking = (breaks: "even" | "small") => counting(3, { expect: { verdict: "violated", breaks } });
+    const breaking = (breaks: "even" | "small") =>
+      counting(3, { expect: { verdict: "violated", breaks } });
     expect((await reference(breaking("even"))).mismatches).toEqual([]);
-    expect((await reference(breaking("small"))).mismatches).toEqual([{ what: "breaks", expected: "small", found: "even" }]);
+    expect((await reference(breaking("small"))).mismatches).toEqual([
+      { what: "breaks", expected: "small", found: "even" },
+    ]);
   });
 
   test("are not compared when the call has limits or properties of its own, nor of a mutant", async () => {
@@ -141,7 +181,9 @@ describe("counts that an instance records", () => {
   });
 
   test("go with the verdict expected", async () => {
-    expect((await reference(counting(3, { expect: { verdict: "deadlocked" } }))).expected).toBe("deadlocked");
+    expect((await reference(counting(3, { expect: { verdict: "deadlocked" } }))).expected).toBe(
+      "deadlocked",
+    );
     expect((await reference(counting(3))).expected).toBe("verified");
   });
 });
@@ -151,7 +193,10 @@ test("a green run says how strong it is", async () => {
   const weak = () =>
     spec({
       name: "weak",
-      state: { node: mapOf(P, record({ mode: oneOf("off", "lost", "on", "broken") })), still: range(0, 1) },
+      state: {
+        node: mapOf(P, record({ mode: oneOf("off", "lost", "on", "broken") })),
+        still: range(0, 1),
+      },
       init: { node: { mode: "off" }, still: 0 },
       actions: {
         start: {
@@ -203,7 +248,8 @@ test("progress is told while it runs, and others have their turn", async () => {
 });
 
 test("the hash is of the set of states", async () => {
-  const hash = async (of: Parameters<typeof check>[0]) => (await reference(of, { hash: true, properties: [] })).stateHash;
+  const hash = async (of: Parameters<typeof check>[0]) =>
+    (await reference(of, { hash: true, properties: [] })).stateHash;
   expect(await hash(counting(3))).toMatch(/^[0-9a-f]{16}$/);
   expect(await hash(counting(3))).toBe(await hash(counting(3, { init: { n: 3 } })));
   expect(await hash(counting(3))).not.toBe(await hash(counting(3, { within: (s) => s.n < 3 })));

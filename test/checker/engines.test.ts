@@ -19,12 +19,30 @@ test("both engines say the same, down to the hash of all states and the countere
     violations,
     stateHash,
     mismatches,
-  }: Result) => ({ verdict, states, generated, depth, cut, actions, properties, strength, violations, stateHash, mismatches });
+  }: Result) => ({
+    verdict,
+    states,
+    generated,
+    depth,
+    cut,
+    actions,
+    properties,
+    strength,
+    violations,
+    stateHash,
+    mismatches,
+  });
   const bounded = counting(6, {
     within: { low: (s) => s.n < 5 },
     allow: { single: (before, after) => after.n !== before.n + 2 },
   });
-  for (const one of [transactionCommit.three, twoPhaseCommit.three, twoPhaseCommit.commitsEarly, counting(6), bounded]) {
+  for (const one of [
+    transactionCommit.three,
+    twoPhaseCommit.three,
+    twoPhaseCommit.commitsEarly,
+    counting(6),
+    bounded,
+  ]) {
     for (const options of [
       { hash: true, all: true },
       { hash: true, properties: ["deadlock"] },
@@ -52,5 +70,9 @@ test("a witness is asked until it is reached, and then no more, by both engines"
     });
   const one = instance(climbing, {}, { deadlockAllowed: "it ends at the top" });
   for (const engine of ["compiled", "reference"] as const)
-    expect((await check(one, { engine })).properties.halfway).toEqual({ kind: "witness", verdict: "verified", depth: 3 });
+    expect((await check(one, { engine })).properties.halfway).toEqual({
+      kind: "witness",
+      verdict: "verified",
+      depth: 3,
+    });
 });

@@ -14,14 +14,19 @@ const SMALL = 100;
 
 const alone = async (mutant: AnyMutant, names: readonly string[], options: CheckOptions) => {
   const results: Record<string, PropertyResult> = {};
-  for (const name of names) results[name] = (await check(mutant, { ...options, properties: [name] })).properties[name];
+  for (const name of names)
+    results[name] = (await check(mutant, { ...options, properties: [name] })).properties[name];
   return results;
 };
 
-const mutants = [transactionCommit, twoPhaseCommit, voting, quorumOverlap].flatMap((each) => protocolOf(each).mutants);
+const mutants = [transactionCommit, twoPhaseCommit, voting, quorumOverlap].flatMap(
+  (each) => protocolOf(each).mutants,
+);
 
 describe.each(["compiled", "reference"] as const)("by the %s engine", (engine) => {
-  const small = mutants.filter(({ base }) => (base.options.expect?.states ?? Number.POSITIVE_INFINITY) <= SMALL);
+  const small = mutants.filter(
+    ({ base }) => (base.options.expect?.states ?? Number.POSITIVE_INFINITY) <= SMALL,
+  );
 
   test.each(small)("$target: $mutant", async (mutant) => {
     const { properties } = await check(mutant, { engine, keepGoing: true });
@@ -29,48 +34,64 @@ describe.each(["compiled", "reference"] as const)("by the %s engine", (engine) =
   });
 });
 
-describe.each(["compiled", "reference"] as const)("a counter of which several things are wrong, by the %s engine", (engine) => {
-  const counter = () =>
-    spec({
-      name: "counter",
-      state: { n: range(0, 9) },
-      init: { n: 0 },
-      actions: { up: { guard: (s) => s.n < 9, effect: (s) => void s.n++ } },
-      invariants: {
-        zero: (s) => s.n === 0,
-        few: (s) => s.n < 5,
-        digits: (s) => s.n < 10,
-        // Beyond its violation it cannot be evaluated.
-        odd: (s) => {
-          if (s.n > 6) throw new Error("there are no more than six");
-          return s.n !== 6;
+describe.each(["compiled", "reference"] as const)(
+  "a counter of which several things are wrong, by the %s engine",
+  (engine) => {
+    const counter = () =>
+      spec({
+        name: "counter",
+        state: { n: range(0, 9) },
+        init: { n: 0 },
+        actions: { up: { guard: (s) => s.n < 9, effect: (s) => void s.n++ } },
+        invariants: {
+          zero: (s) => s.n === 0,
+          few: (s) => s.n < 5,
+          digits: (s) => s.n < 10,
+          // Beyond its violation it cannot be evaluated.
+          odd: (s) => {
+            if (s.n > 6) throw new Error("there are no more than six");
+            return s.n !== 6;
+          },
         },
-      },
-      witnesses: { nine: (s) => s.n === 9 },
+        witnesses: { nine: (s) => s.n === 9 },
+      });
+    const target = instance(counter, {});
+
+    test("is searched to its end, with a shortest run to each", async () => {
+      const options = {
+        engine,
+        keepGoing: true,
+        all: true,
+        properties: ["zero", "few", "digits", "nine", "deadlock"],
+      };
+      const { verdict, states, properties, violations } = await check(target, options);
+      expect({ verdict, states }).toEqual({ verdict: "violated", states: 10 });
+      expect(
+        Object.entries(properties).map(([name, { verdict, depth }]) => [name, verdict, depth]),
+      ).toEqual([
+        ["zero", "violated", 2],
+        ["few", "violated", 6],
+        ["digits", "verified", undefined],
+        ["nine", "verified", 10],
+        ["deadlock", "deadlocked", 10],
+      ]);
+      expect(violations.map(({ property, steps }) => [property, steps.length])).toEqual([
+        ["zero", 2],
+        ["few", 6],
+        ["deadlock", 10],
+      ]);
     });
-  const target = instance(counter, {});
 
-  test("is searched to its end, with a shortest run to each", async () => {
-    const options = { engine, keepGoing: true, all: true, properties: ["zero", "few", "digits", "nine", "deadlock"] };
-    const { verdict, states, properties, violations } = await check(target, options);
-    expect({ verdict, states }).toEqual({ verdict: "violated", states: 10 });
-    expect(Object.entries(properties).map(([name, { verdict, depth }]) => [name, verdict, depth])).toEqual([
-      ["zero", "violated", 2],
-      ["few", "violated", 6],
-      ["digits", "verified", undefined],
-      ["nine", "verified", 10],
-      ["deadlock", "deadlocked", 10],
-    ]);
-    expect(violations.map(({ property, steps }) => [property, steps.length])).toEqual([
-      ["zero", 2],
-      ["few", 6],
-      ["deadlock", 10],
-    ]);
-  });
-
-  test("keeps what it found when it runs into an error", async () => {
-    const { verdict, message, properties } = await check(target, { engine, keepGoing: true });
-    expect({ verdict, message }).toEqual({ verdict: "violated", message: expect.stringContaining("no more than six") });
-    expect(properties).toMatchObject({ few: { verdict: "violated" }, digits: { verdict: "incomplete" } });
-  });
-});
+    test("keeps what it found when it runs into an error", async () => {
+      const { verdict, message, properties } = await check(target, { engine, keepGoing: true });
+      expect({ verdict, message }).toEqual({
+        verdict: "violated",
+        message: expect.stringContaining("no more than six"),
+      });
+      expect(properties).toMatchObject({
+        few: { verdict: "violated" },
+        digits: { verdict: "incomplete" },
+      });
+    });
+  },
+);

@@ -5,8 +5,23 @@ import { compiledSearch } from "../../checker/engines/compiled/search/compiled-s
 import type { Loose } from "../../checker/model/definition/model.ts";
 import { modelOf } from "../../checker/model/definition/model-of.ts";
 import { simulate } from "../../checker/simulate/simulate.ts";
-import { eventually, instance, loses, ordered, range, spec, unordered } from "../../specs/language/index.ts";
-import { BATCHED, byCompiled, byReference, ended, PACES, UNLIMITED } from "./engines/compiled/summary.ts";
+import {
+  eventually,
+  instance,
+  loses,
+  ordered,
+  range,
+  spec,
+  unordered,
+} from "../../specs/language/index.ts";
+import {
+  BATCHED,
+  byCompiled,
+  byReference,
+  ended,
+  PACES,
+  UNLIMITED,
+} from "./engines/compiled/summary.ts";
 import { AT_ONCE, OneThread } from "./engines/compiled/threads/one-thread.ts";
 
 const Node = range(0, 1);
@@ -14,7 +29,8 @@ const ROUNDS = 4;
 
 /** Each round sends twice to `first` and once to `second`, which hold one message each. */
 const flood = (network: Loose, more: object = {}, params: object = {}) => {
-  const create = () => network({ between: Node, messages: { Ping: {} }, atMost: 1, whenFull: "loseNewest" });
+  const create = () =>
+    network({ between: Node, messages: { Ping: {} }, atMost: 1, whenFull: "loseNewest" });
   const [first, second] = [create(), create()];
   const ping = { type: "Ping", from: 0, to: 1 };
   const send = (s: Loose) => {
@@ -26,7 +42,11 @@ const flood = (network: Loose, more: object = {}, params: object = {}) => {
     state: { clock: range(0, 3), round: range(0, ROUNDS), first, second },
     init: { clock: 0, round: 0, first: [], second: [] },
     actions: {
-      send: { params, guard: (s: Loose, { k = 0 }: Loose) => k === 0 && s.round < ROUNDS, effect: send },
+      send: {
+        params,
+        guard: (s: Loose, { k = 0 }: Loose) => k === 0 && s.round < ROUNDS,
+        effect: send,
+      },
       tick: { guard: (s: Loose) => s.clock < 3, effect: (s: Loose) => void s.clock++ },
       loseFirst: loses(first),
       loseSecond: loses(second),
@@ -56,7 +76,10 @@ describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, ne
   });
 
   test("is counted beside within and allow", () => {
-    const bounds = { within: (s: Loose) => s.round < 4, allow: (s: Loose) => s.round !== 2 || s.first.size === 0 };
+    const bounds = {
+      within: (s: Loose) => s.round < 4,
+      allow: (s: Loose) => s.round !== 2 || s.first.size === 0,
+    };
     const bounded = modelOf(instance(() => flood(network), {}, bounds));
     expect(byCompiled(bounded, BATCHED.batched)).toEqual(byReference(bounded));
   });
@@ -67,12 +90,22 @@ describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, ne
   });
 
   test("is counted by a reduced search and by a simulation", async () => {
-    expect((await check(one, { partialOrder: true })).cut["first.atMost"]).toBeGreaterThanOrEqual(ROUNDS);
-    expect((await simulate(one, { runs: 3, seed: 1 })).cut["first.atMost"]).toBeGreaterThanOrEqual(ROUNDS);
+    expect((await check(one, { partialOrder: true })).cut["first.atMost"]).toBeGreaterThanOrEqual(
+      ROUNDS,
+    );
+    expect((await simulate(one, { runs: 3, seed: 1 })).cut["first.atMost"]).toBeGreaterThanOrEqual(
+      ROUNDS,
+    );
   });
 
   test("ends no run, so liveness is still decided", async () => {
-    const more = { liveness: { ends: eventually((s: Loose) => s.round === ROUNDS) }, fairness: { send: "weak" } };
-    expect(await check(instance(() => flood(network, more), {}))).toMatchObject({ verdict: "verified", cut: CUT });
+    const more = {
+      liveness: { ends: eventually((s: Loose) => s.round === ROUNDS) },
+      fairness: { send: "weak" },
+    };
+    expect(await check(instance(() => flood(network, more), {}))).toMatchObject({
+      verdict: "verified",
+      cut: CUT,
+    });
   });
 });

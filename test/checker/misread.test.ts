@@ -51,30 +51,46 @@ const next = (s: Loose) => Lamp.every((l) => s.on[l + 1] !== 2);
 const OF_STATES = {
   "an invariant": [made({ invariants: { next } }), "invariant next"],
   "a witness": [made({ witnesses: { next: (s: Loose) => s.on[0] === 1 } }), "witness next"],
-  "a property of steps": [made({ steps: { next: (_: Loose, s: Loose) => next(s) } }), "step property next"],
+  "a property of steps": [
+    made({ steps: { next: (_: Loose, s: Loose) => next(s) } }),
+    "step property next",
+  ],
   "what is terminal": [made({ terminal: next }), "terminal"],
   "a bound": [made({}, { within: { next } }), "within next"],
-  "a bound of steps": [made({}, { allow: { next: (_: Loose, s: Loose) => next(s) } }), "allow next"],
-  "a promise": [made({ liveness: { next: eventually(next) }, fairness: { light: "weak" } }), "liveness property next"],
+  "a bound of steps": [
+    made({}, { allow: { next: (_: Loose, s: Loose) => next(s) } }),
+    "allow next",
+  ],
+  "a promise": [
+    made({ liveness: { next: eventually(next) }, fairness: { light: "weak" } }),
+    "liveness property next",
+  ],
   "a mapping": [
-    made({ refines: { other: refinement(made({}) as Loose, (s: Loose) => ({ ...s.room, on: s.on[4] })) } }),
+    made({
+      refines: { other: refinement(made({}) as Loose, (s: Loose) => ({ ...s.room, on: s.on[4] })) },
+    }),
     "refinement other",
   ],
 } as const;
 
 describe.for(["compiled", "reference"] as const)("to the %s engine", (engine) => {
-  test.for(Object.entries(OF_STATES))("%s that reads outside a map is an error", async ([, [of, place]]) => {
-    const { verdict, message } = await check(of, { engine });
-    expect([verdict, message]).toEqual([
-      "error",
-      expect.stringMatching(/on has no key [04]\. It has one value for each of range\(1, 3\)\./),
-    ]);
-    expect(message).toContain(place);
-  });
+  test.for(Object.entries(OF_STATES))(
+    "%s that reads outside a map is an error",
+    async ([, [of, place]]) => {
+      const { verdict, message } = await check(of, { engine });
+      expect([verdict, message]).toEqual([
+        "error",
+        expect.stringMatching(/on has no key [04]\. It has one value for each of range\(1, 3\)\./),
+      ]);
+      expect(message).toContain(place);
+    },
+  );
 
   test("a list beyond its length is undefined, as in all TypeScript", async () => {
     const empty = (s: Loose) => s.room.log[0] === undefined && s.room.log.at(-1) === undefined;
-    expect(await check(made({ invariants: { empty } }), { engine })).toMatchObject({ verdict: "verified" });
+    expect(await check(made({ invariants: { empty } }), { engine })).toMatchObject({
+      verdict: "verified",
+    });
   });
 
   test.for([

@@ -1,7 +1,18 @@
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { replay } from "../../checker/check/replay.ts";
-import { ids, instance, listOf, mapOf, optional, range, record, spec, tuple, unordered } from "../../specs/language/index.ts";
+import {
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  optional,
+  range,
+  record,
+  spec,
+  tuple,
+  unordered,
+} from "../../specs/language/index.ts";
 
 const Node = ids("node", 3);
 const Place = optional(record({ node: Node, term: range(0, 2) }));
@@ -58,7 +69,10 @@ test.each([
   [{ symmetry: true }, 172],
   [{ symmetry: true, engine: "reference" }, 172],
 ] as const)("records or nothing, with %o", async (options, states) => {
-  expect(await check(instance(token, {}), { ...options, properties: ["told"] })).toMatchObject({ verdict: "verified", states });
+  expect(await check(instance(token, {}), { ...options, properties: ["told"] })).toMatchObject({
+    verdict: "verified",
+    states,
+  });
 });
 
 test("a trace shows them by the names of ids, and can be replayed", async () => {
@@ -74,7 +88,9 @@ test("a field that they do not have is an error with its place", async () => {
       name: "misread",
       state: { at: Place },
       init: { at: { node: Node.values[0], term: 1 } },
-      actions: { go: { guard: (s) => (s.at as unknown as { trem: number }).trem === 1, effect: () => {} } },
+      actions: {
+        go: { guard: (s) => (s.at as unknown as { trem: number }).trem === 1, effect: () => {} },
+      },
     });
   const { message } = await check(instance(misread, {}));
   expect(message).toBe("misread.go(): record has no field trem; the fields are node, term");

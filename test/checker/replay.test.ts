@@ -8,7 +8,10 @@ import { eventually, instance, range, refinement, spec } from "../../specs/langu
 import { counter, counting } from "./counter.ts";
 
 const found = async (of: Instance<AnySpec>, properties?: readonly string[]): Promise<Trace> => {
-  const { violations } = await check(of, { engine: "reference", ...(properties ? { properties } : {}) });
+  const { violations } = await check(of, {
+    engine: "reference",
+    ...(properties ? { properties } : {}),
+  });
   expect(violations).toHaveLength(1);
   // As it comes from a file.
   return JSON.parse(JSON.stringify(violations[0]));
@@ -20,15 +23,32 @@ const squares = () =>
     state: { n: range(0, 2) },
     init: { n: 0 },
     actions: { next: { guard: (s) => s.n < 2, effect: (s) => void (s.n += 1) as undefined } },
-    refines: { counter: refinement(counting(4), (s: { readonly n: number }) => ({ n: s.n * s.n })) },
+    refines: {
+      counter: refinement(counting(4), (s: { readonly n: number }) => ({ n: s.n * s.n })),
+    },
   });
 
 describe("a trace is confirmed", () => {
   test.each<[string, Instance<AnySpec>, readonly string[] | undefined, string]>([
-    ["an invariant", counting(6), ["small"], "2 actions again, and then: small of counter does not hold"],
-    ["a step", counting(6), ["upwards"], "2 actions again, and then: upwards of counter does not hold"],
+    [
+      "an invariant",
+      counting(6),
+      ["small"],
+      "2 actions again, and then: small of counter does not hold",
+    ],
+    [
+      "a step",
+      counting(6),
+      ["upwards"],
+      "2 actions again, and then: upwards of counter does not hold",
+    ],
     ["a deadlock", counting(3), ["deadlock"], "2 actions again, and then: nothing more can happen"],
-    ["a refinement", instance(squares, {}), ["counter"], "2 actions again, and then: counter of squares does not hold"],
+    [
+      "a refinement",
+      instance(squares, {}),
+      ["counter"],
+      "2 actions again, and then: counter of squares does not hold",
+    ],
     [
       "a violation in an initial state",
       counting(9, { init: { n: 5 } }),
@@ -62,10 +82,15 @@ describe("a trace is confirmed", () => {
 
 test("an error is told as it is now, whatever it was", async () => {
   const of = counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) });
-  const trace = { ...(await found(of, [])), why: { because: [], error: "counter: within was another" } };
+  const trace = {
+    ...(await found(of, [])),
+    why: { because: [], error: "counter: within was another" },
+  };
   expect(replay(trace, of)).toEqual({
     confirmed: true,
-    message: expect.stringMatching(/^1 action again, and then: counter: within within returned nothing\./),
+    message: expect.stringMatching(
+      /^1 action again, and then: counter: within within returned nothing\./,
+    ),
   });
 });
 
@@ -76,10 +101,23 @@ describe("a trace is not confirmed", () => {
     change(trace);
     return replay(trace, of);
   };
-  const step = (action: string, args: object, n: unknown) => ({ action, args, state: { n } }) as Trace["steps"][number];
+  const step = (action: string, args: object, n: unknown) =>
+    ({ action, args, state: { n } }) as Trace["steps"][number];
 
-  test.each<[string, (trace: { -readonly [K in keyof Trace]: Trace[K] }) => void, number | undefined, string]>([
-    ["of another target", (t) => void (t.target = "counter/7"), undefined, "the trace is of counter/7, and this is counter/6."],
+  test.each<
+    [
+      string,
+      (trace: { -readonly [K in keyof Trace]: Trace[K] }) => void,
+      number | undefined,
+      string,
+    ]
+  >([
+    [
+      "of another target",
+      (t) => void (t.target = "counter/7"),
+      undefined,
+      "the trace is of counter/7, and this is counter/6.",
+    ],
     [
       "of a mutant",
       (t) => void (t.mutant = "it jumps"),
@@ -93,7 +131,12 @@ describe("a trace is not confirmed", () => {
       undefined,
       'counter: unknown property "tiny"; the properties are small, even, slow, upwards, three, top, deadlock.',
     ],
-    ["that starts elsewhere", (t) => void (t.steps = [step("init", {}, 1)]), 0, "step 0: the state is no initial state."],
+    [
+      "that starts elsewhere",
+      (t) => void (t.steps = [step("init", {}, 1)]),
+      0,
+      "step 0: the state is no initial state.",
+    ],
     [
       "with a state of another type",
       (t) => void (t.steps = [step("init", {}, "zero")]),
@@ -124,7 +167,12 @@ describe("a trace is not confirmed", () => {
       1,
       "step 1: up leads to another state: n is 1, and was 2.",
     ],
-    ["where the property holds", (t) => void (t.steps = t.steps.slice(0, 2)), 1, "step 1: small is as it should be there."],
+    [
+      "where the property holds",
+      (t) => void (t.steps = t.steps.slice(0, 2)),
+      1,
+      "step 1: small is as it should be there.",
+    ],
     [
       "of a deadlock that is none",
       (t) => void Object.assign(t, { kind: "deadlock", property: "deadlock" }),
@@ -146,7 +194,8 @@ describe("a trace is not confirmed", () => {
 
   test("when the bounds cut it", async () => {
     const trace = await found(of, ["small"]);
-    const bounded = (options: Parameters<typeof counting>[1]) => replay(trace, counting(6, options));
+    const bounded = (options: Parameters<typeof counting>[1]) =>
+      replay(trace, counting(6, options));
     expect(bounded({ within: (s) => s.n < 2 })).toMatchObject({
       confirmed: false,
       step: 1,
@@ -163,7 +212,10 @@ describe("a trace is not confirmed", () => {
     const of = counting(4, { within: (s) => s.n < 4, outOfReach: ["top"] });
     const steps = [step("init", {}, 0), step("up", { by: 2 }, 2), step("up", { by: 2 }, 4)];
     const shows = (kind: "deadlock" | "witness" | "invariant", property: string) =>
-      replay({ schema: 1, target: of.target, constants: {}, verdict: "violated", kind, property, steps }, of);
+      replay(
+        { schema: 1, target: of.target, constants: {}, verdict: "violated", kind, property, steps },
+        of,
+      );
     const outside = {
       confirmed: false,
       step: 2,

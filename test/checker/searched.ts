@@ -8,7 +8,11 @@ export const searched = (instance: Instance<AnySpec>, properties?: readonly stri
   const model = modelOf(instance, properties);
   const search = referenceSearch(model);
   let ended: string;
-  do ended = search.advance(1_000, { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY });
+  do
+    ended = search.advance(1_000, {
+      states: Number.POSITIVE_INFINITY,
+      bytes: Number.POSITIVE_INFINITY,
+    });
   while (ended === "more");
   const { states, generated, depth, cut, taken } = search;
   return {

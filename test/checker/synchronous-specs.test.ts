@@ -39,7 +39,10 @@ const build = (changes: object = {}, options: object = {}) =>
   );
 const withAction = (changes: object) => build({ actions: { flip: { ...flip, ...changes } } });
 const withFairness = (fair: unknown) =>
-  build({ fairness: { flip: fair }, liveness: { one: eventually((s: { x: number }) => s.x === 1) } });
+  build({
+    fairness: { flip: fair },
+    liveness: { one: eventually((s: { x: number }) => s.x === 1) },
+  });
 
 // They reject, so that a promise that is merely dropped fails the test run as an unhandled rejection.
 const late = (async () => {
@@ -59,7 +62,11 @@ const SAFETY = {
   "a conclusion": () => build({ invariants: { late: implies(yes, late) } }),
   "a step property": () => build({ steps: { late } }),
   "a witness": () => build({ witnesses: { late } }),
-  terminal: () => build({ actions: { flip: { ...flip, guard: (s: { x: number }) => s.x === 0 } }, terminal: late }),
+  terminal: () =>
+    build({
+      actions: { flip: { ...flip, guard: (s: { x: number }) => s.x === 0 } },
+      terminal: late,
+    }),
   "a predicate of a quantifier": () => build({ invariants: { late: () => Node.every(late) } }),
   "a refinement mapping": () => build({ refines: { late: refinement(build(), late) } }),
   "the state of init": () => build({ init: { params: { n: Node }, state: late } }),
@@ -86,9 +93,12 @@ const messageOf = async (run: () => Promise<{ verdict: string; message?: string 
 const REJECTED = /^error: .*(promise|synchronous)/s;
 
 describe.each(["compiled", "reference"] as const)("the %s engine", (engine) => {
-  test.each(Object.entries({ ...SAFETY, ...LIVENESS }))("rejects a promise from %s", async (_, make) => {
-    expect(await messageOf(() => check(make(), { engine }))).toMatch(REJECTED);
-  });
+  test.each(Object.entries({ ...SAFETY, ...LIVENESS }))(
+    "rejects a promise from %s",
+    async (_, make) => {
+      expect(await messageOf(() => check(make(), { engine }))).toMatch(REJECTED);
+    },
+  );
 });
 
 test.each(Object.entries(SAFETY))("simulate rejects a promise from %s", async (_, make) => {

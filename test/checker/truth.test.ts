@@ -22,7 +22,9 @@ import {
 } from "../../specs/language/index.ts";
 
 const Client = ids("client", 2);
-const state = { client: mapOf(Client, record({ state: oneOf("idle", "busy"), done: range(0, 1) })) };
+const state = {
+  client: mapOf(Client, record({ state: oneOf("idle", "busy"), done: range(0, 1) })),
+};
 
 /** By kind and name. */
 type Promises = Record<string, Record<string, (...given: Loose[]) => unknown>>;
@@ -49,7 +51,10 @@ const clients = (promises: Promises) =>
 const TABLE: Record<string, [() => Promises, RegExp]> = {
   "implies inside every": [
     () => ({
-      invariants: { no: (s: Loose) => Client.every((c) => implies(true as never, (s.client[c].done === 1) as never) as never) },
+      invariants: {
+        no: (s: Loose) =>
+          Client.every((c) => implies(true as never, (s.client[c].done === 1) as never) as never),
+      },
     }),
     /^clients: invariant no: implies: expected two functions of the state/,
   ],
@@ -58,11 +63,18 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     /^clients: invariant no: the predicate given to some of client returned "idle"\./,
   ],
   "a function for filter": [
-    () => ({ invariants: { no: (s: Loose) => Client.filter((c) => (() => s.client[c].done === 1) as never).length === 2 } }),
+    () => ({
+      invariants: {
+        no: (s: Loose) =>
+          Client.filter((c) => (() => s.client[c].done === 1) as never).length === 2,
+      },
+    }),
     /^clients: invariant no: the predicate given to filter of client returned a function\./,
   ],
   "nothing for every": [
-    () => ({ witnesses: { no: (s: Loose) => Client.every((c) => void (s.client[c].done === 0) as never) } }),
+    () => ({
+      witnesses: { no: (s: Loose) => Client.every((c) => void (s.client[c].done === 0) as never) },
+    }),
     /^clients: witness no: the predicate given to every of client returned nothing\./,
   ],
   "a number for count, of steps": [
@@ -70,15 +82,27 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     /^clients: step property no: the predicate given to count of client returned 0\./,
   ],
   "a word for a premise": [
-    () => ({ invariants: { no: implies(((s: Loose) => s.client[Client.values[0]].done) as never, () => true) } }),
+    () => ({
+      invariants: {
+        no: implies(((s: Loose) => s.client[Client.values[0]].done) as never, () => true),
+      },
+    }),
     /^clients: invariant no: the premise returned 0\./,
   ],
   "a word for what raises an obligation": [
-    () => ({ liveness: { no: leadsTo(((s: Loose) => s.client[Client.values[0]].state) as never, () => false) } }),
+    () => ({
+      liveness: {
+        no: leadsTo(((s: Loose) => s.client[Client.values[0]].state) as never, () => false),
+      },
+    }),
     /^liveness property no: what raises it returned "idle"\./,
   ],
   "a number for what meets one": [
-    () => ({ liveness: { no: infinitelyOften(((s: Loose) => s.client[Client.values[0]].done + 1) as never) } }),
+    () => ({
+      liveness: {
+        no: infinitelyOften(((s: Loose) => s.client[Client.values[0]].done + 1) as never),
+      },
+    }),
     /^liveness property no: what meets it returned 1\./,
   ],
   "a predicate for an obligation": [
@@ -93,7 +117,9 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     () => ({
       liveness: {
         no: (s: Loose) =>
-          s.client[Client.values[0]].state === "idle" ? eventually(() => false)(s) : infinitelyOften(() => true)(s),
+          s.client[Client.values[0]].state === "idle"
+            ? eventually(() => false)(s)
+            : infinitelyOften(() => true)(s),
       },
     }),
     /^liveness property no: it is eventually in some states and infinitelyOften in others\./,
@@ -106,7 +132,11 @@ test.each(Object.entries(TABLE))("%s", async (_name, [promises, message]) => {
       instance(() => clients(promises()), {}),
       { engine },
     );
-    expect([engine, result.verdict, result.message]).toEqual([engine, "error", expect.stringMatching(message)]);
+    expect([engine, result.verdict, result.message]).toEqual([
+      engine,
+      "error",
+      expect.stringMatching(message),
+    ]);
   }
 });
 
@@ -122,26 +152,33 @@ const Collections = {
   },
 };
 
-test.each(Object.entries(Collections))("the quantifiers of %s take no other word either", async (name, held: Loose) => {
-  const first = name.startsWith("a set") ? Client.values[0] : { type: "Ask", from: Client.values[0], to: Client.values[0] };
-  for (const quantifier of ["every", "some", "filter", "count"]) {
-    const of = () =>
-      spec({
-        name: "held",
-        state: held,
-        init: { held: [first] },
-        actions: { stay: { effect: () => undefined } },
-        invariants: {
-          no: (s: Loose) => s.held[quantifier](() => "yes") !== undefined,
-        },
-      });
-    for (const engine of ["compiled", "reference"] as const) {
-      const { verdict, message } = await check(instance(of, {}), { engine });
-      expect([engine, verdict, message]).toEqual([
-        engine,
-        "error",
-        expect.stringMatching(`^held: invariant no: the predicate given to ${quantifier} of .* returned "yes"`),
-      ]);
+test.each(Object.entries(Collections))(
+  "the quantifiers of %s take no other word either",
+  async (name, held: Loose) => {
+    const first = name.startsWith("a set")
+      ? Client.values[0]
+      : { type: "Ask", from: Client.values[0], to: Client.values[0] };
+    for (const quantifier of ["every", "some", "filter", "count"]) {
+      const of = () =>
+        spec({
+          name: "held",
+          state: held,
+          init: { held: [first] },
+          actions: { stay: { effect: () => undefined } },
+          invariants: {
+            no: (s: Loose) => s.held[quantifier](() => "yes") !== undefined,
+          },
+        });
+      for (const engine of ["compiled", "reference"] as const) {
+        const { verdict, message } = await check(instance(of, {}), { engine });
+        expect([engine, verdict, message]).toEqual([
+          engine,
+          "error",
+          expect.stringMatching(
+            `^held: invariant no: the predicate given to ${quantifier} of .* returned "yes"`,
+          ),
+        ]);
+      }
     }
-  }
-});
+  },
+);

@@ -27,7 +27,9 @@ import { byCompiled, byReference, UNCOMPARED } from "./engines/compiled/summary.
 
 const Bit = range(0, 1);
 const modelWith = (definition: object) =>
-  modelOf(instance(() => spec({ name: "values", terminal: () => true, ...definition } as Loose), {}));
+  modelOf(
+    instance(() => spec({ name: "values", terminal: () => true, ...definition } as Loose), {}),
+  );
 
 /** The fast engine runs without sampling, as it does in nearly all states of a large search. */
 const outcomes = (definition: object) => {
@@ -40,8 +42,16 @@ const Huge = range(0, 2_000);
 /** Each type is declared anew for each use, since equal values are === whichever declaration they come from. */
 const TYPES: Record<string, readonly [type: () => Loose, one: () => Loose, other: () => Loose]> = {
   tuple: [() => tuple(Bit, Bit), () => [0, 1], () => [1, 1]],
-  variant: [() => variants({ None: {}, Some: { n: Bit } }), () => ({ type: "Some", n: 1 }), () => ({ type: "None" })],
-  "optional record": [() => optional(record({ a: Bit, b: tuple(Bit) })), () => ({ b: [1], a: 0 }), () => null],
+  variant: [
+    () => variants({ None: {}, Some: { n: Bit } }),
+    () => ({ type: "Some", n: 1 }),
+    () => ({ type: "None" }),
+  ],
+  "optional record": [
+    () => optional(record({ a: Bit, b: tuple(Bit) })),
+    () => ({ b: [1], a: 0 }),
+    () => null,
+  ],
   subset: [() => subsets(Bit), () => [0, 1], () => []],
   "tuple with a list": [() => tuple(listOf(Bit, { atMost: 1 })), () => [[1]], () => [[]]],
   "tuple wider than a word": [() => tuple(Huge, Huge, Huge), () => [1, 2, 3], () => [3, 2, 1]],
@@ -52,7 +62,15 @@ describe.for(Object.entries(TYPES))("an equal %s", ([name, [type, one, other]]) 
     const wire = unordered({ between: Bit, messages: { M: { v: type() } }, atMost: 1 });
     const set = setOf(type(), { atMost: 1 });
     return {
-      state: { a: type(), b: type(), list: listOf(type(), { atMost: 2 }), map: mapOf(Bit, type()), set, wire, ok: boolean },
+      state: {
+        a: type(),
+        b: type(),
+        list: listOf(type(), { atMost: 2 }),
+        map: mapOf(Bit, type()),
+        set,
+        wire,
+        ok: boolean,
+      },
       init: { a: other(), b: other(), list: [], map: other(), set: [], wire: [], ok: false },
     };
   };
@@ -77,12 +95,17 @@ describe.for(Object.entries(TYPES))("an equal %s", ([name, [type, one, other]]) 
       s.ok = areIdentical(s);
     };
     const actions = { fill: { guard: (s: Loose) => s.list.length === 0, effect } };
-    const invariants = { identical: (s: Loose) => s.list.length === 0 || (s.ok && areIdentical(s)) };
+    const invariants = {
+      identical: (s: Loose) => s.list.length === 0 || (s.ok && areIdentical(s)),
+    };
     const steps = { kept: (before: Loose, after: Loose) => before.map[0] === after.map[0] };
     expect(outcomes({ ...holders(), actions, invariants, steps })).toEqual(both("exhausted"));
   });
 
-  const sources = { "an array": () => [one()], ...(name.includes("wider") ? {} : { "its type": type }) };
+  const sources = {
+    "an array": () => [one()],
+    ...(name.includes("wider") ? {} : { "its type": type }),
+  };
   test.for(Object.entries(sources))("is === an argument from %s", ([, values]) => {
     const definition = {
       state: { a: type(), hit: boolean },
@@ -108,7 +131,9 @@ test("a value is === the constant of a domain and the message that was drawn, in
   const definition = {
     state: { sent, last: variants({ M: { v: record({ a: Bit, b: Bit }) } }), hit: boolean },
     init: { sent: [message], last: message, hit: false },
-    actions: { hit: { params: { m: sent.any() }, guard, effect: (s: Loose) => void (s.hit = true) } },
+    actions: {
+      hit: { params: { m: sent.any() }, guard, effect: (s: Loose) => void (s.hit = true) },
+    },
     invariants: { never: (s: Loose) => !s.hit },
   };
   expect(outcomes(definition)).toEqual(both("violated"));
@@ -123,13 +148,24 @@ test("an argument is still === an equal value when symmetry exchanges its ids", 
       state: { held: optional(Ticket), isUsed: boolean },
       init: { held: null, isUsed: false },
       actions: {
-        draw: { params: { t: Ticket }, guard: (s) => s.held === null, effect: (s, { t }) => void (s.held = t) },
-        use: { params: { t: Ticket }, guard: (s, { t }) => s.held === t, effect: (s) => void (s.isUsed = true) },
+        draw: {
+          params: { t: Ticket },
+          guard: (s) => s.held === null,
+          effect: (s, { t }) => void (s.held = t),
+        },
+        use: {
+          params: { t: Ticket },
+          guard: (s, { t }) => s.held === t,
+          effect: (s) => void (s.isUsed = true),
+        },
       },
       symmetric: [Node],
     });
   for (const engine of ["compiled", "reference"] as const)
-    expect(await check(instance(tickets, {}), { symmetry: true, engine })).toMatchObject({ verdict: "verified", states: 5 });
+    expect(await check(instance(tickets, {}), { symmetry: true, engine })).toMatchObject({
+      verdict: "verified",
+      states: 5,
+    });
 });
 
 test("two lists may be assigned the same immutable list, and a list still finds a literal that was pushed", () => {
@@ -173,7 +209,9 @@ describe("an argument that is compared with the author's own constant", () => {
       const guard = (s: Loose, { v, job }: Loose) =>
         pairs.includes(v) && jobs.includes(job) && s.held === v && s.held === job.pair;
       const effect = (s: Loose) => void (s.hit = true);
-      expect(outcomes(definition(tuple(Bit, Bit), [0, 1], { params, guard, effect }))).toEqual(both("violated"));
+      expect(outcomes(definition(tuple(Bit, Bit), [0, 1], { params, guard, effect }))).toEqual(
+        both("violated"),
+      );
     }
   });
 
@@ -209,13 +247,17 @@ describe("reflection", () => {
     spread: (a, b) => isDeepStrictEqual({ ...a }, { ...b }),
     "for...in": (a, b) => forIn(a) === forIn(b),
     String: (a, b) => String(a) === String(b),
-    "JSON.stringify in try": (a, b) => caught(() => JSON.stringify(a)) === caught(() => JSON.stringify(b)),
+    "JSON.stringify in try": (a, b) =>
+      caught(() => JSON.stringify(a)) === caught(() => JSON.stringify(b)),
     "isDeepStrictEqual in try": (a, b) => caught(() => isDeepStrictEqual(a, b)) !== false,
   };
   const message = { type: "M", from: 0, to: 1 };
   const send = (wire: Loose) => wire.send(message);
   const node = { n: 0, log: [] };
-  const PARTS: Record<string, readonly [type: Loose, initial: unknown, change: (part: Loose) => void, isCollection?: true]> = {
+  const PARTS: Record<
+    string,
+    readonly [type: Loose, initial: unknown, change: (part: Loose) => void, isCollection?: true]
+  > = {
     record: [Node, node, (part) => void (part.n = 1)],
     "map of lists": [mapOf(Bit, Node.fields.log), [], (part) => void part[1].push(1)],
     set: [setOf(Bit), [], (part) => part.add(1), true],
@@ -225,53 +267,79 @@ describe("reflection", () => {
   };
   const WORKS_ON_COLLECTIONS = ["equal", "String", "JSON.stringify in try"];
 
-  describe.for(Object.entries(PARTS))("on a %s", ([part, [type, initial, change, isCollection]]) => {
-    test.for(Object.entries(READS))("by %s", ([name, areSame]) => {
-      const base = {
-        state: { part: mapOf(Bit, type), time: range(0, 2) },
-        init: { part: initial, time: 0 },
-        actions: {
-          tick: { guard: (s: Loose) => s.time < 2, effect: (s: Loose) => void (++s.time === 2 && change(s.part[1])) },
-        },
-      };
-      const invariants = { same: (s: Loose) => areSame(s.part[0], s.part[1]) };
-      const steps = { same: (before: Loose, after: Loose) => areSame(before.part[1], after.part[1]) };
-      for (const properties of [{ invariants }, { steps }]) {
-        const model = modelWith({ ...base, ...properties });
-        const compiled = byCompiled(model, UNCOMPARED);
-        // Whether isDeepStrictEqual asks a map for its size, which is an error, depends on the version of Node.
-        const isMapRefused = part === "map of lists" && name.startsWith("isDeep") && compiled.came !== "violated";
-        if (isMapRefused || (isCollection && !WORKS_ON_COLLECTIONS.includes(name))) {
-          expect(compiled.came).toMatch(/^SpecError: .*Use equal\(a, b\)/);
-        } else {
-          expect(compiled).toMatchObject({ came: "violated", findings: [{ depth: 3 }] });
-          expect(compiled).toEqual(byReference(model));
+  describe.for(Object.entries(PARTS))(
+    "on a %s",
+    ([part, [type, initial, change, isCollection]]) => {
+      test.for(Object.entries(READS))("by %s", ([name, areSame]) => {
+        const base = {
+          state: { part: mapOf(Bit, type), time: range(0, 2) },
+          init: { part: initial, time: 0 },
+          actions: {
+            tick: {
+              guard: (s: Loose) => s.time < 2,
+              effect: (s: Loose) => void (++s.time === 2 && change(s.part[1])),
+            },
+          },
+        };
+        const invariants = { same: (s: Loose) => areSame(s.part[0], s.part[1]) };
+        const steps = {
+          same: (before: Loose, after: Loose) => areSame(before.part[1], after.part[1]),
+        };
+        for (const properties of [{ invariants }, { steps }]) {
+          const model = modelWith({ ...base, ...properties });
+          const compiled = byCompiled(model, UNCOMPARED);
+          // Whether isDeepStrictEqual asks a map for its size, which is an error, depends on the version of Node.
+          const isMapRefused =
+            part === "map of lists" && name.startsWith("isDeep") && compiled.came !== "violated";
+          if (isMapRefused || (isCollection && !WORKS_ON_COLLECTIONS.includes(name))) {
+            expect(compiled.came).toMatch(/^SpecError: .*Use equal\(a, b\)/);
+          } else {
+            expect(compiled).toMatchObject({ came: "violated", findings: [{ depth: 3 }] });
+            expect(compiled).toEqual(byReference(model));
+          }
         }
-      }
-    });
-  });
+      });
+    },
+  );
 
-  test.for([2, 5_000])("an effect cannot catch a write outside the domain, with %i choices", (choices) => {
-    const effect = (s: Loose, { k }: Loose) => void (k === choices && caught(() => (s.n = 2)));
-    const definition = { state: { n: Bit }, init: { n: 0 }, actions: { set: { params: { k: range(1, choices) }, effect } } };
-    expect(byCompiled(modelWith(definition), UNCOMPARED).came).toMatch(/n was set to 2, outside/);
-  });
+  test.for([2, 5_000])(
+    "an effect cannot catch a write outside the domain, with %i choices",
+    (choices) => {
+      const effect = (s: Loose, { k }: Loose) => void (k === choices && caught(() => (s.n = 2)));
+      const definition = {
+        state: { n: Bit },
+        init: { n: 0 },
+        actions: { set: { params: { k: range(1, choices) }, effect } },
+      };
+      expect(byCompiled(modelWith(definition), UNCOMPARED).came).toMatch(/n was set to 2, outside/);
+    },
+  );
 
-  test.for(["log", "set", "record"])("a %s is not compared by identity across a step, however late that shows", (name) => {
-    const advance = (s: Loose) => {
-      if (++s.time === 3) return;
-      s.log[0] = s.record.n = s.time % 2;
-      s.set.assign([s.time % 2]);
-    };
-    const { compiled, reference } = outcomes({
-      state: { time: range(0, 3), log: listOf(Bit, { atMost: 1 }), set: setOf(Bit), record: record({ n: Bit }) },
-      init: { time: 0, log: [], set: [], record: { n: 0 } },
-      actions: { advance: { guard: (s: Loose) => s.time < 3, effect: advance } },
-      steps: { changes: (before: Loose, after: Loose) => before[name] !== after[name] },
-    });
-    expect(reference).toBe("violated");
-    expect(compiled).toMatch(/values: changes compares a list, a set or a record before and after a step by identity/);
-  });
+  test.for(["log", "set", "record"])(
+    "a %s is not compared by identity across a step, however late that shows",
+    (name) => {
+      const advance = (s: Loose) => {
+        if (++s.time === 3) return;
+        s.log[0] = s.record.n = s.time % 2;
+        s.set.assign([s.time % 2]);
+      };
+      const { compiled, reference } = outcomes({
+        state: {
+          time: range(0, 3),
+          log: listOf(Bit, { atMost: 1 }),
+          set: setOf(Bit),
+          record: record({ n: Bit }),
+        },
+        init: { time: 0, log: [], set: [], record: { n: 0 } },
+        actions: { advance: { guard: (s: Loose) => s.time < 3, effect: advance } },
+        steps: { changes: (before: Loose, after: Loose) => before[name] !== after[name] },
+      });
+      expect(reference).toBe("violated");
+      expect(compiled).toMatch(
+        /values: changes compares a list, a set or a record before and after a step by identity/,
+      );
+    },
+  );
 });
 
 test("equal compares literals and native sets by content, and refuses what it cannot compare", () => {
@@ -281,6 +349,8 @@ test("equal compares literals and native sets by content, and refuses what it ca
   expect(equal(new Set([[1], [2]]), new Set([[2], [1]]))).toBe(true);
   expect(equal(new Set([1]), new Set([1, 2]))).toBe(false);
   expect(equal(subsets(Bit).values[3], [0, 1])).toBe(true);
-  expect(() => equal<unknown>(new Set([1]), [1])).toThrow("equal cannot compare a set with an array");
+  expect(() => equal<unknown>(new Set([1]), [1])).toThrow(
+    "equal cannot compare a set with an array",
+  );
   expect(() => equal(new Map([[1, 2]]), new Map())).toThrow("equal cannot compare a Map");
 });

@@ -32,7 +32,10 @@ test("what is refused names its condition", () => {
   );
   expect(refused.length + run.enabled().length).toBe(12);
   const sent = walk(instance(sending, { node: "node", messages: 1 }));
-  expect(sent.refused()).toContainEqual({ action: "add", reason: "network holds no Add to receive" });
+  expect(sent.refused()).toContainEqual({
+    action: "add",
+    reason: "network holds no Add to receive",
+  });
   const message = { type: "Add", from: "node1", to: "node2" };
   expect(sent.take("send").enabled()).toEqual([
     { action: "add", args: { m: message } },
@@ -43,19 +46,31 @@ test("what is refused names its condition", () => {
 
 test("a step that is not possible is refused with the reason", () => {
   const run = walk(two);
-  expect(() => run.take("tmCommit")).toThrow("tmCommit() is not possible now: everyonePrepared does not hold.");
+  expect(() => run.take("tmCommit")).toThrow(
+    "tmCommit() is not possible now: everyonePrepared does not hold.",
+  );
   expect(() => run.take("rmPrepare")).toThrow(
     'rmPrepare is possible with several arguments; choose one of {"rm":"rm1"}, {"rm":"rm2"}.',
   );
-  expect(() => run.take("rmPrepare", { rm: "rm3" })).toThrow('possible are {"rm":"rm1"}, {"rm":"rm2"}.');
+  expect(() => run.take("rmPrepare", { rm: "rm3" })).toThrow(
+    'possible are {"rm":"rm1"}, {"rm":"rm2"}.',
+  );
   // @ts-expect-error: the spec has no such action.
-  expect(() => run.take("rmPrepair")).toThrow('two-phase-commit has no action "rmPrepair"; did you mean rmPrepare?');
-  expect(() => walk(two, { initial: 1 })).toThrow("two-phase-commit/2 has no initial state 1; there is only 0.");
+  expect(() => run.take("rmPrepair")).toThrow(
+    'two-phase-commit has no action "rmPrepair"; did you mean rmPrepare?',
+  );
+  expect(() => walk(two, { initial: 1 })).toThrow(
+    "two-phase-commit/2 has no initial state 1; there is only 0.",
+  );
 });
 
 test("a walk says what it breaks, and can be replayed", () => {
   const run = walk(commitsEarly);
-  run.take("rmPrepare", { rm: "rm1" }).take("rmChooseToAbort").take("tmReceivePrepared").take("tmCommit");
+  run
+    .take("rmPrepare", { rm: "rm1" })
+    .take("rmChooseToAbort")
+    .take("tmReceivePrepared")
+    .take("tmCommit");
   expect(run.violated()).toEqual(["commitNeedsAll"]);
   expect(run.take("rmReceiveCommit", { rm: "rm1" }).violated()).toContain("consistent");
   expect(replay(run.trace(), commitsEarly)).toMatchObject({

@@ -3,7 +3,12 @@ import { expect, test } from "vitest";
 import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
 import * as threePhase from "../../specs/commit/three-phase-commit/three-phase-commit.instances.ts";
 import * as twoPhase from "../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
-import { type CommitCosts, paxosCosts, threePhaseCosts, twoPhaseCosts } from "../specs/commit/costs.ts";
+import {
+  type CommitCosts,
+  paxosCosts,
+  threePhaseCosts,
+  twoPhaseCosts,
+} from "../specs/commit/costs.ts";
 import { runsOfTable } from "../table-runs.ts";
 import { expectTable, markdownTable } from "../tables.ts";
 import { answer, answerOfMutant } from "./answer.ts";
@@ -20,7 +25,11 @@ const formula = ([one, two, three]: readonly number[]): string => {
 
 const costRow = async (name: string, costsOf: (participants: number) => Promise<CommitCosts>) => {
   const costs = [await costsOf(1), await costsOf(2), await costsOf(3)];
-  return [name, formula(costs.map(({ messages }) => messages)), formula(costs.map(({ forced }) => forced))];
+  return [
+    name,
+    formula(costs.map(({ messages }) => messages)),
+    formula(costs.map(({ forced }) => forced)),
+  ];
 };
 
 const costs = [

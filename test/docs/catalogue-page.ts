@@ -31,7 +31,8 @@ const fileOf = ({ protocol, family }: Listed): string =>
 
 /** What the spec's essay begins with, without the protocol's name: `a transaction manager has resource managers commit together.` */
 const summary = (each: Listed): string => {
-  const [, essay = ""] = /\/\*\*([\s\S]*?)(\n \*\s*\n|\*\/)/.exec(readFileSync(join(TOP, fileOf(each)), "utf8")) ?? [];
+  const [, essay = ""] =
+    /\/\*\*([\s\S]*?)(\n \*\s*\n|\*\/)/.exec(readFileSync(join(TOP, fileOf(each)), "utf8")) ?? [];
   const text = essay.replace(/\s*\n \* ?/g, " ").trim();
   const [first] = /^.*?\.(?= [A-Z]|$)/.exec(text) ?? [text];
   return first.replace(/^[^:.]{1,60}: /, "");
@@ -42,11 +43,18 @@ const families = [...new Set(listed.map(({ family }) => family))];
 /** README's table. The lessons have a page of their own. */
 export const protocolList = (): string => {
   const named = Object.keys(PURPOSES).flatMap((names) => names.split(" "));
-  const missing = listed.find(({ protocol, family }) => family !== "lessons" && !named.includes(protocol));
-  if (missing !== undefined) throw new Error(`${missing.protocol} has no line in test/docs/protocol-list.ts`);
+  const missing = listed.find(
+    ({ protocol, family }) => family !== "lessons" && !named.includes(protocol),
+  );
+  if (missing !== undefined)
+    throw new Error(`${missing.protocol} has no line in test/docs/protocol-list.ts`);
   const rows = Object.entries(PURPOSES).map(([names, purpose]) => {
     const specs = listed.filter(({ protocol }) => names.split(" ").includes(protocol));
-    return row([specs[0].family, specs.map((each) => `[${each.protocol}](${fileOf(each)})`).join(", "), purpose]);
+    return row([
+      specs[0].family,
+      specs.map((each) => `[${each.protocol}](${fileOf(each)})`).join(", "),
+      purpose,
+    ]);
   });
   return `${[row(["family", "protocol", "for"]), "|---|---|---|", ...rows].join("\n")}\n`;
 };
@@ -67,7 +75,9 @@ const killRateText = ({ protocol, instances }: Listed): string => {
   const rate = killRates[protocol];
   if (rate === undefined) return "Generated mutants: not measured.";
   const { mutants, killed, survived, undecided, maxStates } = rate;
-  const used = instances.filter(({ target }) => rate.instances.includes(target)).map(({ name }) => `\`${name}\``);
+  const used = instances
+    .filter(({ target }) => rate.instances.includes(target))
+    .map(({ name }) => `\`${name}\``);
   if (used.length < rate.instances.length)
     throw new Error(
       `The kill rate of ${protocol} names an instance that no longer exists. Run: node --import tsx test/docs/update-kill-rates.ts ${protocol}`,
@@ -85,7 +95,11 @@ const section = (each: Listed): string =>
     `[${fileOf(each)}](../${fileOf(each)}): ${summary(each)}`,
     `Promises: ${promises(each.instances)}. Mutants: ${each.mutants.length}, each killed as it promises.`,
     killRateText(each),
-    [row(["instance", "states", "generated", "verdict"]), "|---|--:|--:|---|", ...each.instances.map(instanceRow)].join("\n"),
+    [
+      row(["instance", "states", "generated", "verdict"]),
+      "|---|--:|--:|---|",
+      ...each.instances.map(instanceRow),
+    ].join("\n"),
   ].join("\n\n");
 
 const TITLE = `# The catalogue

@@ -12,7 +12,11 @@ const PAGES = [...new Set(protocols.map(({ family }) => `docs/families/${family}
 const text = PAGES.map(textOf).join("\n");
 
 test("every protocol has its place", () => {
-  expect(protocols.map(({ protocol }) => protocol).filter((protocol) => !text.includes(`[${protocol}](`))).toEqual([]);
+  expect(
+    protocols
+      .map(({ protocol }) => protocol)
+      .filter((protocol) => !text.includes(`[${protocol}](`)),
+  ).toEqual([]);
 });
 
 test("every instance that breaks a promise does", async () => {
@@ -31,8 +35,11 @@ test("every instance that breaks a promise does", async () => {
 /** A row that begins with protocols ends with what runs of them. */
 const withRuns = (line: string): string => {
   const [, protocolCell = ""] = /^\| (\[[^|]*) \|/.exec(line) ?? [];
-  const named = [...protocolCell.matchAll(/\[([^\]]+)\]/g)].flatMap(([, protocol]) => implementationsOf(protocol));
-  const runs = named.length === 0 ? "–" : [...new Set(named)].map((name) => `\`${name}\``).join(", ");
+  const named = [...protocolCell.matchAll(/\[([^\]]+)\]/g)].flatMap(([, protocol]) =>
+    implementationsOf(protocol),
+  );
+  const runs =
+    named.length === 0 ? "–" : [...new Set(named)].map((name) => `\`${name}\``).join(", ");
   return protocolCell === "" ? line : line.replace(/\|[^|]*\|$/, () => `| ${runs} |`);
 };
 

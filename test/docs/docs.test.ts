@@ -24,22 +24,30 @@ test("every block is of a kind that is checked", () => {
 });
 
 /** These start clusters or databases. `store.sh` stands for them; `npm run docs` and `npm run conformance` run them all. */
-const SLOW = /^\$ (sh (?!store\.sh)|rm -rf |npx quorate query |npx tsx (accounts|redis|tours|watch)\.mts)/;
+const SLOW =
+  /^\$ (sh (?!store\.sh)|rm -rf |npx quorate query |npx tsx (accounts|redis|tours|watch)\.mts)/;
 const isQuick = ({ name }: { readonly name: string }) => !SLOW.test(name);
 
-test.each(blocksOf("console").filter((block) => isLarge || isQuick(block)))("what is seen after $name", ({ text }) => {
-  const shown = exchanges(text);
-  const seen = shown.map(({ command }) => ({ command, output: runLine(project, command).output }));
-  expect(seen.map(({ command }) => command)).not.toEqual([]);
-  if (!isUpdate) expect(normalised(text)).toBe(normalised(transcript(seen)));
-  else if (!isSame(text, transcript(seen))) rewrite(text, transcript(seen));
-});
+test.each(blocksOf("console").filter((block) => isLarge || isQuick(block)))(
+  "what is seen after $name",
+  ({ text }) => {
+    const shown = exchanges(text);
+    const seen = shown.map(({ command }) => ({
+      command,
+      output: runLine(project, command).output,
+    }));
+    expect(seen.map(({ command }) => command)).not.toEqual([]);
+    if (!isUpdate) expect(normalised(text)).toBe(normalised(transcript(seen)));
+    else if (!isSame(text, transcript(seen))) rewrite(text, transcript(seen));
+  },
+);
 
 // After the commands that save the runs.
 test("each run is shown again by the command that it ends with", () => {
   const commands = [...all.matchAll(/^ +(quorate replay \S+)$/gm)].map(([, command]) => command);
   expect(commands).not.toEqual([]);
-  for (const command of commands) expect(runLine(project, `npx ${command}`).output).toMatch(/^confirmed /m);
+  for (const command of commands)
+    expect(runLine(project, `npx ${command}`).output).toMatch(/^confirmed /m);
 });
 
 test("the files pass the type check and the tests that are among them", () => {
@@ -61,51 +69,70 @@ test.each(
   expect(asItWas).toContain(from);
   writeFileSync(file, asItWas.replace(from, to));
   try {
-    expect(runLine(project, "npx tsc")).toMatchObject({ status: 1, output: expect.stringContaining("lock-server.ts") });
+    expect(runLine(project, "npx tsc")).toMatchObject({
+      status: 1,
+      output: expect.stringContaining("lock-server.ts"),
+    });
   } finally {
     writeFileSync(file, asItWas);
   }
 });
 
-test.runIf(isLarge)("a package of the other type can hold them, too, and the scripts can be run again", () => {
-  const file = join(project, "package.json");
-  const asItWas = readFileSync(file, "utf8");
-  writeFileSync(file, asItWas.replace('"type":"module"', '"type":"commonjs"'));
-  try {
-    expect(runLine(project, "npx tsc")).toEqual({ status: 0, output: "" });
-    expect(runLine(project, "npx quorate check ./lock.ts#two").output).toMatch(/^verified lock\/2 /m);
-    expect(runLine(project, "npx tsx conform.mts").output).toMatch(/^conforms lock\/2 /m);
-    expect(runLine(project, "sh store.sh").output).toMatch(/^green$/m);
-  } finally {
-    writeFileSync(file, asItWas);
-  }
-});
+test.runIf(isLarge)(
+  "a package of the other type can hold them, too, and the scripts can be run again",
+  () => {
+    const file = join(project, "package.json");
+    const asItWas = readFileSync(file, "utf8");
+    writeFileSync(file, asItWas.replace('"type":"module"', '"type":"commonjs"'));
+    try {
+      expect(runLine(project, "npx tsc")).toEqual({ status: 0, output: "" });
+      expect(runLine(project, "npx quorate check ./lock.ts#two").output).toMatch(
+        /^verified lock\/2 /m,
+      );
+      expect(runLine(project, "npx tsx conform.mts").output).toMatch(/^conforms lock\/2 /m);
+      expect(runLine(project, "sh store.sh").output).toMatch(/^green$/m);
+    } finally {
+      writeFileSync(file, asItWas);
+    }
+  },
+);
 
 test.each(["store", "bank"])("%s.sh gives up where no node can start, and says why", (name) => {
   const elsewhere = join(project, `no-${name}`);
   mkdirSync(elsewhere);
-  expect(runLine(elsewhere, `sh ../${name}.sh`)).toEqual({ status: 1, output: expect.stringMatching(/quorate.* not found/) });
+  expect(runLine(elsewhere, `sh ../${name}.sh`)).toEqual({
+    status: 1,
+    output: expect.stringMatching(/quorate.* not found/),
+  });
 });
 
-test.each(blocksOf("quote"))("what is quoted from $name stands there, in this order", ({ name, text }) => {
-  const lines = readFileSync(join(TOP, name), "utf8")
-    .split("\n")
-    .map((line) => line.trim());
-  let from = 0;
-  for (const line of text
-    .trimEnd()
-    .split("\n")
-    .map((quoted) => quoted.trim())) {
-    if (line === "...") continue;
-    const at = lines.indexOf(line, from);
-    expect(at, `not in ${name}, or not after what is quoted before it: ${line}`).toBeGreaterThanOrEqual(0);
-    from = at + 1;
-  }
-});
+test.each(blocksOf("quote"))(
+  "what is quoted from $name stands there, in this order",
+  ({ name, text }) => {
+    const lines = readFileSync(join(TOP, name), "utf8")
+      .split("\n")
+      .map((line) => line.trim());
+    let from = 0;
+    for (const line of text
+      .trimEnd()
+      .split("\n")
+      .map((quoted) => quoted.trim())) {
+      if (line === "...") continue;
+      const at = lines.indexOf(line, from);
+      expect(
+        at,
+        `not in ${name}, or not after what is quoted before it: ${line}`,
+      ).toBeGreaterThanOrEqual(0);
+      from = at + 1;
+    }
+  },
+);
 
 test("named npm scripts exist", () => {
   const { scripts } = JSON.parse(readFileSync(join(TOP, "package.json"), "utf8"));
-  const named = [...all.matchAll(/\bnpm (?:run ([\w:-]+)|(test))\b/g)].map(([, script, own]) => script ?? own);
+  const named = [...all.matchAll(/\bnpm (?:run ([\w:-]+)|(test))\b/g)].map(
+    ([, script, own]) => script ?? own,
+  );
   expect(named).toContain("test");
   expect(named.filter((name) => !(name in scripts))).toEqual([]);
 });
@@ -118,7 +145,8 @@ test.each([...pages, ...tables])("links of %s lead somewhere", (page) => {
   const links = [...textOf(page).matchAll(/\]\(([^)#:]+)(?:#([^)]+))?\)/g)];
   const broken = links.filter(([, path, heading]) => {
     const file = join(TOP, dirname(page), path);
-    const headings = () => [...readFileSync(file, "utf8").matchAll(/^#+ (.*)$/gm)].map(([, text]) => anchorOf(text));
+    const headings = () =>
+      [...readFileSync(file, "utf8").matchAll(/^#+ (.*)$/gm)].map(([, text]) => anchorOf(text));
     return !existsSync(file) || (heading !== undefined && !headings().includes(heading));
   });
   expect(broken.map(([link]) => link)).toEqual([]);

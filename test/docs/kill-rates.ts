@@ -9,7 +9,8 @@ export type KillRate = Omit<AutoMutantSummary, "schema" | "type" | "spec">;
 export const KILL_RATES_FILE: string = join(import.meta.dirname, "kill-rates.json");
 
 /** By protocol. */
-export const readKillRates = (): Record<string, KillRate> => JSON.parse(readFileSync(KILL_RATES_FILE, "utf8"));
+export const readKillRates = (): Record<string, KillRate> =>
+  JSON.parse(readFileSync(KILL_RATES_FILE, "utf8"));
 
 export interface Settings {
   /** A limit on states, unlike one on time, gives the same result on every machine. */

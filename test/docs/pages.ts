@@ -34,18 +34,20 @@ const blockOf = (info: string, text: string): Block => {
   const quoted = QUOTED.exec(text);
   const [first] = text.split("\n");
   if (file !== undefined) return { kind: "file", name: file, text };
-  if (language === "ts" && quoted) return { kind: "quote", name: quoted[1], text: text.replace(QUOTED, "") };
+  if (language === "ts" && quoted)
+    return { kind: "quote", name: quoted[1], text: text.replace(QUOTED, "") };
   if (language === "console" || language === "sh") return { kind: language, name: first, text };
   return { kind: "unknown", name: `${info}: ${first}`, text };
 };
 
 const all = pages.map(textOf).join("\n");
 
-export const blocks: readonly Block[] = [...all.matchAll(/^```(.*)\n([\s\S]*?)^```$/gm)].map(([, info, text]) =>
-  blockOf(info, text),
+export const blocks: readonly Block[] = [...all.matchAll(/^```(.*)\n([\s\S]*?)^```$/gm)].map(
+  ([, info, text]) => blockOf(info, text),
 );
 
-export const blocksOf = (kind: Block["kind"]): Block[] => blocks.filter((block) => block.kind === kind);
+export const blocksOf = (kind: Block["kind"]): Block[] =>
+  blocks.filter((block) => block.kind === kind);
 
 /** Replaces a text that one of the pages holds. */
 export const rewrite = (old: string, text: string): void => {

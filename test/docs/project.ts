@@ -7,9 +7,13 @@ import { packageDist } from "../package/dist.ts";
 import { TOP } from "./pages.ts";
 
 // Nothing of what vitest and npm tell the processes that they start; nor where they find the house's own tools.
-const PATH = (process.env.PATH ?? "").split(":").filter((folder) => !folder.includes("node_modules"));
+const PATH = (process.env.PATH ?? "")
+  .split(":")
+  .filter((folder) => !folder.includes("node_modules"));
 const environment = () => ({
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => ["HOME", "TMPDIR", "LANG"].includes(name))),
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => ["HOME", "TMPDIR", "LANG"].includes(name)),
+  ),
   PATH: PATH.join(":"),
   NO_COLOR: "1",
 });
@@ -32,13 +36,16 @@ export const runLine = (folder: string, line: string): Ran => {
 };
 
 const install = (folder: string): void => {
-  for (const source of ["package.json", "specs"]) cpSync(join(TOP, source), join(folder, source), { recursive: true });
+  for (const source of ["package.json", "specs"])
+    cpSync(join(TOP, source), join(folder, source), { recursive: true });
   cpSync(packageDist(), join(folder, "dist"), { recursive: true });
   symlinkSync(join(TOP, "node_modules"), join(folder, "node_modules"), "dir");
 };
 
 /** The project's folder, below one that the caller removes, with files by these names. */
-export const projectWith = (files: readonly { readonly name: string; readonly text: string }[]): string => {
+export const projectWith = (
+  files: readonly { readonly name: string; readonly text: string }[],
+): string => {
   const folder = join(mkdtempSync(join(tmpdir(), "quorate-readme-")), "project");
   const modules = join(folder, "node_modules");
   mkdirSync(join(modules, ".bin"), { recursive: true });
@@ -47,8 +54,12 @@ export const projectWith = (files: readonly { readonly name: string; readonly te
   symlinkSync("../quorate/dist/checker/cli/main.js", join(modules, ".bin/quorate"));
   for (const name of ["vitest", "redis", "@electric-sql"])
     symlinkSync(join(TOP, "node_modules", name), join(modules, name), "dir");
-  for (const tool of ["tsc", "tsx", "vitest"]) symlinkSync(join(TOP, "node_modules/.bin", tool), join(modules, ".bin", tool));
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "project", private: true, type: "module" }));
+  for (const tool of ["tsc", "tsx", "vitest"])
+    symlinkSync(join(TOP, "node_modules/.bin", tool), join(modules, ".bin", tool));
+  writeFileSync(
+    join(folder, "package.json"),
+    JSON.stringify({ name: "project", private: true, type: "module" }),
+  );
   for (const { name, text } of files) writeFileSync(join(folder, name), text);
   return folder;
 };

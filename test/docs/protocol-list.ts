@@ -3,7 +3,8 @@
 /** What each is for, by the names of its specs. */
 export const PURPOSES: Readonly<Record<string, string>> = {
   "transaction-commit two-phase-commit": "all sites commit, or none",
-  "two-phase-commit-recovery two-phase-commit-replacement": "the same with logs, crashes, lost messages and lost disks",
+  "two-phase-commit-recovery two-phase-commit-replacement":
+    "the same with logs, crashes, lost messages and lost disks",
   "three-phase-commit": "does not block after a crash, but splits in a partition",
   "paxos-commit": "does not block while most acceptors are up",
   "consensus voting paxos paxos-roles": "agree on one value",
@@ -27,7 +28,8 @@ export const PURPOSES: Readonly<Record<string, string>> = {
   fragmentation: "divide a table by rows or by columns",
   "distributed-query fragmented-query": "joins and queries over several sites",
   "two-phase-locking distributed-locking": "serializability by locks",
-  "snapshot-isolation parallel-snapshot-isolation isolation-levels": "weaker isolation, and its anomalies",
+  "snapshot-isolation parallel-snapshot-isolation isolation-levels":
+    "weaker isolation, and its anomalies",
   "timestamp-ordering": "serializability by timestamps",
   "commit-wait": "real-time order from uncertain clocks",
   "deadlock-detection": "find cycles of waiting across sites",

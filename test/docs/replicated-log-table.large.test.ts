@@ -19,7 +19,11 @@ const costRow = async (name: string, costsOf: (commands: number) => Promise<Cost
   return { name, leader: COUNTED.map((field, i) => one[field] - each[i]), each };
 };
 
-const costs = [await costRow("Multi-Paxos", multiPaxosCosts), await costRow("Raft", raftCosts), await costRow("Zab", zabCosts)];
+const costs = [
+  await costRow("Multi-Paxos", multiPaxosCosts),
+  await costRow("Raft", raftCosts),
+  await costRow("Zab", zabCosts),
+];
 
 const runs = runsOfTable("replicated-log");
 const answers = [
@@ -52,7 +56,15 @@ Three protocols by which servers execute the same commands in the same order, un
 Counted with three servers, in runs in which nothing fails, until the leader knows that a command is committed; all such runs cost the same. A round trip is a question to all servers and their answers. A forced write is a record that must be on disk before a message leaves.
 
 ${markdownTable(
-  ["", "new leader: round trips", "messages", "forced writes", "each command: round trips", "messages", "forced writes"],
+  [
+    "",
+    "new leader: round trips",
+    "messages",
+    "forced writes",
+    "each command: round trips",
+    "messages",
+    "forced writes",
+  ],
   costs.map(({ name, leader, each }) => [name, ...[...leader, ...each].map(String)]),
 )}
 Once there is a leader, the three do the same: one round trip for each command. Zab's leader needs one more before its first command, since it has a majority take over its history at once. Multi-Paxos and Raft do that along with new commands.

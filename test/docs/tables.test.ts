@@ -23,7 +23,9 @@ const comparison = () => [
     "added keys on the busiest node",
   ),
   row("---", "--:", "--:", "--:", "--:", "--:"),
-  ...compare().map(({ way, moved, fullest, asked, hottest }) => row(way, moved, ...fullest, asked, hottest)),
+  ...compare().map(({ way, moved, fullest, asked, hottest }) =>
+    row(way, moved, ...fullest, asked, hottest),
+  ),
 ];
 
 const ofPosts = () => [
@@ -32,7 +34,9 @@ const ofPosts = () => [
   ...Object.entries(keys).map(([name, key]) =>
     row(
       name,
-      ...Object.values(queries).map((query) => `${nodesFor(key, query).length} (${n(rowsRead(key, query, posts).length)})`),
+      ...Object.values(queries).map(
+        (query) => `${nodesFor(key, query).length} (${n(rowsRead(key, query, posts).length)})`,
+      ),
       load(key, posts).join(", "),
       load(key, newest).join(", "),
     ),

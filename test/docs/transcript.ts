@@ -21,7 +21,10 @@ export const exchanges = (text: string): Exchange[] => {
 };
 
 export const transcript = (all: readonly Exchange[]): string =>
-  all.map(({ command, output }) => `$ ${command}\n${output.trimEnd()}${output.trim() ? "\n" : ""}`).join("");
+  all
+    .map(({ command, output }) => `$ ${command}\n${output.trimEnd()}${output.trim() ? "\n" : ""}`)
+    .join("");
 
 /** The same but for how long it took. */
-export const isSame = (one: string, other: string): boolean => normalised(one) === normalised(other);
+export const isSame = (one: string, other: string): boolean =>
+  normalised(one) === normalised(other);

@@ -18,9 +18,14 @@ const paint = paintFor(process.stdout, process.env);
 const store = ({ schema: _schema, type: _type, spec, ...rate }: AutoMutantSummary): void => {
   // An interrupted run must not replace a complete one.
   if (rate.mutants === 0 || rate.killed + rate.survived + rate.undecided < rate.mutants) return;
-  const rates = Object.entries({ ...readKillRates(), [spec]: rate }).sort(([one], [other]) => one.localeCompare(other, "en"));
+  const rates = Object.entries({ ...readKillRates(), [spec]: rate }).sort(([one], [other]) =>
+    one.localeCompare(other, "en"),
+  );
   writeFileSync(KILL_RATES_FILE, JSON.stringify(Object.fromEntries(rates), null, 2));
-  execFileSync(join(TOP, "node_modules/.bin/biome"), ["format", "--write", KILL_RATES_FILE], { cwd: TOP, stdio: "ignore" });
+  execFileSync(join(TOP, "node_modules/.bin/biome"), ["format", "--write", KILL_RATES_FILE], {
+    cwd: TOP,
+    stdio: "ignore",
+  });
 };
 
 const measure = async (targets: readonly string[], maxStates: number): Promise<void> => {
@@ -30,11 +35,15 @@ const measure = async (targets: readonly string[], maxStates: number): Promise<v
   for await (const line of createInterface({ input: child.stdout })) {
     const result: AutoMutantResult | AutoMutantSummary = JSON.parse(line);
     if (result.type === "summary") store(result);
-    for (const text of result.type === "summary" ? autoSummaryLines(result) : autoMutantLines(result, paint)) console.log(text);
+    for (const text of result.type === "summary"
+      ? autoSummaryLines(result)
+      : autoMutantLines(result, paint))
+      console.log(text);
   }
   const [status] = await closed;
   // Statuses 1 and 3 stand for survivors and undecided mutants, which are results here.
-  if (![0, 1, 3].includes(status)) throw new Error(`quorate ${args.slice(1).join(" ")} failed with status ${status}`);
+  if (![0, 1, 3].includes(status))
+    throw new Error(`quorate ${args.slice(1).join(" ")} failed with status ${status}`);
 };
 
 const named = process.argv.slice(2);

@@ -14,7 +14,11 @@ import {
 } from "../../specs/language/index.ts";
 
 describe("domains hold their values in the declared order", () => {
-  const cases: [name: string, domain: { readonly values: readonly unknown[] }, values: unknown[]][] = [
+  const cases: [
+    name: string,
+    domain: { readonly values: readonly unknown[] },
+    values: unknown[],
+  ][] = [
     ["oneOf", oneOf("low", "high"), ["low", "high"]],
     ["range", range(-1, 2), [-1, 0, 1, 2]],
     ["an empty range", range(0, -1), []],
@@ -53,7 +57,11 @@ describe("domains hold their values in the declared order", () => {
 test("any two majorities meet, of any number of members", () => {
   for (let size = 1; size <= 7; size++) {
     const quorums = majorities(range(1, size));
-    expect(quorums.every((one) => quorums.every((other) => one.some((member) => other.includes(member))))).toBe(true);
+    expect(
+      quorums.every((one) =>
+        quorums.every((other) => one.some((member) => other.includes(member))),
+      ),
+    ).toBe(true);
   }
 });
 
@@ -87,12 +95,24 @@ describe("what is no domain is refused, with the rule and the place", () => {
     ],
     ["half an id", () => ids("rm", 1.5), /ids\("rm", 1\.5\)/],
     ["too many ids", () => orderedIds("place", 1_001), /ids\("place", 1001\)/],
-    ["a value given twice", () => oneOf("low", "high", "low"), /oneOf\(low, high, low\): a word is repeated/],
+    [
+      "a value given twice",
+      () => oneOf("low", "high", "low"),
+      /oneOf\(low, high, low\): a word is repeated/,
+    ],
     ["a range that runs backwards", () => range(3, 1), /range\(3, 1\): .*the smaller first/],
     ["a range of fractions", () => range(0, 0.5), /range\(0, 0\.5\)/],
     ["a range too wide", () => range(0, 2_000_000), /at most a million apart/],
-    ["the subsets of too many", () => subsets(range(1, 17)), /subsets of range\(1, 17\): 17 members .* at most 16/],
-    ["the majorities of too many", () => majorities(ids("acceptor", 17)), /subsets of acceptor: 17 members/],
+    [
+      "the subsets of too many",
+      () => subsets(range(1, 17)),
+      /subsets of range\(1, 17\): 17 members .* at most 16/,
+    ],
+    [
+      "the majorities of too many",
+      () => majorities(ids("acceptor", 17)),
+      /subsets of acceptor: 17 members/,
+    ],
   ];
   test.each(cases)("%s", (_, make, message) => {
     expect(make).toThrow(SpecError);

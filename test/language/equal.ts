@@ -1,6 +1,7 @@
 // Claims about types, made of the compiler alone: a false one does not compile.
 
-export type Equal<X, Y> = (<T>() => T extends X ? 1 : 2) extends <T>() => T extends Y ? 1 : 2 ? true : false;
+export type Equal<X, Y> =
+  (<T>() => T extends X ? 1 : 2) extends <T>() => T extends Y ? 1 : 2 ? true : false;
 
 /** `claim<Equal<A, B>>()`: a type is what it is said to be. */
 export const claim = <_Holds extends true>(): void => {};

@@ -26,7 +26,10 @@ interface Constants {
 const relay = ({ nodes, crashes = false }: Constants) => {
   const Node = ids("node", nodes);
   const messages = sentMessages({ Told: { node: Node } });
-  const node = mapOf(Node, record({ mood: oneOf("calm", "eager"), heard: setOf(Node), log: listOf(Node, { atMost: 2 }) }));
+  const node = mapOf(
+    Node,
+    record({ mood: oneOf("calm", "eager"), heard: setOf(Node), log: listOf(Node, { atMost: 2 }) }),
+  );
   return spec({
     name: "relay",
     state: { node, messages },
@@ -34,7 +37,10 @@ const relay = ({ nodes, crashes = false }: Constants) => {
     actions: {
       tell: {
         params: { from: Node },
-        guard: { calm: (s, { from }) => s.node[from].mood === "calm", first: (s) => s.messages.size === 0 },
+        guard: {
+          calm: (s, { from }) => s.node[from].mood === "calm",
+          first: (s) => s.messages.size === 0,
+        },
         effect: (s, { from }) => {
           s.messages.add({ type: "Told", node: from });
         },
@@ -56,7 +62,12 @@ describe("an instance is named by its constants", () => {
     [{ nodes: 3, sizes: [1, 2] }, "3-1+2"],
   ];
   test.each(cases)("%o", (constants, name) => {
-    expect(instance(relay, constants)).toMatchObject({ kind: "instance", name, target: `relay/${name}`, constants });
+    expect(instance(relay, constants)).toMatchObject({
+      kind: "instance",
+      name,
+      target: `relay/${name}`,
+      constants,
+    });
   });
 
   test("unless it has a name of its own", () => {
@@ -66,7 +77,9 @@ describe("an instance is named by its constants", () => {
 });
 
 test("an instance knows where it stands only if it is told", () => {
-  expect(instancesOf(import.meta.url)(relay, { nodes: 1 }).address).toEqual({ module: import.meta.url });
+  expect(instancesOf(import.meta.url)(relay, { nodes: 1 }).address).toEqual({
+    module: import.meta.url,
+  });
   expect(instance(relay, { nodes: 1 })).not.toHaveProperty("address");
 });
 
@@ -78,15 +91,26 @@ test("a property keeps what the checker must know of it", () => {
   const holds = (n: number) => n > 0;
   expect({ ...when(false, holds) }).toEqual({ when: false });
   expect(when(true, holds)(1)).toBe(true);
-  expect({ ...when(false, implies(holds, holds)) }).toEqual({ when: false, premise: holds, conclusion: holds });
+  expect({ ...when(false, implies(holds, holds)) }).toEqual({
+    when: false,
+    premise: holds,
+    conclusion: holds,
+  });
   expect([0, 1].map(implies(holds, (n) => n > 1))).toEqual([true, false]);
 });
 
-const two = instance(relay, { nodes: 2, crashes: true }, { name: "two", outOfReach: ["told"], expect: { states: 3 } });
+const two = instance(
+  relay,
+  { nodes: 2, crashes: true },
+  { name: "two", outOfReach: ["told"], expect: { states: 3 } },
+);
 
 describe("a mutant is its base with a mistake in it", () => {
   test("conditions are replaced one by one", () => {
-    const { spec } = mutant(two, "speaks again", { actions: { tell: { guard: { first: () => true } } }, breaks: "few" });
+    const { spec } = mutant(two, "speaks again", {
+      actions: { tell: { guard: { first: () => true } } },
+      breaks: "few",
+    });
     const { guard, effect } = spec.actions.tell;
     const original = two.spec.actions.tell;
     expect(Object.keys(guard as object)).toEqual(["calm", "first"]);
@@ -126,7 +150,9 @@ describe("a mutant is its base with a mistake in it", () => {
 
   test("another network answers to the old one's identity", () => {
     const { spec } = mutant(two, "narrow", {
-      networks: { messages: sentMessages({ Told: { node: two.spec.state.node.keys } }, { atMost: 1 }) },
+      networks: {
+        messages: sentMessages({ Told: { node: two.spec.state.node.keys } }, { atMost: 1 }),
+      },
       breaks: "few",
     });
     expect(spec.state.messages).toMatchObject({ atMost: 1, standsFor: two.spec.state.messages });
@@ -139,13 +165,21 @@ describe("a mutant is its base with a mistake in it", () => {
   });
 
   const mistakes: [mistake: string, mutation: object, message: string][] = [
-    ["an unknown action", { actions: { tel: {} } }, 'mutant "odd": unknown action "tel"; expected tell, rest, restart'],
+    [
+      "an unknown action",
+      { actions: { tel: {} } },
+      'mutant "odd": unknown action "tel"; expected tell, rest, restart',
+    ],
     [
       "an unknown condition",
       { actions: { tell: { guard: { frist: () => true } } } },
       'unknown condition "frist" of tell; expected calm, first',
     ],
-    ["a misspelt member", { brakes: "few" }, 'mutant "odd": unknown member "brakes"; did you mean breaks? The members are'],
+    [
+      "a misspelt member",
+      { brakes: "few" },
+      'mutant "odd": unknown member "brakes"; did you mean breaks? The members are',
+    ],
     [
       "a misspelt member of an action",
       { actions: { tell: { gaurd: () => true } } },
@@ -179,7 +213,9 @@ test("a restart gives the fields named their values again, in place, and leaves 
 });
 
 test("constants that hold objects give a name that can be typed, and no two alike", () => {
-  const lamp = (_: { readonly rooms: readonly { readonly name: string; readonly at?: number }[] }) => relay({ nodes: 1 });
+  const lamp = (_: {
+    readonly rooms: readonly { readonly name: string; readonly at?: number }[];
+  }) => relay({ nodes: 1 });
   const names = [
     [{ name: "kitchen" }],
     [{ name: "kitchen" }, { name: "living room" }],

@@ -31,13 +31,24 @@ const compiled = async (): Promise<Reported[]> => {
       const lines = linesOf(file).map((line) => line.replace(EXPECTED, ""));
       writeFileSync(join(house, FOLDER, file), lines.join("\n"));
     }
-    const { compilerOptions } = JSON.parse(readFileSync(join(TOP, "tsconfig.json"), "utf8").replace(/^\s*\/\/.*$/gm, ""));
+    const { compilerOptions } = JSON.parse(
+      readFileSync(join(TOP, "tsconfig.json"), "utf8").replace(/^\s*\/\/.*$/gm, ""),
+    );
     const options = { ...compilerOptions, types: [], preserveSymlinks: true };
-    writeFileSync(join(house, "tsconfig.json"), JSON.stringify({ compilerOptions: options, include: ["test"] }));
+    writeFileSync(
+      join(house, "tsconfig.json"),
+      JSON.stringify({ compilerOptions: options, include: ["test"] }),
+    );
     writeFileSync(join(house, "package.json"), JSON.stringify({ type: "module" }));
-    const run = promisify(execFile)(process.execPath, [COMPILER, "-p", house, "--pretty", "false"], { cwd: house });
+    const run = promisify(execFile)(
+      process.execPath,
+      [COMPILER, "-p", house, "--pretty", "false"],
+      { cwd: house },
+    );
     // It fails, as it should.
-    return reported(await run.then(({ stdout }) => stdout).catch(({ stdout }: { stdout: string }) => stdout));
+    return reported(
+      await run.then(({ stdout }) => stdout).catch(({ stdout }: { stdout: string }) => stdout),
+    );
   } finally {
     rmSync(house, { recursive: true });
   }
@@ -49,7 +60,9 @@ const reported = (output: string): Reported[] =>
     const found = /^(\S+)\((\d+),(\d+)\): error (TS[\s\S]*)$/.exec(entry.trimEnd());
     if (!found) return [];
     const [, file, line, column, message] = found;
-    return [{ file: file.slice(FOLDER.length + 1), line: Number(line), column: Number(column), message }];
+    return [
+      { file: file.slice(FOLDER.length + 1), line: Number(line), column: Number(column), message },
+    ];
   });
 
 const cut = (line: string) => (line.length > 160 ? `${line.slice(0, 156)} ...` : line);
@@ -62,7 +75,10 @@ test("what the author of each mistake sees", async () => {
       const mistake = EXPECTED.exec(line)?.[1];
       if (mistake === undefined) return [];
       const here = errors.filter((error) => error.file === file && error.line === at + 2);
-      const said = here.map(({ column, message }) => `${" ".repeat(column - 1)}^\n${message.split("\n").map(cut).join("\n")}`);
+      const said = here.map(
+        ({ column, message }) =>
+          `${" ".repeat(column - 1)}^\n${message.split("\n").map(cut).join("\n")}`,
+      );
       return [{ said, text: [`## ${mistake}`, lines[at + 1], ...said].join("\n") }];
     });
   });

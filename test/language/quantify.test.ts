@@ -17,15 +17,21 @@ test("a quantifier tells which values decided it", () => {
   expect(told(() => RM.every((rm) => rm !== second))).toEqual([
     { over: "rm", quantifier: "every", result: false, because: [second] },
   ]);
-  expect(told(() => RM.every(() => true))).toEqual([{ over: "rm", quantifier: "every", result: true, because: [] }]);
+  expect(told(() => RM.every(() => true))).toEqual([
+    { over: "rm", quantifier: "every", result: true, because: [] },
+  ]);
   expect(told(() => RM.some((rm) => rm === first))).toEqual([
     { over: "rm", quantifier: "some", result: true, because: [first] },
   ]);
-  expect(told(() => RM.some(() => false))).toEqual([{ over: "rm", quantifier: "some", result: false, because: [] }]);
+  expect(told(() => RM.some(() => false))).toEqual([
+    { over: "rm", quantifier: "some", result: false, because: [] },
+  ]);
   expect(told(() => RM.filter((rm) => rm !== first))).toEqual([
     { over: "rm", quantifier: "filter", result: 2, because: [1, 2] },
   ]);
-  expect(told(() => RM.count((rm) => rm !== first))).toEqual([{ over: "rm", quantifier: "count", result: 2, because: [1, 2] }]);
+  expect(told(() => RM.count((rm) => rm !== first))).toEqual([
+    { over: "rm", quantifier: "count", result: 2, because: [1, 2] },
+  ]);
 });
 
 test("inner quantifiers are told before those around them", () => {

@@ -30,19 +30,31 @@ describe("what a word would not do is refused where it is written", () => {
   const isUp = (n: Loose) => n.up;
 
   test.each<[string, () => unknown, string]>([
-    ["a set's limit", () => setOf(Node, { most: 1 } as Loose), 'setOf(node): unknown member "most"; did you mean atMost?'],
+    [
+      "a set's limit",
+      () => setOf(Node, { most: 1 } as Loose),
+      'setOf(node): unknown member "most"; did you mean atMost?',
+    ],
     [
       "a list's limit",
       () => listOf(Node, { atmost: 1 } as Loose),
       'listOf(node): unknown member "atmost"; did you mean atMost?',
     ],
-    ["of what was sent", () => sentMessages({ A: {} }, { most: 1 } as Loose), 'sentMessages: unknown member "most"'],
+    [
+      "of what was sent",
+      () => sentMessages({ A: {} }, { most: 1 } as Loose),
+      'sentMessages: unknown member "most"',
+    ],
     [
       "of a network",
       () => unordered({ between: Node, messages: {}, atMost: 1, whenfull: "error" } as Loose),
       'unordered: unknown member "whenfull"; did you mean whenFull? The members are between, messages, atMost, whenFull.',
     ],
-    ["of queues", () => ordered({ amid: Node, messages: {}, atMost: 1 } as Loose), 'ordered: unknown member "amid"'],
+    [
+      "of queues",
+      () => ordered({ amid: Node, messages: {}, atMost: 1 } as Loose),
+      'ordered: unknown member "amid"',
+    ],
     [
       "a message of nothing",
       () => unordered({ between: Node, messages: { A: null }, atMost: 1 } as Loose),
@@ -50,8 +62,16 @@ describe("what a word would not do is refused where it is written", () => {
     ],
     ["numbers as words", () => oneOf(...([1, 2] as Loose)), 'oneOf takes words: oneOf("a", "b")'],
     ["words in a list", () => oneOf(["a", "b"] as Loose), "oneOf takes words"],
-    ["numbers that run into each other", () => range(2 ** 53, 2 ** 53 + 3), "expected two integers"],
-    ["a set or none", () => optional(setOf(boolean) as Loose), "expected a type of immutable values, got set"],
+    [
+      "numbers that run into each other",
+      () => range(2 ** 53, 2 ** 53 + 3),
+      "expected two integers",
+    ],
+    [
+      "a set or none",
+      () => optional(setOf(boolean) as Loose),
+      "expected a type of immutable values, got set",
+    ],
     [
       "nothing or none",
       () => optional(undefined as Loose),
@@ -77,7 +97,11 @@ describe("what a word would not do is refused where it is written", () => {
       () => crashes(node, undefined as Loose, { up: false }),
       "crashes: expected a function that says which processes run",
     ],
-    ["a restart to nothing", () => restarts(node, false as Loose), "restarts: expected the fields that a crash changes"],
+    [
+      "a restart to nothing",
+      () => restarts(node, false as Loose),
+      "restarts: expected the fields that a crash changes",
+    ],
   ])("%s", (_name, make, message) => {
     expect(make).toThrow(message);
   });
@@ -100,8 +124,18 @@ describe("what a mutant could not keep is refused where it is written", () => {
     ["two lines", "one\ntwo", { breaks }, "a mutant needs a name in words, on one line"],
     ["nothing", "odd", undefined, 'mutant "odd": name the property that it breaks'],
     ["no property", "odd", { actions: {} }, 'mutant "odd": name the property that it breaks'],
-    ["a number in words", "odd", { breaks, after: "6" }, 'mutant "odd": expected after to be a number of actions, got "6"'],
-    ["one in place of several", "odd", { breaks, also: "low" }, 'mutant "odd": expected also to be a list of properties'],
+    [
+      "a number in words",
+      "odd",
+      { breaks, after: "6" },
+      'mutant "odd": expected after to be a number of actions, got "6"',
+    ],
+    [
+      "one in place of several",
+      "odd",
+      { breaks, also: "low" },
+      'mutant "odd": expected also to be a list of properties',
+    ],
     [
       "an action by a name that objects have",
       "odd",
@@ -114,7 +148,12 @@ describe("what a mutant could not keep is refused where it is written", () => {
       { breaks, actions: { up: { guard: { toString: () => true } } } },
       'mutant "odd": unknown condition "toString" of up; expected room',
     ],
-    ["a change of nothing", "odd", { breaks, actions: { up: null } }, 'mutant "odd": the change of up is empty'],
+    [
+      "a change of nothing",
+      "odd",
+      { breaks, actions: { up: null } },
+      'mutant "odd": the change of up is empty',
+    ],
   ])("%s", (_name, name, mutation, message) => {
     expect(() => mutant(base, name, mutation)).toThrow(message);
   });

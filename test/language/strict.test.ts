@@ -5,7 +5,8 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
 const TOP = resolve(import.meta.dirname, "../..");
-const OPTIONS = "--noEmit --strict --target es2022 --module nodenext --allowImportingTsExtensions --skipLibCheck --types node";
+const OPTIONS =
+  "--noEmit --strict --target es2022 --module nodenext --allowImportingTsExtensions --skipLibCheck --types node";
 
 test("what is inferred does not hang on options that an author's project may not have", async () => {
   const files = readdirSync(import.meta.dirname).filter((file) => file.endsWith(".types.ts"));

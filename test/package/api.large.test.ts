@@ -9,7 +9,9 @@ import { expectGolden } from "../golden.ts";
 import { packageDist } from "./dist.ts";
 
 const exported: Record<string, { types: string }> = JSON.parse(textOf("package.json")).exports;
-const entries = Object.entries(exported).filter(([path]) => !path.includes("*") && path !== "./package.json");
+const entries = Object.entries(exported).filter(
+  ([path]) => !path.includes("*") && path !== "./package.json",
+);
 
 let folder: string;
 let report: string;
@@ -24,11 +26,20 @@ const combinedEntry = entries
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-api-"));
-  cpSync(packageDist(), join(folder, "dist"), { recursive: true, filter: (file) => !/\.(js|map)$/.test(file) });
+  cpSync(packageDist(), join(folder, "dist"), {
+    recursive: true,
+    filter: (file) => !/\.(js|map)$/.test(file),
+  });
   cpSync(join(top, "package.json"), join(folder, "package.json"));
   symlinkSync(join(top, "node_modules"), join(folder, "node_modules"), "dir");
   writeFileSync(join(folder, "api.d.ts"), combinedEntry);
-  const compilerOptions = { strict: true, module: "nodenext", target: "es2023", types: ["node"], skipLibCheck: true };
+  const compilerOptions = {
+    strict: true,
+    module: "nodenext",
+    target: "es2023",
+    types: ["node"],
+    skipLibCheck: true,
+  };
   const config = ExtractorConfig.prepare({
     configObjectFullPath: undefined,
     packageJsonFullPath: join(folder, "package.json"),
@@ -57,5 +68,9 @@ test("the named entry points match the API report", () => {
 });
 
 test("every export has a doc comment", () => {
-  expect([...report.matchAll(/^\/\/ @public \(undocumented\)\n(.*)/gm)].map(([, declaration]) => declaration)).toEqual([]);
+  expect(
+    [...report.matchAll(/^\/\/ @public \(undocumented\)\n(.*)/gm)].map(
+      ([, declaration]) => declaration,
+    ),
+  ).toEqual([]);
 });

@@ -1,5 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
@@ -19,7 +27,8 @@ const sources = [
 // What npm tells the scripts that it runs, this test among them, would lead an npm below to this project.
 const environment = Object.fromEntries(
   Object.entries(process.env).filter(
-    ([name]) => !/^(npm_(package|lifecycle|config_local|command)|INIT_CWD|VITEST|NODE_ENV)/.test(name),
+    ([name]) =>
+      !/^(npm_(package|lifecycle|config_local|command)|INIT_CWD|VITEST|NODE_ENV)/.test(name),
   ),
 );
 
@@ -29,14 +38,19 @@ export interface Ran {
 }
 
 export const run = (folder: string, command: string, ...args: readonly string[]): Ran => {
-  const { status, stdout, stderr, error } = spawnSync(command, args, { cwd: folder, env: environment, encoding: "utf8" });
+  const { status, stdout, stderr, error } = spawnSync(command, args, {
+    cwd: folder,
+    env: environment,
+    encoding: "utf8",
+  });
   if (error) throw error;
   return { status, output: stdout + stderr };
 };
 
 const succeed = (folder: string, command: string, ...args: readonly string[]) => {
   const { status, output } = run(folder, command, ...args);
-  if (status !== 0) throw new Error(`${command} ${args.join(" ")} ended with ${status}:\n${output}`);
+  if (status !== 0)
+    throw new Error(`${command} ${args.join(" ")} ended with ${status}:\n${output}`);
 };
 
 /** The package as npm would publish it. It is built from a copy, since other tests use `dist` meanwhile. */
@@ -66,7 +80,10 @@ export const installed = (): Installed => {
   const tarball = packed(folder);
   const project = join(folder, "project");
   mkdirSync(project);
-  writeFileSync(join(project, "package.json"), JSON.stringify({ name: "project", private: true, type: "module" }));
+  writeFileSync(
+    join(project, "package.json"),
+    JSON.stringify({ name: "project", private: true, type: "module" }),
+  );
   succeed(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", tarball);
   return { folder, project, package: join(project, "node_modules/quorate") };
 };

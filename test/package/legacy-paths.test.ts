@@ -3,7 +3,9 @@ import { expect, test } from "vitest";
 import { legacyRows } from "./legacy-table.ts";
 
 test("the table holds exactly the paths and names of release 5ddfb9d", () => {
-  const names = legacyRows.flatMap(({ path, names }) => names.map(({ name, isType }) => `${path} ${name} ${isType}`));
+  const names = legacyRows.flatMap(({ path, names }) =>
+    names.map(({ name, isType }) => `${path} ${name} ${isType}`),
+  );
   expect([legacyRows.length, names.length]).toEqual([699, 3444]);
   // A row may point to another file or use `as`. Its path and its public names never change, so neither does this hash.
   expect(createHash("sha256").update(names.sort().join("\n")).digest("hex")).toBe(

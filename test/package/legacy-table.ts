@@ -1,6 +1,8 @@
 import { textOf } from "../architecture/walk.ts";
 
-const table: Record<string, Record<string, string[]>> = JSON.parse(textOf("impl/legacy/paths.json"));
+const table: Record<string, Record<string, string[]>> = JSON.parse(
+  textOf("impl/legacy/paths.json"),
+);
 
 /** Each deep import path of an earlier release, with the names that it exported. */
 export const legacyRows = Object.entries(table).map(([path, sources]) => ({

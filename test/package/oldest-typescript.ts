@@ -6,7 +6,8 @@ import { installed, run } from "./install.ts";
 import { publishedSpec, userOfSpec } from "./published-spec.ts";
 
 const [, oldest] = /TypeScript (\d+\.\d+) or later/.exec(textOf("docs/testing.md")) ?? [];
-if (oldest === undefined) throw new Error("docs/testing.md does not say which TypeScript is the oldest that works");
+if (oldest === undefined)
+  throw new Error("docs/testing.md does not say which TypeScript is the oldest that works");
 
 /** Type errors within packages that only examples use. `skipLibCheck` would hide those of our own declarations, too. */
 const OF_OTHERS = /^node_modules\/(@electric-sql|@?redis)\/\S+ error TS[2-9]/;
@@ -14,21 +15,42 @@ const OF_OTHERS = /^node_modules\/(@electric-sql|@?redis)\/\S+ error TS[2-9]/;
 const { folder, project } = installed();
 try {
   const needed = [`typescript@${oldest}`, "@types/node@20", "@electric-sql/pglite", "redis"];
-  const install = run(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", ...needed);
+  const install = run(
+    project,
+    "npm",
+    "install",
+    "--prefer-offline",
+    "--no-audit",
+    "--no-fund",
+    ...needed,
+  );
   if (install.status !== 0) throw new Error(install.output);
   const tsc = join(project, "node_modules/typescript/bin/tsc");
-  const options = "--strict --noImplicitReturns --target es2022 --lib es2023,dom --module nodenext --types node".split(" ");
-  const sources = blocksOf("file").filter(({ name }) => /\.m?ts$/.test(name) && !name.includes(".test."));
+  const options =
+    "--strict --noImplicitReturns --target es2022 --lib es2023,dom --module nodenext --types node".split(
+      " ",
+    );
+  const sources = blocksOf("file").filter(
+    ({ name }) => /\.m?ts$/.test(name) && !name.includes(".test."),
+  );
   for (const { name, text } of sources) writeFileSync(join(project, name), text);
   mkdirSync(join(project, "source"));
   writeFileSync(join(project, "source/lock.ts"), publishedSpec);
   writeFileSync(join(project, "user.ts"), userOfSpec);
-  const compile = (...args: readonly string[]) => run(project, process.execPath, tsc, ...options, ...args);
+  const compile = (...args: readonly string[]) =>
+    run(project, process.execPath, tsc, ...options, ...args);
   const ran = [
     compile("--declaration", "--outDir", "published", "source/lock.ts"),
-    compile("--noEmit", "--allowImportingTsExtensions", "user.ts", ...sources.map(({ name }) => name)),
+    compile(
+      "--noEmit",
+      "--allowImportingTsExtensions",
+      "user.ts",
+      ...sources.map(({ name }) => name),
+    ),
   ];
-  const { version } = JSON.parse(readFileSync(join(project, "node_modules/typescript/package.json"), "utf8"));
+  const { version } = JSON.parse(
+    readFileSync(join(project, "node_modules/typescript/package.json"), "utf8"),
+  );
   const errors = ran
     .flatMap(({ status, output }) => (status === 0 ? [] : output.trim().split(/\n(?=\S)/)))
     .filter((error) => !OF_OTHERS.test(error));

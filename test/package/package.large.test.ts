@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
@@ -28,12 +37,16 @@ test("the package holds what is built, the sources of the specs, and nothing els
   const published = /^(dist.(?!test)|specs.*\.ts$|package\.json$|README\.md$|LICENSE$)/;
   expect(files.filter((file) => !published.test(file))).toEqual([]);
   const { messages, pkg } = await publint({ pkgDir: at.package, pack: false, strict: true });
-  expect(messages.map((message) => formatMessage(message, pkg as Record<string, unknown>))).toEqual([]);
+  expect(messages.map((message) => formatMessage(message, pkg as Record<string, unknown>))).toEqual(
+    [],
+  );
 });
 
 test("the source maps of the specs lead to the sources in the package", () => {
   const built = join(at.package, "dist", "specs");
-  const maps = (readdirSync(built, { recursive: true }) as string[]).filter((file) => file.endsWith(".js.map"));
+  const maps = (readdirSync(built, { recursive: true }) as string[]).filter((file) =>
+    file.endsWith(".js.map"),
+  );
   expect(maps).not.toEqual([]);
   for (const map of maps) {
     const { sources, sourcesContent } = JSON.parse(readFileSync(join(built, map), "utf8"));
@@ -43,11 +56,23 @@ test("the source maps of the specs lead to the sources in the package", () => {
 
 test("the line that a counterexample of the catalogue names can be opened", () => {
   const mistake = "the TM commits when some RM has prepared";
-  const check = ["quorate", "check", "two-phase-commit/2", "--mutant", mistake, "--property", "consistent"];
+  const check = [
+    "quorate",
+    "check",
+    "two-phase-commit/2",
+    "--mutant",
+    mistake,
+    "--property",
+    "consistent",
+  ];
   const { output } = run(at.project, "npx", ...check);
   const [, file, line] = /^ *at (.*):(\d+)$/m.exec(output) ?? [];
-  expect(file, output).toBe(join("node_modules", "quorate", "specs", "commit", "two-phase-commit.ts"));
-  expect(readFileSync(join(at.project, file), "utf8").split("\n")[Number(line) - 1]).toContain("consistent:");
+  expect(file, output).toBe(
+    join("node_modules", "quorate", "specs", "commit", "two-phase-commit.ts"),
+  );
+  expect(readFileSync(join(at.project, file), "utf8").split("\n")[Number(line) - 1]).toContain(
+    "consistent:",
+  );
 });
 
 test("a spec written against the declarations type-checks", () => {
@@ -56,14 +81,26 @@ test("a spec written against the declarations type-checks", () => {
 
 test("a package can publish a spec, and whoever uses it has its types", () => {
   write("lock.ts", publishedSpec);
-  const options = "--ignoreConfig --strict --module nodenext --target es2022 --types null".split(" ");
-  const publish = [...options, "--noImplicitReturns", "--declaration", "--outDir", "published", "lock.ts"];
+  const options = "--ignoreConfig --strict --module nodenext --target es2022 --types null".split(
+    " ",
+  );
+  const publish = [
+    ...options,
+    "--noImplicitReturns",
+    "--declaration",
+    "--outDir",
+    "published",
+    "lock.ts",
+  ];
   expect(run(at.project, tsc, ...publish)).toEqual({ status: 0, output: "" });
   rmSync(join(at.project, "lock.ts"));
   const declared = readFileSync(join(at.project, "published/lock.d.ts"), "utf8");
   expect([...new Set(declared.match(/import\(".*?"\)/g))]).toEqual(['import("quorate")']);
   write("user.ts", userOfSpec);
-  expect(run(at.project, tsc, ...options, "--noEmit", "user.ts")).toEqual({ status: 0, output: "" });
+  expect(run(at.project, tsc, ...options, "--noEmit", "user.ts")).toEqual({
+    status: 0,
+    output: "",
+  });
   rmSync(join(at.project, "user.ts"));
 });
 
@@ -99,9 +136,20 @@ test("a broken spec is shown with the steps that break it, and where the propert
 });
 
 test("a project that does not say it is of modules is served too", () => {
-  write("package.json", JSON.stringify({ name: "project", private: true, dependencies: { quorate: "*" } }));
+  write(
+    "package.json",
+    JSON.stringify({ name: "project", private: true, dependencies: { quorate: "*" } }),
+  );
   const { status, output } = run(at.project, "npx", "quorate", "check", "./my-spec.ts#two");
-  write("package.json", JSON.stringify({ name: "project", private: true, type: "module", dependencies: { quorate: "*" } }));
+  write(
+    "package.json",
+    JSON.stringify({
+      name: "project",
+      private: true,
+      type: "module",
+      dependencies: { quorate: "*" },
+    }),
+  );
   expect(output).toMatch(/^verified lock\/two states=3 /m);
   expect(status).toBe(0);
 });
@@ -132,17 +180,23 @@ test("the library checks from a script", () => {
   });
 });
 
-test.each(["module", "commonjs"])("what init writes into a package of the type %s compiles, and its tests pass", (type) => {
-  const project = join(at.project, type);
-  mkdirSync(project);
-  writeFileSync(join(project, "package.json"), JSON.stringify({ type, devDependencies: { vitest: "*" } }));
-  const link = join(at.project, "node_modules/vitest");
-  if (!existsSync(link)) symlinkSync(dirname(vitest), link, "dir");
-  expect(run(project, join(at.project, "node_modules/.bin/quorate"), "init").status).toBe(0);
-  expect(run(project, tsc, "--project", "specs")).toEqual({ status: 0, output: "" });
-  const { status, output } = run(project, process.execPath, vitest, "run");
-  expect(status, output).toBe(0);
-});
+test.each(["module", "commonjs"])(
+  "what init writes into a package of the type %s compiles, and its tests pass",
+  (type) => {
+    const project = join(at.project, type);
+    mkdirSync(project);
+    writeFileSync(
+      join(project, "package.json"),
+      JSON.stringify({ type, devDependencies: { vitest: "*" } }),
+    );
+    const link = join(at.project, "node_modules/vitest");
+    if (!existsSync(link)) symlinkSync(dirname(vitest), link, "dir");
+    expect(run(project, join(at.project, "node_modules/.bin/quorate"), "init").status).toBe(0);
+    expect(run(project, tsc, "--project", "specs")).toEqual({ status: 0, output: "" });
+    const { status, output } = run(project, process.execPath, vitest, "run");
+    expect(status, output).toBe(0);
+  },
+);
 
 test("the package unpacks to less than 15 MB", () => {
   const sizes = (readdirSync(at.package, { recursive: true }) as string[])
@@ -154,7 +208,9 @@ test("the package unpacks to less than 15 MB", () => {
 
 /** Options for compiling one file that uses the implementations, whose types need those of Node. */
 const withNodeTypes = [
-  ..."--ignoreConfig --strict --module nodenext --target es2023 --types node --typeRoots".split(" "),
+  ..."--ignoreConfig --strict --module nodenext --target es2023 --types node --typeRoots".split(
+    " ",
+  ),
   resolve(import.meta.dirname, "../../node_modules/@types"),
 ];
 
@@ -173,7 +229,8 @@ test("every value of an earlier release can be imported from its path", () => {
 
 test("every name of an earlier release compiles", () => {
   const lines = legacyRows.map(
-    ({ path, names }, row) => `export type { ${names.map(({ name }) => `${name} as ${name}_${row}`)} } from "${path}";`,
+    ({ path, names }, row) =>
+      `export type { ${names.map(({ name }) => `${name} as ${name}_${row}`)} } from "${path}";`,
   );
   write("legacy.mts", lines.join("\n"));
   // A name that a forwarding module cannot find is an error in that module's declarations, so these must not be skipped.
@@ -214,5 +271,7 @@ test("a package can publish a service, though its inferred types come from modul
   );
   rmSync(join(at.project, "service.mts"));
   expect(result).toEqual({ status: 0, output: "" });
-  expect(readFileSync(join(at.project, "service/service.d.mts"), "utf8")).not.toContain("node_modules");
+  expect(readFileSync(join(at.project, "service/service.d.mts"), "utf8")).not.toContain(
+    "node_modules",
+  );
 });

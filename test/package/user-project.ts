@@ -1,7 +1,9 @@
 // What somebody who has installed the package writes, against its public exports alone.
 
 /** A lock that one client holds at a time: three states with two clients, and five generated. */
-const lockFrom = (guard: string) => `import { ids, instance, mapOf, oneOf, record, spec } from "quorate";
+const lockFrom = (
+  guard: string,
+) => `import { ids, instance, mapOf, oneOf, record, spec } from "quorate";
 
 export const lock = (constants: { clients: number }) => {
   const Client = ids("client", constants.clients);

@@ -10,7 +10,9 @@ import { realServer, startRealServer } from "../impl/services/key-value/redis/re
 import { run } from "../package/install.ts";
 import { mySpec } from "../package/user-project.ts";
 
-const { scripts, devDependencies, ...manifest } = JSON.parse(readFileSync(join(top, "package.json"), "utf8"));
+const { scripts, devDependencies, ...manifest } = JSON.parse(
+  readFileSync(join(top, "package.json"), "utf8"),
+);
 const folder = mkdtempSync(join(tmpdir(), "quorate-peers-"));
 const project = join(folder, "project");
 const main = join(project, "node_modules/quorate", manifest.bin.quorate);
@@ -24,21 +26,39 @@ const succeed = (command: string, ...args: string[]): string => {
 
 beforeAll(() => {
   const oldest = Object.entries<string>(manifest.peerDependencies).map(([name, range]) => {
-    expect(range, `the range of ${name} starts with an exact lower bound`).toMatch(/^>=\d+\.\d+\.\d+\S*$/);
+    expect(range, `the range of ${name} starts with an exact lower bound`).toMatch(
+      /^>=\d+\.\d+\.\d+\S*$/,
+    );
     return `${name}@${range.slice(">=".length)}`;
   });
   const copy = join(folder, "quorate");
   cpSync(built("."), join(copy, "dist"), { recursive: true });
   writeFileSync(join(copy, "package.json"), JSON.stringify(manifest));
   mkdirSync(project);
-  writeFileSync(join(project, "package.json"), JSON.stringify({ name: "project", private: true, type: "module" }));
-  succeed("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--install-links", "--save-exact", copy, ...oldest);
+  writeFileSync(
+    join(project, "package.json"),
+    JSON.stringify({ name: "project", private: true, type: "module" }),
+  );
+  succeed(
+    "npm",
+    "install",
+    "--prefer-offline",
+    "--no-audit",
+    "--no-fund",
+    "--install-links",
+    "--save-exact",
+    copy,
+    ...oldest,
+  );
   writeFileSync(join(project, "lock.ts"), mySpec);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("PGlite runs a query with each strategy", () => {
-  writeFileSync(join(project, "orders.csv"), "id;customer;day\n1;1;04.03.2024\n2;2;05.03.2024\n3;77;06.03.2024\n");
+  writeFileSync(
+    join(project, "orders.csv"),
+    "id;customer;day\n1;1;04.03.2024\n2;2;05.03.2024\n3;77;06.03.2024\n",
+  );
   writeFileSync(
     join(project, "query.js"),
     `import { openTables } from "quorate/queries";
@@ -52,7 +72,9 @@ test("PGlite runs a query with each strategy", () => {
     await tables.close();`,
   );
   expect(succeed(process.execPath, "query.js").trim().split("\n")).toEqual(
-    ["ship-whole", "push-down", "semi-join", "bloom", "broadcast"].map((name) => `${name} [["customer 1","2024-03-04"]]`),
+    ["ship-whole", "push-down", "semi-join", "bloom", "broadcast"].map(
+      (name) => `${name} [["customer 1","2024-03-04"]]`,
+    ),
   );
 });
 
@@ -66,25 +88,45 @@ test("Vitest runs the tests of a spec, and the matchers", () => {
     testSpecs(import("./lock.ts"));
     test("matcher", () => expect(two).toHold(), 60_000);`,
   );
-  const output = succeed(process.execPath, "node_modules/vitest/vitest.mjs", "run", "--reporter=verbose");
+  const output = succeed(
+    process.execPath,
+    "node_modules/vitest/vitest.mjs",
+    "run",
+    "--reporter=verbose",
+  );
   expect(output).toContain("exclusive");
   expect(output).toContain("matcher");
 });
 
 test("BullMQ, ioredis and DuckDB check a spec on a cluster", async ({ skip }) => {
-  if (realServer === undefined) return skip("there is no redis-server or valkey-server on the PATH");
+  if (realServer === undefined)
+    return skip("there is no redis-server or valkey-server on the PATH");
   const redis = await startRealServer(realServer);
-  const flags = ["--cluster", `redis://${redis.address.host}:${redis.address.port}`, "--store", "store"];
+  const flags = [
+    "--cluster",
+    `redis://${redis.address.host}:${redis.address.port}`,
+    "--store",
+    "store",
+  ];
   const start = (...args: string[]) => {
     const child = spawn(process.execPath, [main, ...args, ...flags], { cwd: project });
     onTestFinished(() => void child.kill("SIGKILL"));
     const output = { stdout: "", stderr: "" };
-    for (const name of ["stdout", "stderr"] as const) child[name].on("data", (chunk) => (output[name] += chunk));
+    for (const name of ["stdout", "stderr"] as const)
+      child[name].on("data", (chunk) => (output[name] += chunk));
     return { child, output, closed: once(child, "close") };
   };
   onTestFinished(() => redis.close());
   // The worker starts late, because only a check that has to wait counts the workers.
-  const check = start("check", "two-phase-commit", "--constants", '{"resourceManagers":3}', "--json", "--time", "120");
+  const check = start(
+    "check",
+    "two-phase-commit",
+    "--constants",
+    '{"resourceManagers":3}',
+    "--json",
+    "--time",
+    "120",
+  );
   await Promise.race([once(check.child.stderr, "data"), check.closed]);
   expect(check.output.stderr, check.output.stdout).toContain("waiting for a worker");
   const worker = start("worker");

@@ -5,8 +5,8 @@ import { catalogue } from "../../specs/index.ts";
 import { protocolOf } from "./protocol-of.ts";
 
 const filesIn = (folder: string, ending: string) =>
-  readdirSync(resolve(import.meta.dirname, folder), { recursive: true, encoding: "utf8" }).filter((file) =>
-    file.endsWith(ending),
+  readdirSync(resolve(import.meta.dirname, folder), { recursive: true, encoding: "utf8" }).filter(
+    (file) => file.endsWith(ending),
   );
 
 /** A protocol with parts worth reading alone has a folder of its own. */
@@ -21,17 +21,26 @@ test("every protocol has a test of its own, in the folder of its family", () => 
   expect(filesIn(".", ".test.ts").map(placeOf)).toEqual(expect.arrayContaining(listed));
 });
 
-test.each(catalogue)("$protocol has a larger instance, which a check of everything leaves out", async ({ load }) => {
-  expect(protocolOf(await load()).instances.some(({ options }) => options.default === false)).toBe(true);
-});
+test.each(catalogue)(
+  "$protocol has a larger instance, which a check of everything leaves out",
+  async ({ load }) => {
+    expect(
+      protocolOf(await load()).instances.some(({ options }) => options.default === false),
+    ).toBe(true);
+  },
+);
 
 /** Properties that need no mutant or no instance that keeps them, each with the reason. */
 const exceptions: Readonly<Record<string, string>> = {};
 
 describe("every property of the catalogue can hold, and can fail", async () => {
-  const protocols = await Promise.all(catalogue.map(async ({ protocol, load }) => ({ protocol, ...protocolOf(await load()) })));
+  const protocols = await Promise.all(
+    catalogue.map(async ({ protocol, load }) => ({ protocol, ...protocolOf(await load()) })),
+  );
 
-  const propertiesWithout = (isShown: (protocol: (typeof protocols)[number], property: string) => boolean) =>
+  const propertiesWithout = (
+    isShown: (protocol: (typeof protocols)[number], property: string) => boolean,
+  ) =>
     protocols
       .flatMap((each) => {
         const properties = new Set(each.instances.flatMap(({ spec }) => spec.properties));

@@ -1,7 +1,15 @@
 // What runs of a spec cost where nothing fails. Each action has a price, which a ghost adds up; actions without one do not happen.
 // The checker finds the end of a run, and then verifies that every run that comes to an end costs the same.
 import { check } from "../../checker/check/check.ts";
-import { type AnySpec, type Args, ghost, instance, type Read, range, spec } from "../../specs/language/index.ts";
+import {
+  type AnySpec,
+  type Args,
+  ghost,
+  instance,
+  type Read,
+  range,
+  spec,
+} from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 
 export interface Costs {
@@ -19,7 +27,10 @@ type Price = Partial<Costs> | false;
 interface Tariff<D extends AnySpec> {
   readonly isOver: (state: Read<D["state"]>) => boolean;
   readonly prices: {
-    readonly [K in keyof ActionsOf<D>]?: (state: Read<D["state"]>, args: Args<ActionsOf<D>[K]>) => Price;
+    readonly [K in keyof ActionsOf<D>]?: (
+      state: Read<D["state"]>,
+      args: Args<ActionsOf<D>[K]>,
+    ) => Price;
   };
 }
 
@@ -47,8 +58,14 @@ const priced = ({ guard, effect, ...action }: LooseAction, price: Step<Price>) =
   },
 });
 
-export const costsOf = async <D extends AnySpec>(of: D, { isOver, prices }: Tariff<D>): Promise<Costs> => {
-  const actions = Object.entries<Step<Price>>(prices as never).map(([name, price]) => [name, priced(of.actions[name], price)]);
+export const costsOf = async <D extends AnySpec>(
+  of: D,
+  { isOver, prices }: Tariff<D>,
+): Promise<Costs> => {
+  const actions = Object.entries<Step<Price>>(prices as never).map(([name, price]) => [
+    name,
+    priced(of.actions[name], price),
+  ]);
   const counting = (costs: Costs) =>
     spec({
       name: `${of.name}-costs`,
@@ -57,16 +74,22 @@ export const costsOf = async <D extends AnySpec>(of: D, { isOver, prices }: Tari
       actions: Object.fromEntries(actions),
       invariants: {
         neverOver: (s) => !isOver(s),
-        costsTheSame: (s) => !isOver(s) || FIELDS.every((field) => (s as unknown as Counted).costs[field] === costs[field]),
+        costsTheSame: (s) =>
+          !isOver(s) ||
+          FIELDS.every((field) => (s as unknown as Counted).costs[field] === costs[field]),
       },
     });
   const run = async (property: "neverOver" | "costsTheSame", costs: Costs) =>
-    check(instance(counting, costs, { deadlockAllowed: "nothing but the protocol happens" }), { properties: [property] });
+    check(instance(counting, costs, { deadlockAllowed: "nothing but the protocol happens" }), {
+      properties: [property],
+    });
 
   const one = await run("neverOver", NOTHING);
-  if (one.verdict !== "violated") throw new Error(`${of.name}: no run comes to an end: ${one.message ?? one.verdict}`);
+  if (one.verdict !== "violated")
+    throw new Error(`${of.name}: no run comes to an end: ${one.message ?? one.verdict}`);
   const { costs } = one.violations[0].steps.at(-1)!.state as unknown as { costs: Costs };
   const all = await run("costsTheSame", costs);
-  if (all.verdict !== "verified") throw new Error(`${of.name}: not every run costs ${JSON.stringify(costs)}`);
+  if (all.verdict !== "verified")
+    throw new Error(`${of.name}: not every run costs ${JSON.stringify(costs)}`);
   return costs;
 };

@@ -5,7 +5,16 @@ import { linearizable } from "../../specs/histories/consistency.ts";
 import { historyOf } from "../../specs/histories/history.ts";
 import { planOf } from "../../specs/histories/plan.ts";
 import { register } from "../../specs/histories/register.ts";
-import { boolean, ghost, instance, mapOf, mutant, optional, record, spec } from "../../specs/language/index.ts";
+import {
+  boolean,
+  ghost,
+  instance,
+  mapOf,
+  mutant,
+  optional,
+  record,
+  spec,
+} from "../../specs/language/index.ts";
 
 const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[] }) => {
   const { Client, Operation, clientOf, kindOf, before } = planOf(constants.clients);
@@ -23,14 +32,22 @@ const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[]
       operation: mapOf(Operation, record({ started: boolean, done: boolean })),
       history: ghost({ observed: observed.type }),
     },
-    init: { value: null, operation: { started: false, done: false }, history: { observed: observed.empty } },
+    init: {
+      value: null,
+      operation: { started: false, done: false },
+      history: { observed: observed.empty },
+    },
     actions: {
       start: {
         params: { op: Operation },
-        guard: (s, { op }) => !s.operation[op].started && before(op).every((other) => s.operation[other].done),
+        guard: (s, { op }) =>
+          !s.operation[op].started && before(op).every((other) => s.operation[other].done),
         effect: (s, { op }) => {
           s.operation[op].started = true;
-          const call = kindOf(op) === "write" ? ({ type: "Write", value: op } as const) : ({ type: "Read" } as const);
+          const call =
+            kindOf(op) === "write"
+              ? ({ type: "Write", value: op } as const)
+              : ({ type: "Read" } as const);
           observed.invoke(s.history.observed, op, clientOf(op), call);
         },
       },
@@ -50,7 +67,8 @@ const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[]
       },
     },
     invariants: {
-      linearizable: (s) => linearizable(observed.operations(s.history.observed), register<typeof s.value>(null)),
+      linearizable: (s) =>
+        linearizable(observed.operations(s.history.observed), register<typeof s.value>(null)),
       ordered: (s) =>
         observed.operations(s.history.observed).every(({ id, client, after, result }) => {
           const isOwn = client === clientOf(id) && before(id).every((other) => after.has(other));
@@ -64,7 +82,12 @@ const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[]
           .some(({ id, after }) => [...after].some((other) => clientOf(other) !== clientOf(id))),
       beside: (s) => {
         const [one, other] = observed.operations(s.history.observed);
-        return !!other && one.result !== undefined && other.result !== undefined && one.after.size + other.after.size === 0;
+        return (
+          !!other &&
+          one.result !== undefined &&
+          other.result !== undefined &&
+          one.after.size + other.after.size === 0
+        );
       },
     },
     terminal: (s) => Operation.every((op) => s.operation[op].done),
@@ -87,14 +110,22 @@ test("a write that is lost is noticed by the read after it", async () => {
       finish: {
         effect: (s, { op }) => {
           s.operation[op].done = true;
-          s.history.observed[op].result = writes.includes(op) ? { type: "Written" } : { type: "Value", value: s.value };
+          s.history.observed[op].result = writes.includes(op)
+            ? { type: "Written" }
+            : { type: "Value", value: s.value };
         },
       },
     },
     breaks: "linearizable",
   });
   const { violations } = await check(forgetful, { properties: ["linearizable"] });
-  expect(violations[0].steps.map(({ action }) => action)).toEqual(["init", "start", "finish", "start", "finish"]);
+  expect(violations[0].steps.map(({ action }) => action)).toEqual([
+    "init",
+    "start",
+    "finish",
+    "start",
+    "finish",
+  ]);
   expect(violations[0].why?.explanations).toEqual([
     "operation3 (Read by client3 returned Value(null)) fits nowhere in this order:\n" +
       "  operation1 (Write(operation1) by client1 returned Written)",

@@ -1,7 +1,12 @@
 // The four promises on histories written by hand, and on random ones against a judge that tries everything.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { linearizable, monotonicReads, readYourWrites, sequentiallyConsistent } from "../../specs/histories/consistency.ts";
+import {
+  linearizable,
+  monotonicReads,
+  readYourWrites,
+  sequentiallyConsistent,
+} from "../../specs/histories/consistency.ts";
 import type { Operation } from "../../specs/histories/history.ts";
 import { register } from "../../specs/histories/register.ts";
 
@@ -24,7 +29,9 @@ const history = (timed: readonly Timed[]): Op[] =>
     client,
     call,
     result,
-    after: new Set(timed.flatMap(({ result, to }, other) => (result !== undefined && to < from ? [other] : []))),
+    after: new Set(
+      timed.flatMap(({ result, to }, other) => (result !== undefined && to < from ? [other] : [])),
+    ),
   }));
 
 const object = register(0);
@@ -46,13 +53,19 @@ const judge = (operations: readonly Op[]) => ({
 const parse = (lines: readonly string[]): Timed[] =>
   lines.flatMap((line) => {
     const [client, row] = line.split("|");
-    return [...row.matchAll(/([wr])(\d)(-*)(>?)/g)].map(({ 0: text, 1: kind, 2: digit, 4: open, index }) => ({
-      client,
-      call: kind === "w" ? { type: "Write", value: Number(digit) } : { type: "Read" },
-      result: open ? undefined : kind === "w" ? { type: "Written" } : { type: "Value", value: Number(digit) },
-      from: index,
-      to: index + text.length - 1,
-    }));
+    return [...row.matchAll(/([wr])(\d)(-*)(>?)/g)].map(
+      ({ 0: text, 1: kind, 2: digit, 4: open, index }) => ({
+        client,
+        call: kind === "w" ? { type: "Write", value: Number(digit) } : { type: "Read" },
+        result: open
+          ? undefined
+          : kind === "w"
+            ? { type: "Written" }
+            : { type: "Value", value: Number(digit) },
+        from: index,
+        to: index + text.length - 1,
+      }),
+    );
   });
 
 const yes = { linearizable: true, sequential: true, ownWrites: true, monotonic: true };
@@ -63,15 +76,27 @@ test.each<[string, string[], Partial<typeof yes>]>([
   ["what there was at first is read", ["A|     w1-", "B|r0-      "], {}],
   ["a read beside a write may see it", ["A|w1------", "B|   r1-   "], {}],
   ["or may not", ["A|w1------", "B|   r0-   "], {}],
-  ["new, then old, to two readers", ["A|w1-----------", "B|  r1-", "C|      r0-"], { linearizable: false }],
+  [
+    "new, then old, to two readers",
+    ["A|w1-----------", "B|  r1-", "C|      r0-"],
+    { linearizable: false },
+  ],
   [
     "new, then old, to one reader",
     ["A|w1-----------", "B|  r1-  r0-"],
     { linearizable: false, sequential: false, monotonic: false },
   ],
   ["new, and old at the same time", ["A|w1-----------", "B|  r1----", "C|    r0-"], {}],
-  ["an acknowledged write is not seen by another", ["A|w1- ", "B|     r0-"], { linearizable: false }],
-  ["nor by its own client", ["A|w1-  r0-"], { linearizable: false, sequential: false, ownWrites: false }],
+  [
+    "an acknowledged write is not seen by another",
+    ["A|w1- ", "B|     r0-"],
+    { linearizable: false },
+  ],
+  [
+    "nor by its own client",
+    ["A|w1-  r0-"],
+    { linearizable: false, sequential: false, ownWrites: false },
+  ],
   ["a write that never came back may be seen", ["A|w1> ", "B|      r1-"], {}],
   ["or not", ["A|w1> ", "B|      r0-"], {}],
   [
@@ -99,17 +124,29 @@ test.each<[string, string[], Partial<typeof yes>]>([
 /** Every order of every selection, one by one. */
 function* orders<T>(of: readonly T[]): Iterable<readonly T[]> {
   yield [];
-  for (const first of of) for (const rest of orders(of.filter((each) => each !== first))) yield [first, ...rest];
+  for (const first of of)
+    for (const rest of orders(of.filter((each) => each !== first))) yield [first, ...rest];
 }
-const explained = (operations: readonly Op[], precedes: (one: Op, other: Op) => boolean): boolean => {
+const explained = (
+  operations: readonly Op[],
+  precedes: (one: Op, other: Op) => boolean,
+): boolean => {
   for (const order of orders(operations)) {
     let value = 0;
     const isLegal = order.every(({ call, result }) => {
       if (call.type === "Write") value = call.value;
-      return result === undefined || call.type === "Write" || (result.type === "Value" && result.value === value);
+      return (
+        result === undefined ||
+        call.type === "Write" ||
+        (result.type === "Value" && result.value === value)
+      );
     });
-    const isComplete = operations.every((each) => each.result === undefined || order.includes(each));
-    const isOrdered = order.every((one, i) => order.slice(i + 1).every((other) => !precedes(other, one)));
+    const isComplete = operations.every(
+      (each) => each.result === undefined || order.includes(each),
+    );
+    const isOrdered = order.every((one, i) =>
+      order.slice(i + 1).every((other) => !precedes(other, one)),
+    );
     if (isLegal && isComplete && isOrdered) return true;
   }
   return false;
@@ -150,8 +187,12 @@ describe("of random histories", () => {
       fc.property(histories, (timed) => {
         const operations = history(timed);
         const { linearizable, sequential } = judge(operations);
-        expect([linearizable, sequential]).toEqual([explained(operations, isBefore), explained(operations, isOfSame)]);
-        if (operations.length > 2) found[linearizable ? "linearizable" : sequential ? "sequential" : "neither"] += 1;
+        expect([linearizable, sequential]).toEqual([
+          explained(operations, isBefore),
+          explained(operations, isOfSame),
+        ]);
+        if (operations.length > 2)
+          found[linearizable ? "linearizable" : sequential ? "sequential" : "neither"] += 1;
       }),
       { numRuns: 2_000, seed: 3 },
     );

@@ -30,7 +30,12 @@ const found = (text: string): Found => {
   return { key, from: from === "0" ? null : `t${from}`, scanned: scanned !== "" };
 };
 
-const historyOf = ({ reads, versions, aborted, after = {} }: Example): TransactionHistory<string, string> => ({
+const historyOf = ({
+  reads,
+  versions,
+  aborted,
+  after = {},
+}: Example): TransactionHistory<string, string> => ({
   committed: Object.entries(reads).map(([id, read]) => ({
     id,
     reads: words(read).map(found),
@@ -49,7 +54,10 @@ const EXAMPLES: Record<Anomaly, Example> = {
   readSkew: { reads: { t1: "x0 y2", t2: "" }, versions: { x: "t2", y: "t2" } },
   phantom: { reads: { t1: "x0? x2?", t2: "" }, versions: { x: "t2" } },
   writeSkew: { reads: { t1: "x0 y0", t2: "x0 y0" }, versions: { x: "t1", y: "t2" } },
-  readOnlyAnomaly: { reads: { t1: "x0 y0", t2: "y0", t3: "x0 y2" }, versions: { x: "t1", y: "t2" } },
+  readOnlyAnomaly: {
+    reads: { t1: "x0 y0", t2: "y0", t3: "x0 y2" },
+    versions: { x: "t1", y: "t2" },
+  },
   longFork: { reads: { t1: "", t2: "", t3: "x1 y0", t4: "x0 y2" }, versions: { x: "t1", y: "t2" } },
   staleRead: { reads: { t1: "", t2: "x0" }, versions: { x: "t1" }, after: { t2: "t1" } },
 };
@@ -65,7 +73,12 @@ const ALLOWED: Record<Anomaly, readonly IsolationLevel[]> = {
   readSkew: ["readUncommitted", "readCommitted"],
   phantom: ["readUncommitted", "readCommitted", "repeatableRead"],
   writeSkew: ["readUncommitted", "readCommitted", "parallelSnapshotIsolation", "snapshotIsolation"],
-  readOnlyAnomaly: ["readUncommitted", "readCommitted", "parallelSnapshotIsolation", "snapshotIsolation"],
+  readOnlyAnomaly: [
+    "readUncommitted",
+    "readCommitted",
+    "parallelSnapshotIsolation",
+    "snapshotIsolation",
+  ],
   longFork: ["readUncommitted", "readCommitted", "parallelSnapshotIsolation"],
   staleRead: ALL_BUT_STRICT,
 };
@@ -107,9 +120,15 @@ test("a broken promise is explained by its shortest cycle", () => {
 });
 
 test("what is serializable need not keep to real time", () => {
-  const stale = historyOf({ reads: { t1: "", t2: "x0" }, versions: { x: "t1" }, after: { t2: "t1" } });
+  const stale = historyOf({
+    reads: { t1: "", t2: "x0" },
+    versions: { x: "t1" },
+    after: { t2: "t1" },
+  });
   expect(serializable(stale)).toBe(true);
-  expect(reasonOf(() => strictSerializable(stale))[0]).toContain("t1 committed before t2 began (time)");
+  expect(reasonOf(() => strictSerializable(stale))[0]).toContain(
+    "t1 committed before t2 began (time)",
+  );
 });
 
 test("transactions that ran one after the other keep every promise", () => {

@@ -16,14 +16,17 @@ for (const { protocol, load } of catalogue) {
   const { instances, mutants } = protocolOf(await load());
   /** The link or the command that shows a result. */
   const shownBy = (where: string): string => {
-    if (existsSync(join(TOP, where))) return `[${where.split("/").at(-1)}](${relative(PAGES, join(TOP, where))})`;
+    if (existsSync(join(TOP, where)))
+      return `[${where.split("/").at(-1)}](${relative(PAGES, join(TOP, where))})`;
     const instance = instances.find(({ name }) => name === where);
     if (instance !== undefined) return `\`quorate check ${instance.target}\``;
     const mutant = mutants.find((each) => each.mutant === where);
-    if (mutant === undefined) throw new Error(`${protocol}: no instance, mutant or file is called "${where}"`);
+    if (mutant === undefined)
+      throw new Error(`${protocol}: no instance, mutant or file is called "${where}"`);
     return `\`quorate check ${mutant.target} --mutant "${where}"\``;
   };
-  for (const [what, where] of Object.entries(results[protocol] ?? {})) rows.push([protocol, what, shownBy(where)]);
+  for (const [what, where] of Object.entries(results[protocol] ?? {}))
+    rows.push([protocol, what, shownBy(where)]);
 }
 
 test("every protocol with known results is in the catalogue", () => {

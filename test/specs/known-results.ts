@@ -9,25 +9,32 @@ const commit: Results = {
   "two-phase-commit": {
     "288 states with three resource managers": "3",
     "50,816 states with six": "6",
-    "a participant that aborts alone after it has voted yes splits the sites": "an RM aborts alone after it has prepared",
+    "a participant that aborts alone after it has voted yes splits the sites":
+      "an RM aborts alone after it has prepared",
   },
   "two-phase-commit-recovery": {
     "a transfer of money: both vote yes, one votes no, or the coordinator is gone":
       "test/specs/commit/two-phase-commit-recovery-exercise.test.ts",
     "the participants are blocked exactly when all that can be reached are ready":
       "test/specs/commit/two-phase-commit-recovery-exercise.test.ts",
-    "what each variant costs in messages and forced writes": "test/golden/two-phase-commit-recovery-costs.txt",
-    "a commit that is acknowledged before it is on disk is undone": "a commit is acknowledged before it is on disk",
-    "a commit that is sent before it is on disk splits the sites": "a commit is sent before it is on disk",
-    "a participant that aborts alone in doubt splits the sites": "who is in doubt and has waited too long aborts",
+    "what each variant costs in messages and forced writes":
+      "test/golden/two-phase-commit-recovery-costs.txt",
+    "a commit that is acknowledged before it is on disk is undone":
+      "a commit is acknowledged before it is on disk",
+    "a commit that is sent before it is on disk splits the sites":
+      "a commit is sent before it is on disk",
+    "a participant that aborts alone in doubt splits the sites":
+      "who is in doubt and has waited too long aborts",
     "taking over splits the sites if all are in doubt and the old coordinator may have committed":
       "who takes over aborts, though all are in doubt",
   },
   "three-phase-commit": {
     "nobody is blocked if sites only crash": "live",
     "a network partition splits the sites": "partition",
-    "a participant that decides alone after a timeout splits the sites even without a partition": "alone",
-    "a new coordinator must send pre-commit again": "a new coordinator commits without sending pre-commit again",
+    "a participant that decides alone after a timeout splits the sites even without a partition":
+      "alone",
+    "a new coordinator must send pre-commit again":
+      "a new coordinator commits without sending pre-commit again",
     "it sends 6N messages, two-phase commit 4N": "docs/tables/atomic-commit.md",
   },
   "paxos-commit": {
@@ -40,35 +47,48 @@ const commit: Results = {
 const consensus: Results = {
   paxos: {
     "185,369 states with three acceptors, two values and three ballots": "3-2-3",
-    "an acceptor that forgets its promise lets two values be chosen": "promise forgotten on restart",
+    "an acceptor that forgets its promise lets two values be chosen":
+      "promise forgotten on restart",
     "so does a proposer that ignores the reported votes": "own value proposed over a reported one",
     "so do quorums that do not meet": "quorums that do not meet",
     "so does a ballot that is used twice": "ballot reused",
     "a value can be chosen that nobody proposed": "a vote for what was never proposed",
-    "competing proposers can spend any number of ballots without a decision": "test/specs/consensus/undecided.test.ts",
+    "competing proposers can spend any number of ballots without a decision":
+      "test/specs/consensus/undecided.test.ts",
   },
   "paxos-roles": {
-    "a proposer that restarts must not reuse its ballot": "a proposer that restarts continues its ballot",
+    "a proposer that restarts must not reuse its ballot":
+      "a proposer that restarts continues its ballot",
   },
-  "multi-paxos": { "a stable leader needs one round trip for a command": "docs/tables/replicated-log.md" },
+  "multi-paxos": {
+    "a stable leader needs one round trip for a command": "docs/tables/replicated-log.md",
+  },
   raft: {
     "an entry of an older term must not be committed by counting (figure 8)":
       "an entry of an older term is committed by counting",
-    "five servers, an entry on three of them, and the leader crashes": "test/specs/consensus/raft-exercise.large.test.ts",
+    "five servers, an entry on three of them, and the leader crashes":
+      "test/specs/consensus/raft-exercise.large.test.ts",
     "a vote must be on disk": "a vote is forgotten on restart",
-    "a server must not return with an empty disk": "a server starts again with an empty disk, under the same name",
-    "a joint configuration needs a majority of both sets of members": "a majority of old and new members together is enough",
+    "a server must not return with an empty disk":
+      "a server starts again with an empty disk, under the same name",
+    "a joint configuration needs a majority of both sets of members":
+      "a majority of old and new members together is enough",
     "members change only after an entry of the leader's own term is committed":
       "a leader changes the members before it has committed an entry of its term",
     "the length of a follower's log is no acknowledgement":
       "a leader takes what a follower has for what they agree on, though it refused",
-    "a follower truncates only what conflicts": "a follower gives up what follows an append, though nothing conflicts",
-    "a follower acknowledges only what it was sent": "a follower acknowledges its whole log, not what it was sent",
-    "a follower commits only what it was sent": "a follower commits what it has, not what it was sent",
+    "a follower truncates only what conflicts":
+      "a follower gives up what follows an append, though nothing conflicts",
+    "a follower acknowledges only what it was sent":
+      "a follower acknowledges its whole log, not what it was sent",
+    "a follower commits only what it was sent":
+      "a follower commits what it has, not what it was sent",
     "a late answer of the disk must not count for a newer write": "specs/lessons/append-race.ts",
     "an entry of a single server counts only once it is on disk": "specs/lessons/early-reply.ts",
-    "a leader that steps down keeps its log": "a leader that steps down gives up what it does not know to be committed",
-    "a leader answers reads only after it has heard from a majority": "a read is served without hearing from a majority",
+    "a leader that steps down keeps its log":
+      "a leader that steps down gives up what it does not know to be committed",
+    "a leader answers reads only after it has heard from a majority":
+      "a read is served without hearing from a majority",
     "a lease must allow for clock drift": "a clock drifts further than the lease allows for",
   },
   zab: {
@@ -79,7 +99,8 @@ const consensus: Results = {
     "Paxos, Raft and Zab compared": "docs/tables/replicated-log.md",
   },
   "cas-paxos": {
-    "without the read in the first phase, updates are lost": "a proposer does not look at the values that the promises report",
+    "without the read in the first phase, updates are lost":
+      "a proposer does not look at the values that the promises report",
   },
   "leader-election": { "without majorities, a partition has two leaders": "bully-partition" },
   "primary-backup": {
@@ -94,7 +115,8 @@ const consensus: Results = {
 const replication: Results = {
   "leader-follower": {
     "asynchronous: an acknowledged write is lost with the leader": "asynchronous-leader-lost",
-    "semi-synchronous: it is lost with the leader and the one follower that has it": "semi-synchronous-two-lost",
+    "semi-synchronous: it is lost with the leader and the one follower that has it":
+      "semi-synchronous-two-lost",
     "synchronous: one slow follower stops the leader": "synchronous-slow-follower",
     "truncation by the high watermark loses acknowledged writes (KIP-101)": "high-water-mark",
   },
@@ -104,12 +126,18 @@ const replication: Results = {
     "without write-back, a read can return a new value and the next one the old value":
       "a reader does not write back what it returns",
   },
-  "quorum-overlap": { "N = 5 with W = R = 3": "5-3-3", "N = 7 with W = R = 4": "7-4-4", "two halves do not meet": "4-2-2" },
+  "quorum-overlap": {
+    "N = 5 with W = R = 3": "5-3-3",
+    "N = 7 with W = R = 4": "7-4-4",
+    "two halves do not meet": "4-2-2",
+  },
   "sloppy-quorum": {
     "a read can be stale although W + R > N": "stale-read",
     "a write is lost with the node that holds the hint": "hint-lost",
   },
-  "consistency-levels": { "what each pair of levels promises": "docs/tables/consistency-levels.md" },
+  "consistency-levels": {
+    "what each pair of levels promises": "docs/tables/consistency-levels.md",
+  },
   "multi-leader": {
     "last writer wins: one of two concurrent writes is lost": "last-writer-wins",
     "a clock that is ahead wins over a later write": "clock-ahead",
@@ -121,7 +149,9 @@ const replication: Results = {
     "what is added again after its removal stays away from a two-phase set": "two-phase-set",
     "a dot that is used again after a restart loses an element": "dot-reused",
   },
-  "crdt-counter": { "counters that are added up count an update twice": "the merge adds the counts up" },
+  "crdt-counter": {
+    "counters that are added up count an update twice": "the merge adds the counts up",
+  },
   "crdt-operations": {
     "operations that arrive in any order diverge": "set-any-order",
     "operations that arrive twice diverge": "an operation is executed again when it arrives again",
@@ -135,14 +165,17 @@ const replication: Results = {
 
 const others: Results = {
   links: {
-    "if corruption goes unnoticed, a message is delivered that nobody sent": "a corrupted message is delivered as another one",
+    "if corruption goes unnoticed, a message is delivered that nobody sent":
+      "a corrupted message is delivered as another one",
     "without retransmission, messages are lost": "the sender does not retransmit",
-    "without a memory of what was delivered, they are delivered twice": "the receiver does not remember what it has delivered",
+    "without a memory of what was delivered, they are delivered twice":
+      "the receiver does not remember what it has delivered",
   },
   gossip: { "a rumour can stop before everybody knows it": "rumour" },
   "failure-detector": { "a slow process is taken for a dead one": "perfect-2-late" },
   "two-phase-locking": {
-    "a lock taken after a release: not serializable": "a lock is released while another is still to be taken",
+    "a lock taken after a release: not serializable":
+      "a lock is released while another is still to be taken",
     "a lock released before the decision: a dirty read": "dirty-read",
     "transactions can deadlock": "deadlock",
   },
@@ -154,7 +187,9 @@ const others: Results = {
     "a deadlock is missed if an edge is added after the probe has passed":
       "a probe is sent once, and lost where the receiver does not wait yet",
   },
-  "timestamp-ordering": { "equal timestamps need a tie-break": "of two transactions with the same clock neither is late" },
+  "timestamp-ordering": {
+    "equal timestamps need a tie-break": "of two transactions with the same clock neither is late",
+  },
   "commit-wait": {
     "without the wait, external consistency is lost": "a transaction commits without waiting",
     "so it is if the interval is too narrow": "narrow-interval",
@@ -189,25 +224,35 @@ const others: Results = {
       "a bucket forwards to the address that its own level gives",
   },
   "consistent-hashing": {
-    "the ring of four nodes, with a fifth, without one, and with virtual nodes": "test/specs/partitioning/ring.test.ts",
-    "replicas must be on different physical nodes": "two replicas are on virtual nodes of the same physical node",
-    "the keys past the last node belong to the first": "a joining node does not copy the keys past the last node",
+    "the ring of four nodes, with a fifth, without one, and with virtual nodes":
+      "test/specs/partitioning/ring.test.ts",
+    "replicas must be on different physical nodes":
+      "two replicas are on virtual nodes of the same physical node",
+    "the keys past the last node belong to the first":
+      "a joining node does not copy the keys past the last node",
   },
   fragmentation: {
-    "employees and departments over London, New York and Tokyo": "test/specs/partitioning/fragments.test.ts",
+    "employees and departments over London, New York and Tokyo":
+      "test/specs/partitioning/fragments.test.ts",
     "programs that name sites fail when a fragment moves": "moved-site",
     "programs that name fragments fail when a relation is divided anew": "recut-fragment",
   },
   "distributed-query": {
     "the bytes that each kind of join sends": "docs/tables/joins.md",
-    "orders that are not stored with their customers are missed by a collocated join": "not-collocated",
+    "orders that are not stored with their customers are missed by a collocated join":
+      "not-collocated",
   },
   "fragmented-query": { "columns at different sites are put together by their keys": "whole" },
   "write-ahead-log": {
-    "a cell must not be written before its log record": "a cell is written to disk before its record",
-    "the log must not be truncated before the cells are on disk": "the log is truncated before the cells are on disk",
+    "a cell must not be written before its log record":
+      "a cell is written to disk before its record",
+    "the log must not be truncated before the cells are on disk":
+      "the log is truncated before the cells are on disk",
   },
-  "shadow-copy": { "a rename is lost unless the folder is synced": "the file is renamed, and the folder is not synced" },
+  "shadow-copy": {
+    "a rename is lost unless the folder is synced":
+      "the file is renamed, and the folder is not synced",
+  },
   raid: {
     "two disks fail": "a second disk fails before the first is rebuilt",
     "a crash between data and parity (the write hole)": "write-hole",

@@ -25,14 +25,21 @@ test("concurrent insertions may have either order, but all replicas must show th
 });
 
 test("a deleted element still orders its neighbors", () => {
-  const edits = [insert(0, "x", [1]), insert(0, "ax", [1, 2]), insert(1, "xb", [1, 3]), remove(0, "", [1, 4])];
+  const edits = [
+    insert(0, "x", [1]),
+    insert(0, "ax", [1, 2]),
+    insert(1, "xb", [1, 3]),
+    remove(0, "", [1, 4]),
+  ];
   expect(meetsListSpecification(edits, [view("ab", [1, 2, 3, 4])])).toBe(true);
   expect(meetsListSpecification(edits, [view("ba", [1, 2, 3, 4])])).toBe(false);
 });
 
 test("a deletion removes exactly the element at its position", () => {
   const edits = [insert(0, "a", [1]), insert(1, "ab", [1, 2])];
-  const results = ["b", "a", "ab", ""].map((text) => meetsListSpecification([...edits, remove(0, text, [1, 2, 3])], []));
+  const results = ["b", "a", "ab", ""].map((text) =>
+    meetsListSpecification([...edits, remove(0, text, [1, 2, 3])], []),
+  );
   expect(results).toEqual([true, false, false, false]);
 });
 

@@ -12,18 +12,34 @@ import type { AnyInstance } from "./protocol-of.ts";
 
 /** The counts are those of the variant's instance with the same constants, where it adds no step. */
 const plain: readonly AnyInstance[] = [
-  instance(plainPaxosCommit, { resourceManagers: 1, acceptors: 3, ballots: 2 }, { expect: { states: 1_461 } }),
+  instance(
+    plainPaxosCommit,
+    { resourceManagers: 1, acceptors: 3, ballots: 2 },
+    { expect: { states: 1_461 } },
+  ),
   instance(plainThreePhaseCommit, { participants: 2 }, { expect: { states: 1_404 } }),
-  instance(plainPrimaryBackup, { servers: 3, clients: [["write"], ["read"]], views: 3 }, { expect: { states: 24_174 } }),
+  instance(
+    plainPrimaryBackup,
+    { servers: 3, clients: [["write"], ["read"]], views: 3 },
+    { expect: { states: 24_174 } },
+  ),
   instance(
     plainLeaderFollower,
     { mode: "semi-synchronous", replicas: 3, writes: 2, epochs: 2, down: 1 },
     { expect: { states: 5_269 } },
   ),
-  instance(plainZab, { servers: 3, proposals: [2, 1] }, { symmetry: true, deadlockAllowed: "the epochs have run out" }),
+  instance(
+    plainZab,
+    { servers: 3, proposals: [2, 1] },
+    { symmetry: true, deadlockAllowed: "the epochs have run out" },
+  ),
   instance(plainWriteAheadLog, { cells: 2, transactions: 2, tears: true }),
 ];
 
 test.each(plain)("$target is verified without its variant", async (one) => {
-  expect(await check(one)).toMatchObject({ verdict: "verified", mismatches: [], strength: { actionsNeverTaken: [] } });
+  expect(await check(one)).toMatchObject({
+    verdict: "verified",
+    mismatches: [],
+    strength: { actionsNeverTaken: [] },
+  });
 });

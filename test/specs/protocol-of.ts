@@ -4,14 +4,17 @@ import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 export type AnyInstance = Instance<AnySpec>;
 export type AnyMutant = Mutant<AnySpec>;
 
-const isInstance = (value: unknown): value is AnyInstance => (value as Partial<AnyInstance> | null)?.kind === "instance";
+const isInstance = (value: unknown): value is AnyInstance =>
+  (value as Partial<AnyInstance> | null)?.kind === "instance";
 const isMutant = (value: AnyInstance): value is AnyMutant => "mutant" in value;
 
 export const protocolOf = (exported: object) => {
   const all = Object.values(exported);
   const instances = all.filter(isInstance);
   return {
-    functions: all.filter((value) => typeof value === "function") as ((constants: unknown) => AnySpec)[],
+    functions: all.filter((value) => typeof value === "function") as ((
+      constants: unknown,
+    ) => AnySpec)[],
     instances: instances.filter((each) => !isMutant(each)),
     mutants: instances.filter(isMutant),
   };

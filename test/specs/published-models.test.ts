@@ -33,17 +33,31 @@ const large: Row[] = [
   ["FiniteMonotonic/MCCRDT.cfg", counters, { states: 25_000, depth: 16 }, {}],
   // Not in the manifest: from the full benchmark of Manyan, another checker, which prints what TLC finds.
   ["KeyValueStore/MCKVsnap.cfg", twoKeys, { states: 32_293 }, SYMMETRY],
-  ["MultiPaxos-SMR/MultiPaxos_MC_small.cfg", threeReplicas, { states: 343_796, depth: 28 }, SEEN_BY_CLIENTS],
+  [
+    "MultiPaxos-SMR/MultiPaxos_MC_small.cfg",
+    threeReplicas,
+    { states: 343_796, depth: 28 },
+    SEEN_BY_CLIENTS,
+  ],
 ];
 
-test.each(isLarge ? [...models, ...large] : models)("%s", async (_model, instance, counts, options) => {
-  expect(await check(instance, options)).toMatchObject({ verdict: "verified", ...counts });
-});
+test.each(isLarge ? [...models, ...large] : models)(
+  "%s",
+  async (_model, instance, counts, options) => {
+    expect(await check(instance, options)).toMatchObject({ verdict: "verified", ...counts });
+  },
+);
 
 // The published model lets a replica learn that a slot is committed, and then apply the command that it has accepted there in an
 // older ballot. Clients only hear from leaders, so what they see stays linearizable.
-test.runIf(isLarge)("in MultiPaxos.tla two replicas can apply different commands in one slot", async () => {
-  const { verdict, violations } = await check(threeReplicas, { ...SYMMETRY, properties: ["sameLog"] });
-  expect(verdict).toBe("violated");
-  expect(violations[0].steps).toHaveLength(14);
-});
+test.runIf(isLarge)(
+  "in MultiPaxos.tla two replicas can apply different commands in one slot",
+  async () => {
+    const { verdict, violations } = await check(threeReplicas, {
+      ...SYMMETRY,
+      properties: ["sameLog"],
+    });
+    expect(verdict).toBe("violated");
+    expect(violations[0].steps).toHaveLength(14);
+  },
+);

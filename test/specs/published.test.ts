@@ -16,13 +16,29 @@ const recorded = new Map(
 );
 
 test.each([
-  ["transaction-commit/3", { states: 34, generated: 94, depth: 7 }, "TLC, transaction_commit/TCommit.cfg"],
-  ["two-phase-commit/3", { states: 288, generated: 1_146, depth: 11 }, "TLC, transaction_commit/TwoPhase.cfg"],
+  [
+    "transaction-commit/3",
+    { states: 34, generated: 94, depth: 7 },
+    "TLC, transaction_commit/TCommit.cfg",
+  ],
+  [
+    "two-phase-commit/3",
+    { states: 288, generated: 1_146, depth: 11 },
+    "TLC, transaction_commit/TwoPhase.cfg",
+  ],
   ["two-phase-commit/3", { states: 288 }, "Stateright, examples/2pc.rs"],
   ["two-phase-commit/5", { states: 8_832 }, "Stateright, examples/2pc.rs"],
   ["two-phase-commit/6", { states: 50_816 }, "TLC, as the last comment of TwoPhase.tla says"],
-  ["paxos-commit/2-3-2", { states: 1_321_761, depth: 28 }, "TLC, transaction_commit/PaxosCommit.cfg"],
-  ["consensus/3", { states: 4, generated: 4, depth: 2 }, "TLC, PaxosHowToWinATuringAward/MCConsensus.cfg"],
+  [
+    "paxos-commit/2-3-2",
+    { states: 1_321_761, depth: 28 },
+    "TLC, transaction_commit/PaxosCommit.cfg",
+  ],
+  [
+    "consensus/3",
+    { states: 4, generated: 4, depth: 2 },
+    "TLC, PaxosHowToWinATuringAward/MCConsensus.cfg",
+  ],
   ["voting/3-2-3", { states: 6_752, depth: 16 }, "TLC, PaxosHowToWinATuringAward/MCVoting.cfg"],
   ["paxos/1-1-2", { states: 25, generated: 82, depth: 9 }, "TLC, Paxos/MCPaxos.cfg"],
   ["paxos/3-2-2", { states: 3_921, depth: 17 }, "TLC, PaxosHowToWinATuringAward/MCPaxosTiny.cfg"],

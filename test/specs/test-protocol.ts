@@ -35,12 +35,16 @@ const affordable = <T>(all: readonly T[], instanceOf: (one: T) => AnyInstance): 
     });
 };
 
-const holds = ({ options }: AnyInstance): boolean => (options.expect?.verdict ?? "verified") === "verified";
+const holds = ({ options }: AnyInstance): boolean =>
+  (options.expect?.verdict ?? "verified") === "verified";
 
 /** The smallest instances are often those that end at a violation, so one that holds comes first. */
 const smallest = (instances: readonly AnyInstance[]): readonly AnyInstance[] => {
   const holding = affordable(instances.filter(holds), (one) => one).slice(0, 1);
-  return [...new Set([...holding, ...affordable(instances, (one) => one)])].slice(0, MOST_INSTANCES);
+  return [...new Set([...holding, ...affordable(instances, (one) => one)])].slice(
+    0,
+    MOST_INSTANCES,
+  );
 };
 
 /** All mutants, or of each property the one that is noticed with the least work. */
@@ -61,7 +65,10 @@ const expectNoticed = async (mutant: AnyMutant): Promise<void> => {
   if (mutant.after !== undefined) expect(violations[0].steps.length - 1).toBe(mutant.after);
 };
 
-const asRecorded = async (instance: AnyInstance, engine: "compiled" | "reference"): Promise<Result> => {
+const asRecorded = async (
+  instance: AnyInstance,
+  engine: "compiled" | "reference",
+): Promise<Result> => {
   const result = await check(instance, { engine });
   expect(result).toMatchObject({ verdict: result.expected, mismatches: [] });
   return result;
@@ -76,7 +83,10 @@ export const testProtocol = (exported: object): void => {
     test("one spec function gives the spec of every instance again", () => {
       expect(functions).toHaveLength(1);
       for (const { constants, spec } of instances) {
-        expect(functions[0](constants)).toMatchObject({ name: protocol, properties: spec.properties });
+        expect(functions[0](constants)).toMatchObject({
+          name: protocol,
+          properties: spec.properties,
+        });
       }
     });
 
@@ -90,8 +100,13 @@ export const testProtocol = (exported: object): void => {
     });
 
     test("all three counts of each instance are recorded", () => {
-      const counts = { states: expect.any(Number), generated: expect.any(Number), depth: expect.any(Number) };
-      for (const { target, options } of instances) expect([target, options.expect]).toMatchObject([target, counts]);
+      const counts = {
+        states: expect.any(Number),
+        generated: expect.any(Number),
+        depth: expect.any(Number),
+      };
+      for (const { target, options } of instances)
+        expect([target, options.expect]).toMatchObject([target, counts]);
     });
 
     test("something must be reachable, and every property has a mutant that breaks it", () => {
@@ -104,7 +119,10 @@ export const testProtocol = (exported: object): void => {
 
     test("a mutant says after how many actions it is noticed, unless by what is never reached", () => {
       for (const { mutant, after, breaks, spec } of mutants) {
-        expect([mutant, after !== undefined]).toEqual([mutant, !Object.hasOwn(spec.witnesses ?? {}, breaks)]);
+        expect([mutant, after !== undefined]).toEqual([
+          mutant,
+          !Object.hasOwn(spec.witnesses ?? {}, breaks),
+        ]);
       }
     });
   });
@@ -121,7 +139,11 @@ export const testProtocol = (exported: object): void => {
     const { verdict, strength } = await resultOf(instance);
     // What a run never saw means something only if it has seen everything, of an instance that is to show everything.
     if (verdict === "verified" && instance.options.default !== false)
-      expect(strength).toMatchObject({ actionsNeverTaken: [], mappingsNeverChanged: [], premisesNeverHeld: [] });
+      expect(strength).toMatchObject({
+        actionsNeverTaken: [],
+        mappingsNeverChanged: [],
+        premisesNeverHeld: [],
+      });
   });
 
   test.each(instances.filter(({ options }) => (options.expect?.states ?? 0) <= MOST_BY_REFERENCE))(

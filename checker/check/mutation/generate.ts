@@ -2,7 +2,11 @@
 import type { ComparisonSite, Site, ValueSite } from "./instrument.ts";
 import { BOUNDARY, type Change, OBSERVED, type Observations } from "./probes.ts";
 
-export type MutationOperator = "drop-condition" | "negate-condition" | "drop-statement" | "move-comparison";
+export type MutationOperator =
+  | "drop-condition"
+  | "negate-condition"
+  | "drop-statement"
+  | "move-comparison";
 
 export interface GeneratedMutant {
   readonly site: Site;
@@ -24,27 +28,46 @@ export const generateMutants = (
   const ran = [...observations.keys()].map((id) => sites[id]);
   const isInAction = (site: Site) =>
     declared.has(site.id) ||
-    ran.some(({ file, owner }) => file === site.file && owner.start <= site.start && site.end <= owner.end);
+    ran.some(
+      ({ file, owner }) => file === site.file && owner.start <= site.start && site.end <= owner.end,
+    );
   return sites
     .filter(isInAction)
-    .sort((one, other) => one.file.localeCompare(other.file, "en") || one.start - other.start || one.id - other.id)
+    .sort(
+      (one, other) =>
+        one.file.localeCompare(other.file, "en") || one.start - other.start || one.id - other.id,
+    )
     .flatMap((site) =>
-      site.kind === "value" ? mutateValue(site, observations.get(site.id)) : mutateComparison(site, observations.get(site.id)),
+      site.kind === "value"
+        ? mutateValue(site, observations.get(site.id))
+        : mutateComparison(site, observations.get(site.id)),
     );
 };
 
 const mutateValue = (site: ValueSite, observed: number | undefined): GeneratedMutant[] => {
   const role = site.role === "unknown" ? inferRole(site, observed) : site.role;
   if (role === undefined) return [];
-  if (role === "statement") return [{ site, change: "skip", operator: "drop-statement", replacement: "undefined" }];
+  if (role === "statement")
+    return [{ site, change: "skip", operator: "drop-statement", replacement: "undefined" }];
   const dropped = constantsFor(site).map(
-    (change): GeneratedMutant => ({ site, change, operator: "drop-condition", replacement: change }),
+    (change): GeneratedMutant => ({
+      site,
+      change,
+      operator: "drop-condition",
+      replacement: change,
+    }),
   );
   if (site.chain !== undefined) return dropped;
-  return [...dropped, { site, change: "negate", operator: "negate-condition", replacement: `!(${site.text})` }];
+  return [
+    ...dropped,
+    { site, change: "negate", operator: "negate-condition", replacement: `!(${site.text})` },
+  ];
 };
 
-const inferRole = ({ position }: ValueSite, observed: number | undefined): "condition" | "statement" | undefined => {
+const inferRole = (
+  { position }: ValueSite,
+  observed: number | undefined,
+): "condition" | "statement" | undefined => {
   // Code that never ran should show up among the survivors, so it is taken for a condition.
   if (observed === undefined) return "condition";
   if (!(observed & OBSERVED.notBoolean)) return "condition";
@@ -60,7 +83,10 @@ const constantsFor = ({ position, chain }: ValueSite): ("true" | "false")[] => {
   return chain === "&&" ? ["false"] : ["true"];
 };
 
-const mutateComparison = (site: ComparisonSite, observed: number | undefined): GeneratedMutant[] => {
+const mutateComparison = (
+  site: ComparisonSite,
+  observed: number | undefined,
+): GeneratedMutant[] => {
   const { left, operator, right } = site;
   const move = (change: Change, replacement: string): GeneratedMutant => ({
     site,
@@ -74,6 +100,9 @@ const mutateComparison = (site: ComparisonSite, observed: number | undefined): G
   const boundary = move("boundary", `${left} ${BOUNDARY[operator]} ${right}`);
   if (!comparesNumbers) return [boundary];
   // The boundary moves a comparison of integers one way: `a < b` to `a < b + 1`. The second mutant moves it the other way.
-  const otherWay = operator === "<" || operator === ">=" ? move("minusOne", `${left} ${operator} ${right} - 1`) : plusOne;
+  const otherWay =
+    operator === "<" || operator === ">="
+      ? move("minusOne", `${left} ${operator} ${right} - 1`)
+      : plusOne;
   return [boundary, otherWay];
 };

@@ -50,7 +50,18 @@ type Use = Pick<ValueSite, "role" | "position">;
 const STATEMENTS = new Set(["AssignmentExpression", "UpdateExpression"]);
 const CALLS = new Set(["CallExpression", "OptionalCallExpression"]);
 const READS = new Set(["Identifier", "MemberExpression", "OptionalMemberExpression"]);
-const BOOLEAN_OPERATORS = new Set(["<", "<=", ">", ">=", "===", "!==", "==", "!=", "in", "instanceof"]);
+const BOOLEAN_OPERATORS = new Set([
+  "<",
+  "<=",
+  ">",
+  ">=",
+  "===",
+  "!==",
+  "==",
+  "!=",
+  "in",
+  "instanceof",
+]);
 const FUNCTIONS = new Set([
   "ArrowFunctionExpression",
   "FunctionExpression",
@@ -85,7 +96,13 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
     if (node.type === "MetaProperty" && node.meta.name === "import") return importMeta(file);
     const role = owner && use && roleOf(node, use);
     if (!role) return rewriteOperands(node, owner, use);
-    const site = { ...locate(node, owner), kind: "value", role, position: use.position, chain: chainOf(node) } as const;
+    const site = {
+      ...locate(node, owner),
+      kind: "value",
+      role,
+      position: use.position,
+      chain: chainOf(node),
+    } as const;
     sites.push(site);
     return ` ${PROBES}.value(${site.id}, ${PROBES}.skips(${site.id}) || (${rewriteOperands(node, owner, use)}))`;
   };
@@ -94,8 +111,16 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
     if (owner !== undefined && isMovable(node)) {
       const operator = node.operator as ComparisonOperator;
       const site = locate(node, owner);
-      sites.push({ ...site, kind: "comparison", left: textOf(node.left), operator, right: textOf(node.right) });
-      const [left, right] = [node.left, node.right].map((operand) => rewrite(operand, owner, undefined));
+      sites.push({
+        ...site,
+        kind: "comparison",
+        left: textOf(node.left),
+        operator,
+        right: textOf(node.right),
+      });
+      const [left, right] = [node.left, node.right].map((operand) =>
+        rewrite(operand, owner, undefined),
+      );
       return ` ${PROBES}.compare(${site.id}, ${left}, "${operator}", ${right})`;
     }
     const childOwner = FUNCTIONS.has(node.type) ? { start: node.start!, end: node.end! } : owner;
@@ -104,7 +129,8 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
     for (const child of childrenOf(node)) {
       // In `{ a }` and `import { a }`, two children cover the same text.
       if (child.start! < copiedTo) continue;
-      text += source.slice(copiedTo, child.start!) + rewrite(child, childOwner, useOf(child, node, use));
+      text +=
+        source.slice(copiedTo, child.start!) + rewrite(child, childOwner, useOf(child, node, use));
       copiedTo = child.end!;
     }
     return text + source.slice(copiedTo, node.end!);
@@ -115,9 +141,12 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
 
 /** The ids of the sites in the text of an instrumented function. */
 export const siteIdsIn = (code: string): number[] =>
-  [...code.matchAll(new RegExp(`${PROBES}\\.\\w+\\((\\d+(?:e\\d+)?)`, "g"))].map((found) => Number(found[1]));
+  [...code.matchAll(new RegExp(`${PROBES}\\.\\w+\\((\\d+(?:e\\d+)?)`, "g"))].map((found) =>
+    Number(found[1]),
+  );
 
-const importMeta = (file: string): string => ` ${PROBES}Meta(${JSON.stringify(pathToFileURL(file).href)})`;
+const importMeta = (file: string): string =>
+  ` ${PROBES}Meta(${JSON.stringify(pathToFileURL(file).href)})`;
 
 const isNode = (value: unknown): value is Node => typeof (value as Node | null)?.type === "string";
 
@@ -150,7 +179,9 @@ const useOf = (child: Node, parent: Node, parentUse: Use | undefined): Use | und
     case "ArrowFunctionExpression":
       return child === parent.body ? { role: "unknown", position: "result" } : undefined;
     case "VariableDeclarator":
-      return child === parent.init && isBoolean(child) ? { role: "condition", position: "result" } : undefined;
+      return child === parent.init && isBoolean(child)
+        ? { role: "condition", position: "result" }
+        : undefined;
     case "LogicalExpression": {
       if (parent.operator === "??") return undefined;
       if (parentUse?.role === "statement" && child === parent.right) return parentUse;
@@ -171,29 +202,43 @@ const isBoolean = (node: Node): boolean => {
 
 /** Undefined if the expression is not a site. */
 const roleOf = (node: Node, { role, position }: Use): ValueSite["role"] | undefined => {
-  if (node.type === "ParenthesizedExpression" || node.type === "ConditionalExpression") return undefined;
+  if (node.type === "ParenthesizedExpression" || node.type === "ConditionalExpression")
+    return undefined;
   if (node.type === "BooleanLiteral") return undefined;
   // `a && b && c` is one chain of three conditions, although the parser nests it.
   if (chainOf(node) === position) return undefined;
   if (role === "condition") return role;
-  const isUnaryStatement = node.type === "UnaryExpression" && (node.operator === "delete" || node.operator === "void");
-  if (STATEMENTS.has(node.type) || isUnaryStatement) return position === "result" ? "statement" : undefined;
+  const isUnaryStatement =
+    node.type === "UnaryExpression" && (node.operator === "delete" || node.operator === "void");
+  if (STATEMENTS.has(node.type) || isUnaryStatement)
+    return position === "result" ? "statement" : undefined;
   if (role === "statement") return CALLS.has(node.type) && !isSuperCall(node) ? role : undefined;
   if (isBoolean(node)) return "condition";
-  return CALLS.has(node.type) || READS.has(node.type) || chainOf(node) !== undefined ? "unknown" : undefined;
+  return CALLS.has(node.type) || READS.has(node.type) || chainOf(node) !== undefined
+    ? "unknown"
+    : undefined;
 };
 
-const isSuperCall = (node: Node): boolean => node.type === "CallExpression" && node.callee.type === "Super";
+const isSuperCall = (node: Node): boolean =>
+  node.type === "CallExpression" && node.callee.type === "Super";
 
 /** An equality is moved only where the source shows that it compares numbers, because ids may be numbers too. */
 const isMovable = (node: Node): node is BinaryExpression => {
   if (node.type !== "BinaryExpression") return false;
   if (node.operator in BOUNDARY) return true;
-  return (node.operator === "===" || node.operator === "!==") && (isNumber(node.left) || isNumber(node.right));
+  return (
+    (node.operator === "===" || node.operator === "!==") &&
+    (isNumber(node.left) || isNumber(node.right))
+  );
 };
 
 const isNumber = (node: Node): boolean => {
   if (node.type === "NumericLiteral") return true;
-  if (node.type === "UnaryExpression" || node.type === "BinaryExpression") return ["+", "-", "*"].includes(node.operator);
-  return node.type === "MemberExpression" && node.property.type === "Identifier" && /^(length|size)$/.test(node.property.name);
+  if (node.type === "UnaryExpression" || node.type === "BinaryExpression")
+    return ["+", "-", "*"].includes(node.operator);
+  return (
+    node.type === "MemberExpression" &&
+    node.property.type === "Identifier" &&
+    /^(length|size)$/.test(node.property.name)
+  );
 };

@@ -17,13 +17,17 @@ const CODE_ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 /** The folder with the TypeScript of `specs/`, which the package ships beside `dist/`. */
 const SOURCE_ROOT = IS_BUILT ? dirname(CODE_ROOT) : CODE_ROOT;
 
-const pathWithin = (root: string, file: string): string => relative(root, file).split(sep).join("/");
+const pathWithin = (root: string, file: string): string =>
+  relative(root, file).split(sep).join("/");
 
 /** Decides which file stands for an import, and whether it is bundled. The catalogue is bundled from its TypeScript, for its lines. */
 const route = (file: string): { readonly path: string; readonly external: boolean } => {
   const own = pathWithin(SOURCE_ROOT, file).replace(/^dist\//, "");
   if (/^(checker|impl|specs\/language)\//.test(own)) {
-    return { path: join(CODE_ROOT, own.replace(/\.[jt]s$/, IS_BUILT ? ".js" : ".ts")), external: true };
+    return {
+      path: join(CODE_ROOT, own.replace(/\.[jt]s$/, IS_BUILT ? ".js" : ".ts")),
+      external: true,
+    };
   }
   if (own.startsWith("specs/")) {
     const source = join(SOURCE_ROOT, own.replace(/\.js$/, ".ts"));
@@ -75,10 +79,15 @@ export class InstrumentingLoader {
     try {
       const bundle = join(folder, "spec.mjs");
       await writeFile(bundle, outputFiles[0].text);
-      Reflect.set(globalThis, key, { [PROBES]: this.probes, [`${PROBES}Meta`]: importMeta, require: createRequire(entry) });
+      Reflect.set(globalThis, key, {
+        [PROBES]: this.probes,
+        [`${PROBES}Meta`]: importMeta,
+        require: createRequire(entry),
+      });
       const module: Module = await import(pathToFileURL(bundle).href);
       // A CommonJS file has its exports in the default export.
-      const isCommonJs = Object.keys(module).join() === "default" && !Object.hasOwn(Object(module.default), "kind");
+      const isCommonJs =
+        Object.keys(module).join() === "default" && !Object.hasOwn(Object(module.default), "kind");
       return isCommonJs ? { ...(module.default as Module) } : module;
     } finally {
       Reflect.deleteProperty(globalThis, key);
@@ -90,13 +99,23 @@ export class InstrumentingLoader {
     return {
       name: "quorate-mutants",
       setup: (bundler) => {
-        bundler.onResolve({ filter: /./ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
-          if (pluginData === "resolving" || kind === "entry-point") return undefined;
-          const found = await bundler.resolve(path, { kind, importer, resolveDir, pluginData: "resolving" });
-          if (found.errors.length > 0 || found.external) return undefined;
-          const routed = route(found.path);
-          return routed.external && kind !== "require-call" ? { ...routed, path: pathToFileURL(routed.path).href } : routed;
-        });
+        bundler.onResolve(
+          { filter: /./ },
+          async ({ path, kind, importer, resolveDir, pluginData }) => {
+            if (pluginData === "resolving" || kind === "entry-point") return undefined;
+            const found = await bundler.resolve(path, {
+              kind,
+              importer,
+              resolveDir,
+              pluginData: "resolving",
+            });
+            if (found.errors.length > 0 || found.external) return undefined;
+            const routed = route(found.path);
+            return routed.external && kind !== "require-call"
+              ? { ...routed, path: pathToFileURL(routed.path).href }
+              : routed;
+          },
+        );
         bundler.onLoad({ filter: /\.[cm]?[jt]s$/ }, async ({ path }) => {
           const source = await readFile(path, "utf8");
           const contents = this.#instrumented.get(path) ?? instrument(path, source, this.sites);
@@ -108,4 +127,8 @@ export class InstrumentingLoader {
   }
 }
 
-const importMeta = (url: string) => ({ url, filename: fileURLToPath(url), dirname: dirname(fileURLToPath(url)) });
+const importMeta = (url: string) => ({
+  url,
+  filename: fileURLToPath(url),
+  dirname: dirname(fileURLToPath(url)),
+});

@@ -23,9 +23,18 @@ export const OBSERVED = {
 export const MAX_EVALUATIONS = 1_000_000;
 
 /** The same comparison with the case of equal operands decided the other way. */
-export const BOUNDARY: Partial<Record<ComparisonOperator, ComparisonOperator>> = { "<": "<=", "<=": "<", ">": ">=", ">=": ">" };
+export const BOUNDARY: Partial<Record<ComparisonOperator, ComparisonOperator>> = {
+  "<": "<=",
+  "<=": "<",
+  ">": ">=",
+  ">=": ">",
+};
 
-const compare = (leftOperand: unknown, operator: ComparisonOperator, rightOperand: unknown): boolean => {
+const compare = (
+  leftOperand: unknown,
+  operator: ComparisonOperator,
+  rightOperand: unknown,
+): boolean => {
   // The casts are for the compiler only. Strings and other values are compared as in the original code.
   const left = leftOperand as number;
   const right = rightOperand as number;
@@ -45,7 +54,12 @@ const compare = (leftOperand: unknown, operator: ComparisonOperator, rightOperan
   }
 };
 
-const compareChanged = (change: Change, left: unknown, operator: ComparisonOperator, right: unknown): boolean => {
+const compareChanged = (
+  change: Change,
+  left: unknown,
+  operator: ComparisonOperator,
+  right: unknown,
+): boolean => {
   if (change === "boundary") return compare(left, BOUNDARY[operator] ?? operator, right);
   if (typeof right !== "number") return compare(left, operator, right);
   return compare(left, operator, change === "plusOne" ? right + 1 : right - 1);

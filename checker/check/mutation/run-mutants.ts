@@ -56,7 +56,8 @@ export const planMutants = async (
       return probes.wrap(callback);
     });
     const observations = probes.observe();
-    const isKnownTooLarge = (instance.options.expect?.states ?? 0) > options.states && !options.symmetry;
+    const isKnownTooLarge =
+      (instance.options.expect?.states ?? 0) > options.states && !options.symmetry;
     const result = isKnownTooLarge ? undefined : await check(instance, options);
     if (result === undefined || result.verdict === "incomplete") leftOut.push(instance.target);
     else if (result.verdict === result.expected && result.verdict !== "error")
@@ -64,7 +65,8 @@ export const planMutants = async (
     else throw unexpectedVerdict(result);
   }
   baselines.sort((one, other) => one.result.generated - other.result.generated);
-  const mutants = baselines.length === 0 ? [] : generateMutants(sites, mergeObservations(baselines), declared);
+  const mutants =
+    baselines.length === 0 ? [] : generateMutants(sites, mergeObservations(baselines), declared);
   return { mutants, baselines, leftOut };
 };
 
@@ -85,16 +87,23 @@ const mapValues = (object: object, map: (value: Loose) => unknown): Record<strin
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, map(value)]));
 
 /** Replaces every guard, effect and `from` of the instance. Anything malformed is kept, for `check` to report. */
-const mapActionCallbacks = (instance: AnyInstance, replace: (callback: Callback) => Callback): AnyInstance => {
-  const mapCallback = (value: unknown) => (typeof value === "function" ? replace(value as Callback) : value);
-  const mapParam = (param: Loose) => (param?.of && param.from ? { ...param, from: mapCallback(param.from) } : param);
+const mapActionCallbacks = (
+  instance: AnyInstance,
+  replace: (callback: Callback) => Callback,
+): AnyInstance => {
+  const mapCallback = (value: unknown) =>
+    typeof value === "function" ? replace(value as Callback) : value;
+  const mapParam = (param: Loose) =>
+    param?.of && param.from ? { ...param, from: mapCallback(param.from) } : param;
   const actions = mapValues(instance.spec.actions ?? {}, (action) => {
     if (!action || action.when === false) return action;
     const { guard, effect, params } = action;
     return {
       ...action,
       effect: mapCallback(effect),
-      ...(guard && { guard: typeof guard === "object" ? mapValues(guard, mapCallback) : mapCallback(guard) }),
+      ...(guard && {
+        guard: typeof guard === "object" ? mapValues(guard, mapCallback) : mapCallback(guard),
+      }),
       ...(params && { params: mapValues(params, mapParam) }),
     };
   });
@@ -111,7 +120,9 @@ export const runMutant = async (
   options: CheckOptions,
 ): Promise<MutantOutcome> => {
   const mutantOptions: EngineOptions = { ...options, [PACE_OPTION]: MUTANT_PACE };
-  let kind: SurvivorKind = baselines.some(({ observations }) => observations.has(site.id)) ? "same-counts" : "never-run";
+  let kind: SurvivorKind = baselines.some(({ observations }) => observations.has(site.id))
+    ? "same-counts"
+    : "never-run";
   let undecided: MutantOutcome | undefined;
   for (const { instance, result: original, observations } of baselines) {
     // If the change would not have altered any value in the original search, the mutant's search is the same search.
@@ -120,16 +131,25 @@ export const runMutant = async (
     const result = await check(instance, mutantOptions);
     const { target } = instance;
     if (probes.looped) {
-      undecided ??= { outcome: "undecided", target, message: `a loop did not end after ${MAX_EVALUATIONS} evaluations` };
+      undecided ??= {
+        outcome: "undecided",
+        target,
+        message: `a loop did not end after ${MAX_EVALUATIONS} evaluations`,
+      };
     } else if (result.verdict === "incomplete") {
       const message =
-        result.stoppedBy === undefined ? (result.message ?? "incomplete") : `reached the ${result.stoppedBy} limit`;
+        result.stoppedBy === undefined
+          ? (result.message ?? "incomplete")
+          : `reached the ${result.stoppedBy} limit`;
       undecided ??= { outcome: "undecided", target, message };
     } else if (result.verdict !== original.verdict) {
       return killedBy(result, original);
     } else if (result.states > original.states || result.generated > original.generated) {
       kind = "more";
-    } else if (kind !== "more" && (result.states < original.states || result.generated < original.generated)) {
+    } else if (
+      kind !== "more" &&
+      (result.states < original.states || result.generated < original.generated)
+    ) {
       kind = "fewer";
     }
     if (options.signal?.aborted) break;
@@ -137,10 +157,16 @@ export const runMutant = async (
   return undecided ?? { outcome: "survived", kind };
 };
 
-const killedBy = ({ target, verdict, properties, violations, message }: Result, original: Result): MutantOutcome => {
+const killedBy = (
+  { target, verdict, properties, violations, message }: Result,
+  original: Result,
+): MutantOutcome => {
   // A witness that is out of reach is unwitnessed in the original too, and is not the cause.
   const failed = Object.keys(properties).find(
-    (name) => verdict !== "verified" && properties[name].verdict === verdict && original.properties[name].verdict !== verdict,
+    (name) =>
+      verdict !== "verified" &&
+      properties[name].verdict === verdict &&
+      original.properties[name].verdict !== verdict,
   );
   const property = violations[0]?.property ?? failed;
   return {

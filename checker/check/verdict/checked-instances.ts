@@ -9,4 +9,5 @@ export const checkedOf = <R extends Result>(result: R, instance: Instance<AnySpe
   return result;
 };
 
-export const instanceOfResult = (result: Result): Instance<AnySpec> | undefined => instances.get(result);
+export const instanceOfResult = (result: Result): Instance<AnySpec> | undefined =>
+  instances.get(result);

@@ -19,15 +19,27 @@ interface Ended {
 }
 
 /** The verdict on a search that came to some end, and what goes with it. A violation stands, whatever came after it. */
-export const concluded = (model: Model, search: Searched, ended: Ended, options: CheckOptions): Conclusion => ({
+export const concluded = (
+  model: Model,
+  search: Searched,
+  ended: Ended,
+  options: CheckOptions,
+): Conclusion => ({
   ...verdictOf(model, search, ended, options),
   ...(options.hash && search.stored ? { stateHash: hashOf(keysOf(model, search.stored())) } : {}),
 });
 
-const verdictOf = (model: Model, search: Searched, ended: Ended, options: CheckOptions): Conclusion => {
+const verdictOf = (
+  model: Model,
+  search: Searched,
+  ended: Ended,
+  options: CheckOptions,
+): Conclusion => {
   const { ending, findings, premisesNeverHeld } = ended;
   if (findings.length > 0) {
-    const violations = (options.all ? findings : findings.slice(0, 1)).map((finding) => violation(model, finding));
+    const violations = (options.all ? findings : findings.slice(0, 1)).map((finding) =>
+      violation(model, finding),
+    );
     const { property } = findings[0];
     return {
       verdict: verdictOn(findings[0]),
@@ -40,7 +52,9 @@ const verdictOf = (model: Model, search: Searched, ended: Ended, options: CheckO
   const beyond = outOfReach.find((name) => search.witnessed.has(name));
   if (beyond !== undefined) return reachedBeyond(model, search, beyond);
   if (ending !== "exhausted") return { verdict: "incomplete", ...stopped(ending) };
-  const missing = model.witnesses.find(({ name }) => !search.witnessed.has(name) && !outOfReach.includes(name))?.name;
+  const missing = model.witnesses.find(
+    ({ name }) => !search.witnessed.has(name) && !outOfReach.includes(name),
+  )?.name;
   const verdict = missing === undefined ? "verified" : "unwitnessed";
   const strength = strengthOf(model, search, premisesNeverHeld);
   return { verdict, strength, ...compared(model, search, ending, options, missing) };
@@ -73,7 +87,9 @@ const CAME_FIRST = {
 
 const stopped = (ending: Ending): Partial<Result> => {
   if (typeof ending === "object")
-    return { message: ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown) };
+    return {
+      message: ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown),
+    };
   if (ending === "exhausted" || ending === "violated") return {};
   return { stoppedBy: ending, message: CAME_FIRST[ending] };
 };
@@ -87,7 +103,9 @@ const compared = (
   broken: string | undefined,
 ): Partial<Result> => {
   const { states, memory, seconds, properties, symmetry, keepGoing } = options;
-  const isOwn = [states, memory, seconds, properties, symmetry, keepGoing].some((option) => option !== undefined);
+  const isOwn = [states, memory, seconds, properties, symmetry, keepGoing].some(
+    (option) => option !== undefined,
+  );
   if (isOwn || options.partialOrder || (ending !== "exhausted" && ending !== "violated")) return {};
   const expect = instance.options.expect ?? {};
   const counts = (["states", "generated", "depth"] as const).flatMap((what) => {
@@ -96,7 +114,11 @@ const compared = (
   });
   // That nothing is broken is for the verdict to say.
   const isAnother = expect.breaks !== undefined && broken !== undefined && expect.breaks !== broken;
-  return { mismatches: isAnother ? [{ what: "breaks", expected: expect.breaks, found: broken }, ...counts] : counts };
+  return {
+    mismatches: isAnother
+      ? [{ what: "breaks", expected: expect.breaks, found: broken }, ...counts]
+      : counts,
+  };
 };
 
 function* keysOf({ variables }: Model, states: Iterable<PlainState>): Iterable<string> {

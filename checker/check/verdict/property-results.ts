@@ -11,8 +11,15 @@ export const propertyResults = (
   exhausted: boolean,
   live: Decided,
 ): Record<string, PropertyResult> => {
-  const findings = new Map([...(search?.findings ?? []), ...live.findings].map((finding) => [finding.property, finding]));
-  const promised = (kind: PropertyKind, broken: Verdict, name: string, isDecided = exhausted): [string, PropertyResult] => {
+  const findings = new Map(
+    [...(search?.findings ?? []), ...live.findings].map((finding) => [finding.property, finding]),
+  );
+  const promised = (
+    kind: PropertyKind,
+    broken: Verdict,
+    name: string,
+    isDecided = exhausted,
+  ): [string, PropertyResult] => {
     const finding = findings.get(name);
     if (finding) return [name, { kind, verdict: broken, depth: finding.depth }];
     return [name, { kind, verdict: isDecided ? "verified" : "incomplete" }];

@@ -5,7 +5,11 @@ import type { Strength } from "../../result.ts";
 import type { Coverage, Searched } from "../../search/search.ts";
 
 /** How much an exhausted search says, and its liveness. */
-export const strengthOf = (model: Model, search: Searched, unledTo: readonly string[]): Strength => {
+export const strengthOf = (
+  model: Model,
+  search: Searched,
+  unledTo: readonly string[],
+): Strength => {
   const coverage = search.coverage();
   return {
     actionsNeverTaken: Object.entries(search.taken)
@@ -14,7 +18,9 @@ export const strengthOf = (model: Model, search: Searched, unledTo: readonly str
     ...coverage,
     premisesNeverHeld: [...coverage.premisesNeverHeld, ...unledTo],
     ...(model.symmetric.length > 0 ? upToSymmetry(model, coverage, search.stateAt(0)) : {}),
-    witnesses: Object.fromEntries([...search.witnessed].map(([name, { depth }]) => [name, depth - 1])),
+    witnesses: Object.fromEntries(
+      [...search.witnessed].map(([name, { depth }]) => [name, depth - 1]),
+    ),
   };
 };
 

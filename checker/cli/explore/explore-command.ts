@@ -14,14 +14,21 @@ import { openBrowser } from "./open-browser.ts";
 const PORT = 4680;
 
 /** Steps through a spec by hand: in the browser, or in the terminal. */
-export const exploreCommand = async ([given]: readonly string[], flags: ExploreFlags): Promise<number> => {
+export const exploreCommand = async (
+  [given]: readonly string[],
+  flags: ExploreFlags,
+): Promise<number> => {
   const cwd = process.cwd();
   const { instances, route } = await startOf(given, flags, cwd);
-  if (flags.text) return exploreInTerminal(instances[0], route, { input: process.stdin, output: process.stdout });
-  const server = await serveWalks(instances, flags.port ?? PORT, cwd).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "EADDRINUSE" && flags.port === undefined) return serveWalks(instances, 0, cwd);
-    throw new SpecError(`cannot listen on port ${flags.port ?? PORT}: ${error.message}`);
-  });
+  if (flags.text)
+    return exploreInTerminal(instances[0], route, { input: process.stdin, output: process.stdout });
+  const server = await serveWalks(instances, flags.port ?? PORT, cwd).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === "EADDRINUSE" && flags.port === undefined)
+        return serveWalks(instances, 0, cwd);
+      throw new SpecError(`cannot listen on port ${flags.port ?? PORT}: ${error.message}`);
+    },
+  );
   const address = `http://localhost:${portOf(server)}${pathTo(instances[0])}${queryOf(route)}`;
   process.stdout.write(`${instances[0].target} is explored at ${address}\nCtrl-C ends it.\n`);
   if (flags.open) openBrowser(address);
@@ -46,7 +53,11 @@ const queryOf = ({ from, run }: Route): string => {
 };
 
 /** A target, or a saved run, whose steps are taken first. */
-const startOf = async (given: string, { constants, mutant }: ExploreFlags, cwd: string): Promise<Start> => {
+const startOf = async (
+  given: string,
+  { constants, mutant }: ExploreFlags,
+  cwd: string,
+): Promise<Start> => {
   const places = usualPlaces(cwd);
   if (!given.endsWith(".json")) {
     const wanted = {
@@ -57,7 +68,12 @@ const startOf = async (given: string, { constants, mutant }: ExploreFlags, cwd: 
     return { instances: await findTargets(wanted, places), route: BEGINNING };
   }
   if (constants !== undefined || mutant !== undefined)
-    throw new SpecError("a saved run names its constants and its mutant itself: leave --constants and --mutant out");
+    throw new SpecError(
+      "a saved run names its constants and its mutant itself: leave --constants and --mutant out",
+    );
   const { trace, instance } = await openRun(given, undefined, places);
-  return { instances: [instance], route: routeAlong(modelOf(instance, undefined, false), trace.steps) };
+  return {
+    instances: [instance],
+    route: routeAlong(modelOf(instance, undefined, false), trace.steps),
+  };
 };

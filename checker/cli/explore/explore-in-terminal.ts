@@ -13,9 +13,14 @@ interface Terminal {
   readonly output: NodeJS.WritableStream;
 }
 
-const HELP = "number: take that step; b: back; r: what is not possible, and why; s: whole state; q: quit";
+const HELP =
+  "number: take that step; b: back; r: what is not possible, and why; s: whole state; q: quit";
 
-export const exploreInTerminal = async (instance: AnyInstance, route: Route, { input, output }: Terminal): Promise<number> => {
+export const exploreInTerminal = async (
+  instance: AnyInstance,
+  route: Route,
+  { input, output }: Terminal,
+): Promise<number> => {
   const walker = new Walker(modelOf(instance, undefined, false), route.from);
   follow(walker, route.run);
   const say = (...lines: readonly string[]) => output.write(`${lines.join("\n")}\n`);
@@ -45,7 +50,9 @@ const answer = (walker: Walker, instance: AnyInstance, word: string): readonly s
   const choice = /^\d+$/.test(word) ? possible[Number(word) - 1] : undefined;
   if (choice === undefined)
     return [
-      possible.length === 0 ? `Nothing is possible here. ${HELP}` : `Expected 1 to ${possible.length}, or a letter. ${HELP}`,
+      possible.length === 0
+        ? `Nothing is possible here. ${HELP}`
+        : `Expected 1 to ${possible.length}, or a letter. ${HELP}`,
     ];
   return placeLines(walker.choose(choice), instance);
 };
@@ -64,13 +71,16 @@ const placeLines = (walker: Walker, { spec }: AnyInstance): readonly string[] =>
         ]),
     ...(violated.length > 0 ? [`broken: ${violated.join(", ")}`] : []),
     ...(trace.kind === "deadlock" ? ["deadlock: the protocol can do nothing more"] : []),
-    ...walker.enabled().map(({ action, args }, i) => `${String(i + 1).padStart(3)}  ${actionText(action, args)}`),
+    ...walker
+      .enabled()
+      .map(({ action, args }, i) => `${String(i + 1).padStart(3)}  ${actionText(action, args)}`),
   ];
 };
 
 const refusedLines = (walker: Walker): readonly string[] =>
   walker.refused().map(({ action, args, reason, condition, text }) => {
     // A condition's name says enough.
-    const guard = condition === undefined && text !== undefined ? `: ${text.replace(/\s+/g, " ")}` : "";
+    const guard =
+      condition === undefined && text !== undefined ? `: ${text.replace(/\s+/g, " ")}` : "";
     return `  ${args === undefined ? action : actionText(action, args)}: ${reason}${guard}`;
   });

@@ -26,7 +26,11 @@ interface Answer {
 const IDLE_TIMEOUT_MS = 60_000;
 
 /** Listens on loopback alone. */
-export const serveWalks = async (instances: readonly AnyInstance[], port: number, cwd: string): Promise<Server> => {
+export const serveWalks = async (
+  instances: readonly AnyInstance[],
+  port: number,
+  cwd: string,
+): Promise<Server> => {
   const server = createServer((request, response) => {
     const { status, type = "text/plain", location, body } = answered(instances, request, cwd);
     response.writeHead(status, {
@@ -48,31 +52,52 @@ export const portOf = (server: Server): number => (server.address() as AddressIn
 
 const LOCAL = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
 
-const answered = (instances: readonly AnyInstance[], request: IncomingMessage, cwd: string): Answer => {
+const answered = (
+  instances: readonly AnyInstance[],
+  request: IncomingMessage,
+  cwd: string,
+): Answer => {
   // A name that somebody else has pointed at this machine gets no answer.
-  if (!LOCAL.test(request.headers.host ?? "")) return { status: 403, body: "Open this page as http://localhost.\n" };
-  if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, body: "Only GET is answered.\n" };
+  if (!LOCAL.test(request.headers.host ?? ""))
+    return { status: 403, body: "Open this page as http://localhost.\n" };
+  if (request.method !== "GET" && request.method !== "HEAD")
+    return { status: 405, body: "Only GET is answered.\n" };
   const [path, query = ""] = (request.url ?? "/").split("?");
   if (path === "/") return { status: 302, location: pathTo(instances[0]), body: "" };
   const instance = instances.find((one) => pathTo(one) === path);
   if (instance === undefined)
-    return { status: 404, body: `There is no such page; there are:\n${instances.map(pathTo).join("\n")}\n` };
+    return {
+      status: 404,
+      body: `There is no such page; there are:\n${instances.map(pathTo).join("\n")}\n`,
+    };
   try {
     return { status: 200, type: "text/html", body: pageAt(instance, query, instances, cwd) };
   } catch (error) {
     if (error instanceof SpecError) return { status: 400, body: `${error.message}\n` };
-    return { status: 500, body: `${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n` };
+    return {
+      status: 500,
+      body: `${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
+    };
   }
 };
 
-const pageAt = (instance: AnyInstance, query: string, instances: readonly AnyInstance[], cwd: string): string => {
+const pageAt = (
+  instance: AnyInstance,
+  query: string,
+  instances: readonly AnyInstance[],
+  cwd: string,
+): string => {
   // Not by URLSearchParams: it would decode the points of names along with those between them.
-  const given = new Map(query.split("&").map((part) => [part.split("=")[0], part.split("=")[1] ?? ""]));
+  const given = new Map(
+    query.split("&").map((part) => [part.split("=")[0], part.split("=")[1] ?? ""]),
+  );
   const from = Number(given.get("from") ?? 0);
   const walker = new Walker(modelOf(instance, undefined, false), from);
   const { taken, wrong } = follow(walker, given.get("run") ?? "");
   const base = pathTo(instance);
-  const others = instances.filter((one) => one !== instance).map((one) => ({ name: one.target, href: pathTo(one) }));
+  const others = instances
+    .filter((one) => one !== instance)
+    .map((one) => ({ name: one.target, href: pathTo(one) }));
   const place = { base, taken, from, others, ...(wrong === undefined ? {} : { wrong }) };
   return explorePage(walker, place, sourcesOfSpec(instance, cwd));
 };

@@ -13,6 +13,7 @@ export const initialize: InitializeHook<MessagePort> = (given) => {
 
 export const resolve: ResolveHook = async (specifier, context, nextResolve) => {
   const resolved = await nextResolve(specifier, context);
-  if (context.parentURL !== undefined) port.postMessage([context.parentURL, resolved.url] satisfies ImportEdge);
+  if (context.parentURL !== undefined)
+    port.postMessage([context.parentURL, resolved.url] satisfies ImportEdge);
   return resolved;
 };

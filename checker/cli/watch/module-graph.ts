@@ -6,7 +6,10 @@ import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import type { ImportEdge } from "./import-hooks.ts";
 
-const HOOKS = new URL(`./import-hooks.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url);
+const HOOKS = new URL(
+  `./import-hooks.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`,
+  import.meta.url,
+);
 const PACKAGE_ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
 interface CommonJsLoader {
@@ -38,23 +41,30 @@ export class ModuleGraph {
     this.#update();
     const files = new Set(modules.flatMap((module) => toPath(module) ?? []).map(resolveLinks));
     for (const file of files) {
-      for (const imported of this.#imports.get(file) ?? []) if (isUserFile(imported)) files.add(imported);
+      for (const imported of this.#imports.get(file) ?? [])
+        if (isUserFile(imported)) files.add(imported);
     }
     return [...files].filter(isUserFile);
   }
 
   #update(): void {
-    for (let received = receiveMessageOnPort(this.#port); received; received = receiveMessageOnPort(this.#port))
+    for (
+      let received = receiveMessageOnPort(this.#port);
+      received;
+      received = receiveMessageOnPort(this.#port)
+    )
       this.#addImport(...(received.message as ImportEdge));
     // `require` resolves a request only once per folder, so a second importer shows only here.
     for (const module of Object.values(createRequire(import.meta.url).cache)) {
-      for (const child of module?.children ?? []) if (module?.filename) this.#addImport(module.filename, child.filename);
+      for (const child of module?.children ?? [])
+        if (module?.filename) this.#addImport(module.filename, child.filename);
     }
   }
 
   #addImport(importer: string, imported: string): void {
     const [from, to] = [toPath(importer), toPath(imported)];
-    if (from !== undefined && to !== undefined) this.#imports.set(from, (this.#imports.get(from) ?? new Set<string>()).add(to));
+    if (from !== undefined && to !== undefined)
+      this.#imports.set(from, (this.#imports.get(from) ?? new Set<string>()).add(to));
   }
 }
 

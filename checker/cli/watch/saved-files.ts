@@ -29,7 +29,8 @@ export class SavedFiles {
       this.addFolder(dirname(file));
       if (this.#texts.has(file)) continue;
       this.#texts.set(file, textOf(file));
-      if ((statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0) > loadedAtMs) this.#report(file);
+      if ((statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0) > loadedAtMs)
+        this.#report(file);
     }
   }
 

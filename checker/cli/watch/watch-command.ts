@@ -11,12 +11,18 @@ import type { Found, Job } from "./messages.ts";
 import { listNamedFiles } from "./named-files.ts";
 import { SavedFiles } from "./saved-files.ts";
 
-const ENTRY = fileURLToPath(new URL(`./watched-check.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url));
+const ENTRY = fileURLToPath(
+  new URL(`./watched-check.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url),
+);
 
 /** These files decide what an import resolves to. */
 const isConfigFile = (path: string): boolean => /^(package|tsconfig.*)\.json$/.test(basename(path));
 
-export const watchCommand = async (targets: readonly string[], flags: CheckFlags, cwd: string): Promise<number> => {
+export const watchCommand = async (
+  targets: readonly string[],
+  flags: CheckFlags,
+  cwd: string,
+): Promise<number> => {
   const say = (line: string) => process.stderr.write(`${line}\n`);
   const begin = () => fork(ENTRY, { stdio: "inherit" });
   /** What is still to be checked: all at first, and then what these files are part of. */
@@ -26,13 +32,20 @@ export const watchCommand = async (targets: readonly string[], flags: CheckFlags
   let isOutdated = false;
   let hasFailedToLoad = false;
 
-  const isFolder = targets.length === 0 || targets.some((text) => target(text, cwd).kind === "folder");
+  const isFolder =
+    targets.length === 0 || targets.some((text) => target(text, cwd).kind === "folder");
   const saved = new SavedFiles(
     // After a failure, a new file may be the one that an import was missing.
-    (path) => isConfigFile(path) || (hasFailedToLoad && /\.([cm]?[jt]sx?)$/.test(path)) || (isFolder && isSpecFile(path)),
+    (path) =>
+      isConfigFile(path) ||
+      (hasFailedToLoad && /\.([cm]?[jt]sx?)$/.test(path)) ||
+      (isFolder && isSpecFile(path)),
     (files) => {
       say(`\n${files.map((file) => relative(cwd, file)).join(", ")} saved`);
-      left = left === "everything" || files.some(isConfigFile) ? "everything" : new Set([...left, ...files]);
+      left =
+        left === "everything" || files.some(isConfigFile)
+          ? "everything"
+          : new Set([...left, ...files]);
       // What is being checked is outdated.
       isOutdated = true;
       if (running === undefined) check();
@@ -61,7 +74,11 @@ export const watchCommand = async (targets: readonly string[], flags: CheckFlags
       say(`watching ${saved.size} ${saved.size === 1 ? "file" : "files"}; Ctrl-C ends it`);
     });
     const { watch: _, ...given } = flags;
-    child.send({ targets, flags: given, ...(left !== "everything" && { changed: [...left] }) } satisfies Job);
+    child.send({
+      targets,
+      flags: given,
+      ...(left !== "everything" && { changed: [...left] }),
+    } satisfies Job);
   };
 
   // What is named is watched even where it does not load.

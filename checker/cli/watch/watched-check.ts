@@ -14,7 +14,8 @@ import { listNamedFiles } from "./named-files.ts";
 
 const graph = new ModuleGraph();
 
-const flushed = (stream: NodeJS.WriteStream) => new Promise<void>((resolve) => stream.write("", () => resolve()));
+const flushed = (stream: NodeJS.WriteStream) =>
+  new Promise<void>((resolve) => stream.write("", () => resolve()));
 
 process.once("message", async ({ targets, flags, changed }: Job) => {
   const cwd = process.cwd();
@@ -22,7 +23,9 @@ process.once("message", async ({ targets, flags, changed }: Job) => {
   const modules = new Set(named);
   let isLoaded = false;
   const sendFiles = () =>
-    new Promise((resolve) => process.send?.({ files: graph.listFiles([...modules]), isLoaded } satisfies Found, resolve));
+    new Promise((resolve) =>
+      process.send?.({ files: graph.listFiles([...modules]), isLoaded } satisfies Found, resolve),
+    );
   const isAffected = (module: string | undefined) =>
     module !== undefined && graph.listFiles([module]).some((file) => changed?.includes(file));
 
@@ -33,8 +36,12 @@ process.once("message", async ({ targets, flags, changed }: Job) => {
     if (changed === undefined || flags.constants !== undefined) return instances;
     // The file that exports an instance may not be the one that its address names.
     const affected = await Promise.all(named.filter(isAffected).map(usualPlaces(cwd).load));
-    const specs = new Set(affected.flatMap(({ names }) => [...names.values()].map(({ spec }) => spec)));
-    return instances.filter((instance) => specs.has(instance.spec) || isAffected(moduleOf(instance)));
+    const specs = new Set(
+      affected.flatMap(({ names }) => [...names.values()].map(({ spec }) => spec)),
+    );
+    return instances.filter(
+      (instance) => specs.has(instance.spec) || isAffected(moduleOf(instance)),
+    );
   };
   const status = await checkCommand(targets, flags, selectAffected).catch((error: unknown) =>
     complain(error, flags.stack === true),

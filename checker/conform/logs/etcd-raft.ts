@@ -42,15 +42,26 @@ const ROLES: Readonly<Record<string, string>> = {
   StatePreCandidate: "follower",
 };
 
-const MESSAGES = ["RequestVoteRequest", "RequestVoteResponse", "AppendEntriesRequest", "AppendEntriesResponse"] as const;
+const MESSAGES = [
+  "RequestVoteRequest",
+  "RequestVoteResponse",
+  "AppendEntriesRequest",
+  "AppendEntriesResponse",
+] as const;
 
 /** The event in a line; none in a line that is of something else. */
 const tracedIn = (value: unknown, place: string): Traced | undefined => {
   const given = value as { readonly tag?: string; readonly event?: Traced } & Partial<Traced>;
   if (given?.tag !== undefined && given.tag !== "trace") return undefined;
   const event = given?.event ?? given;
-  if (typeof event?.name !== "string" || typeof event.nid !== "string" || typeof event.state?.term !== "number")
-    throw new SpecError(`${place}: this is no trace event of etcd's raft, which has a name, a nid and a state`);
+  if (
+    typeof event?.name !== "string" ||
+    typeof event.nid !== "string" ||
+    typeof event.state?.term !== "number"
+  )
+    throw new SpecError(
+      `${place}: this is no trace event of etcd's raft, which has a name, a nid and a state`,
+    );
   return event as Traced;
 };
 
@@ -90,7 +101,9 @@ export class EtcdSurvey {
     if (!first) throw new SpecError("no node is ever ready, so that there is nothing to follow");
     const { state, log } = first;
     if (others.some((other) => other.state.term !== state.term || other.log !== log))
-      throw new SpecError("the nodes do not begin with the same term and log. Trace a cluster from its bootstrap on.");
+      throw new SpecError(
+        "the nodes do not begin with the same term and log. Trace a cluster from its bootstrap on.",
+      );
     const { most } = this;
     return {
       members: [...this.members].sort((one, other) => Number(one) - Number(other)),
@@ -140,13 +153,16 @@ export class EtcdReader {
     if (beyond)
       this.beyond ??= `${place}: ${beyond}, which the spec does not follow here. The lines from there on were not looked at.`;
     if (this.beyond) return [];
-    if (name.startsWith("Receive") && msg) this.received.set(nid, { ...msg, committed: event.state.commit });
+    if (name.startsWith("Receive") && msg)
+      this.received.set(nid, { ...msg, committed: event.state.commit });
     const does = this.meaning(event);
     if (name === "InitState") this.restarted.add(nid);
     // What is received, replicated and applied is traced before it takes effect.
     const isBefore = name.startsWith("Receive") || name === "Replicate";
     const state = { server: { [this.server(nid)]: this.stateOf(event) } };
-    return [{ event: `${name} ${nid}`, ...does, ...(isBefore ? { before: state } : { after: state }) }];
+    return [
+      { event: `${name} ${nid}`, ...does, ...(isBefore ? { before: state } : { after: state }) },
+    ];
   }
 
   private server(nid: string): string {
@@ -185,22 +201,35 @@ export class EtcdReader {
       case "Replicate":
         return { does: "clientRequest", args: { i } };
       case "Commit":
-        return { does: [{ action: "advanceCommitIndex", args: { i, index: this.place(state.commit) } }, "stutter"] };
+        return {
+          does: [
+            { action: "advanceCommitIndex", args: { i, index: this.place(state.commit) } },
+            "stutter",
+          ],
+        };
       case "BecomeFollower": {
         const later = MESSAGES.map((type) => ({
           action: "updateTerm",
           args: { m: { type, to: i, term: this.term(state.term) } },
         }));
-        const leader = { action: "returnToFollowerState", args: { m: { type: "AppendEntriesRequest", to: i } } };
+        const leader = {
+          action: "returnToFollowerState",
+          args: { m: { type: "AppendEntriesRequest", to: i } },
+        };
         return { does: [...later, leader, "stutter"] };
       }
       default:
-        return msg === undefined || msg.from === msg.to ? { does: "stutter" } : this.passing(event, msg);
+        return msg === undefined || msg.from === msg.to
+          ? { does: "stutter" }
+          : this.passing(event, msg);
     }
   }
 
   /** A message that one node sends to another, or receives. */
-  private passing({ name, nid, role, state }: Traced, msg: Message): Pick<LogEvent, "does" | "args"> {
+  private passing(
+    { name, nid, role, state }: Traced,
+    msg: Message,
+  ): Pick<LogEvent, "does" | "args"> {
     const [from, to] = [this.server(msg.from), this.server(msg.to)];
     const term = this.term(msg.term);
     const request = this.received.get(nid);
@@ -211,11 +240,17 @@ export class EtcdReader {
         // To refuse a vote changes nothing.
         return msg.reject
           ? { does: "stutter" }
-          : { does: "grantVote", args: { m: { type: "RequestVoteRequest", from: to, to: from, term } } };
+          : {
+              does: "grantVote",
+              args: { m: { type: "RequestVoteRequest", from: to, to: from, term } },
+            };
       case "ReceiveRequestVoteResponse":
         return msg.reject || role !== "StateCandidate" || msg.term !== state.term
           ? { does: "stutter" }
-          : { does: "handleRequestVoteResponse", args: { m: { type: "RequestVoteResponse", from, to, term, granted: true } } };
+          : {
+              does: "handleRequestVoteResponse",
+              args: { m: { type: "RequestVoteResponse", from, to, term, granted: true } },
+            };
       case "SendAppendEntriesRequest":
         if (msg.type === "MsgHeartbeat") {
           const alike = this.heartbeats.get(keyOf(msg)) ?? [];
@@ -225,11 +260,15 @@ export class EtcdReader {
       case "SendAppendEntriesResponse":
         return request === undefined ? { does: "stutter" } : this.answering(request, msg);
       case "ReceiveAppendEntriesResponse": {
-        if (role !== "StateLeader" || msg.term !== state.term || msg.type === "MsgHeartbeatResp") return { does: "stutter" };
+        if (role !== "StateLeader" || msg.term !== state.term || msg.type === "MsgHeartbeatResp")
+          return { does: "stutter" };
         const m = { type: "AppendEntriesResponse", from, to, term, success: !msg.reject };
         return msg.reject
           ? { does: "handleAppendEntriesRefusal", args: { m } }
-          : { does: "handleAppendEntriesResponse", args: { m: { ...m, matchIndex: this.place(msg.index) } } };
+          : {
+              does: "handleAppendEntriesResponse",
+              args: { m: { ...m, matchIndex: this.place(msg.index) } },
+            };
       }
       default:
         return { does: "stutter" };
@@ -243,18 +282,42 @@ export class EtcdReader {
       : { prevLogIndex: this.place(msg.index), count: msg.entries };
   }
 
-  private answering(request: Message & { readonly committed: number }, answer: Message): Pick<LogEvent, "does" | "args"> {
-    const [from, to, term] = [this.server(request.from), this.server(request.to), this.term(request.term)];
+  private answering(
+    request: Message & { readonly committed: number },
+    answer: Message,
+  ): Pick<LogEvent, "does" | "args"> {
+    const [from, to, term] = [
+      this.server(request.from),
+      this.server(request.to),
+      this.term(request.term),
+    ];
     const { prevLogIndex, count } = this.entriesOf(request);
     const isHeartbeat = request.type === "MsgHeartbeat";
-    const commitIndex = isHeartbeat ? this.heartbeats.get(keyOf(request))?.shift() : this.place(request.commit);
-    const m = { type: "AppendEntriesRequest", from, to, term, prevLogIndex, entries: { length: count } };
+    const commitIndex = isHeartbeat
+      ? this.heartbeats.get(keyOf(request))?.shift()
+      : this.place(request.commit);
+    const m = {
+      type: "AppendEntriesRequest",
+      from,
+      to,
+      term,
+      prevLogIndex,
+      entries: { length: count },
+    };
     const args = { m: commitIndex === undefined ? m : { ...m, commitIndex } };
     if (answer.reject) return { does: "rejectAppendEntriesRequest", args };
-    if (!isHeartbeat && request.index < request.committed) return { does: "acknowledgeCommitted", args };
+    if (!isHeartbeat && request.index < request.committed)
+      return { does: "acknowledgeCommitted", args };
     if (!isHeartbeat) return { does: "acceptAppendEntriesRequest", args };
     // Its answer says nothing, and so is as good as lost.
-    const lost = { type: "AppendEntriesResponse", from: to, to: from, term, success: true, matchIndex: prevLogIndex };
+    const lost = {
+      type: "AppendEntriesResponse",
+      from: to,
+      to: from,
+      term,
+      success: true,
+      matchIndex: prevLogIndex,
+    };
     const accept = { action: "acceptAppendEntriesRequest", args };
     return { does: { inOrder: [accept, { action: "dropMessage", args: { message: lost } }] } };
   }

@@ -27,7 +27,8 @@ export const followLog = async (
     if (!first) {
       first = logged;
       follower.begin(logged.event.start ? observer.start(logged) : NOTHING);
-      if (logged.event.start && logged.event.does === undefined) return follower.outcome.verdict === "conforms";
+      if (logged.event.start && logged.event.does === undefined)
+        return follower.outcome.verdict === "conforms";
     }
     recent.push(logged);
     if (recent.length > 4 * window) {
@@ -37,22 +38,38 @@ export const followLog = async (
     return follower.follow(observer.step(logged)).verdict === "conforms";
   };
 
-  reading: for await (const batch of batches) for (const logged of batch) if (!take(logged)) break reading;
+  reading: for await (const batch of batches)
+    for (const logged of batch) if (!take(logged)) break reading;
   const { outcome, tally } = follower;
-  const common = { schema: 1 as const, target: tracker.model.target, ...coverageOf(tracker, follower, SAMPLES) };
+  const common = {
+    schema: 1 as const,
+    target: tracker.model.target,
+    ...coverageOf(tracker, follower, SAMPLES),
+  };
   if (outcome.verdict === "conforms") {
     const isEmpty = tally.empty;
     return {
       ...common,
       verdict: isEmpty ? "inconclusive" : "conforms",
       steps: follower.steps,
-      ...(isEmpty ? { because: "no action of the spec was ever matched to an observation, so nothing was checked" } : {}),
+      ...(isEmpty
+        ? {
+            because:
+              "no action of the spec was ever matched to an observation, so nothing was checked",
+          }
+        : {}),
     };
   }
   const { divergence } = outcome;
   const steps = divergence.omitted + divergence.run.length;
   const at = recent[steps - omitted] ?? first;
-  return { ...common, verdict: outcome.verdict, steps, divergence, ...(at ? { at: lineOf(at) } : {}) };
+  return {
+    ...common,
+    verdict: outcome.verdict,
+    steps,
+    divergence,
+    ...(at ? { at: lineOf(at) } : {}),
+  };
 };
 
 export const lineOf = ({ file, line, text }: Logged) => ({ file, line, text });

@@ -4,7 +4,12 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { messageSchema } from "../../model/definition/message-schema.ts";
 import type { Loose } from "../../model/definition/model.ts";
 import { oncePer } from "../../model/definition/once-per.ts";
-import { isScalar, type MapSchema, type ScalarSchema, type Schema } from "../../model/definition/schema.ts";
+import {
+  isScalar,
+  type MapSchema,
+  type ScalarSchema,
+  type Schema,
+} from "../../model/definition/schema.ts";
 import { fromJson, toJson } from "../../model/semantics/json.ts";
 import { nameOf } from "../../model/semantics/show.ts";
 import type { Json } from "../../result.ts";
@@ -19,15 +24,20 @@ export const glimpseOf = (schema: Schema, json: Json, place: string): unknown =>
     case "ghost":
       return isObject(json) ? fieldsFrom(schema.fields, json, place) : json;
     case "variants":
-      return isObject(json) ? { ...json, ...fieldsFrom(schema.shapes[String(json.type)] ?? {}, json, place) } : json;
+      return isObject(json)
+        ? { ...json, ...fieldsFrom(schema.shapes[String(json.type)] ?? {}, json, place) }
+        : json;
     case "map":
       return isObject(json) ? byKey(schema, json, place) : json;
     case "set":
     case "network": {
       const of = schema.kind === "set" ? schema.of : messageSchema(schema);
-      const all = (values: Json) => (Array.isArray(values) ? values.map((value) => valueOf(of, value)) : values);
+      const all = (values: Json) =>
+        Array.isArray(values) ? values.map((value) => valueOf(of, value)) : values;
       if (!isObject(json)) return all(json);
-      return Object.fromEntries(Object.entries(json).map(([asked, values]) => [asked, all(values)]));
+      return Object.fromEntries(
+        Object.entries(json).map(([asked, values]) => [asked, all(values)]),
+      );
     }
     default:
       return isObject(json) ? json : valueOf(schema, json);
@@ -35,7 +45,11 @@ export const glimpseOf = (schema: Schema, json: Json, place: string): unknown =>
 };
 
 /** Fields that the schema does not have stay, and are refused by whoever reads them. */
-export const fieldsFrom = (schemas: Readonly<Record<string, Schema>>, given: Fields, place: string): Record<string, unknown> =>
+export const fieldsFrom = (
+  schemas: Readonly<Record<string, Schema>>,
+  given: Fields,
+  place: string,
+): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(given).map(([name, value]) => {
       const schema = Object.hasOwn(schemas, name) ? schemas[name] : undefined;
@@ -48,7 +62,10 @@ const byKey = ({ keys, values }: MapSchema, given: Fields, place: string): objec
   return Object.fromEntries(
     Object.entries(given).map(([name, value]) => {
       const key = known.get(name);
-      if (key === undefined) throw new SpecError(`${place} has no "${name}"; ${suggestion(name, [...known.keys()], "keys")}`);
+      if (key === undefined)
+        throw new SpecError(
+          `${place} has no "${name}"; ${suggestion(name, [...known.keys()], "keys")}`,
+        );
       return [key as string, glimpseOf(values, value, `${place}[${name}]`)];
     }),
   );
@@ -56,7 +73,8 @@ const byKey = ({ keys, values }: MapSchema, given: Fields, place: string): objec
 
 /** The values of a domain by their text in JSON: a log names the same ones over and over. */
 const namesOf = oncePer(
-  (schema: ScalarSchema) => new Map(schema.values.map((value) => [JSON.stringify(toJson(schema, value as Loose)), value])),
+  (schema: ScalarSchema) =>
+    new Map(schema.values.map((value) => [JSON.stringify(toJson(schema, value as Loose)), value])),
 );
 
 const valueOf = (schema: Schema, json: Json): unknown => {
@@ -75,4 +93,5 @@ const valueOf = (schema: Schema, json: Json): unknown => {
   }
 };
 
-const isObject = (json: Json): json is Fields => typeof json === "object" && json !== null && !Array.isArray(json);
+const isObject = (json: Json): json is Fields =>
+  typeof json === "object" && json !== null && !Array.isArray(json);

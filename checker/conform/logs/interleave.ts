@@ -40,7 +40,11 @@ interface Furthest {
   readonly next: readonly Logged[];
 }
 
-export const interleave = async (instance: Instance<AnySpec>, pool: Pool, options: LogOptions): Promise<LogResult> => {
+export const interleave = async (
+  instance: Instance<AnySpec>,
+  pool: Pool,
+  options: LogOptions,
+): Promise<LogResult> => {
   const { window: _shown, ...limits } = options;
   const tracker = new Tracker(instance, limits);
   const search = new Interleaving(tracker, pool);
@@ -53,8 +57,13 @@ export const interleave = async (instance: Instance<AnySpec>, pool: Pool, option
   };
   if (found.kind === "order") {
     const { empty } = search.tally;
-    const because = "no action of the spec was ever matched to an observation, so nothing was checked";
-    return { ...common, verdict: empty ? "inconclusive" : "conforms", ...(empty ? { because } : {}) };
+    const because =
+      "no action of the spec was ever matched to an observation, so nothing was checked";
+    return {
+      ...common,
+      verdict: empty ? "inconclusive" : "conforms",
+      ...(empty ? { because } : {}),
+    };
   }
   const { divergence, at, waiting, isCertain } = found;
   return {
@@ -118,7 +127,12 @@ class Interleaving {
         if (next.length === 0) return this.done();
       } else if (this.path.length + this.settled > (this.furthest?.steps ?? -1)) {
         const blocked = this.heads().map((log) => log.next as Logged);
-        this.furthest = { steps: this.path.length + this.settled, path: [...this.path], at: now, next: blocked };
+        this.furthest = {
+          steps: this.path.length + this.settled,
+          path: [...this.path],
+          at: now,
+          next: blocked,
+        };
       }
       this.failed.add(this.situation(now));
       const moved = moves <= MOVES ? this.moved() : undefined;
@@ -169,7 +183,10 @@ class Interleaving {
         log.take();
         log.settle(1);
       }
-    this.first = { key: looks.map(({ key }) => key).join(), leaves: looks.flatMap(({ leaves }) => leaves) };
+    this.first = {
+      key: looks.map(({ key }) => key).join(),
+      leaves: looks.flatMap(({ leaves }) => leaves),
+    };
     return this.tracker.start(this.first);
   }
 
@@ -218,7 +235,8 @@ class Interleaving {
     this.failed.clear();
     this.tried.clear();
     for (const taken of kept) this.count(taken);
-    for (const log of new Set(kept.map((taken) => taken.log))) log.settle(kept.filter((taken) => taken.log === log).length);
+    for (const log of new Set(kept.map((taken) => taken.log)))
+      log.settle(kept.filter((taken) => taken.log === log).length);
   }
 
   private forget(now: Candidates): Candidates {
@@ -239,8 +257,10 @@ class Interleaving {
       way.length === 1 ? states.flatMap((at) => this.tracker.states.forced(at, way[0])) : [],
     );
     if (after.length === 0 || after.length > 100) return 0;
-    return next.filter((other) => other !== logged && this.tracker.paths(after, this.stepOf(other).seen).ends.length > 0)
-      .length;
+    return next.filter(
+      (other) =>
+        other !== logged && this.tracker.paths(after, this.stepOf(other).seen).ends.length > 0,
+    ).length;
   }
 
   /** Of all that could not come next, that for which the others wait, or else which the spec comes closest to. */
@@ -255,7 +275,8 @@ class Interleaving {
     const rank = new Map(
       told.map((one) => [
         one,
-        TELLING.length * this.unblockedBy(one.logged, at, next) - TELLING.indexOf(one.found.divergence.class),
+        TELLING.length * this.unblockedBy(one.logged, at, next) -
+          TELLING.indexOf(one.found.divergence.class),
       ]),
     );
     told.sort((one, other) => (rank.get(other) as number) - (rank.get(one) as number));

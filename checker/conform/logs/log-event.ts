@@ -46,11 +46,16 @@ export const logEvent = (given: unknown, place: string): LogEvent => {
   if (!isObject(given)) throw wrong(`expected an object such as {"does":"commit","after":{...}}`);
   for (const name in given)
     if (!FIELDS.includes(name))
-      throw wrong(`unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`);
-  for (const name of OBJECTS) if (given[name] !== undefined && !isObject(given[name])) throw wrong(`${name} is no object`);
+      throw wrong(
+        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`,
+      );
+  for (const name of OBJECTS)
+    if (given[name] !== undefined && !isObject(given[name])) throw wrong(`${name} is no object`);
   const event = given as LogEvent;
   if (event.args !== undefined && typeof event.does !== "string")
-    throw wrong('args belong to one action. Name it in does, or give each of several its own: {"action":...,"args":{...}}.');
+    throw wrong(
+      'args belong to one action. Name it in does, or give each of several its own: {"action":...,"args":{...}}.',
+    );
   if (event.time !== undefined && typeof event.time !== "number") throw wrong("time is no number");
   return event;
 };

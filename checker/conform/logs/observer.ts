@@ -22,7 +22,9 @@ export class Observer {
     this.parameters = new Map(
       tracker.model.actions.map(({ name, parameters }) => [
         name,
-        Object.fromEntries(parameters.map((parameter) => [parameter.name, sourceSchema(parameter.source)])),
+        Object.fromEntries(
+          parameters.map((parameter) => [parameter.name, sourceSchema(parameter.source)]),
+        ),
       ]),
     );
   }
@@ -35,7 +37,9 @@ export class Observer {
     const place = `${file}:${line}`;
     const { does, args, before, after } = event;
     const hint = typeof does === "string" && args !== undefined ? { action: does, args } : does;
-    const hints = Array.isArray(hint) ? hint.map((one) => this.hint(one, place)) : this.hint(hint as LoggedHint, place);
+    const hints = Array.isArray(hint)
+      ? hint.map((one) => this.hint(one, place))
+      : this.hint(hint as LoggedHint, place);
     const name = event.event ?? (typeof does === "string" ? does : "event");
     return {
       action: name,
@@ -58,6 +62,13 @@ export class Observer {
     if ("inOrder" in hint && Array.isArray(hint.inOrder))
       return { ...hint, inOrder: hint.inOrder.map((step) => this.hint(step, place)) };
     if (!("action" in hint) || hint.args === undefined) return hint;
-    return { ...hint, args: fieldsFrom(this.parameters.get(hint.action) ?? {}, hint.args, `${place}: ${hint.action}`) };
+    return {
+      ...hint,
+      args: fieldsFrom(
+        this.parameters.get(hint.action) ?? {},
+        hint.args,
+        `${place}: ${hint.action}`,
+      ),
+    };
   }
 }

@@ -8,7 +8,11 @@ export type Translate = (value: unknown, place: string) => readonly LogEvent[];
 
 const ours: Translate = (value, place) => [logEvent(value, place)];
 
-export async function* readLog(file: string, cwd: string, translate: Translate = ours): AsyncGenerator<readonly Logged[]> {
+export async function* readLog(
+  file: string,
+  cwd: string,
+  translate: Translate = ours,
+): AsyncGenerator<readonly Logged[]> {
   const name = file === "-" ? "stdin" : file;
   let isEmpty = true;
   for await (const lines of linesOf(file, cwd)) {

@@ -6,8 +6,14 @@ import { modelBy } from "./plan.ts";
 
 const expander = new Expander(await modelBy(workerData.task));
 
-parentPort!.on("message", ({ states, witnessed }: { readonly states: States; readonly witnessed: readonly boolean[] }) => {
-  const successors = expander.expand(states, witnessed);
-  parentPort!.postMessage(successors, [successors.words.buffer as ArrayBuffer, successors.parents.buffer as ArrayBuffer]);
-});
+parentPort!.on(
+  "message",
+  ({ states, witnessed }: { readonly states: States; readonly witnessed: readonly boolean[] }) => {
+    const successors = expander.expand(states, witnessed);
+    parentPort!.postMessage(successors, [
+      successors.words.buffer as ArrayBuffer,
+      successors.parents.buffer as ArrayBuffer,
+    ]);
+  },
+);
 parentPort!.postMessage("ready");

@@ -33,11 +33,17 @@ export class ClusterSearch implements Searched {
   }
 
   /** What was counted and found stands when this throws. */
-  async run(dispatch: Dispatch, { keepGoing, states = Number.POSITIVE_INFINITY }: CheckOptions): Promise<Ending> {
+  async run(
+    dispatch: Dispatch,
+    { keepGoing, states = Number.POSITIVE_INFINITY }: CheckOptions,
+  ): Promise<Ending> {
     for (let depth = 1; ; depth++) {
       await this.#store.beginDepth(depth);
-      const witnessed = this.#expander.stepper.model.witnesses.map(({ name }) => this.witnessed.has(name));
-      const expanded = depth === 1 ? [await this.#begin()] : await dispatch(this.#depths.expansions(witnessed));
+      const witnessed = this.#expander.stepper.model.witnesses.map(({ name }) =>
+        this.witnessed.has(name),
+      );
+      const expanded =
+        depth === 1 ? [await this.#begin()] : await dispatch(this.#depths.expansions(witnessed));
       for (const { report } of expanded) await this.#hear(report);
       this.#depths.add(await dispatch(this.#depths.merges(expanded)));
       await this.#store.endDepth(depth);
@@ -58,14 +64,21 @@ export class ClusterSearch implements Searched {
     this.generated += report.generated;
     for (const what of ["cut", "taken"] as const) {
       const counts = this[what];
-      for (const [name, n] of Object.entries(report[what])) counts[name] = n + (Object.hasOwn(counts, name) ? counts[name] : 0);
+      for (const [name, n] of Object.entries(report[what]))
+        counts[name] = n + (Object.hasOwn(counts, name) ? counts[name] : 0);
     }
     this.sampled = [...new Set([...this.sampled, ...report.sampled])];
     this.#coverage.add(report);
     for (const { kind, property, ...end } of report.found) {
-      if (this.witnessed.has(property) || this.findings.some((known) => known.property === property)) continue;
+      if (
+        this.witnessed.has(property) ||
+        this.findings.some((known) => known.property === property)
+      )
+        continue;
       const run = await this.#runTo(end, kind === "step" ? property : undefined);
-      const isRefinement = this.#expander.stepper.model.steps.some(({ name, refines }) => refines && name === property);
+      const isRefinement = this.#expander.stepper.model.steps.some(
+        ({ name, refines }) => refines && name === property,
+      );
       if (kind === "witness") this.witnessed.set(property, run);
       else this.findings.push({ kind: isRefinement ? "refinement" : kind, property, ...run });
     }
@@ -78,7 +91,10 @@ export class ClusterSearch implements Searched {
   async #runTo({ id, last }: End, violated?: string): Promise<Pick<Finding, "depth" | "run">> {
     const states: Int32Array[] = last === undefined ? [] : [Int32Array.from(last)];
     for (let depth = this.#depths.sizes.length, at = id; depth > 0; depth--) {
-      const { words, parents } = await this.#store.read({ files: this.#depths.filesAt(depth), rows: 1 }, [at, at + 1]);
+      const { words, parents } = await this.#store.read(
+        { files: this.#depths.filesAt(depth), rows: 1 },
+        [at, at + 1],
+      );
       states.unshift(words);
       at = parents[0];
     }

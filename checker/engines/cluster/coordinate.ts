@@ -26,7 +26,11 @@ interface Coordinated {
   readonly seconds: number;
 }
 
-export const coordinate = async (model: Model, cluster: ClusterOptions, options: CheckOptions): Promise<Coordinated> => {
+export const coordinate = async (
+  model: Model,
+  cluster: ClusterOptions,
+  options: CheckOptions,
+): Promise<Coordinated> => {
   refuseForCluster(model, cluster, options);
   const plan = planOf(model, options);
   const { redis, store, onNotice = () => {} } = cluster;
@@ -38,22 +42,31 @@ export const coordinate = async (model: Model, cluster: ClusterOptions, options:
     const database = await Database.open();
     undo.push(() => database.close());
     await mkdir(folder, { recursive: true }).catch(({ code }: NodeJS.ErrnoException) => {
-      throw new SpecError(`cannot write into the store ${store} (${code}). Name a folder that all machines can write.`);
+      throw new SpecError(
+        `cannot write into the store ${store} (${code}). Name a folder that all machines can write.`,
+      );
     });
     undo.push(() =>
-      rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => onNotice(`cannot remove ${folder}`)),
+      rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() =>
+        onNotice(`cannot remove ${folder}`),
+      ),
     );
     await writePlan(folder, plan);
     const queue = await openQueue(redis, name, stop.signal, onNotice);
     undo.push(queue.close);
 
     const batch = Math.min(BATCH_STATES, Math.ceil(BATCH_WORDS / plan.width));
-    const search = new ClusterSearch(new Expander(model), new Store(database, folder, plan.width), batch);
+    const search = new ClusterSearch(
+      new Expander(model),
+      new Store(database, folder, plan.width),
+      batch,
+    );
     const began = performance.now();
     const seconds = () => (performance.now() - began) / 1_000;
     const look = () => {
       if (options.signal?.aborted) stop.abort("interrupted" satisfies Stop);
-      if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY)) stop.abort("time" satisfies Stop);
+      if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY))
+        stop.abort("time" satisfies Stop);
       options.onProgress?.(progressOf(search, seconds()));
     };
     const timer = setInterval(look, BETWEEN_LOOKS);
@@ -61,7 +74,10 @@ export const coordinate = async (model: Model, cluster: ClusterOptions, options:
     look();
     const ending = await search
       .run(queue.dispatch, options)
-      .catch((thrown: unknown): Ending => (thrown === stop.signal.reason ? (thrown as Stop) : { thrown }));
+      .catch(
+        (thrown: unknown): Ending =>
+          thrown === stop.signal.reason ? (thrown as Stop) : { thrown },
+      );
     return { search, ending, seconds: seconds() };
   } finally {
     for (const step of undo.reverse()) await step();

@@ -44,7 +44,10 @@ export class Database {
   /** The columns of a result, which must all be INTEGER or DOUBLE. */
   async columns(sql: string): Promise<Float64Array[]> {
     const result = await this.#connection.run(sql);
-    const columns = Array.from({ length: result.columnCount }, () => new Float64Array(result.rowCount));
+    const columns = Array.from(
+      { length: result.columnCount },
+      () => new Float64Array(result.rowCount),
+    );
     let at = 0;
     for (const chunk of await result.fetchAllChunks()) {
       const rows = chunk.rowCount;
@@ -60,7 +63,9 @@ export class Database {
 
   /** Makes a table, in place of any of that name. */
   async fill(table: string, columns: readonly Column[], rows: number): Promise<void> {
-    await this.run(`CREATE OR REPLACE TABLE ${table} (${columns.map(({ name, type }) => `${name} ${type}`).join(", ")})`);
+    await this.run(
+      `CREATE OR REPLACE TABLE ${table} (${columns.map(({ name, type }) => `${name} ${type}`).join(", ")})`,
+    );
     const appender = await this.#connection.createAppender(table);
     const types = columns.map(({ type }) => this.#api[type]);
     for (let first = 0; first < rows; first += CHUNK) {

@@ -1,12 +1,21 @@
 // Which files hold the states of each depth, and how the next depth is divided into jobs.
-import { BUCKETS, type Expand, type Input, type Merge, type Merged, type Range, type Written } from "./jobs.ts";
+import {
+  BUCKETS,
+  type Expand,
+  type Input,
+  type Merge,
+  type Merged,
+  type Range,
+  type Written,
+} from "./jobs.ts";
 
 /** A merge takes about so many batches of successors, or compares them with so many batches of known states. */
 const SUCCESSORS_PER_MERGE = 4;
 const KNOWN_PER_MERGE = 64;
 const BLOCKS_PER_BATCH = 4;
 
-const rowsOf = (counted: Written["buckets"]): number => counted.reduce((sum, [, rows]) => sum + rows, 0);
+const rowsOf = (counted: Written["buckets"]): number =>
+  counted.reduce((sum, [, rows]) => sum + rows, 0);
 
 /** For each of so many equal ranges of buckets, the files that have rows in it. */
 const divided = (written: readonly Written[], parts: number): Input[] => {
@@ -52,7 +61,14 @@ export class Depths {
       rows += states;
       if (rows < this.#batch && i < this.#blocks.length - 1) return;
       const to = (block + 1) * this.#block;
-      jobs.push({ kind: "expand", depth, batch: jobs.length, states: { files, rows }, ids: [from, to], witnessed });
+      jobs.push({
+        kind: "expand",
+        depth,
+        batch: jobs.length,
+        states: { files, rows },
+        ids: [from, to],
+        witnessed,
+      });
       [from, rows] = [to, 0];
     });
     return jobs;
@@ -60,13 +76,21 @@ export class Depths {
 
   merges(written: readonly Written[]): Merge[] {
     const [{ rows }] = divided(written, 1);
-    const wanted = Math.max(rows / SUCCESSORS_PER_MERGE, this.states / KNOWN_PER_MERGE) / this.#batch;
+    const wanted =
+      Math.max(rows / SUCCESSORS_PER_MERGE, this.states / KNOWN_PER_MERGE) / this.#batch;
     const parts = Math.min(BUCKETS, 2 ** Math.ceil(Math.log2(Math.max(1, wanted))));
     const known = divided(this.#written.flat(), parts);
     return divided(written, parts)
       .map((successors, i): Merge => {
         const buckets: Range = [(i * BUCKETS) / parts, ((i + 1) * BUCKETS) / parts];
-        return { kind: "merge", depth: this.sizes.length + 1, buckets, successors, known: known[i], block: this.#block };
+        return {
+          kind: "merge",
+          depth: this.sizes.length + 1,
+          buckets,
+          successors,
+          known: known[i],
+          block: this.#block,
+        };
       })
       .filter(({ successors }) => successors.rows > 0);
   }
@@ -78,7 +102,9 @@ export class Depths {
       this.bytes += one.bytes;
     }
     this.#blocks = [...blocks].sort(([one], [other]) => one - other);
-    this.#written.push(merged.flatMap(({ file, buckets }) => (buckets.length === 0 ? [] : [{ file, buckets }])));
+    this.#written.push(
+      merged.flatMap(({ file, buckets }) => (buckets.length === 0 ? [] : [{ file, buckets }])),
+    );
     this.sizes.push(rowsOf(this.#blocks));
     this.states += rowsOf(this.#blocks);
   }

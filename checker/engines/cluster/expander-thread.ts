@@ -14,10 +14,18 @@ export class ExpanderThread {
       this.#failure ??= error;
       this.#waiting?.reject(this.#failure);
     };
-    this.#thread = startWorker(new URL("./batch-worker.ts", import.meta.url), { workerData: { task: plan } })
+    this.#thread = startWorker(new URL("./batch-worker.ts", import.meta.url), {
+      workerData: { task: plan },
+    })
       .on("message", (answer) => this.#waiting?.resolve(answer))
       .on("error", fail)
-      .on("exit", () => fail(new Error(`${plan.path} ended its thread. It must not exit, or await a check at its top level.`)));
+      .on("exit", () =>
+        fail(
+          new Error(
+            `${plan.path} ended its thread. It must not exit, or await a check at its top level.`,
+          ),
+        ),
+      );
   }
 
   static async start(plan: Plan): Promise<ExpanderThread> {
@@ -34,7 +42,10 @@ export class ExpanderThread {
   }
 
   expand({ words, ids }: States, witnessed: readonly boolean[]): Promise<Successors> {
-    this.#thread.postMessage({ states: { words, ids }, witnessed }, [words.buffer as ArrayBuffer, ids.buffer as ArrayBuffer]);
+    this.#thread.postMessage({ states: { words, ids }, witnessed }, [
+      words.buffer as ArrayBuffer,
+      ids.buffer as ArrayBuffer,
+    ]);
     return this.#answer() as Promise<Successors>;
   }
 

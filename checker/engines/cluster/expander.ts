@@ -32,18 +32,31 @@ export class Expander {
   constructor(declared: Model, pace: Pace = PACE) {
     const model = refinedBySteps(declared);
     const heard = { found: this.#found, findings: this.#findings, witnessed: this.#witnessed };
-    this.stepper = new Stepper(model, pace, listening(model, { ...heard, kernel: () => this.stepper.kernel, level: () => 0 }));
+    this.stepper = new Stepper(
+      model,
+      pace,
+      listening(model, { ...heard, kernel: () => this.stepper.kernel, level: () => 0 }),
+    );
     this.#runs = new Runs(this.stepper.kernel, this.stepper.layout, this.stepper.symmetry);
     this.#refined = RefinedStep.among(model.steps);
   }
 
   readonly #found: Tell = (kind, property, place, state, ordinal, last) =>
-    this.#findings.add({ kind, property, depth: 1, order: [this.stepper.kernel.head, ordinal, place], state, last });
+    this.#findings.add({
+      kind,
+      property,
+      depth: 1,
+      order: [this.stepper.kernel.head, ordinal, place],
+      state,
+      last,
+    });
 
   /** The initial states. Only before any batch. */
   begin(): Successors {
     const beginning = new Beginning(this.stepper.model, this.#found);
-    const failure = this.#failureOf(() => patiently(() => beginning.go(this.stepper, this.#refined)));
+    const failure = this.#failureOf(() =>
+      patiently(() => beginning.go(this.stepper, this.#refined)),
+    );
     return this.#successors(this.#report(beginning, failure));
   }
 
@@ -73,7 +86,10 @@ export class Expander {
 
   /** The run along these states. Its last step violates the step property, if one is named. */
   runOf(states: readonly Int32Array[], violated?: string): PlainState[] {
-    return this.stepper.symmetry?.run(states, violated) ?? states.map((words) => this.#runs.decoded(words));
+    return (
+      this.stepper.symmetry?.run(states, violated) ??
+      states.map((words) => this.#runs.decoded(words))
+    );
   }
 
   #failureOf(work: () => void): Report["failure"] {
@@ -85,7 +101,9 @@ export class Expander {
       if (error instanceof Suspended) throw error;
       const { model, kernel } = this.stepper;
       const isExpanded = this.#ids.length > 0;
-      const end = isExpanded ? { id: this.#ids[kernel.head] } : { id: -1, last: [...kernel.words()] };
+      const end = isExpanded
+        ? { id: this.#ids[kernel.head] }
+        : { id: -1, last: [...kernel.words()] };
       const { place, state } = haltedAt(model, kernel, this.#runs, isExpanded);
       if (error instanceof NeverCameBack) return { ...end, message: `${place} ${error.message}` };
       return { ...end, message: blame(error, model, place, state(), isExpanded).message };
@@ -139,4 +157,6 @@ export class Expander {
 
 /** `action` or `action.condition`, in declared order. */
 export const conditionsOf = ({ actions }: Model): string[] =>
-  actions.flatMap(({ name, conditions }) => conditions.map((one) => (one.name === undefined ? name : `${name}.${one.name}`)));
+  actions.flatMap(({ name, conditions }) =>
+    conditions.map((one) => (one.name === undefined ? name : `${name}.${one.name}`)),
+  );

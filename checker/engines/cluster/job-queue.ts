@@ -7,7 +7,12 @@ import { connectTo, QUEUE, type Queued, redactRedisError } from "./redis.ts";
 
 /** What a killed coordinator leaves behind is dropped after a day. */
 const KEPT = { age: 24 * 60 * 60 };
-const OPTIONS = { attempts: 4, backoff: { type: "exponential", delay: 250 }, removeOnComplete: KEPT, removeOnFail: KEPT };
+const OPTIONS = {
+  attempts: 4,
+  backoff: { type: "exponential", delay: 250 },
+  removeOnComplete: KEPT,
+  removeOnFail: KEPT,
+};
 /** Milliseconds. */
 const LONGEST_PAUSE = 100;
 const UNTIL_NOTICE = 3_000;
@@ -34,7 +39,13 @@ export const openQueue = async (
 
   /** BullMQ ignores a job whose id it has. */
   const offer = () =>
-    queue.addBulk([...open].map(([jobId, job]) => ({ name: job.kind, data: { search, job }, opts: { ...OPTIONS, jobId } })));
+    queue.addBulk(
+      [...open].map(([jobId, job]) => ({
+        name: job.kind,
+        data: { search, job },
+        opts: { ...OPTIONS, jobId },
+      })),
+    );
 
   const answerTo = async (id: string): Promise<unknown> => {
     for (let waited = 0, notice = UNTIL_NOTICE; ; ) {
@@ -42,11 +53,13 @@ export const openQueue = async (
       signal.throwIfAborted();
       if (job === undefined) await offer();
       else if (job.returnvalue) return job.returnvalue;
-      else if (job.finishedOn) throw new SpecError(`a job of the cluster failed several times: ${job.failedReason}`);
+      else if (job.finishedOn)
+        throw new SpecError(`a job of the cluster failed several times: ${job.failedReason}`);
       if (waited >= notice) {
         // Some hosted servers do not list their clients.
         const isAlone = (await queue.getWorkersCount().catch(() => undefined)) === 0;
-        if (isAlone) say("waiting for a worker: start quorate worker with the same --cluster and --store");
+        if (isAlone)
+          say("waiting for a worker: start quorate worker with the same --cluster and --store");
         notice = isAlone ? Number.POSITIVE_INFINITY : notice + UNTIL_NOTICE;
       }
       const pause = Math.min(LONGEST_PAUSE, 5 + waited / 8);
@@ -74,11 +87,15 @@ export const openQueue = async (
         const abort = () => reject(signal.reason);
         signal.addEventListener("abort", abort);
         answers(jobs)
-          .then(resolve, (error) => reject(signal.aborted ? signal.reason : redactRedisError(error, address)))
+          .then(resolve, (error) =>
+            reject(signal.aborted ? signal.reason : redactRedisError(error, address)),
+          )
           .finally(() => signal.removeEventListener("abort", abort));
       }),
     close: async () => {
-      const cleaned = Promise.allSettled([...open.keys()].map((id) => queue.remove(id))).then(() => queue.close());
+      const cleaned = Promise.allSettled([...open.keys()].map((id) => queue.remove(id))).then(() =>
+        queue.close(),
+      );
       await Promise.race([cleaned.catch(() => {}), sleep(TO_CLEAN_UP, undefined, { ref: false })]);
       connection.disconnect();
     },

@@ -15,7 +15,8 @@ export class JointCoverage {
     for (const name of coverage.guardsAlwaysTrue) this.#held.add(name);
     for (const name of falsified) this.#falsified.add(name);
     const before = this.#never ?? coverage;
-    const both = (what: keyof typeof before) => before[what].filter((name) => coverage[what].includes(name));
+    const both = (what: keyof typeof before) =>
+      before[what].filter((name) => coverage[what].includes(name));
     this.#never = {
       variablesNeverChanged: both("variablesNeverChanged"),
       valuesNeverSeen: both("valuesNeverSeen"),
@@ -27,7 +28,9 @@ export class JointCoverage {
   /** Once there is a state. */
   of(conditions: readonly string[]): Coverage {
     return {
-      guardsAlwaysTrue: conditions.filter((name) => this.#held.has(name) && !this.#falsified.has(name)),
+      guardsAlwaysTrue: conditions.filter(
+        (name) => this.#held.has(name) && !this.#falsified.has(name),
+      ),
       ...this.#never!,
     };
   }

@@ -11,13 +11,20 @@ export const peer = async <T>(name: string, load: () => Promise<T>): Promise<T> 
     return await load();
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
-    const wrong = code === "ERR_MODULE_NOT_FOUND" ? "is not installed" : `cannot be loaded (${message})`;
-    throw new SpecError(`${name} ${wrong}. A cluster needs three packages: npm install bullmq ioredis @duckdb/node-api`, {
-      cause,
-    });
+    const wrong =
+      code === "ERR_MODULE_NOT_FOUND" ? "is not installed" : `cannot be loaded (${message})`;
+    throw new SpecError(
+      `${name} ${wrong}. A cluster needs three packages: npm install bullmq ioredis @duckdb/node-api`,
+      {
+        cause,
+      },
+    );
   }
 };
 
-export const duckDb = (): Promise<DuckDb> => peer("@duckdb/node-api", () => import("@duckdb/node-api"));
-export const bullMq = (): Promise<typeof import("bullmq")> => peer("bullmq", () => import("bullmq"));
-export const ioRedis = (): Promise<Pick<typeof import("ioredis"), "Redis">> => peer("ioredis", () => import("ioredis"));
+export const duckDb = (): Promise<DuckDb> =>
+  peer("@duckdb/node-api", () => import("@duckdb/node-api"));
+export const bullMq = (): Promise<typeof import("bullmq")> =>
+  peer("bullmq", () => import("bullmq"));
+export const ioRedis = (): Promise<Pick<typeof import("ioredis"), "Redis">> =>
+  peer("ioredis", () => import("ioredis"));

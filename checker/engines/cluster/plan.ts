@@ -8,7 +8,12 @@ import { deserialize, serialize } from "node:v8";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { compareWithStamp, type SpecStamp, stampSpec } from "../../loader/digest/spec-stamp.ts";
 import { sourcesOf } from "../../loader/source-text.ts";
-import { canBeSent, instanceAt, type Whereabouts, whereaboutsOf } from "../../loader/whereabouts.ts";
+import {
+  canBeSent,
+  instanceAt,
+  type Whereabouts,
+  whereaboutsOf,
+} from "../../loader/whereabouts.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { modelOf } from "../../model/definition/model-of.ts";
 import type { CheckOptions } from "../../result.ts";
@@ -32,7 +37,8 @@ export interface Plan {
 const digestOf = (model: Model, module: string): string => {
   const hash = createHash("sha256").update(fingerprintOf(model, layoutOf(model.variables)));
   const engine = import.meta.url.replace(/plan(\.\w+)$/, "cluster-search$1");
-  for (const url of [module, engine]) for (const { text } of sourcesOf(url, Number.POSITIVE_INFINITY)) hash.update(text);
+  for (const url of [module, engine])
+    for (const { text } of sourcesOf(url, Number.POSITIVE_INFINITY)) hash.update(text);
   return hash.digest("hex");
 };
 
@@ -43,7 +49,9 @@ export const planOf = (model: Model, { properties, symmetry }: CheckOptions): Pl
       `${model.target} has no address that workers could import. Make it with instancesOf(import.meta.url), and export it.`,
     );
   if (!canBeSent(where))
-    throw new SpecError(`${model.target} has a function among its constants, which cannot be sent to workers.`);
+    throw new SpecError(
+      `${model.target} has a function among its constants, which cannot be sent to workers.`,
+    );
   const path = relative(process.cwd(), fileURLToPath(where.module));
   const stamp = stampSpec(model);
   const width = layoutOf(model.variables).words;
@@ -51,7 +59,14 @@ export const planOf = (model: Model, { properties, symmetry }: CheckOptions): Pl
 };
 
 /** The model of a plan, from this machine's files. Throws if these are not the coordinator's. */
-export const modelBy = async ({ where, path, properties, symmetry, digest, stamp }: Plan): Promise<Model> => {
+export const modelBy = async ({
+  where,
+  path,
+  properties,
+  symmetry,
+  digest,
+  stamp,
+}: Plan): Promise<Model> => {
   const module = existsSync(path) ? pathToFileURL(resolve(path)).href : where.module;
   const model = modelOf(await instanceAt({ ...where, module }), properties, symmetry);
   const difference = compareWithStamp(model, stamp);
@@ -67,11 +82,14 @@ export const modelBy = async ({ where, path, properties, symmetry, digest, stamp
 };
 
 /** Not as JSON, which would change constants such as Infinity. */
-export const writePlan = (folder: string, plan: Plan): Promise<void> => writeFile(join(folder, "plan"), serialize(plan));
+export const writePlan = (folder: string, plan: Plan): Promise<void> =>
+  writeFile(join(folder, "plan"), serialize(plan));
 
 export const readPlan = async (folder: string): Promise<Plan> => {
   const bytes = await readFile(join(folder, "plan")).catch(({ code }: NodeJS.ErrnoException) => {
-    throw new Error(`it cannot read ${folder} (${code}). --store must be the same shared folder on every machine.`);
+    throw new Error(
+      `it cannot read ${folder} (${code}). --store must be the same shared folder on every machine.`,
+    );
   });
   return deserialize(bytes);
 };

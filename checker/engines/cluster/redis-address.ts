@@ -6,7 +6,10 @@ import type { RedisOptions } from "./peers.ts";
 export interface RedisAddress {
   /** Host and port, which are safe to print. */
   readonly label: string;
-  readonly options: Pick<RedisOptions, "host" | "port" | "username" | "password" | "db" | "family" | "tls">;
+  readonly options: Pick<
+    RedisOptions,
+    "host" | "port" | "username" | "password" | "db" | "family" | "tls"
+  >;
 }
 
 const DEFAULT_PORT = 6379;
@@ -15,7 +18,8 @@ const DEFAULT_PORT = 6379;
 export const parseRedisAddress = (address: string): RedisAddress => {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   // An unescaped `?` or `#` in a password ends the URL's host early, and the start of the password would be taken for the port.
-  if (url === undefined || !isRedisUrl(url) || url.hash !== "" || url.search.includes("@")) throw invalidAddress();
+  if (url === undefined || !isRedisUrl(url) || url.hash !== "" || url.search.includes("@"))
+    throw invalidAddress();
   const { family, db, username, password, ...others } = Object.fromEntries(url.searchParams);
   const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
   const options: RedisAddress["options"] = {

@@ -30,15 +30,21 @@ export const connectTo = async (address: string, say: (line: string) => void): P
   try {
     await new Promise((resolve, reject) => {
       redis.once("ready", resolve).on("error", reject);
-      timer = setTimeout(() => reject(new Error(`no answer in ${SECONDS_TO_CONNECT} seconds`)), SECONDS_TO_CONNECT * 1_000);
+      timer = setTimeout(
+        () => reject(new Error(`no answer in ${SECONDS_TO_CONNECT} seconds`)),
+        SECONDS_TO_CONNECT * 1_000,
+      );
     });
   } catch (error) {
     redis.disconnect();
     const { message, code } = error as NodeJS.ErrnoException;
-    throw new SpecError(`cannot connect to Redis at ${label}: ${hidePassword(message, address) || code}`);
+    throw new SpecError(
+      `cannot connect to Redis at ${label}: ${hidePassword(message, address) || code}`,
+    );
   } finally {
     clearTimeout(timer);
   }
-  const watch = () => redis.once("reconnecting", () => say(`lost Redis at ${label}; waiting for it`));
+  const watch = () =>
+    redis.once("reconnecting", () => say(`lost Redis at ${label}; waiting for it`));
   return watch().on("ready", watch);
 };

@@ -19,10 +19,12 @@ import {
 
 const FILE = /^(states|successors)-\d+\/[\da-f-]+\.parquet$/;
 /** Small row groups let a job skip most of a file. */
-const FORMAT = "FORMAT parquet, COMPRESSION zstd, COMPRESSION_LEVEL 1, PARQUET_VERSION v2, ROW_GROUP_SIZE 16384";
+const FORMAT =
+  "FORMAT parquet, COMPRESSION zstd, COMPRESSION_LEVEL 1, PARQUET_VERSION v2, ROW_GROUP_SIZE 16384";
 
 const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
-const within = (column: string, [from, to]: Range): string => `${column} >= ${Number(from)} AND ${column} < ${Number(to)}`;
+const within = (column: string, [from, to]: Range): string =>
+  `${column} >= ${Number(from)} AND ${column} < ${Number(to)}`;
 
 export class Store {
   readonly #database: Database;
@@ -38,11 +40,16 @@ export class Store {
 
   /** Only the coordinator makes folders, so a late worker cannot bring back a search that is over. */
   async beginDepth(depth: number): Promise<void> {
-    for (const kind of ["states", "successors"]) await mkdir(join(this.#folder, `${kind}-${depth}`));
+    for (const kind of ["states", "successors"])
+      await mkdir(join(this.#folder, `${kind}-${depth}`));
   }
 
   async endDepth(depth: number): Promise<void> {
-    await rm(join(this.#folder, `successors-${depth}`), { recursive: true, force: true, maxRetries: 3 });
+    await rm(join(this.#folder, `successors-${depth}`), {
+      recursive: true,
+      force: true,
+      maxRetries: 3,
+    });
   }
 
   /** In the order of their ids. */
@@ -66,7 +73,9 @@ export class Store {
       { name: "id", type: "DOUBLE", at: (row) => batch * IDS_PER_BATCH + row },
       { name: "parent", type: "DOUBLE", at: (row) => parents[row] },
       { name: "bucket", type: "INTEGER", at: (row) => this.#bucketOf(words, row) },
-      ...this.#words.map((name, i): Column => ({ name, type: "INTEGER", at: (row) => words[row * width + i] })),
+      ...this.#words.map(
+        (name, i): Column => ({ name, type: "INTEGER", at: (row) => words[row * width + i] }),
+      ),
     ];
     await this.#database.fill("found", columns, parents.length);
     const { file } = await this.#save(`successors-${depth}`, "bucket");
@@ -75,24 +84,36 @@ export class Store {
 
   /** States are compared word by word. Of equal successors the one with the least id also has the least parent. */
   async merge({ depth, buckets, successors, known, block }: Merge): Promise<Merged> {
-    const rowsOf = ({ files }: Input) => `(FROM ${this.#scan(files)} WHERE ${within("bucket", buckets)})`;
+    const rowsOf = ({ files }: Input) =>
+      `(FROM ${this.#scan(files)} WHERE ${within("bucket", buckets)})`;
     for (const input of known.rows === 0 ? [successors] : [successors, known]) {
-      const [[rows]] = await this.#database.columns(`SELECT count(*)::DOUBLE FROM ${rowsOf(input)}`);
+      const [[rows]] = await this.#database.columns(
+        `SELECT count(*)::DOUBLE FROM ${rowsOf(input)}`,
+      );
       this.#expect(input.rows, rows);
     }
     const distinct = `SELECT min(id) AS id, min(parent) AS parent, bucket, ${this.#words} FROM ${rowsOf(successors)} GROUP BY ALL`;
     const unknown = known.rows === 0 ? "" : `ANTI JOIN ${rowsOf(known)} USING (${this.#words})`;
     await this.#database.run(`CREATE OR REPLACE TABLE found AS FROM (${distinct}) ${unknown}`);
     const saved = await this.#save(`states-${depth}`, "id");
-    return { ...saved, buckets: await this.#counted("bucket"), blocks: await this.#counted(`id // ${Number(block)}`) };
+    return {
+      ...saved,
+      buckets: await this.#counted("bucket"),
+      blocks: await this.#counted(`id // ${Number(block)}`),
+    };
   }
 
   async #counted(by: string): Promise<[number, number][]> {
-    const [keys, rows] = await this.#database.columns(`SELECT (${by})::DOUBLE, count(*)::DOUBLE FROM found GROUP BY ALL`);
+    const [keys, rows] = await this.#database.columns(
+      `SELECT (${by})::DOUBLE, count(*)::DOUBLE FROM found GROUP BY ALL`,
+    );
     return Array.from(keys, (key, i) => [key, rows[i]]);
   }
 
-  async #save(folder: string, order: string): Promise<{ readonly file: string; readonly bytes: number }> {
+  async #save(
+    folder: string,
+    order: string,
+  ): Promise<{ readonly file: string; readonly bytes: number }> {
     const file = `${folder}/${randomUUID()}.parquet`;
     const rows = `SELECT id::BIGINT AS id, parent::BIGINT AS parent, bucket, ${this.#words} FROM found ORDER BY ${order}`;
     await this.#database.run(`COPY (${rows}) TO ${literal(this.#path(file))} (${FORMAT})`);
@@ -122,7 +143,8 @@ export class Store {
   }
 
   #expect(written: number, read: number): void {
-    if (read !== written) throw this.#damaged(`${written} states were written, and ${read} are read`);
+    if (read !== written)
+      throw this.#damaged(`${written} states were written, and ${read} are read`);
   }
 
   #damaged(how: string): Error {

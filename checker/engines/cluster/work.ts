@@ -24,7 +24,12 @@ export interface WorkOptions {
 }
 
 /** Gives what ends the worker, after the job at hand. */
-export const startWorker = async ({ redis, store, memory, say }: WorkOptions): Promise<() => Promise<void>> => {
+export const startWorker = async ({
+  redis,
+  store,
+  memory,
+  say,
+}: WorkOptions): Promise<() => Promise<void>> => {
   const { Worker } = await bullMq();
   const database = await Database.open(memory);
   const connection = await connectTo(redis, say);
@@ -36,11 +41,15 @@ export const startWorker = async ({ redis, store, memory, say }: WorkOptions): P
   };
 
   const join = async (search: string): Promise<void> => {
-    if (!/^search-[\da-f-]+$/.test(search)) throw new Error(`${JSON.stringify(search)} is no name of a search`);
+    if (!/^search-[\da-f-]+$/.test(search))
+      throw new Error(`${JSON.stringify(search)} is no name of a search`);
     const folder = resolve(store, search);
     const plan = await readPlan(folder);
     if (searches.size >= MOST_SEARCHES) await leave([...searches.keys()][0]);
-    searches.set(search, { files: new Store(database, folder, plan.width), thread: await ExpanderThread.start(plan) });
+    searches.set(search, {
+      files: new Store(database, folder, plan.width),
+      thread: await ExpanderThread.start(plan),
+    });
     say(`working on ${plan.where.target}`);
   };
 

@@ -73,11 +73,17 @@ export class Cases {
 
   #learn(path: readonly number[], budget: Budget): Node {
     const { all } = this.#cells;
-    if (performance.now() > budget.until) throw new Unproven("the proof needs more than half of the time limit");
+    if (performance.now() > budget.until)
+      throw new Unproven("the proof needs more than half of the time limit");
     const { reads, outcome } = this.#run();
     const cells = [...new Set(reads)];
-    budget.runs -= Math.max(1, (cells.length - path.length) / BRANCHES_PER_RUN, reads.length / READS_PER_RUN);
-    if (path.some((cell, i) => cells[i] !== cell)) throw new Unproven(`${this.name} depends on more than the state`);
+    budget.runs -= Math.max(
+      1,
+      (cells.length - path.length) / BRANCHES_PER_RUN,
+      reads.length / READS_PER_RUN,
+    );
+    if (path.some((cell, i) => cells[i] !== cell))
+      throw new Unproven(`${this.name} depends on more than the state`);
     return cells.slice(path.length).reduceRight<Node>((below, cell) => {
       const next: Node[] = [];
       next[all[cell % all.length].read(cell < all.length ? CURRENT : BEFORE)] = below;

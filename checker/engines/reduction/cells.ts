@@ -29,10 +29,12 @@ export class Cell {
   /** The number of its value in these words. A new value gets the next one. */
   read(words: Int32Array): number {
     const { parts } = this;
-    const key = parts.length === 1 ? words[parts[0].word] & parts[0].mask : this.#bits(words).join();
+    const key =
+      parts.length === 1 ? words[parts[0].word] & parts[0].mask : this.#bits(words).join();
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
-    if (this.size === MOST_VALUES) throw new Unproven(`a network, a list or a value can be in more than ${MOST_VALUES} states`);
+    if (this.size === MOST_VALUES)
+      throw new Unproven(`a network, a list or a value can be in more than ${MOST_VALUES} states`);
     this.#numbers.set(key, this.size);
     return this.#values.push(this.#bits(words)) - 1;
   }
@@ -58,7 +60,9 @@ const fieldsOf = (place: Place): (readonly Field[])[] => {
     case "map":
       return place.items.flatMap(fieldsOf);
     case "array":
-      return place.length === undefined ? [...place.items] : [[place.length, ...place.items.flat()]];
+      return place.length === undefined
+        ? [...place.items]
+        : [[place.length, ...place.items.flat()]];
     case "bits":
       return Array.from({ length: place.size }, (_, i) => [
         { word: (place.firstBit + i) >>> 5, shift: (place.firstBit + i) & 31, width: 1 },
@@ -93,7 +97,9 @@ export class Cells {
 
   /** The cells that have any of these bits. */
   at(word: number, mask: number): number[] {
-    return (this.#byWord[word] ?? []).filter((part) => (part.mask & mask) !== 0).map(({ cell }) => cell);
+    return (this.#byWord[word] ?? [])
+      .filter((part) => (part.mask & mask) !== 0)
+      .map(({ cell }) => cell);
   }
 
   /** The cells that decide what was read in the words of both states, in the order of reading. */

@@ -40,7 +40,8 @@ export const conflictsOf = ({ all }: Cells, members: readonly Cases[]): Conflict
       if (!isActive) return;
       for (const [cell, value] of read) add(users[cell][value], member);
       for (const [cell, to] of writes)
-        for (const from of read.has(cell) ? [read.get(cell)!] : users[cell].keys()) write(cell, from, to);
+        for (const from of read.has(cell) ? [read.get(cell)!] : users[cell].keys())
+          write(cell, from, to);
     });
   });
   const needs = members.map((cases) =>

@@ -44,7 +44,8 @@ export const proofOf = (model: Model, budget: Budget): Proof => {
   }
   transitions = transitions.filter(({ cases }) => isEverActive(cases));
 
-  const examine: Examine = (name, answer, holds) => complete(new Cases(name, cells, runs.ofPredicate(name, answer, holds)));
+  const examine: Examine = (name, answer, holds) =>
+    complete(new Cases(name, cells, runs.ofPredicate(name, answer, holds)));
   const goals = [
     ...model.invariants.map(({ name, holds }) => examine(name, false, (state) => holds(state))),
     ...model.witnesses.map(({ name, holds }) => examine(name, true, (state) => holds(state))),

@@ -25,7 +25,10 @@ const RUNS_PER_MEBIBYTE = 2_000;
 /** A search with partial order reduction. Where that is not proven to be sound, it is a full one. The proof gets up to half of each limit. */
 export const reducedSearch = (
   model: Model,
-  { seconds = Number.POSITIVE_INFINITY, memory = Number.POSITIVE_INFINITY }: Pick<CheckOptions, "seconds" | "memory"> = {},
+  {
+    seconds = Number.POSITIVE_INFINITY,
+    memory = Number.POSITIVE_INFINITY,
+  }: Pick<CheckOptions, "seconds" | "memory"> = {},
   mostRuns = MOST_RUNS,
 ): Reduced => {
   const began = performance.now();
@@ -38,13 +41,21 @@ export const reducedSearch = (
     memory: (runs - Math.max(0, budget.runs)) / RUNS_PER_MEBIBYTE,
   };
   if (typeof proof === "string")
-    return { search: compiledSearch(model), ofProof, reduction: () => ({ skipped: 0, unused: proof }) };
+    return {
+      search: compiledSearch(model),
+      ofProof,
+      reduction: () => ({ skipped: 0, unused: proof }),
+    };
   const steppers: ReducedStepper[] = [];
   const search = compiledSearch(model, PACE, undefined, (searched, pace, listener) => {
     steppers.push(new ReducedStepper(proof, searched, pace, listener));
     return steppers.at(-1)!;
   });
-  return { search, ofProof, reduction: () => ({ skipped: steppers.reduce((sum, { skipped }) => sum + skipped, 0) }) };
+  return {
+    search,
+    ofProof,
+    reduction: () => ({ skipped: steppers.reduce((sum, { skipped }) => sum + skipped, 0) }),
+  };
 };
 
 const provenOrWhyNot = (model: Model, budget: Budget): Proof | string => {
@@ -55,8 +66,10 @@ const provenOrWhyNot = (model: Model, budget: Budget): Proof | string => {
   } catch (error) {
     forget();
     // A recipe may loop in a state that is not reachable. What is wrong with an initial state the search tells better.
-    if (error instanceof NeverCameBack || error instanceof Suspended) return "the proof took too long";
-    if (error instanceof Unproven || error instanceof Refusal || error instanceof RangeError) return error.message;
+    if (error instanceof NeverCameBack || error instanceof Suspended)
+      return "the proof took too long";
+    if (error instanceof Unproven || error instanceof Refusal || error instanceof RangeError)
+      return error.message;
     throw error;
   }
 };

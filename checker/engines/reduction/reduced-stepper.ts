@@ -60,7 +60,8 @@ export class ReducedStepper extends Stepper {
   }
 
   #apply(transition: number, words: Int32Array): Int32Array {
-    for (const [cell, value] of this.#stubborn.outcomes[transition].writes) this.#proof.cells.all[cell].write(words, value);
+    for (const [cell, value] of this.#stubborn.outcomes[transition].writes)
+      this.#proof.cells.all[cell].write(words, value);
     return words;
   }
 
@@ -68,10 +69,15 @@ export class ReducedStepper extends Stepper {
     this.kernel.load(state);
     const words = this.kernel.words();
     const enabled = this.#stubborn.enabledIn(words);
-    if (enabled.some((transition) => this.#stubborn.outcomes[transition].failure !== undefined)) return;
+    if (enabled.some((transition) => this.#stubborn.outcomes[transition].failure !== undefined))
+      return;
     const steps = enabled.map((transition) => {
       const { action, step } = this.#proof.transitions[transition];
-      return { action: action.index, args: step.args, words: this.#apply(transition, words.slice()) };
+      return {
+        action: action.index,
+        args: step.args,
+        words: this.#apply(transition, words.slice()),
+      };
     });
     this.#differential.compare(words, steps);
   }

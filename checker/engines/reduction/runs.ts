@@ -11,8 +11,21 @@ import { type Slots, slotsAt } from "../compiled/state/accessors/slots.ts";
 import type { Layout, SlotsPlace } from "../compiled/state/encoding/layout.ts";
 import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
 import { rethrowingCaught, UNCATCHABLE } from "../compiled/state/encoding/uncatchable.ts";
-import { CURRENT, current, Refusal, refuseReturned, WORDS } from "../compiled/state/encoding/words.ts";
-import { type Bits, type SlotsOperation, traced, tracing, tracingBefore, Untraceable } from "../compiled/state/tracer.ts";
+import {
+  CURRENT,
+  current,
+  Refusal,
+  refuseReturned,
+  WORDS,
+} from "../compiled/state/encoding/words.ts";
+import {
+  type Bits,
+  type SlotsOperation,
+  traced,
+  tracing,
+  tracingBefore,
+  Untraceable,
+} from "../compiled/state/tracer.ts";
 import { ACTIVE, type Assignment, INACTIVE, type Outcome, type Run } from "./cases.ts";
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";
@@ -30,7 +43,8 @@ const outcomeOf = (name: string, isActive: () => boolean): Outcome => {
   } catch (error) {
     forget();
     UNCATCHABLE.error = undefined;
-    if (error instanceof Untraceable) throw new Unproven(`${name} reads a set or a network after it has changed it`);
+    if (error instanceof Untraceable)
+      throw new Unproven(`${name} reads a set or a network after it has changed it`);
     return { ...ACTIVE, failure: { error } };
   }
 };
@@ -53,7 +67,11 @@ export class Runs {
   }
 
   /** Active where the predicate gives that answer. */
-  ofPredicate(name: string, answer: boolean, holds: (state: unknown, before: unknown) => boolean): Run {
+  ofPredicate(
+    name: string,
+    answer: boolean,
+    holds: (state: unknown, before: unknown) => boolean,
+  ): Run {
     return () => {
       const { result, reads } = traced(undefined, () =>
         outcomeOf(name, () => decided(holds(this.#faces.view, this.#before)) === answer),
@@ -78,11 +96,16 @@ export class Runs {
           place.slots.slice(0, 1).flatMap(([{ word, shift }]) => this.#cells.at(word, 1 << shift)),
         ),
       ].sort((one, other) => one - other);
-      let outcome = trace.result === ACTIVE ? outcomeOf(action.name, () => this.#operate(trace.operations)) : trace.result;
+      let outcome =
+        trace.result === ACTIVE
+          ? outcomeOf(action.name, () => this.#operate(trace.operations))
+          : trace.result;
       if (outcome === ACTIVE)
         outcome = {
           isActive: true,
-          writes: [...new Set(written)].map((cell): Assignment => [cell, this.#cells.all[cell].read(CURRENT)]),
+          writes: [...new Set(written)].map(
+            (cell): Assignment => [cell, this.#cells.all[cell].read(CURRENT)],
+          ),
           ...(LOSSES.size === 0 ? {} : { losses: [...LOSSES] }),
         };
       CURRENT.set(words);
@@ -103,13 +126,19 @@ export class Runs {
     const earlier: Record<string, unknown> = {};
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
-        const offered = Array.from(source.from(view, Object.freeze({ ...earlier })), (value) => positionOf(source.of, value));
-        if (offered.includes(-1)) throw new Refusal(`parameter ${name} was offered a value outside its domain`);
+        const offered = Array.from(source.from(view, Object.freeze({ ...earlier })), (value) =>
+          positionOf(source.of, value),
+        );
+        if (offered.includes(-1))
+          throw new Refusal(`parameter ${name} was offered a value outside its domain`);
         if (!offered.includes(positionOf(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];
     }
-    if (!conditions.every(({ holds }) => decided(holds(upon === undefined ? view : view[upon], args)))) return false;
+    if (
+      !conditions.every(({ holds }) => decided(holds(upon === undefined ? view : view[upon], args)))
+    )
+      return false;
     const returned = effect(upon === undefined ? draft : draft[upon], args);
     if (returned !== undefined) refuseReturned(returned);
     if (LOADED.length !== 0) writeBack();

@@ -36,7 +36,8 @@ export class Stubborn {
   /** Looks at a state that the search has stored, and gives its enabled transitions. */
   enabledIn(words: Int32Array): number[] {
     const { cells, transitions } = this.#proof;
-    for (let cell = 0; cell < cells.all.length; cell++) this.#values[cell] = cells.all[cell].read(words);
+    for (let cell = 0; cell < cells.all.length; cell++)
+      this.#values[cell] = cells.all[cell].read(words);
     const enabled: number[] = [];
     for (let member = 0; member < this.#members.length; member++) {
       this.outcomes[member] = this.#members[member].at(this.#values);
@@ -67,7 +68,9 @@ export class Stubborn {
   #isVisible(member: number): boolean {
     const { visible, transitions } = this.#proof;
     if (visible.transitions.has(transitions[member])) return true;
-    return this.outcomes[member].writes.some(([cell, value]) => value !== this.#values[cell] && visible.cells.has(cell));
+    return this.outcomes[member].writes.some(
+      ([cell, value]) => value !== this.#values[cell] && visible.cells.has(cell),
+    );
   }
 
   /**
@@ -85,11 +88,14 @@ export class Stubborn {
     this.#marks[seed] = ++this.#set;
     const [members, enabled] = [[seed], [seed]];
     for (const member of members) {
-      for (const other of this.outcomes[member].isActive ? this.#rivals(member) : this.#enablers(member)) {
+      for (const other of this.outcomes[member].isActive
+        ? this.#rivals(member)
+        : this.#enablers(member)) {
         if (this.#marks[other] === this.#set || this.#reached[other] === 1) continue;
         this.#marks[other] = this.#set;
         members.push(other);
-        if (this.outcomes[other].isActive && (barred.has(other) || enabled.push(other) >= tooMany)) return undefined;
+        if (this.outcomes[other].isActive && (barred.has(other) || enabled.push(other) >= tooMany))
+          return undefined;
       }
     }
     return enabled.sort((one, other) => one - other);
@@ -100,7 +106,8 @@ export class Stubborn {
     const reads: number[] = [];
     const found: number[] = [];
     this.#members[member].at(this.#values, reads);
-    for (const cell of reads) for (const other of this.#conflicts.changers[cell][this.#values[cell]]) found.push(other);
+    for (const cell of reads)
+      for (const other of this.#conflicts.changers[cell][this.#values[cell]]) found.push(other);
     return found;
   }
 
@@ -133,7 +140,8 @@ export class Stubborn {
   #costOf(members: readonly number[]): number {
     let cost = 0;
     for (const member of members)
-      if (this.#marks[member] !== this.#set) cost += this.outcomes[member].isActive ? ENABLED_COST : 1;
+      if (this.#marks[member] !== this.#set)
+        cost += this.outcomes[member].isActive ? ENABLED_COST : 1;
     return cost;
   }
 }

@@ -27,22 +27,37 @@ const channelsOf = ({ place }: DrawnRoots, cells: Cells): Channel[] => {
   if (place.kind === "queues") {
     return place.queues.map(({ length, items }, queue) => ({
       cell: cells.at(length.word, 1 << length.shift)[0],
-      ranks: () => (readField(CURRENT, length) > 0 ? [place.queued.rankOf(queue, readField(CURRENT, items[0][0]))] : []),
+      ranks: () =>
+        readField(CURRENT, length) > 0
+          ? [place.queued.rankOf(queue, readField(CURRENT, items[0][0]))]
+          : [],
     }));
   }
   const { slots } = slotsAt(place, current);
   const [[{ word, shift }]] = place.slots;
   return [
-    { cell: cells.at(word, 1 << shift)[0], ranks: () => Array.from({ length: slots.distinct }, (_, i) => slots.rankAt!(i)) },
+    {
+      cell: cells.at(word, 1 << shift)[0],
+      ranks: () => Array.from({ length: slots.distinct }, (_, i) => slots.rankAt!(i)),
+    },
   ];
 };
 
 /** Gives the action's transitions for the values that are known by then, in the order in which the engines take them. */
-export const transitionsOf = (action: ModelAction, layout: Layout, cells: Cells, runs: Runs): (() => readonly Transition[]) => {
+export const transitionsOf = (
+  action: ModelAction,
+  layout: Layout,
+  cells: Cells,
+  runs: Runs,
+): (() => readonly Transition[]) => {
   const made = new Map<Root, Transition>();
   const transition = (root: Root, gates: readonly Gate[]): Transition => {
     if (!made.has(root))
-      made.set(root, { action, step: root.step, cases: new Cases(action.name, cells, runs.ofStep(action, root, gates)) });
+      made.set(root, {
+        action,
+        step: root.step,
+        cases: new Cases(action.name, cells, runs.ofStep(action, root, gates)),
+      });
     return made.get(root)!;
   };
 
@@ -50,7 +65,9 @@ export const transitionsOf = (action: ModelAction, layout: Layout, cells: Cells,
     cell: cells.at(word, bit)[0],
     isOpen: () => (CURRENT[word] & bit) !== 0,
   });
-  const listed = listedRoots(action, layout)?.map((root) => transition(root, root.present.map(gateOf)));
+  const listed = listedRoots(action, layout)?.map((root) =>
+    transition(root, root.present.map(gateOf)),
+  );
   if (listed !== undefined) return () => listed;
 
   const drawn = drawnRoots(action, layout);
@@ -64,12 +81,17 @@ export const transitionsOf = (action: ModelAction, layout: Layout, cells: Cells,
     }
     return [...offered]
       .sort((a, b) => a - b)
-      .map((rank) => ({ roots: drawn.of(rank), gate: { cell, isOpen: () => ranks().includes(rank) } }));
+      .map((rank) => ({
+        roots: drawn.of(rank),
+        gate: { cell, isOpen: () => ranks().includes(rank) },
+      }));
   };
   return () => {
     const messages = channels.flatMap(messagesIn);
     return Array.from({ length: drawn.before }, (_, i) => i * drawn.after).flatMap((first) =>
-      messages.flatMap(({ roots, gate }) => roots.slice(first, first + drawn.after).map((root) => transition(root, [gate]))),
+      messages.flatMap(({ roots, gate }) =>
+        roots.slice(first, first + drawn.after).map((root) => transition(root, [gate])),
+      ),
     );
   };
 };

@@ -16,20 +16,32 @@ export interface Visible {
 }
 
 /** All cases of a predicate, which is active where it gives that answer. */
-export type Examine = (name: string, answer: boolean, holds: (state: unknown, before: unknown) => boolean) => Cases;
+export type Examine = (
+  name: string,
+  answer: boolean,
+  holds: (state: unknown, before: unknown) => boolean,
+) => Cases;
 
-export const visibleOf = (model: Model, { all }: Cells, transitions: readonly Transition[], examine: Examine): Visible => {
+export const visibleOf = (
+  model: Model,
+  { all }: Cells,
+  transitions: readonly Transition[],
+  examine: Examine,
+): Visible => {
   const visible = { cells: new Set<number>(), transitions: new Set<Transition>() };
   const see = (cases: Cases, judged: readonly Transition[] = []): void => {
     let mindsStuttering = false;
     cases.each((read, { isActive }) => {
       for (const cell of read.keys()) visible.cells.add(cell % all.length);
-      mindsStuttering ||= isActive && [...read].every(([cell, value]) => (read.get(cell + all.length) ?? value) === value);
+      mindsStuttering ||=
+        isActive &&
+        [...read].every(([cell, value]) => (read.get(cell + all.length) ?? value) === value);
     });
     if (mindsStuttering) for (const transition of judged) visible.transitions.add(transition);
   };
   for (const { name, holds } of model.within) see(examine(name, false, (state) => holds(state)));
-  for (const refinement of model.refinements) see(examine(refinement.name, false, readingAllOf(refinement)));
+  for (const refinement of model.refinements)
+    see(examine(refinement.name, false, readingAllOf(refinement)));
   for (const property of [...model.steps, ...model.allow])
     for (const [cases, judged] of byStep(property, transitions, examine)) see(cases, judged);
   return visible;
@@ -65,7 +77,8 @@ function* byStep(
       },
     };
     const cases = examine(name, false, (after, before) => holds(before, after, step));
-    const isAlike = (other: Transition) => (asked.args ? other === first : !asked.name || other.action === first.action);
+    const isAlike = (other: Transition) =>
+      asked.args ? other === first : !asked.name || other.action === first.action;
     yield [cases, left.filter(isAlike)];
     left = left.filter((other) => !isAlike(other));
   }

@@ -9,9 +9,17 @@ import type { Coverage } from "../../search/search.ts";
 
 /** Keeps count of what a search exercises: every guard as it is asked, every state as it is stored. */
 export class CoverageTally {
-  private readonly conditions: { readonly name: string; readonly condition: Condition; asked: boolean; refused: boolean }[];
+  private readonly conditions: {
+    readonly name: string;
+    readonly condition: Condition;
+    asked: boolean;
+    refused: boolean;
+  }[];
   private readonly constant: Map<Leaf, string | undefined>;
-  private readonly unseen = new Map<string, { readonly schema: ScalarSchema; readonly values: Set<unknown> }>();
+  private readonly unseen = new Map<
+    string,
+    { readonly schema: ScalarSchema; readonly values: Set<unknown> }
+  >();
   private readonly enumerations: readonly Leaf[];
   private readonly premises: Map<string, (state: PlainState) => boolean>;
 
@@ -30,10 +38,15 @@ export class CoverageTally {
     const leaves = leavesOf(variables);
     this.constant = new Map(leaves.map((leaf) => [leaf, undefined]));
     this.enumerations = leaves.filter(({ schema }) => isEnumeration(schema));
-    for (const { group, schema } of this.enumerations as readonly (Leaf & { readonly schema: ScalarSchema })[]) {
-      if (!this.unseen.has(group)) this.unseen.set(group, { schema, values: new Set(schema.values) });
+    for (const { group, schema } of this.enumerations as readonly (Leaf & {
+      readonly schema: ScalarSchema;
+    })[]) {
+      if (!this.unseen.has(group))
+        this.unseen.set(group, { schema, values: new Set(schema.values) });
     }
-    this.premises = new Map(invariants.flatMap(({ name, premise }) => (premise ? [[name, premise] as const] : [])));
+    this.premises = new Map(
+      invariants.flatMap(({ name, premise }) => (premise ? [[name, premise] as const] : [])),
+    );
   }
 
   /** The conditions of a guard are asked in turn, up to the first that refuses. */
@@ -59,13 +72,16 @@ export class CoverageTally {
       if (first === undefined) this.mappings.set(refinement, key);
       else if (first !== key) this.mappings.delete(refinement);
     }
-    for (const { group, read } of this.enumerations) this.unseen.get(group)?.values.delete(read(state));
+    for (const { group, read } of this.enumerations)
+      this.unseen.get(group)?.values.delete(read(state));
     for (const [name, premise] of this.premises) if (premise(state)) this.premises.delete(name);
   }
 
   coverage(): Coverage {
     return {
-      guardsAlwaysTrue: this.conditions.filter(({ asked, refused }) => asked && !refused).map(({ name }) => name),
+      guardsAlwaysTrue: this.conditions
+        .filter(({ asked, refused }) => asked && !refused)
+        .map(({ name }) => name),
       variablesNeverChanged: [...this.constant.keys()].map(({ path }) => path),
       valuesNeverSeen: [...this.unseen].flatMap(([group, { schema, values }]) =>
         [...values].map((value) => `${group}: ${nameOf(schema, value)}`),

@@ -55,7 +55,10 @@ class ReferenceSearch implements Search {
     this.judge = new Judge(model);
     this.tally = new CoverageTally(model, this.judge.refinements);
     this.cut = Object.fromEntries(
-      [...model.within, ...model.allow, ...lossyNetworksOf(model.variables)].map(({ name }) => [name, 0]),
+      [...model.within, ...model.allow, ...lossyNetworksOf(model.variables)].map(({ name }) => [
+        name,
+        0,
+      ]),
     );
     this.taken = Object.fromEntries(model.actions.map(({ name }) => [name, 0]));
     this.mark = this.marked();
@@ -85,7 +88,9 @@ class ReferenceSearch implements Search {
   }
   stuck({ message }: Error): SpecError {
     const { name } = this.model.spec;
-    return new SpecError(`${this.doing === undefined ? name : `${name}.${this.doing}, or a property after it,`} ${message}`);
+    return new SpecError(
+      `${this.doing === undefined ? name : `${name}.${this.doing}, or a property after it,`} ${message}`,
+    );
   }
   coverage(): Coverage {
     return this.tally.coverage();
@@ -94,7 +99,10 @@ class ReferenceSearch implements Search {
     return this.reached;
   }
 
-  advance(milliseconds: number, limits: { readonly states: number; readonly bytes: number }): ReturnType<Search["advance"]> {
+  advance(
+    milliseconds: number,
+    limits: { readonly states: number; readonly bytes: number },
+  ): ReturnType<Search["advance"]> {
     const until = performance.now() + milliseconds;
     do {
       if (this.bytes > limits.bytes) return "memory";
@@ -119,8 +127,18 @@ class ReferenceSearch implements Search {
     this.work = this.expandAll();
   }
 
-  private marked(): { states: number; generated: number; cut: Record<string, number>; taken: Record<string, number> } {
-    return { states: this.states, generated: this.generated, cut: { ...this.cut }, taken: { ...this.taken } };
+  private marked(): {
+    states: number;
+    generated: number;
+    cut: Record<string, number>;
+    taken: Record<string, number>;
+  } {
+    return {
+      states: this.states,
+      generated: this.generated,
+      cut: { ...this.cut },
+      taken: { ...this.taken },
+    };
   }
 
   resume(): void {
@@ -134,7 +152,11 @@ class ReferenceSearch implements Search {
   }
 
   private *expandAll(): Generator<"step" | "room", void> {
-    for (; this.next < this.reached.size && this.reached.depthOf(this.next) <= this.last; this.next++) {
+    for (
+      ;
+      this.next < this.reached.size && this.reached.depthOf(this.next) <= this.last;
+      this.next++
+    ) {
       this.failure = { run: this.runTo(this.next) };
       this.mark = this.marked();
       yield* this.expand(this.next);
@@ -148,7 +170,11 @@ class ReferenceSearch implements Search {
     this.failure = { run: () => [state] };
     const key = this.key(state);
     const isNew = !this.reached.has(key);
-    this.report([...(isNew ? this.judge.state(state) : []), ...this.judge.initial(state)], -1, state);
+    this.report(
+      [...(isNew ? this.judge.state(state) : []), ...this.judge.initial(state)],
+      -1,
+      state,
+    );
     if (isNew) yield* this.store(state, key, -1);
     yield "step";
   }
@@ -169,14 +195,28 @@ class ReferenceSearch implements Search {
       }
     }
     if (!canAct && model.deadlock && !this.judge.terminal(state)) {
-      this.find({ kind: "deadlock", property: DEADLOCK, depth: this.reached.depthOf(at), run: this.runTo(at) }, at);
+      this.find(
+        {
+          kind: "deadlock",
+          property: DEADLOCK,
+          depth: this.reached.depthOf(at),
+          run: this.runTo(at),
+        },
+        at,
+      );
     }
   }
 
-  private *take(at: number, before: PlainState, action: ModelAction, args: Arguments): Generator<"step" | "room", void> {
+  private *take(
+    at: number,
+    before: PlainState,
+    action: ModelAction,
+    args: Arguments,
+  ): Generator<"step" | "room", void> {
     this.generated++;
     const [after, losses] = recordingLosses(() => applied(this.model, action, before, args));
-    for (const { name, schema } of lossyNetworksOf(this.model.variables)) if (losses.has(schema)) this.cut[name]++;
+    for (const { name, schema } of lossyNetworksOf(this.model.variables))
+      if (losses.has(schema)) this.cut[name]++;
     if (isSampled(this.generated)) sameTwice(this.model, action, before, args, after);
     const step = { name: action.name, args };
     const refused = this.judge.refused(before, after, step);
@@ -186,7 +226,11 @@ class ReferenceSearch implements Search {
       this.taken[action.name]++;
       const key = this.key(after);
       const isNew = !this.reached.has(key);
-      this.report([...(isNew ? this.judge.state(after) : []), ...this.judge.step(before, after, step)], at, after);
+      this.report(
+        [...(isNew ? this.judge.state(after) : []), ...this.judge.step(before, after, step)],
+        at,
+        after,
+      );
       if (isNew) yield* this.store(after, key, at);
     }
     yield "step";

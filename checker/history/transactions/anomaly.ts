@@ -16,24 +16,36 @@ const LETTERS = new Map<number, string>([
 export const kindText = (kind: number): string => LETTERS.get(kind) ?? "";
 
 /** By the kinds in their order, from any edge on. */
-const NAMES: readonly (readonly [name: string, kinds: RegExp, holds?: (cycle: readonly Edge[], writes: Writes) => boolean])[] =
+const NAMES: readonly (readonly [
+  name: string,
+  kinds: RegExp,
+  holds?: (cycle: readonly Edge[], writes: Writes) => boolean,
+])[] = [
+  ["dirty write", /^ww( ww)+$/],
+  ["dirty read", /^(?=.*wr)(ww|wr)( (ww|wr))+$/],
+  ["lost update", /^rw ww$/, ([one, other]) => one.about === other.about],
+  ["non-repeatable read", /^rw wr$/, ([one, other]) => one.about === other.about],
+  ["read skew", /^rw wr$/],
+  ["write skew", /^rw rw$/, ([one, other]) => one.about !== other.about],
+  ["read-only anomaly", /^rw rw wr$/, ([{ from }], writes) => !writes(from)],
   [
-    ["dirty write", /^ww( ww)+$/],
-    ["dirty read", /^(?=.*wr)(ww|wr)( (ww|wr))+$/],
-    ["lost update", /^rw ww$/, ([one, other]) => one.about === other.about],
-    ["non-repeatable read", /^rw wr$/, ([one, other]) => one.about === other.about],
-    ["read skew", /^rw wr$/],
-    ["write skew", /^rw rw$/, ([one, other]) => one.about !== other.about],
-    ["read-only anomaly", /^rw rw wr$/, ([{ from }], writes) => !writes(from)],
-    ["long fork", /^rw wr rw wr$/, ([one, , other], writes) => !writes(one.from) && !writes(other.from)],
-    ["stale read", /^time rw$/],
-  ];
+    "long fork",
+    /^rw wr rw wr$/,
+    ([one, , other], writes) => !writes(one.from) && !writes(other.from),
+  ],
+  ["stale read", /^time rw$/],
+];
 
 /** The cycle, turned so that it begins as its name describes it. */
-export const named = (cycle: readonly Edge[], writes: Writes): { readonly name?: string; readonly cycle: readonly Edge[] } => {
+export const named = (
+  cycle: readonly Edge[],
+  writes: Writes,
+): { readonly name?: string; readonly cycle: readonly Edge[] } => {
   const turns = cycle.map((_, i) => [...cycle.slice(i), ...cycle.slice(0, i)]);
   for (const [name, kinds, holds = () => true] of NAMES) {
-    const turned = turns.find((each) => kinds.test(each.map(({ kind }) => kindText(kind)).join(" ")) && holds(each, writes));
+    const turned = turns.find(
+      (each) => kinds.test(each.map(({ kind }) => kindText(kind)).join(" ")) && holds(each, writes),
+    );
     if (turned) return { name, cycle: turned };
   }
   return { cycle };

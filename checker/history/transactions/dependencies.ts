@@ -75,9 +75,17 @@ export class Collected implements Dependencies {
    * Adds an edge from each of `ones` to each of `others`. If both lists are long, only some of the edges are added. That happens only
    * between the readers of a base version and unordered writers, which the search for a version order checks in full.
    */
-  addAll(kind: number, ones: readonly Operation[], others: readonly Operation[], key: string): void {
-    const isTooMany = ones.length > ABRIDGED_TARGETS && ones.length * others.length > MAX_EDGES_PER_VERSION;
-    const targets = isTooMany ? others.toSorted((a, b) => a.end - b.end).slice(0, ABRIDGED_TARGETS) : others;
+  addAll(
+    kind: number,
+    ones: readonly Operation[],
+    others: readonly Operation[],
+    key: string,
+  ): void {
+    const isTooMany =
+      ones.length > ABRIDGED_TARGETS && ones.length * others.length > MAX_EDGES_PER_VERSION;
+    const targets = isTooMany
+      ? others.toSorted((a, b) => a.end - b.end).slice(0, ABRIDGED_TARGETS)
+      : others;
     for (const one of ones) for (const other of targets) this.add(kind, one, other, key);
   }
 
@@ -92,7 +100,9 @@ export class Collected implements Dependencies {
     this.unordered.push({
       key,
       baseReaders: baseReaders.map(nodeOf),
-      readersByWriter: new Map([...readersByWriter].map(([writer, readers]) => [nodeOf(writer), readers.map(nodeOf)])),
+      readersByWriter: new Map(
+        [...readersByWriter].map(([writer, readers]) => [nodeOf(writer), readers.map(nodeOf)]),
+      ),
     });
   }
 
@@ -111,7 +121,10 @@ const ABRIDGED_TARGETS = 8;
  * The order in time, with as few edges as say it: from each transaction to those that began after it had ended, unless another lies
  * wholly between the two.
  */
-export const addTime = (transactions: readonly Operation[], link: (from: number, to: number) => void): void => {
+export const addTime = (
+  transactions: readonly Operation[],
+  link: (from: number, to: number) => void,
+): void => {
   const order = transactions.map((_, node) => node);
   const ended = order
     .filter((node) => transactions[node].end !== Infinity)

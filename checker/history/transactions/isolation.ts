@@ -14,7 +14,10 @@ import { stepsOf } from "./transaction.ts";
 import type { Refutation } from "./version-search.ts";
 
 /** `undefined` means that the level holds, and "unknown" that the time ran out. */
-type Judge = (level: Isolation, budget?: Budget) => Omit<Violation, "consistency"> | "unknown" | undefined;
+type Judge = (
+  level: Isolation,
+  budget?: Budget,
+) => Omit<Violation, "consistency"> | "unknown" | undefined;
 
 /** Returns a function that decides whether some outcome of the timed-out transactions and some version order satisfy a level. */
 export const isolationOf = (
@@ -24,7 +27,11 @@ export const isolationOf = (
   initial: Json = null,
 ): Judge => {
   const infer = (allowsDirtyReads: boolean) =>
-    (model === "list-append" ? listAppend : rwRegister)(operations, { place, initial, allowsDirtyReads });
+    (model === "list-append" ? listAppend : rwRegister)(operations, {
+      place,
+      initial,
+      allowsDirtyReads,
+    });
   const committed = infer(false);
   addRealTimeEdges(committed);
   return (level, budget = Budget.unlimited()) => {
@@ -33,7 +40,8 @@ export const isolationOf = (
     const mistake = found.mistakes.find(({ severity }) => rule.mistakes.includes(severity));
     if (mistake) return ofMistake(mistake);
     const cycle = rule.cycle(found.graph, budget);
-    const writes = (node: number) => stepsOf(found.transactions[node], model, place).some(({ does }) => does === "write");
+    const writes = (node: number) =>
+      stepsOf(found.transactions[node], model, place).some(({ does }) => does === "write");
     if (cycle) return ofCycle(found, named(cycle, writes));
     const result = rule.search?.(found, budget);
     return typeof result === "object" ? describeRefutation(found, result) : result;
@@ -41,7 +49,9 @@ export const isolationOf = (
 };
 
 const addRealTimeEdges = ({ transactions, graph }: Dependencies): void => {
-  const inTime = transactions.map((_, node) => node).sort((one, other) => transactions[one].start - transactions[other].start);
+  const inTime = transactions
+    .map((_, node) => node)
+    .sort((one, other) => transactions[one].start - transactions[other].start);
   addTime(
     inTime.map((node) => transactions[node]),
     (from, to) => graph.add(inTime[from], inTime[to], KIND.time, -1),
@@ -55,7 +65,9 @@ const describeRefutation = (
   const keys = refutation.keys.map((key) => unordered[key].key).sort();
   return {
     why: `every order of the writes${keys.length > 0 ? ` to ${keys.join(", ")}` : ""} leads to a cycle of dependencies`,
-    operations: refutation.transactions.toSorted((one, other) => one - other).map((node) => transactions[node]),
+    operations: refutation.transactions
+      .toSorted((one, other) => one - other)
+      .map((node) => transactions[node]),
   };
 };
 

@@ -6,7 +6,15 @@
  */
 import type { Budget } from "../budget.ts";
 import type { Isolation } from "../consistency.ts";
-import { anyOf, componentsOf, type Edge, type Graph, shortestCycle, shortestWalk, type Walk } from "../graph.ts";
+import {
+  anyOf,
+  componentsOf,
+  type Edge,
+  type Graph,
+  shortestCycle,
+  shortestWalk,
+  type Walk,
+} from "../graph.ts";
 import { KIND, type Severity } from "./dependencies.ts";
 import { type Search, searchCausalOrder, searchTimeline, withShortcuts } from "./version-search.ts";
 
@@ -65,7 +73,11 @@ const searchSerial = searchTimeline({ hasSnapshots: false, isRealTime: false });
 const searchStrictSnapshots = searchTimeline({ hasSnapshots: true, isRealTime: true });
 const searchSnapshots = searchTimeline({ hasSnapshots: true, isRealTime: false });
 
-const serial: Level = { mistakes: ALL_MISTAKES, cycle: along(anyOf(ANY)), search: withShortcuts([searchStrict], searchSerial) };
+const serial: Level = {
+  mistakes: ALL_MISTAKES,
+  cycle: along(anyOf(ANY)),
+  search: withShortcuts([searchStrict], searchSerial),
+};
 
 export const LEVELS: Readonly<Record<Isolation, Level>> = {
   "read-uncommitted": { mistakes: ["always"], cycle: along(anyOf(KIND.ww)) },
@@ -73,7 +85,10 @@ export const LEVELS: Readonly<Record<Isolation, Level>> = {
   "parallel-snapshot-isolation": {
     mistakes: ALL_MISTAKES,
     cycle: withOneMissed,
-    search: withShortcuts([searchStrict, searchStrictSnapshots, searchSnapshots], searchCausalOrder),
+    search: withShortcuts(
+      [searchStrict, searchStrictSnapshots, searchSnapshots],
+      searchCausalOrder,
+    ),
   },
   "snapshot-isolation": {
     mistakes: ALL_MISTAKES,
@@ -83,5 +98,9 @@ export const LEVELS: Readonly<Record<Isolation, Level>> = {
   // It differs from serializable in scans for rows alone, which these histories do not have.
   "repeatable-read": serial,
   serializable: serial,
-  "strict-serializable": { mistakes: ALL_MISTAKES, cycle: along(anyOf(IN_TIME)), search: searchStrict },
+  "strict-serializable": {
+    mistakes: ALL_MISTAKES,
+    cycle: along(anyOf(IN_TIME)),
+    search: searchStrict,
+  },
 };

@@ -7,7 +7,14 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type Operation, textOf } from "../operation.ts";
-import { Collected, type Dependencies, type InferenceOptions, KIND, type Mistake, type Severity } from "./dependencies.ts";
+import {
+  Collected,
+  type Dependencies,
+  type InferenceOptions,
+  KIND,
+  type Mistake,
+  type Severity,
+} from "./dependencies.ts";
 import { Keys } from "./keys.ts";
 import { stepsOf } from "./transaction.ts";
 
@@ -40,13 +47,22 @@ class List {
   readonly readers = new Map<number, Set<Operation>>();
 }
 
-type Report = (anomaly: string, why: string, severity: Severity, operations: readonly Operation[]) => void;
+type Report = (
+  anomaly: string,
+  why: string,
+  severity: Severity,
+  operations: readonly Operation[],
+) => void;
 
 /** Most elements are numbers, which are much faster to look up than their text. */
-const idOf = (element: Json): number | string => (typeof element === "number" ? element : textOf(element));
+const idOf = (element: Json): number | string =>
+  typeof element === "number" ? element : textOf(element);
 
 /** Infers the dependencies of a `list-append` history. */
-export const listAppend = (operations: readonly Operation[], { place, allowsDirtyReads }: InferenceOptions): Dependencies => {
+export const listAppend = (
+  operations: readonly Operation[],
+  { place, allowsDirtyReads }: InferenceOptions,
+): Dependencies => {
   const lists = collectLists(operations, place);
   const mistakes: Mistake[] = [];
   const reportOn =
@@ -60,7 +76,9 @@ export const listAppend = (operations: readonly Operation[], { place, allowsDirt
   }
   // A transaction that timed out has committed if any of its appends was read. Otherwise it may have aborted, which breaks no level.
   const committed = new Set(
-    operations.filter((each) => each.outcome === "ok" || (each.outcome === "info" && observed.has(each))),
+    operations.filter(
+      (each) => each.outcome === "ok" || (each.outcome === "info" && observed.has(each)),
+    ),
   );
   const found = new Collected([...committed]);
   for (const [name, list] of lists) addEdges(found, name, list, committed, reportOn(name));
@@ -68,7 +86,10 @@ export const listAppend = (operations: readonly Operation[], { place, allowsDirt
   return found;
 };
 
-const collectLists = (operations: readonly Operation[], place: InferenceOptions["place"]): Keys<List> => {
+const collectLists = (
+  operations: readonly Operation[],
+  place: InferenceOptions["place"],
+): Keys<List> => {
   const lists = new Keys(() => new List());
   for (const by of operations) {
     const ownAppends = new Keys((): Append[] => []);
@@ -76,7 +97,8 @@ const collectLists = (operations: readonly Operation[], place: InferenceOptions[
       const { reads, appends } = lists.of(name);
       const own = ownAppends.of(name);
       if (does === "read") {
-        if (by.outcome === "ok") reads.push({ by, step, list: (value ?? []) as readonly Json[], own: [...own] });
+        if (by.outcome === "ok")
+          reads.push({ by, step, list: (value ?? []) as readonly Json[], own: [...own] });
         return;
       }
       const before = appends.get(idOf(value));
@@ -95,7 +117,12 @@ const collectLists = (operations: readonly Operation[], place: InferenceOptions[
 };
 
 /** Fills in the order and the readers of a list, and reports the reads that do not fit. */
-const orderAppends = (name: string, list: List, allowsDirtyReads: boolean, report: Report): void => {
+const orderAppends = (
+  name: string,
+  list: List,
+  allowsDirtyReads: boolean,
+  report: Report,
+): void => {
   const { order, readers } = list;
   let longestReader: Operation | undefined;
   for (const read of list.reads) {
@@ -122,12 +149,20 @@ const orderAppends = (name: string, list: List, allowsDirtyReads: boolean, repor
     readers.set(length, (readers.get(length) ?? new Set<Operation>()).add(read.by));
     const last = appends[length - 1];
     if (last && !last.isLast && last.by !== read.by)
-      report("intermediate read", `${name} was read in the middle of a transaction`, "committed", [last.by, read.by]);
+      report("intermediate read", `${name} was read in the middle of a transaction`, "committed", [
+        last.by,
+        read.by,
+      ]);
   }
 };
 
 /** Returns the appends that a read shows, or reports why no isolation level allows the read. */
-const resolveRead = (name: string, list: List, read: Read, report: Report): Append[] | undefined => {
+const resolveRead = (
+  name: string,
+  list: List,
+  read: Read,
+  report: Report,
+): Append[] | undefined => {
   const reject = (anomaly: string, why: string, writer = read.by): undefined => {
     report(anomaly, why, "always", [writer, read.by]);
     return undefined;
@@ -135,10 +170,18 @@ const resolveRead = (name: string, list: List, read: Read, report: Report): Appe
   const appends: Append[] = [];
   for (const element of read.list) {
     const append = list.appends.get(idOf(element));
-    if (!append) return reject("unwritten", `${textOf(element)} was read from ${name}, and nobody appended it`);
-    if (append.seenIn === read) return reject("duplicate", `an element that was appended to ${name} once stands there twice`);
+    if (!append)
+      return reject(
+        "unwritten",
+        `${textOf(element)} was read from ${name}, and nobody appended it`,
+      );
+    if (append.seenIn === read)
+      return reject("duplicate", `an element that was appended to ${name} once stands there twice`);
     if (append.by === read.by && append.step > read.step)
-      return reject("future read", `a transaction read ${textOf(element)} from ${name} before it appended it`);
+      return reject(
+        "future read",
+        `a transaction read ${textOf(element)} from ${name} before it appended it`,
+      );
     if (append.previous && append.previous.seenIn !== read) {
       const [first, second] = [textOf(append.previous.element), textOf(element)];
       const why = `a transaction appended ${first} and then ${second} to ${name}, but a read shows ${second} without ${first} before it`;
@@ -153,14 +196,23 @@ const resolveRead = (name: string, list: List, read: Read, report: Report): Appe
   return appends;
 };
 
-const addEdges = (found: Collected, name: string, list: List, committed: ReadonlySet<Operation>, report: Report): void => {
+const addEdges = (
+  found: Collected,
+  name: string,
+  list: List,
+  committed: ReadonlySet<Operation>,
+  report: Report,
+): void => {
   const { order, appends } = list;
   const readersOf = (length: number) => [...(list.readers.get(length) ?? [])];
   // Committed appends that nobody read came after all that were read.
   const ordered = new Set(order);
-  const unread = [...appends.values()].filter((append) => !ordered.has(append) && committed.has(append.by));
+  const unread = [...appends.values()].filter(
+    (append) => !ordered.has(append) && committed.has(append.by),
+  );
   const lastWriters = new Set(unread.map(({ by }) => by));
-  const writersAfter = (length: number) => (length < order.length ? [order[length].by] : [...lastWriters]);
+  const writersAfter = (length: number) =>
+    length < order.length ? [order[length].by] : [...lastWriters];
 
   found.addAll(KIND.rw, readersOf(0), writersAfter(0), name);
   order.forEach(({ by }, i) => {
@@ -174,5 +226,10 @@ const addEdges = (found: Collected, name: string, list: List, committed: Readonl
   found.addUnordered(name, lastReaders, new Map([...lastWriters].map((writer) => [writer, []])));
   const [one, other] = lastReaders.filter((reader) => lastWriters.has(reader));
   if (other)
-    report("lost update", `two transactions read the same list from ${name}, and each appended to it`, "atomic", [one, other]);
+    report(
+      "lost update",
+      `two transactions read the same list from ${name}, and each appended to it`,
+      "atomic",
+      [one, other],
+    );
 };

@@ -6,7 +6,14 @@
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type Operation, textOf } from "../operation.ts";
-import { addTime, Collected, type Dependencies, type InferenceOptions, KIND, type Mistake } from "./dependencies.ts";
+import {
+  addTime,
+  Collected,
+  type Dependencies,
+  type InferenceOptions,
+  KIND,
+  type Mistake,
+} from "./dependencies.ts";
 import { Keys } from "./keys.ts";
 import { stepsOf } from "./transaction.ts";
 
@@ -25,32 +32,53 @@ class Key {
 }
 
 /** Infers the dependencies of an `rw-register` history. */
-export const rwRegister = (operations: readonly Operation[], options: InferenceOptions): Dependencies => {
+export const rwRegister = (
+  operations: readonly Operation[],
+  options: InferenceOptions,
+): Dependencies => {
   const initial = textOf(options.initial);
   const keys = new Keys(() => new Key());
   const mistakes: Mistake[] = [];
   for (const by of operations) collectSteps(by, keys, options, mistakes);
   const seen = new Set(
-    [...keys.values()].flatMap(({ readers, writes }) => [...readers.keys()].map((value) => writes.get(value)?.by)),
+    [...keys.values()].flatMap(({ readers, writes }) =>
+      [...readers.keys()].map((value) => writes.get(value)?.by),
+    ),
   );
   // A transaction that timed out has committed if any of its writes was read. Otherwise it may have aborted, which breaks no level.
-  const took = new Collected(operations.filter((each) => each.outcome === "ok" || (each.outcome === "info" && seen.has(each))));
+  const took = new Collected(
+    operations.filter(
+      (each) => each.outcome === "ok" || (each.outcome === "info" && seen.has(each)),
+    ),
+  );
   const effective = new Set(took.transactions);
   for (const [name, key] of keys) {
     for (const [value, [reader]] of key.readers) {
       if (value === initial || key.writes.has(value)) continue;
       const why = `${value} was read from ${name}, and nobody wrote it`;
-      mistakes.push({ anomaly: "unwritten", why, severity: "always", operations: [reader], key: name });
+      mistakes.push({
+        anomaly: "unwritten",
+        why,
+        severity: "always",
+        operations: [reader],
+        key: name,
+      });
     }
   }
   for (const mistake of mistakes) took.mistakes.push(mistake);
   // If reads may be dirty, they say nothing about the order of versions.
-  if (!options.allowsDirtyReads) for (const [name, key] of keys) connect(took, name, key, effective, initial);
+  if (!options.allowsDirtyReads)
+    for (const [name, key] of keys) connect(took, name, key, effective, initial);
   return took;
 };
 
 /** Records the reads and writes of one transaction, and the mistakes that it shows on its own. */
-const collectSteps = (by: Operation, keys: Keys<Key>, { place, initial }: InferenceOptions, mistakes: Mistake[]): void => {
+const collectSteps = (
+  by: Operation,
+  keys: Keys<Key>,
+  { place, initial }: InferenceOptions,
+  mistakes: Mistake[],
+): void => {
   const lastRead = new Map<string, string>();
   for (const { does, key: name, value } of stepsOf(by, "rw-register", place)) {
     const key = keys.of(name);
@@ -68,7 +96,11 @@ const collectSteps = (by: Operation, keys: Keys<Key>, { place, initial }: Infere
           `${place(by.lines[0])}: ${text} is written to ${name} a second time, after line ${before.by.lines[0]}. The values of a key must differ, so that each can be followed.`,
         );
       if (key.readers.get(text)?.at(-1) === by)
-        report("future read", `a transaction read ${text} from ${name} before it wrote it`, "always");
+        report(
+          "future read",
+          `a transaction read ${text} from ${name} before it wrote it`,
+          "always",
+        );
       const write = { by, value: text, after: lastRead.get(name) };
       key.writes.set(text, write);
       key.versions.set(by, write);
@@ -77,12 +109,21 @@ const collectSteps = (by: Operation, keys: Keys<Key>, { place, initial }: Infere
     if (by.outcome !== "ok") continue;
     const own = key.versions.get(by);
     if (own) {
-      if (own.value !== text) report("internal", `a transaction does not see what it has itself written to ${name}`, "always");
+      if (own.value !== text)
+        report(
+          "internal",
+          `a transaction does not see what it has itself written to ${name}`,
+          "always",
+        );
       continue;
     }
     const earlier = lastRead.get(name) ?? text;
     if (earlier !== text)
-      report("non-repeatable read", `a transaction read ${earlier} and then ${text} from ${name}`, "atomic");
+      report(
+        "non-repeatable read",
+        `a transaction read ${earlier} and then ${text} from ${name}`,
+        "atomic",
+      );
     lastRead.set(name, text);
     const readers = key.readers.get(text) ?? [];
     if (readers.at(-1) !== by) readers.push(by);
@@ -106,7 +147,11 @@ const connect = (
   const visible = [...versions.values()].filter(({ by }) => effective.has(by));
   // Whatever follows another version comes after the initial one by way of it.
   for (const write of visible) follow(write.after ?? initial, write);
-  took.addUnordered(name, readers.get(initial) ?? [], new Map(visible.map(({ by, value }) => [by, readers.get(value) ?? []])));
+  took.addUnordered(
+    name,
+    readers.get(initial) ?? [],
+    new Map(visible.map(({ by, value }) => [by, readers.get(value) ?? []])),
+  );
 
   for (const [value, by] of readers) {
     const write = writes.get(value);
@@ -132,7 +177,8 @@ const connect = (
     inTime.map(({ by }) => by),
     (from, to) => {
       took.add(KIND.overwrote, inTime[from].by, inTime[to].by, name);
-      for (const reader of readers.get(inTime[from].value) ?? []) took.add(KIND.missed, reader, inTime[to].by, name);
+      for (const reader of readers.get(inTime[from].value) ?? [])
+        took.add(KIND.missed, reader, inTime[to].by, name);
     },
   );
 };
@@ -148,9 +194,17 @@ const mistakesOf = (
   if (!other) return;
   const common = { severity: "committed", operations: [by, other], key } as const;
   if (by.outcome === "fail")
-    took.mistakes.push({ ...common, anomaly: "dirty read", why: `${value} was read from ${key}, and its transaction failed` });
+    took.mistakes.push({
+      ...common,
+      anomaly: "dirty read",
+      why: `${value} was read from ${key}, and its transaction failed`,
+    });
   else if (versions.get(by)?.value !== value)
-    took.mistakes.push({ ...common, anomaly: "intermediate read", why: `${key} was read in the middle of a transaction` });
+    took.mistakes.push({
+      ...common,
+      anomaly: "intermediate read",
+      why: `${key} was read in the middle of a transaction`,
+    });
 };
 
 /** Two transactions read the same version and wrote the next: whichever was first, the other had not seen it. */
@@ -158,5 +212,11 @@ const lostUpdate = (took: Collected, key: string, value: string, after: readonly
   const [one, other] = after.filter((write) => write.after === value);
   if (!other) return;
   const why = `two transactions read ${value} from ${key}, and each wrote the next version`;
-  took.mistakes.push({ anomaly: "lost update", why, severity: "atomic", operations: [one.by, other.by], key });
+  took.mistakes.push({
+    anomaly: "lost update",
+    why,
+    severity: "atomic",
+    operations: [one.by, other.by],
+    key,
+  });
 };

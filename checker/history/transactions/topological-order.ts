@@ -45,7 +45,8 @@ export class TopologicalOrder<Label> {
 
   /** Removes an arc that was added. The order stays as it is. */
   remove(arc: Arc<Label>): void {
-    for (const arcs of [this.#outgoing[arc.from], this.#incoming[arc.to]]) arcs.splice(arcs.lastIndexOf(arc), 1);
+    for (const arcs of [this.#outgoing[arc.from], this.#incoming[arc.to]])
+      arcs.splice(arcs.lastIndexOf(arc), 1);
   }
 
   #link(arc: Arc<Label>): void {
@@ -92,7 +93,8 @@ export class TopologicalOrder<Label> {
   #findAncestors(arc: Arc<Label>): number[] {
     const limit = this.position[arc.to];
     const found = new Set([arc.from]);
-    for (const node of found) for (const { from } of this.#incoming[node]) if (this.position[from] > limit) found.add(from);
+    for (const node of found)
+      for (const { from } of this.#incoming[node]) if (this.position[from] > limit) found.add(from);
     return [...found];
   }
 
@@ -110,7 +112,10 @@ export class TopologicalOrder<Label> {
   }
 }
 
-const traceCycle = <Label>(reachedBy: ReadonlyMap<number, Arc<Label>>, closing: Arc<Label>): Arc<Label>[] => {
+const traceCycle = <Label>(
+  reachedBy: ReadonlyMap<number, Arc<Label>>,
+  closing: Arc<Label>,
+): Arc<Label>[] => {
   const cycle: Arc<Label>[] = [];
   let node = closing.from;
   do {

@@ -24,7 +24,8 @@ export const stepsOf = (
   place: (line: number) => string,
 ): Step[] => {
   const at = place(lines.at(-1) ?? 0);
-  if (!Array.isArray(value)) throw new SpecError(`${at}: the value of a txn is ${textOf(value)}. Give a list of its steps.`);
+  if (!Array.isArray(value))
+    throw new SpecError(`${at}: the value of a txn is ${textOf(value)}. Give a list of its steps.`);
   return value.map((step: Json): Step => {
     const known = Array.isArray(step) && step.length >= 2 ? NAMES[String(step[0])] : undefined;
     if (!known || (known.only ?? model) !== model)
@@ -32,8 +33,20 @@ export const stepsOf = (
         `${at}: ${textOf(step)} is no step of a ${model}. Steps are ["r", key, value] and ${model === "list-append" ? '["append", key, element]' : '["w", key, value]'}.`,
       );
     const [, key, given = null] = step as readonly Json[];
-    if (model === "list-append" && known.does === "read" && outcome === "ok" && given !== null && !Array.isArray(given))
-      throw new SpecError(`${at}: ${textOf(step)} reads no list. Give the whole list, or null where there is none.`);
-    return { does: known.does, key: textOf(store === undefined ? key : [store, key]), value: given };
+    if (
+      model === "list-append" &&
+      known.does === "read" &&
+      outcome === "ok" &&
+      given !== null &&
+      !Array.isArray(given)
+    )
+      throw new SpecError(
+        `${at}: ${textOf(step)} reads no list. Give the whole list, or null where there is none.`,
+      );
+    return {
+      does: known.does,
+      key: textOf(store === undefined ? key : [store, key]),
+      value: given,
+    };
   });
 };

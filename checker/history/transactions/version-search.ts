@@ -35,7 +35,12 @@ export const withShortcuts =
   (shortcuts: readonly Search[], search: Search): Search =>
   (dependencies, budget) => {
     const maxSteps = MAX_SHORTCUT_STEPS_PER_TRANSACTION * dependencies.transactions.length;
-    if (shortcuts.some((shortcut) => shortcut(dependencies, budget.limitSteps(maxSteps)) === undefined)) return undefined;
+    if (
+      shortcuts.some(
+        (shortcut) => shortcut(dependencies, budget.limitSteps(maxSteps)) === undefined,
+      )
+    )
+      return undefined;
     return search(dependencies, budget);
   };
 
@@ -55,23 +60,31 @@ export const searchTimeline =
   ({ transactions, graph, unordered }, budget) => {
     const count = transactions.length;
     const snapshot = (transaction: number) => (hasSnapshots ? count + transaction : transaction);
-    const nodes = sortByEnd(transactions).flatMap((each) => (hasSnapshots ? [snapshot(each), each] : [each]));
+    const nodes = sortByEnd(transactions).flatMap((each) =>
+      hasSnapshots ? [snapshot(each), each] : [each],
+    );
     const firstHelper = nodes.length;
 
-    const known: Arc<never>[] = hasSnapshots ? transactions.map((_, each) => ({ from: snapshot(each), to: each })) : [];
+    const known: Arc<never>[] = hasSnapshots
+      ? transactions.map((_, each) => ({ from: snapshot(each), to: each }))
+      : [];
     for (let at = 0; at < graph.edges; at++) {
       const { from, to, kind } = graph.edge(at);
       if (!isRealTime && kind & (KIND.time | KIND.overwrote | KIND.missed)) continue;
-      known.push(kind & (KIND.rw | KIND.missed) ? { from: snapshot(from), to } : { from, to: snapshot(to) });
+      known.push(
+        kind & (KIND.rw | KIND.missed) ? { from: snapshot(from), to } : { from, to: snapshot(to) },
+      );
     }
     for (const { baseReaders, readersByWriter } of unordered) {
       const helper = nodes.push(nodes.length) - 1;
       // At most one reader is also a writer. Two would be a lost update, which is reported before any search.
       const updater = baseReaders.find((reader) => readersByWriter.has(reader));
-      for (const reader of baseReaders) if (reader !== updater) known.push({ from: snapshot(reader), to: helper });
+      for (const reader of baseReaders)
+        if (reader !== updater) known.push({ from: snapshot(reader), to: helper });
       for (const writer of readersByWriter.keys()) {
         known.push({ from: helper, to: writer });
-        if (updater !== undefined && updater !== writer) known.push({ from: snapshot(updater), to: writer });
+        if (updater !== undefined && updater !== writer)
+          known.push({ from: snapshot(updater), to: writer });
       }
     }
     const order = new TopologicalOrder<Assignment>(nodes, known);
@@ -88,7 +101,8 @@ export const searchTimeline =
       return [{ from: first, to: snapshot(second) }, ...overwritten];
     };
     const { position } = order;
-    const isSatisfied = (choice: Choice) => arcsOf(choice).every(({ from, to }) => position[from] < position[to]);
+    const isSatisfied = (choice: Choice) =>
+      arcsOf(choice).every(({ from, to }) => position[from] < position[to]);
     const solver = new VersionSolver(order, arcsOf);
 
     const keysOf = indexKeysByTransaction(unordered, count);
@@ -107,9 +121,14 @@ export const searchTimeline =
         if (isSatisfied(choice) || isSatisfied(reverse(choice))) continue;
         if (!budget.spend()) return "unknown";
         changedKeys.add(choice.key);
-        solver.decide(transactions[choice.first].end <= transactions[choice.second].end ? choice : reverse(choice));
+        solver.decide(
+          transactions[choice.first].end <= transactions[choice.second].end
+            ? choice
+            : reverse(choice),
+        );
         const { refutation } = solver;
-        if (refutation) return { transactions: transactionsOf(refutation.nodes), keys: [...refutation.keys] };
+        if (refutation)
+          return { transactions: transactionsOf(refutation.nodes), keys: [...refutation.keys] };
       }
     }
     return undefined;
@@ -154,18 +173,23 @@ export const searchCausalOrder: Search = ({ transactions, graph, unordered }, bu
       for (const reader of baseReaders) misses.push({ from: reader, to: firstWriter });
       for (const choice of neighbors) {
         assumed[choice.first].push({ from: choice.first, to: choice.second, choice });
-        for (const reader of readersByWriter.get(choice.first) ?? []) misses.push({ from: reader, to: choice.second, choice });
+        for (const reader of readersByWriter.get(choice.first) ?? [])
+          misses.push({ from: reader, to: choice.second, choice });
       }
     });
     return { assumed, misses };
   };
 
-  const findPath = ({ from: reader, to: writer, choice }: Link, assumed: readonly Link[][]): MissedWrite | undefined => {
+  const findPath = (
+    { from: reader, to: writer, choice }: Link,
+    assumed: readonly Link[][],
+  ): MissedWrite | undefined => {
     const reachedBy = new Map<number, Link | undefined>([[writer, undefined]]);
     for (const node of reachedBy.keys()) {
       for (const links of [successors[node], assumed[node]])
         for (const link of links)
-          if (position[link.to] <= position[reader] && !reachedBy.has(link.to)) reachedBy.set(link.to, link);
+          if (position[link.to] <= position[reader] && !reachedBy.has(link.to))
+            reachedBy.set(link.to, link);
       if (!reachedBy.has(reader)) continue;
       const [choices, path] = [choice ? [choice] : [], [reader]];
       for (let link = reachedBy.get(reader); link; link = reachedBy.get(link.from)) {
@@ -202,15 +226,26 @@ export const searchCausalOrder: Search = ({ transactions, graph, unordered }, bu
 
 /** Transactions that timed out have no end, so they come last until a reader pulls them ahead. */
 const sortByEnd = (transactions: Dependencies["transactions"]): number[] =>
-  [...transactions.keys()].sort((one, other) => transactions[one].end - transactions[other].end || one - other);
+  [...transactions.keys()].sort(
+    (one, other) => transactions[one].end - transactions[other].end || one - other,
+  );
 
 /** The pairs of writers of a key that follow each other in the current order. */
-const listNeighbors = (unordered: readonly UnorderedVersions[], key: number, position: Int32Array): Choice[] => {
-  const writers = [...unordered[key].readersByWriter.keys()].sort((one, other) => position[one] - position[other]);
+const listNeighbors = (
+  unordered: readonly UnorderedVersions[],
+  key: number,
+  position: Int32Array,
+): Choice[] => {
+  const writers = [...unordered[key].readersByWriter.keys()].sort(
+    (one, other) => position[one] - position[other],
+  );
   return writers.slice(1).map((second, i) => ({ key, first: writers[i], second }));
 };
 
-const indexKeysByTransaction = (unordered: readonly UnorderedVersions[], count: number): number[][] => {
+const indexKeysByTransaction = (
+  unordered: readonly UnorderedVersions[],
+  count: number,
+): number[][] => {
   const keysOf = Array.from({ length: count }, (): number[] => []);
   unordered.forEach(({ readersByWriter }, key) => {
     for (const [writer, readers] of readersByWriter)

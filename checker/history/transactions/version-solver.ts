@@ -30,7 +30,11 @@ export interface Assignment {
   readonly arcs: Arc<Assignment>[];
 }
 
-export const reverse = ({ key, first, second }: Choice): Choice => ({ key, first: second, second: first });
+export const reverse = ({ key, first, second }: Choice): Choice => ({
+  key,
+  first: second,
+  second: first,
+});
 
 const idOf = ({ key, first, second }: Choice): string => `${key} ${first} ${second}`;
 
@@ -43,7 +47,10 @@ export class VersionSolver {
   /** Each level from 1 on holds a decision, followed by the choices that it helped to force. Level 0 is never undone. */
   readonly #levels: Assignment[][] = [[]];
 
-  constructor(order: TopologicalOrder<Assignment>, arcsOf: (choice: Choice) => readonly Arc<never>[]) {
+  constructor(
+    order: TopologicalOrder<Assignment>,
+    arcsOf: (choice: Choice) => readonly Arc<never>[],
+  ) {
     this.#order = order;
     this.#arcsOf = arcsOf;
   }
@@ -54,7 +61,11 @@ export class VersionSolver {
 
   /** Tries a choice that is not yet assigned either way. It may end up reversed, and earlier decisions may be undone. */
   decide(choice: Choice): void {
-    const reason = { levels: new Set([this.#levels.length]), nodes: new Set<number>(), keys: new Set<number>() };
+    const reason = {
+      levels: new Set([this.#levels.length]),
+      nodes: new Set<number>(),
+      keys: new Set<number>(),
+    };
     this.#levels.push([]);
     this.#backjump(this.#assign(choice, reason));
   }

@@ -7,7 +7,8 @@ const GLOBALS = `Object Function Array String Number Boolean BigInt Symbol Math 
   Error TypeError RangeError SyntaxError ReferenceError isNaN isFinite parseInt parseFloat encodeURIComponent decodeURIComponent`;
 
 export const isNative = (value: unknown): boolean =>
-  typeof value === "function" && /\{\s*\[native code\]\s*\}$/.test(Function.prototype.toString.call(value));
+  typeof value === "function" &&
+  /\{\s*\[native code\]\s*\}$/.test(Function.prototype.toString.call(value));
 
 export interface BuiltIns {
   /** A stable name for each built-in object and function. */
@@ -28,7 +29,8 @@ const nameRegistries = (names: Map<unknown, string>): void => {
     if (!name?.startsWith("quorate.")) continue;
     const registry: Registry = Reflect.get(globalThis, key);
     names.set(registry, name);
-    for (const [fields, { prototype }] of registry?.shapes ?? []) names.set(prototype, `record ${fields}`);
+    for (const [fields, { prototype }] of registry?.shapes ?? [])
+      names.set(prototype, `record ${fields}`);
   }
 };
 
@@ -53,12 +55,21 @@ export const listBuiltIns = (): BuiltIns => {
       if (names.has(value)) continue;
       if (isNative(value)) names.set(value, member);
       // Loaders and test runners set the hooks of Error for their stack traces.
-      else if (holder !== Error && (enumerable || typeof value === "function")) patches[member] = value;
+      else if (holder !== Error && (enumerable || typeof value === "function"))
+        patches[member] = value;
     }
   }
-  const ofNode = { console, structuredClone, inspect, isDeepStrictEqual, assert, strictAssert: assert.strict };
+  const ofNode = {
+    console,
+    structuredClone,
+    inspect,
+    isDeepStrictEqual,
+    assert,
+    strictAssert: assert.strict,
+  };
   for (const [name, value] of Object.entries(ofNode)) names.set(value, name);
-  for (const [name, value] of Object.entries(assert)) if (!names.has(value)) names.set(value, `assert.${name}`);
+  for (const [name, value] of Object.entries(assert))
+    if (!names.has(value)) names.set(value, `assert.${name}`);
   nameRegistries(names);
   // Code that is made at run time can reach anything.
   names.delete(Function);

@@ -33,7 +33,9 @@ export const findFreeVariables = (source: string, inspector: Inspector): string[
   const scopes = new Map(inspector.readHidden(wrapper)).get("[[Scopes]]") as readonly Scope[];
   const captured = new Set(Object.keys(scopes[0].object));
   const isArrow = asExpression !== undefined && !/^(async\s+)?function\b|^class\b/.test(text);
-  return paths.filter(([name]) => captured.has(name) && name !== ANCHOR && (name !== THIS || isArrow));
+  return paths.filter(
+    ([name]) => captured.has(name) && name !== ANCHOR && (name !== THIS || isArrow),
+  );
 };
 
 /** Always captured, so that the wrapper has a scope even if the function captures nothing. */

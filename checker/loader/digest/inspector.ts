@@ -46,12 +46,17 @@ export class Inspector {
       objectId: this.#boxId,
       functionDeclaration: "function () { return this.value; }",
     });
-    const { internalProperties = [], privateProperties = [] } = this.#post<Properties>("Runtime.getProperties", {
-      objectId,
-      ownProperties: true,
-      nonIndexedPropertiesOnly: true,
-    });
-    const hidden = [...internalProperties, ...privateProperties].filter(({ name }) => !IGNORED.has(name));
+    const { internalProperties = [], privateProperties = [] } = this.#post<Properties>(
+      "Runtime.getProperties",
+      {
+        objectId,
+        ownProperties: true,
+        nonIndexedPropertiesOnly: true,
+      },
+    );
+    const hidden = [...internalProperties, ...privateProperties].filter(
+      ({ name }) => !IGNORED.has(name),
+    );
     if (hidden.length === 0) return [];
     this.#post("Runtime.callFunctionOn", {
       objectId: this.#boxId,
@@ -68,7 +73,10 @@ export class Inspector {
   }
 
   #handle(method: string, params: object): string {
-    return this.#post<{ result: Runtime.RemoteObject }>(method, { ...params, objectGroup: OBJECT_GROUP }).result.objectId!;
+    return this.#post<{ result: Runtime.RemoteObject }>(method, {
+      ...params,
+      objectGroup: OBJECT_GROUP,
+    }).result.objectId!;
   }
 
   /** A session on the same thread answers before `post` returns. */
@@ -86,6 +94,7 @@ export class Inspector {
 
 const toArgument = (remote: Runtime.RemoteObject | undefined): Runtime.CallArgument => {
   if (remote?.objectId !== undefined) return { objectId: remote.objectId };
-  if (remote?.unserializableValue !== undefined) return { unserializableValue: remote.unserializableValue };
+  if (remote?.unserializableValue !== undefined)
+    return { unserializableValue: remote.unserializableValue };
   return { value: remote?.value };
 };

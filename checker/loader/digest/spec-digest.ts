@@ -21,14 +21,19 @@ export const digestSpec = (model: Model): SpecDigest => {
     inspector = new Inspector();
     const { names, patches } = listBuiltIns();
     const hasher = new ValueHasher(inspector, names);
-    for (const [name, value] of [...listParts(model), ["a patch to a built-in object", patches] as const]) {
+    for (const [name, value] of [
+      ...listParts(model),
+      ["a patch to a built-in object", patches] as const,
+    ]) {
       current = name;
       parts[name] = hasher.hash(value);
     }
     return { parts };
   } catch (error) {
     if (error instanceof UnhashableError) return { unknown: `${current} uses ${error.message}` };
-    return { unknown: `${current} cannot be inspected: ${error instanceof Error ? error.message : String(error)}` };
+    return {
+      unknown: `${current} cannot be inspected: ${error instanceof Error ? error.message : String(error)}`,
+    };
   } finally {
     inspector?.close();
   }
@@ -48,8 +53,10 @@ type Part = readonly [name: string, value: unknown];
 /** Liveness and fairness are left out: one thread decides them after the search, and nothing about them is stored. */
 const listParts = (model: Model): Part[] => {
   const { spec, invariants, steps, witnesses, within, allow } = model;
-  const predicates = (kind: string, all: readonly { readonly name: string; readonly holds: unknown }[]) =>
-    all.map(({ name, holds }): Part => [`the ${kind} ${name}`, holds]);
+  const predicates = (
+    kind: string,
+    all: readonly { readonly name: string; readonly holds: unknown }[],
+  ) => all.map(({ name, holds }): Part => [`the ${kind} ${name}`, holds]);
   return [
     ["the type of the state", spec.state],
     ...model.actions.map(({ name }): Part => [`the action ${name}`, spec.actions[name]]),
@@ -57,11 +64,17 @@ const listParts = (model: Model): Part[] => {
     ...predicates("step property", steps),
     ...predicates("witness", witnesses),
     ...predicates("bound", [...within, ...allow]),
-    ...model.refinements.map(({ name, of, mapping }): Part => [`the refinement ${name}`, [mapping, behaviourOf(of)]]),
+    ...model.refinements.map(
+      ({ name, of, mapping }): Part => [`the refinement ${name}`, [mapping, behaviourOf(of)]],
+    ),
     ["terminal", model.terminal],
     ["the list of symmetric ids", model.symmetric],
   ];
 };
 
 /** What a refinement is checked against. */
-const behaviourOf = ({ spec, options }: Instance<AnySpec>): unknown => [spec.state, options.init ?? spec.init, spec.actions];
+const behaviourOf = ({ spec, options }: Instance<AnySpec>): unknown => [
+  spec.state,
+  options.init ?? spec.init,
+  spec.actions,
+];

@@ -19,8 +19,12 @@ export const stampSpec = (model: Model): SpecStamp | undefined => {
 
 /** How a copy of a spec differs from the stamped one. Undefined if it does not, or if the two cannot be compared. */
 export const compareWithStamp = (copy: Model, stamp: SpecStamp | undefined): string | undefined =>
-  stamp === undefined || stamp.compiler !== guessCompiler(copy) ? undefined : describeChange(stamp.digest, digestSpec(copy));
+  stamp === undefined || stamp.compiler !== guessCompiler(copy)
+    ? undefined
+    : describeChange(stamp.digest, digestSpec(copy));
 
 /** Workers load TypeScript with tsx, which removes the white space that tsc and Node's type stripping keep. */
 const guessCompiler = ({ actions }: Model): string =>
-  actions.map(({ effect }) => (/^[^{]*(=>|\))\s/.test(String(effect)) ? "spaced" : "minified")).join();
+  actions
+    .map(({ effect }) => (/^[^{]*(=>|\))\s/.test(String(effect)) ? "spaced" : "minified"))
+    .join();

@@ -10,7 +10,13 @@ import type { Inspector, Scope } from "./inspector.ts";
 const MAX_INSPECTED = 50_000;
 
 /** Instances of these have no hidden state but their entries. */
-const PLAIN_PROTOTYPES: readonly unknown[] = [null, Object.prototype, Array.prototype, Map.prototype, Set.prototype];
+const PLAIN_PROTOTYPES: readonly unknown[] = [
+  null,
+  Object.prototype,
+  Array.prototype,
+  Map.prototype,
+  Set.prototype,
+];
 
 /** The value depends on something whose behaviour cannot be read. The message completes the sentence "It uses ...". */
 export class UnhashableError extends Error {}
@@ -68,7 +74,12 @@ export class ValueHasher {
   *#entries({ value, variable }: Pending): Generator<Entry> {
     // Looking at a proxy in any other way would run its traps.
     if (types.isProxy(value)) return yield* this.#readHidden(value);
-    if (value === globalThis || value === process || value === process.env || types.isGeneratorObject(value))
+    if (
+      value === globalThis ||
+      value === process ||
+      value === process.env ||
+      types.isGeneratorObject(value)
+    )
       throw new UnhashableError(variable ?? "state outside the spec");
     const prototype = Object.getPrototypeOf(value);
     yield ["[[Prototype]]", prototype];
@@ -94,9 +105,11 @@ export class ValueHasher {
     yield* hidden;
     const source = Function.prototype.toString.call(value);
     yield ["[[Source]]", source.replaceAll("\r\n", "\n")];
-    if (!this.#freeVariables.has(source)) this.#freeVariables.set(source, findFreeVariables(source, this.#inspector));
+    if (!this.#freeVariables.has(source))
+      this.#freeVariables.set(source, findFreeVariables(source, this.#inspector));
     const paths = this.#freeVariables.get(source);
-    if (paths === undefined) throw new UnhashableError(`a function that cannot be parsed${through}`);
+    if (paths === undefined)
+      throw new UnhashableError(`a function that cannot be parsed${through}`);
     for (const [name, ...properties] of paths) {
       if (name === THIS) throw new UnhashableError(`"this" in an arrow function${through}`);
       if (name === IMPORT) throw new UnhashableError(`import.meta or import()${through}`);
@@ -115,10 +128,15 @@ export class ValueHasher {
 
 /** Where a spec or an instance was declared. It differs between machines, and the search does not depend on it. */
 const isSourceLocation = (holder: object, key: PropertyKey): boolean =>
-  key === DECLARED || (key === "address" && Object.getOwnPropertyDescriptor(holder, "kind")?.value === "instance");
+  key === DECLARED ||
+  (key === "address" && Object.getOwnPropertyDescriptor(holder, "kind")?.value === "instance");
 
 /** Of a module or of `process.env`, a function depends only on the members that it names. */
-const narrow = (name: string, variable: unknown, properties: readonly string[]): [path: string, value: unknown] => {
+const narrow = (
+  name: string,
+  variable: unknown,
+  properties: readonly string[],
+): [path: string, value: unknown] => {
   let path = name;
   let value = variable;
   for (const property of properties) {
@@ -133,7 +151,8 @@ const narrow = (name: string, variable: unknown, properties: readonly string[]):
 
 const isNamespace = (value: unknown): value is object => {
   if (typeof value !== "object" || value === null || types.isProxy(value)) return false;
-  if (value === globalThis || value === process || value === process.env || value === util) return true;
+  if (value === globalThis || value === process || value === process.env || value === util)
+    return true;
   return Reflect.get(value, Symbol.toStringTag) === "Module" || Object.hasOwn(value, "__esModule");
 };
 

@@ -13,11 +13,19 @@ import { type Variables, variableOf } from "./variables.ts";
 export const actionsOf = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {
   const kept = Object.entries<Loose>(spec.actions).filter(([, action]) => action.when !== false);
   if (kept.length === 0) throw new SpecError(`${spec.name} has no actions.`);
-  const actions = kept.map(([name, action], index) => actionOf(`${spec.name}.${name}`, name, index, action, variables));
+  const actions = kept.map(([name, action], index) =>
+    actionOf(`${spec.name}.${name}`, name, index, action, variables),
+  );
   return internListedArguments(actions, variables);
 };
 
-const actionOf = (place: string, name: string, index: number, action: Loose, variables: Variables): ModelAction => {
+const actionOf = (
+  place: string,
+  name: string,
+  index: number,
+  action: Loose,
+  variables: Variables,
+): ModelAction => {
   if (typeof action.effect !== "function")
     throw new SpecError(`${place} has no effect. Give it one: effect: (s, args) => { ... }.`);
   const upon = uponOf(place, action, variables);
@@ -70,7 +78,11 @@ const isDomain = (given: Loose): given is ScalarSchema =>
   typeof given === "object" && given !== null && isScalar(given) && Array.isArray(given.values);
 
 /** A fault's recipes are given the variable it acts upon. */
-const uponOf = (place: string, action: Partial<Fault<unknown>>, variables: Variables): string | undefined => {
+const uponOf = (
+  place: string,
+  action: Partial<Fault<unknown>>,
+  variables: Variables,
+): string | undefined => {
   if (action.upon === undefined) return undefined;
   const variable = variableOf(variables, action.upon);
   if (variable) return variable.name;
@@ -88,13 +100,16 @@ const conditionsOf = (place: string, guard: Loose): readonly Condition[] => {
   if (typeof guard === "function") return [{ name: undefined, holds: guard }];
   return Object.entries<Loose>(guard).map(([name, holds]) => {
     if (typeof holds !== "function")
-      throw new SpecError(`${place}.guard.${name}: expected a function that returns true or false.`);
+      throw new SpecError(
+        `${place}.guard.${name}: expected a function that returns true or false.`,
+      );
     return { name, holds };
   });
 };
 
 const byOf = (place: string, by: Loose, parameters: readonly Parameter[]): ModelAction["by"] => {
-  if (by === undefined || typeof by === "function" || parameters.some(({ name }) => name === by)) return by;
+  if (by === undefined || typeof by === "function" || parameters.some(({ name }) => name === by))
+    return by;
   throw new SpecError(
     `${place}: by: unknown parameter "${String(by)}"; the parameters are ${parameters.map(({ name }) => name).join(", ") || "none"}.`,
   );

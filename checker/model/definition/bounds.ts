@@ -4,7 +4,10 @@ import type { Loose, Model } from "./model.ts";
 
 /** What cuts the search: a bound that is one function goes by the name of its kind, in a record by its own. */
 export const boundsOf = ({ target, options }: Instance<Loose>): Pick<Model, "within" | "allow"> => {
-  const bounds = { within: named(target, "within", options.within), allow: named(target, "allow", options.allow) };
+  const bounds = {
+    within: named(target, "within", options.within),
+    allow: named(target, "allow", options.allow),
+  };
   const twice = bounds.within.find(({ name }) => bounds.allow.some((other) => other.name === name));
   if (twice)
     throw new SpecError(
@@ -13,12 +16,18 @@ export const boundsOf = ({ target, options }: Instance<Loose>): Pick<Model, "wit
   return bounds;
 };
 
-const named = (target: string, kind: string, bound: Loose): readonly { readonly name: string; readonly holds: Loose }[] => {
+const named = (
+  target: string,
+  kind: string,
+  bound: Loose,
+): readonly { readonly name: string; readonly holds: Loose }[] => {
   if (bound === undefined) return [];
   if (typeof bound === "function") return [{ name: kind, holds: bound }];
   return Object.entries<Loose>(bound).map(([name, holds]) => {
     if (typeof holds !== "function")
-      throw new SpecError(`${target}: ${kind}.${name}: expected a function that returns true or false.`);
+      throw new SpecError(
+        `${target}: ${kind}.${name}: expected a function that returns true or false.`,
+      );
     return { name, holds };
   });
 };

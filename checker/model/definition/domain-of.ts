@@ -26,7 +26,8 @@ export const domainOf = (place: string, given: Loose): DomainValues | undefined 
     domain.values.forEach(frozen);
     return domain;
   }
-  if (isScalar(given)) return Array.isArray(given.values) ? { domain: given, values: given.values } : undefined;
+  if (isScalar(given))
+    return Array.isArray(given.values) ? { domain: given, values: given.values } : undefined;
   if (!COMPOSITE.includes(given.kind)) return undefined;
   validateSchema(given, place);
   const size = sizeOf(given);
@@ -54,14 +55,21 @@ const isPlain = (value: unknown): boolean => {
   if (isInterned(value)) return true;
   if (typeof value === "number") return Number.isFinite(value);
   if (Array.isArray(value)) return value.every(isPlain);
-  return typeof value === "object" && Object.getPrototypeOf(value) === Object.prototype && Object.values(value).every(isPlain);
+  return (
+    typeof value === "object" &&
+    Object.getPrototypeOf(value) === Object.prototype &&
+    Object.values(value).every(isPlain)
+  );
 };
 
 /** The author's own objects: a spec may compare them by identity. See listed-arguments.ts for those that are interned. */
 const frozen = (value: unknown): unknown => {
-  if (typeof value === "object" && value !== null) Object.values(Object.freeze(value)).forEach(frozen);
+  if (typeof value === "object" && value !== null)
+    Object.values(Object.freeze(value)).forEach(frozen);
   return value;
 };
 
 /** All values of a type, in declared order. */
-const enumerated = oncePer((schema: Schema): readonly unknown[] => allValues(schema as ValueType<unknown>, MOST));
+const enumerated = oncePer((schema: Schema): readonly unknown[] =>
+  allValues(schema as ValueType<unknown>, MOST),
+);

@@ -12,7 +12,9 @@ export const fairnessOf = (spec: AnySpec, actions: readonly ModelAction[]): read
   ...Object.entries<Loose>(spec.fairness ?? {}).flatMap(([name, fair]) => {
     const place = `${spec.name}.fairness`;
     const [action] = actionsNamed(place, spec, actions, [name]);
-    return action === undefined || fair === undefined ? [] : [ofOne(`${place}.${name}`, fair, action)];
+    return action === undefined || fair === undefined
+      ? []
+      : [ofOne(`${place}.${name}`, fair, action)];
   }),
   ...(spec.fairTogether ?? []).flatMap((fair: Loose, i: number) =>
     together(`${spec.name}.fairTogether[${i}]`, spec, actions, fair),
@@ -28,12 +30,15 @@ const actionsNamed = (
 ): ModelAction[] => {
   const stranger = names.find((name) => !Object.hasOwn(spec.actions, name));
   if (stranger !== undefined)
-    throw new SpecError(`${place}: unknown action "${stranger}"; the actions are ${Object.keys(spec.actions).join(", ")}.`);
+    throw new SpecError(
+      `${place}: unknown action "${stranger}"; the actions are ${Object.keys(spec.actions).join(", ")}.`,
+    );
   return actions.filter(({ name }) => names.includes(name));
 };
 
 const ofOne = (place: string, fair: Loose, action: ModelAction): Fairness => {
-  if (fair === "weak" || fair === "strong") return { kind: fair, actions: [{ action: action.index, by: [] }] };
+  if (fair === "weak" || fair === "strong")
+    return { kind: fair, actions: [{ action: action.index, by: [] }] };
   const { kind, names, where } = read(place, fair, ["where"], FORMS_OF_ONE);
   return {
     kind,
@@ -42,12 +47,21 @@ const ofOne = (place: string, fair: Loose, action: ModelAction): Fairness => {
   };
 };
 
-const together = (place: string, spec: AnySpec, actions: readonly ModelAction[], fair: Loose): Fairness[] => {
+const together = (
+  place: string,
+  spec: AnySpec,
+  actions: readonly ModelAction[],
+  fair: Loose,
+): Fairness[] => {
   const { kind, names, where } = read(place, fair, ["where", "each"], FORMS_TOGETHER);
   const { each = [] } = fair;
-  if (!Array.isArray(each)) throw new SpecError(`${place}.each: expected a list of parameters, for example each: ["n"].`);
+  if (!Array.isArray(each))
+    throw new SpecError(`${place}.each: expected a list of parameters, for example each: ["n"].`);
   const own = actionsNamed(place, spec, actions, names);
-  const members = own.map((action) => ({ action: action.index, by: parametersNamed(place, action, each) }));
+  const members = own.map((action) => ({
+    action: action.index,
+    by: parametersNamed(place, action, each),
+  }));
   each.forEach((name: string, i: number) => {
     const schemas = members.map(({ by }) => sourceSchema(by[i].source));
     const other = schemas.find((schema) => !isSame(schema, schemas[0]));
@@ -58,7 +72,9 @@ const together = (place: string, spec: AnySpec, actions: readonly ModelAction[],
   });
   const nameOf = new Map(own.map(({ index, name }) => [index, name]));
   const counts = where && asked(place, (action, args) => where({ name: nameOf.get(action), args }));
-  return members.length === 0 ? [] : [{ kind, actions: members, ...(counts === undefined ? {} : { where: counts }) }];
+  return members.length === 0
+    ? []
+    : [{ kind, actions: members, ...(counts === undefined ? {} : { where: counts }) }];
 };
 
 const isSame = (one: Schema, other: Schema): boolean =>
@@ -71,23 +87,33 @@ const read = (place: string, fair: Loose, others: readonly string[], forms: stri
   const wrong = () => new SpecError(`${place}: expected ${forms}.`);
   if (typeof fair !== "object" || fair === null) throw wrong();
   const [kind, ...more] = Object.keys(fair).filter((name) => !others.includes(name));
-  if ((kind !== "weak" && kind !== "strong") || more.length > 0 || !Array.isArray(fair[kind])) throw wrong();
+  if ((kind !== "weak" && kind !== "strong") || more.length > 0 || !Array.isArray(fair[kind]))
+    throw wrong();
   const { where } = fair;
   if (where !== undefined && typeof where !== "function")
     throw new SpecError(`${place}.where: expected a function that returns true or false.`);
   return { kind, names: fair[kind] as readonly string[], where } as const;
 };
 
-const parametersNamed = (place: string, { name: action, parameters }: ModelAction, names: readonly string[]): Parameter[] =>
+const parametersNamed = (
+  place: string,
+  { name: action, parameters }: ModelAction,
+  names: readonly string[],
+): Parameter[] =>
   names.map((name) => {
     const parameter = parameters.find((one) => one.name === name);
     if (parameter) return parameter;
     const there = parameters.map((one) => one.name).join(", ") || "none";
-    throw new SpecError(`${place}: ${action} has no parameter "${name}"; the parameters are ${there}.`);
+    throw new SpecError(
+      `${place}: ${action} has no parameter "${name}"; the parameters are ${there}.`,
+    );
   });
 
 const asked =
-  (place: string, where: (action: number, args: Arguments) => unknown): NonNullable<Fairness["where"]> =>
+  (
+    place: string,
+    where: (action: number, args: Arguments) => unknown,
+  ): NonNullable<Fairness["where"]> =>
   (action, args) =>
     blamed(
       () => `${place}.where`,

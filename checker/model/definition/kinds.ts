@@ -11,13 +11,25 @@ interface Kind {
   readonly hint?: string;
 }
 
-const isGroup = (given: Loose): boolean => typeof given === "object" && given !== null && !Array.isArray(given);
+const isGroup = (given: Loose): boolean =>
+  typeof given === "object" && given !== null && !Array.isArray(given);
 const isFunction = (given: Loose): boolean => typeof given === "function";
-const isText = (given: Loose): boolean => typeof given === "string" && /^[^\n]*\S[^\n]*$/.test(given);
-const VERDICTS: readonly unknown[] = ["verified", "violated", "deadlocked", "unwitnessed", "incomplete", "error"];
+const isText = (given: Loose): boolean =>
+  typeof given === "string" && /^[^\n]*\S[^\n]*$/.test(given);
+const VERDICTS: readonly unknown[] = [
+  "verified",
+  "violated",
+  "deadlocked",
+  "unwitnessed",
+  "incomplete",
+  "error",
+];
 
 const group: Kind = { is: isGroup, asks: "an object with a name for each: { name: ... }" };
-const bound: Kind = { is: (given) => isFunction(given) || isGroup(given), asks: "a function, or an object with several" };
+const bound: Kind = {
+  is: (given) => isFunction(given) || isGroup(given),
+  asks: "a function, or an object with several",
+};
 const predicate: Kind = { is: isFunction, asks: "a function of the state" };
 const flag: Kind = {
   is: (given) => given === true || given === false,
@@ -26,8 +38,14 @@ const flag: Kind = {
 };
 const text: Kind = { is: isText, asks: "text on one line" };
 const list: Kind = { is: Array.isArray, asks: "a list: [...]" };
-const count: Kind = { is: (given) => Number.isInteger(given) && given >= 0, asks: "a whole number" };
-const verdict: Kind = { is: (given) => VERDICTS.includes(given), asks: `one of ${VERDICTS.join(", ")}` };
+const count: Kind = {
+  is: (given) => Number.isInteger(given) && given >= 0,
+  asks: "a whole number",
+};
+const verdict: Kind = {
+  is: (given) => VERDICTS.includes(given),
+  asks: `one of ${VERDICTS.join(", ")}`,
+};
 
 type Kinds = Readonly<Record<string, Kind>>;
 
@@ -50,7 +68,10 @@ const OPTIONS: Kinds = {
   within: bound,
   allow: bound,
   deadlockAllowed: { is: isText, asks: "the reason as text on one line" },
-  bounds: { is: (given) => typeof given === "function", asks: "a function: (constants) => ({ within: ... })" },
+  bounds: {
+    is: (given) => typeof given === "function",
+    asks: "a function: (constants) => ({ within: ... })",
+  },
   outOfReach: list,
   symmetry: flag,
   fairRefinement: flag,
@@ -64,14 +85,16 @@ export const knownKinds = ({ spec, target, options }: Instance<AnySpec>): void =
   refuseOthers(spec.name, spec, SPEC);
   for (const [name, action] of Object.entries<Loose>(spec.actions)) {
     const place = `${spec.name}.${name}`;
-    if (!isGroup(action)) throw wrong(place, action, "an object with its effect: { effect: (s, args) => { ... } }");
+    if (!isGroup(action))
+      throw wrong(place, action, "an object with its effect: { effect: (s, args) => { ... } }");
     refuseOthers(place, action, ACTION);
     refuseWhen(place, action);
   }
   for (const kind of ["invariants", "steps", "witnesses", "refines", "liveness"] as const)
     for (const [name, property] of Object.entries<Loose>(spec[kind] ?? {}))
       refuseWhen(`${spec.name}.${kind}.${name}`, property);
-  if (!isGroup(options)) throw wrong(`${target}: options`, options, "an object: { name, within, ... }");
+  if (!isGroup(options))
+    throw wrong(`${target}: options`, options, "an object: { name, within, ... }");
   refuseOthers(`${target}: options`, options, OPTIONS);
   refuseOthers(`${target}: options.expect`, options.expect ?? {}, EXPECTATION);
 };
@@ -87,7 +110,8 @@ const shown = (given: unknown): string => {
 const refuseOthers = (place: string, holder: Loose, kinds: Kinds, areNeeded = false): void => {
   for (const [name, { is, asks, hint }] of Object.entries(kinds)) {
     const given = holder[name];
-    if ((areNeeded || given !== undefined) && !is(given)) throw wrong(`${place}.${name}`, given, asks, hint);
+    if ((areNeeded || given !== undefined) && !is(given))
+      throw wrong(`${place}.${name}`, given, asks, hint);
   }
 };
 

@@ -36,7 +36,13 @@ const leaves = (
     case "map":
       return schema.keys.values.flatMap((key) => {
         const below = `${path}[${nameOf(schema.keys, key)}]`;
-        return leaves(schema.values, below, `${group}[]`, [...keys, [schema.keys, key]], (state) => read(state)[key as string]);
+        return leaves(
+          schema.values,
+          below,
+          `${group}[]`,
+          [...keys, [schema.keys, key]],
+          (state) => read(state)[key as string],
+        );
       });
     default:
       return [{ path, group, keys, schema, read }];

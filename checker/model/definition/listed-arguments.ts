@@ -11,16 +11,22 @@ import type { Variables } from "./variables.ts";
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /** The value and all objects in it. */
-const objectsIn = (value: unknown): object[] => (isObject(value) ? [value, ...Object.values(value).flatMap(objectsIn)] : []);
+const objectsIn = (value: unknown): object[] =>
+  isObject(value) ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
 
 const internDeeply = (value: unknown, optionalFields: readonly string[]): unknown => {
   if (!isObject(value) || isInterned(value)) return value;
   const parts = Object.values(value).map((part) => internDeeply(part, optionalFields));
   if (Array.isArray(value)) return internArray(parts);
   const { type, ...others } = value as Record<string, unknown>;
-  if (typeof type !== "string") return recordInterner(Object.keys(value), undefined, optionalFields)(parts);
+  if (typeof type !== "string")
+    return recordInterner(Object.keys(value), undefined, optionalFields)(parts);
   const names = Object.keys(others);
-  return recordInterner(names, type, optionalFields)(names.map((name) => internDeeply(others[name], optionalFields)));
+  return recordInterner(
+    names,
+    type,
+    optionalFields,
+  )(names.map((name) => internDeeply(others[name], optionalFields)));
 };
 
 const listedValues = ({ source }: Parameter): readonly unknown[] =>
@@ -30,23 +36,34 @@ const listedValues = ({ source }: Parameter): readonly unknown[] =>
 const originalsIn = oncePer((_: readonly unknown[]) => new Map<unknown, object>());
 
 /** The actions, with those listed objects interned that the state or another parameter can hold as well. */
-export const internListedArguments = (actions: readonly ModelAction[], variables: Variables): readonly ModelAction[] => {
+export const internListedArguments = (
+  actions: readonly ModelAction[],
+  variables: Variables,
+): readonly ModelAction[] => {
   const parameters = actions.flatMap((action) => action.parameters);
   const objects = new Set(parameters.flatMap(listedValues).flatMap(objectsIn));
   if (objects.size === 0) return actions;
   const types = objectTypesOf(variables, parameters);
-  const fieldNames = [...new Set([...objects].flatMap((object) => (Array.isArray(object) ? [] : Object.keys(object))))];
-  const interned = new Map([...objects].map((object) => [object, internDeeply(object, fieldNames)]));
+  const fieldNames = [
+    ...new Set(
+      [...objects].flatMap((object) => (Array.isArray(object) ? [] : Object.keys(object))),
+    ),
+  ];
+  const interned = new Map(
+    [...objects].map((object) => [object, internDeeply(object, fieldNames)]),
+  );
   const twins = new Map<unknown, number>();
   for (const value of interned.values()) twins.set(value, (twins.get(value) ?? 0) + 1);
-  const canMeetEqual = (object: object) => twins.get(interned.get(object))! > 1 || types.some((type) => fits(type, object));
+  const canMeetEqual = (object: object) =>
+    twins.get(interned.get(object))! > 1 || types.some((type) => fits(type, object));
 
   /** Interns the parts that need it, in place. Returns false if the object itself has to be replaced. */
   const keep = (object: object): boolean =>
     isInterned(object) ||
     (!canMeetEqual(object) &&
       Object.entries(object).every(
-        ([name, part]) => !isObject(part) || keep(part) || Reflect.set(object, name, interned.get(part)),
+        ([name, part]) =>
+          !isObject(part) || keep(part) || Reflect.set(object, name, interned.get(part)),
       ));
 
   const internParameter = (parameter: Parameter): Parameter => {
@@ -65,7 +82,10 @@ export const internListedArguments = (actions: readonly ModelAction[], variables
     const domain = { ...source.domain, values: distinct } as Schema;
     return { ...parameter, source: { ...source, domain, values: distinct, originals } };
   };
-  const result = actions.map((action) => ({ ...action, parameters: action.parameters.map(internParameter) }));
+  const result = actions.map((action) => ({
+    ...action,
+    parameters: action.parameters.map(internParameter),
+  }));
   for (const object of objects) Object.freeze(object);
   return result;
 };
@@ -74,7 +94,8 @@ export const internListedArguments = (actions: readonly ModelAction[], variables
 const objectTypesIn = (schema: Schema, isElement: boolean): Schema[] => {
   const inFields = (fields: object, areElements = true) =>
     Object.values(fields).flatMap((of) => objectTypesIn(of, areElements));
-  if (isScalar(schema)) return schema.kind === "subsets" ? [schema] : schema.of ? objectTypesIn(schema.of, true) : [];
+  if (isScalar(schema))
+    return schema.kind === "subsets" ? [schema] : schema.of ? objectTypesIn(schema.of, true) : [];
   const itself = isElement ? [schema] : [];
   switch (schema.kind) {
     case "tuple":
@@ -98,6 +119,8 @@ const objectTypesIn = (schema: Schema, isElement: boolean): Schema[] => {
 const objectTypesOf = (variables: Variables, parameters: readonly Parameter[]): Schema[] => [
   ...variables.flatMap(({ schema }) => objectTypesIn(schema, false)),
   ...parameters.flatMap(({ source }) =>
-    source.kind === "drawn" ? [] : objectTypesIn(source.kind === "from" ? source.of : source.domain, true),
+    source.kind === "drawn"
+      ? []
+      : objectTypesIn(source.kind === "from" ? source.of : source.domain, true),
   ),
 ];

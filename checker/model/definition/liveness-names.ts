@@ -1,8 +1,12 @@
 import type { Model } from "./model.ts";
 
 /** The properties that are about infinite runs, and so need the whole graph of states: liveness, and fair refinements. */
-export const livenessNames = ({ liveness, fairRefinements }: Pick<Model, "liveness" | "fairRefinements">): string[] => [
+export const livenessNames = ({
+  liveness,
+  fairRefinements,
+}: Pick<Model, "liveness" | "fairRefinements">): string[] => [
   ...new Set([...liveness, ...fairRefinements].map(({ name }) => name)),
 ];
 
-export const hasLiveness = ({ liveness, fairRefinements }: Model): boolean => liveness.length + fairRefinements.length > 0;
+export const hasLiveness = ({ liveness, fairRefinements }: Model): boolean =>
+  liveness.length + fairRefinements.length > 0;

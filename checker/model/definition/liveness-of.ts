@@ -8,9 +8,18 @@ import type { Liveness, Loose } from "./model.ts";
 type Choice = NonNullable<Liveness["choice"]>;
 
 /** A liveness property, once for each value that `forEach` gives it. */
-export const livenessOf = (place: string, name: string, property: Loose, choice: Choice = []): readonly Liveness[] => {
-  const { domain, promised }: { domain?: Loose; promised?: (value: unknown) => (state: Loose) => Obligation } = property;
-  if (promised === undefined) return [{ name, of: property, ...(choice.length === 0 ? {} : { choice }) }];
+export const livenessOf = (
+  place: string,
+  name: string,
+  property: Loose,
+  choice: Choice = [],
+): readonly Liveness[] => {
+  const {
+    domain,
+    promised,
+  }: { domain?: Loose; promised?: (value: unknown) => (state: Loose) => Obligation } = property;
+  if (promised === undefined)
+    return [{ name, of: property, ...(choice.length === 0 ? {} : { choice }) }];
   const over = domainOf(place, domain);
   if (over === undefined || typeof promised !== "function")
     throw new SpecError(

@@ -42,7 +42,13 @@ const OPTIONS = membersOf<InstanceOptions<AnySpec>>({
   expect: true,
 });
 
-const EXPECTATION = membersOf<Expectation>({ verdict: true, breaks: true, states: true, generated: true, depth: true });
+const EXPECTATION = membersOf<Expectation>({
+  verdict: true,
+  breaks: true,
+  states: true,
+  generated: true,
+  depth: true,
+});
 
 /** Refuses whatever stands under a misspelt name in an instance or its spec, also in actions that these constants leave out. */
 export const knownMembers = ({ spec, target, options }: Instance<AnySpec>): void => {

@@ -7,7 +7,9 @@ const known = new WeakMap<ScalarSchema, WeakMap<Schema, boolean>>();
 export const mentions = (schema: Schema, domain: ScalarSchema): boolean => {
   if (!known.has(domain)) known.set(domain, new WeakMap());
   const ofDomain = known.get(domain)!;
-  const answer = ofDomain.get(schema) ?? (schema === domain || partsOf(schema).some((part) => mentions(part, domain)));
+  const answer =
+    ofDomain.get(schema) ??
+    (schema === domain || partsOf(schema).some((part) => mentions(part, domain)));
   ofDomain.set(schema, answer);
   return answer;
 };

@@ -2,4 +2,6 @@ import { oncePer } from "./once-per.ts";
 import type { NetworkSchema, VariantsSchema } from "./schema.ts";
 
 /** The schema of the messages that a network carries. */
-export const messageSchema = oncePer(({ shapes }: NetworkSchema): VariantsSchema => ({ kind: "variants", shapes }));
+export const messageSchema = oncePer(
+  ({ shapes }: NetworkSchema): VariantsSchema => ({ kind: "variants", shapes }),
+);

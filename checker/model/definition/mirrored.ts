@@ -24,9 +24,13 @@ export const mirrored = (
   for (const domain of held) {
     const here = symmetric.find(({ title }) => title === domain.title);
     if (here === undefined) continue;
-    if (!declared.includes(domain)) refused(domain.title, `does not call its ${domain.title}s symmetric`);
+    if (!declared.includes(domain))
+      refused(domain.title, `does not call its ${domain.title}s symmetric`);
     if (domain.values.length !== here.values.length)
-      refused(domain.title, `has ${domain.values.length} ${domain.title}s and not ${here.values.length}`);
+      refused(
+        domain.title,
+        `has ${domain.values.length} ${domain.title}s and not ${here.values.length}`,
+      );
     pairs.push([here, domain]);
   }
   return new Map(pairs);

@@ -17,8 +17,13 @@ import { type Variables, variableOf, variablesOf } from "./variables.ts";
  * An instance with its optional parts settled and its references resolved; a SpecError says what is wrong with it. Given
  * names, those properties alone are checked, and deadlock only if it is named. Symmetry is as the instance says, or as given.
  */
-export const modelOf = (instance: Instance<AnySpec>, properties?: readonly string[], symmetry?: boolean): Model => {
-  if (instance?.kind !== "instance") throw new SpecError("expected an instance: instance(spec, constants).");
+export const modelOf = (
+  instance: Instance<AnySpec>,
+  properties?: readonly string[],
+  symmetry?: boolean,
+): Model => {
+  if (instance?.kind !== "instance")
+    throw new SpecError("expected an instance: instance(spec, constants).");
   const { spec, target } = instance;
   knownKinds(instance);
   knownMembers(instance);
@@ -53,7 +58,9 @@ const declaresFairness = ({ fairness = {}, fairTogether = [] }: AnySpec): boolea
 
 /** Only a network that loses messages anyway may lose the newest when it is full. */
 const mayLose = (spec: AnySpec, variables: Variables, actions: readonly ModelAction[]): void => {
-  const lossy = actions.map(({ name }) => spec.actions[name]).filter(({ fault }: Loose) => fault === "loses");
+  const lossy = actions
+    .map(({ name }) => spec.actions[name])
+    .filter(({ fault }: Loose) => fault === "loses");
   for (const { name, schema } of variables) {
     if ((schema as NetworkSchema).whenFull !== "loseNewest") continue;
     if (lossy.some(({ upon }: Loose) => variableOf(variables, upon)?.name === name)) continue;
@@ -81,10 +88,15 @@ const breaksOne = ({ target, spec, options }: Instance<AnySpec>): void => {
   );
 };
 
-const looksForDeadlock = ({ target, options }: Instance<AnySpec>, properties: readonly string[] | undefined): boolean => {
+const looksForDeadlock = (
+  { target, options }: Instance<AnySpec>,
+  properties: readonly string[] | undefined,
+): boolean => {
   const allowed = options.deadlockAllowed;
   if (properties === undefined) return allowed === undefined;
   if (!properties.includes(DEADLOCK)) return false;
   if (allowed === undefined) return true;
-  throw new SpecError(`${target}: deadlock cannot be checked, because the instance allows it ("${allowed}").`);
+  throw new SpecError(
+    `${target}: deadlock cannot be checked, because the instance allows it ("${allowed}").`,
+  );
 };

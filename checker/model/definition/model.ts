@@ -17,8 +17,17 @@ export type Source =
       /** For the listed values that were interned, the author's own objects. */
       readonly originals?: ReadonlyMap<unknown, object>;
     }
-  | { readonly kind: "drawn"; readonly variable: string; readonly network: NetworkSchema; readonly tag: string | undefined }
-  | { readonly kind: "from"; readonly of: ScalarSchema; readonly from: (state: Loose, args: Arguments) => Iterable<unknown> };
+  | {
+      readonly kind: "drawn";
+      readonly variable: string;
+      readonly network: NetworkSchema;
+      readonly tag: string | undefined;
+    }
+  | {
+      readonly kind: "from";
+      readonly of: ScalarSchema;
+      readonly from: (state: Loose, args: Arguments) => Iterable<unknown>;
+    };
 
 export interface Parameter {
   readonly name: string;
@@ -51,7 +60,11 @@ export interface StateProperty {
 }
 export interface StepProperty {
   readonly name: string;
-  readonly holds: (before: Loose, after: Loose, action: { readonly name: string; readonly args: Arguments }) => boolean;
+  readonly holds: (
+    before: Loose,
+    after: Loose,
+    action: { readonly name: string; readonly args: Arguments },
+  ) => boolean;
   /** Of one that stands for a refinement. */
   readonly refines?: Refinement;
 }

@@ -5,7 +5,9 @@ import { isScalar, type ScalarSchema, type Schema } from "./schema.ts";
 /** Subsets, and what an optional holds, are equal by their parts. */
 const keyed = (schema: ScalarSchema, value: unknown): unknown => {
   if (typeof value !== "object" || value === null) return value;
-  return schema.kind === "optional" && schema.of !== undefined ? textOf(schema.of, value) : JSON.stringify(value);
+  return schema.kind === "optional" && schema.of !== undefined
+    ? textOf(schema.of, value)
+    : JSON.stringify(value);
 };
 
 /** The positions of all scalars in the value: the same for equal values, in whichever order their fields were written. */
@@ -22,7 +24,9 @@ const textOf = (schema: Schema, value: Loose): string => {
     case "record":
       return `{${fieldsOf(schema.fields).join()}}`;
     case "variants":
-      return Object.hasOwn(schema.shapes, value.type) ? `${value.type}{${fieldsOf(schema.shapes[value.type]).join()}}` : "none";
+      return Object.hasOwn(schema.shapes, value.type)
+        ? `${value.type}{${fieldsOf(schema.shapes[value.type]).join()}}`
+        : "none";
     default:
       return "none";
   }
@@ -34,7 +38,8 @@ const tableOf = oncePer(
 );
 
 const tableByIdentity = oncePer(
-  (schema: ScalarSchema): ReadonlyMap<unknown, number> => new Map(schema.values.map((value, position) => [value, position])),
+  (schema: ScalarSchema): ReadonlyMap<unknown, number> =>
+    new Map(schema.values.map((value, position) => [value, position])),
 );
 
 /** Where the value stands in its domain's declared order; -1 of a value outside it. */

@@ -2,7 +2,12 @@
 import type { Model, Refinement } from "./model.ts";
 
 /** Of states: properties, bounds, and whether they are terminal. */
-export const statePredicates = ({ invariants, witnesses, within, terminal }: Model): Model["within"] => [
+export const statePredicates = ({
+  invariants,
+  witnesses,
+  within,
+  terminal,
+}: Model): Model["within"] => [
   ...invariants,
   ...witnesses,
   ...within,

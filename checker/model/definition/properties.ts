@@ -12,13 +12,21 @@ const KINDS = ["invariants", "steps", "witnesses", "refines", "liveness"] as con
 type Named = readonly (readonly [name: string, property: Loose])[];
 
 /** The spec's properties of each kind, without the optional ones that these constants leave out; of those, the selected. */
-export const propertiesOf = (spec: AnySpec, selected: readonly string[] | undefined): Properties => {
+export const propertiesOf = (
+  spec: AnySpec,
+  selected: readonly string[] | undefined,
+): Properties => {
   const { held, leftOut } = declared(spec);
   const known = [...Object.values(held).flatMap((kind) => kind.map(([name]) => name)), DEADLOCK];
   for (const name of selected ?? []) {
-    if (leftOut.includes(name)) throw new SpecError(`${spec.name}: with these constants, the property "${name}" is left out.`);
+    if (leftOut.includes(name))
+      throw new SpecError(
+        `${spec.name}: with these constants, the property "${name}" is left out.`,
+      );
     if (!known.includes(name))
-      throw new SpecError(`${spec.name}: unknown property "${name}"; ${suggestion(name, known, "properties")}`);
+      throw new SpecError(
+        `${spec.name}: unknown property "${name}"; ${suggestion(name, known, "properties")}`,
+      );
   }
   const chosen = (kind: (typeof KINDS)[number]) =>
     held[kind].filter(([name]) => selected === undefined || selected.includes(name));
@@ -31,21 +39,28 @@ export const propertiesOf = (spec: AnySpec, selected: readonly string[] | undefi
     steps: chosen("steps").map(([name, holds]) => ({ name, holds })),
     witnesses: chosen("witnesses").map(([name, holds]) => ({ name, holds })),
     refinements: chosen("refines").map(([name, mapping]) => refinement(spec, name, mapping)),
-    liveness: chosen("liveness").flatMap(([name, property]) => livenessOf(`${spec.name}.liveness.${name}`, name, property)),
+    liveness: chosen("liveness").flatMap(([name, property]) =>
+      livenessOf(`${spec.name}.liveness.${name}`, name, property),
+    ),
   };
 };
 
 const declared = (spec: AnySpec) => {
-  const held = { invariants: [], steps: [], witnesses: [], refines: [], liveness: [] } as Record<(typeof KINDS)[number], Named>;
+  const held = { invariants: [], steps: [], witnesses: [], refines: [], liveness: [] } as Record<
+    (typeof KINDS)[number],
+    Named
+  >;
   const leftOut: string[] = [];
   const seen = new Map<string, string>([[DEADLOCK, "by the checker"]]);
   for (const kind of KINDS) {
     const named = Object.entries<Loose>(spec[kind] ?? {});
     for (const [name, property] of named) {
       const place = `${spec.name}.${kind}.${name}`;
-      if (typeof property !== "function") throw new SpecError(`${place}: expected a function that returns true or false.`);
+      if (typeof property !== "function")
+        throw new SpecError(`${place}: expected a function that returns true or false.`);
       const other = seen.get(name);
-      if (other) throw new SpecError(`${place}: the name is already used ${other}. Choose another one.`);
+      if (other)
+        throw new SpecError(`${place}: the name is already used ${other}. Choose another one.`);
       seen.set(name, `by ${kind}.${name}`);
       if (property.when === false) leftOut.push(name);
     }
@@ -54,7 +69,11 @@ const declared = (spec: AnySpec) => {
   return { held, leftOut };
 };
 
-const refinement = (spec: AnySpec, name: string, property: Loose): Properties["refinements"][number] => {
+const refinement = (
+  spec: AnySpec,
+  name: string,
+  property: Loose,
+): Properties["refinements"][number] => {
   if (property.of?.kind !== "instance" || typeof property.mapping !== "function") {
     throw new SpecError(
       `${spec.name}.refines.${name} is no refinement. Write refinement(an instance, a mapping of the state).`,

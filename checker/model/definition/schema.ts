@@ -63,7 +63,8 @@ export type Schema =
 /** The one cast: every type that the language makes has its schema's members. */
 export const schemaOf = (type: AnyType): Schema => type as unknown as Schema;
 
-export const isScalar = (schema: Schema): schema is ScalarSchema => "values" in schema && schema.kind !== "map";
+export const isScalar = (schema: Schema): schema is ScalarSchema =>
+  "values" in schema && schema.kind !== "map";
 
 /** Whether maps over these keys are arrays: the keys are 0, 1, 2, ... */
 export const isDense = (keys: ScalarSchema): boolean => keys.values.every((key, i) => key === i);

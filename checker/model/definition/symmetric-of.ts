@@ -9,8 +9,14 @@ import type { ScalarSchema } from "./schema.ts";
 type Promised = Pick<Model, "refinements" | "liveness" | "fairRefinements">;
 
 /** The domains whose ids are exchanged, if they are to be; what is not sound with that is refused. */
-export const symmetricOf = ({ spec, target }: Instance<AnySpec>, isAsked: boolean, promised: Promised): Model["symmetric"] => {
-  const domains = (spec.symmetric ?? []) as unknown as readonly (ScalarSchema & { readonly ordered?: boolean })[];
+export const symmetricOf = (
+  { spec, target }: Instance<AnySpec>,
+  isAsked: boolean,
+  promised: Promised,
+): Model["symmetric"] => {
+  const domains = (spec.symmetric ?? []) as unknown as readonly (ScalarSchema & {
+    readonly ordered?: boolean;
+  })[];
   for (const domain of domains) {
     if (domain?.kind !== "ids" || domain.ordered === true)
       throw new SpecError(

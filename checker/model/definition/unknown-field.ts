@@ -5,12 +5,16 @@ import type { NetworkSchema } from "./schema.ts";
 export const unknownField = (shapes: NetworkSchema["shapes"], query: Loose): string | undefined => {
   if (!Object.hasOwn(shapes, query.type as string)) return "type";
   const fields = shapes[query.type as string];
-  for (const name in query) if (name !== "type" && query[name] !== undefined && !Object.hasOwn(fields, name)) return name;
+  for (const name in query)
+    if (name !== "type" && query[name] !== undefined && !Object.hasOwn(fields, name)) return name;
   return undefined;
 };
 
 /** What keeps a value from being a message: its `type`, or the first field that it lacks. Whether the fields fit is another matter. */
-export const missingField = (shapes: NetworkSchema["shapes"], value: unknown): string | undefined => {
+export const missingField = (
+  shapes: NetworkSchema["shapes"],
+  value: unknown,
+): string | undefined => {
   const message = Object(value);
   if (!Object.hasOwn(shapes, message.type)) return "type";
   return Object.keys(shapes[message.type]).find((name) => message[name] === undefined);

@@ -1,6 +1,12 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { LARGEST_BITSET } from "../../../specs/language/state.ts";
-import { isScalar, type ListSchema, type NetworkSchema, type Schema, type SetSchema } from "./schema.ts";
+import {
+  isScalar,
+  type ListSchema,
+  type NetworkSchema,
+  type Schema,
+  type SetSchema,
+} from "./schema.ts";
 import { sizeOf } from "./size-of.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
@@ -54,13 +60,17 @@ export const validateSchema = (schema: Schema, place: string): void => {
 const TAKEN: readonly unknown[] = ["__proto__", "constructor"];
 
 export const refuseTaken = (name: unknown, place: string): void => {
-  if (TAKEN.includes(name)) throw new SpecError(`${place}: "${String(name)}" is reserved by JavaScript. Choose another name.`);
+  if (TAKEN.includes(name))
+    throw new SpecError(
+      `${place}: "${String(name)}" is reserved by JavaScript. Choose another name.`,
+    );
 };
 
 const validateFields = (fields: Fields, place: string): void => {
   const names = Object.keys(fields);
   for (const name of names) refuseTaken(name, place);
-  if (names.length === 0) throw new SpecError(`${place} is a record without fields. Give it one, or leave it out.`);
+  if (names.length === 0)
+    throw new SpecError(`${place} is a record without fields. Give it one, or leave it out.`);
   for (const name of names) validateSchema(fields[name], `${place}.${name}`);
 };
 
@@ -80,7 +90,8 @@ const validateMap = (keys: Schema, values: Schema, place: string): void => {
 const validateSet = (schema: SetSchema, place: string): void => {
   validateElement(schema.of, `${place}: a member`);
   const members = sizeOf(schema.of);
-  if (schema.atMost !== undefined) return positive(schema.atMost, `${place}: atMost of ${schema.title}`);
+  if (schema.atMost !== undefined)
+    return positive(schema.atMost, `${place}: atMost of ${schema.title}`);
   if (members > LARGEST_BITSET) {
     throw new SpecError(
       `${place}: ${schema.title} has ${members} possible members, more than ${LARGEST_BITSET}. Say how many it holds: { atMost }.`,
@@ -94,13 +105,18 @@ const validateList = (schema: ListSchema, place: string): void => {
 };
 
 const WHEN_FULL: readonly unknown[] = [undefined, "error", "loseNewest"];
-const isDomain = (schema: Schema | undefined): boolean => typeof schema === "object" && schema !== null && isScalar(schema);
+const isDomain = (schema: Schema | undefined): boolean =>
+  typeof schema === "object" && schema !== null && isScalar(schema);
 
 const validateNetwork = (network: NetworkSchema, place: string): void => {
   if (network.discipline !== "sent" && !isDomain(network.between))
-    throw new SpecError(`${place}: between: expected a domain of processes, for example ids("node", 3).`);
+    throw new SpecError(
+      `${place}: between: expected a domain of processes, for example ids("node", 3).`,
+    );
   if (!WHEN_FULL.includes(network.whenFull))
-    throw new SpecError(`${place}: whenFull: expected "error" or "loseNewest", got ${String(network.whenFull)}.`);
+    throw new SpecError(
+      `${place}: whenFull: expected "error" or "loseNewest", got ${String(network.whenFull)}.`,
+    );
   validateShapes(network.shapes, place);
   if (network.discipline !== "sent" || network.atMost !== undefined)
     return positive(network.atMost, `${place}: atMost of the network`);
@@ -113,14 +129,20 @@ const validateNetwork = (network: NetworkSchema, place: string): void => {
 };
 
 const validateShapes = (shapes: Readonly<Record<string, Fields>>, place: string): void => {
-  if (Object.keys(shapes).length === 0) throw new SpecError(`${place} has no message types. Declare one: { Ping: {} }.`);
+  if (Object.keys(shapes).length === 0)
+    throw new SpecError(`${place} has no message types. Declare one: { Ping: {} }.`);
   for (const [type, fields] of Object.entries(shapes)) {
     if (typeof fields !== "object" || fields === null)
-      throw new SpecError(`${place}.${type}: expected the fields of the message: { ${type}: { ... } }.`);
+      throw new SpecError(
+        `${place}.${type}: expected the fields of the message: { ${type}: { ... } }.`,
+      );
     if ("type" in fields)
-      throw new SpecError(`${place}.${type}: the field "type" is reserved for the message type. Choose another name.`);
+      throw new SpecError(
+        `${place}.${type}: the field "type" is reserved for the message type. Choose another name.`,
+      );
     for (const name of Object.keys(fields)) refuseTaken(name, `${place}: a field of ${type}`);
-    for (const [name, field] of Object.entries(fields)) validateElement(field, `${place}: the field ${type}.${name}`);
+    for (const [name, field] of Object.entries(fields))
+      validateElement(field, `${place}: the field ${type}.${name}`);
   }
 };
 
@@ -136,7 +158,8 @@ const validateElement = (schema: Schema, place: string): void => {
 };
 
 const validateValue = (schema: Schema, place: string): void => {
-  if (schema.kind === "tuple") schema.items.forEach((item, i) => validateElement(item, `${place}[${i}]`));
+  if (schema.kind === "tuple")
+    schema.items.forEach((item, i) => validateElement(item, `${place}[${i}]`));
   else if (schema.kind === "variants") validateShapes(schema.shapes, place);
   else if (schema.kind === "list") validateList(schema, place);
   else if (schema.kind === "record") validateElements(schema.fields, place);
@@ -146,7 +169,8 @@ const validateValue = (schema: Schema, place: string): void => {
 /** The fields of a record that is itself an element. */
 const validateElements = (fields: Fields, place: string): void => {
   validateFields(fields, place);
-  for (const [name, field] of Object.entries(fields)) validateElement(field, `${place}: the field ${name}`);
+  for (const [name, field] of Object.entries(fields))
+    validateElement(field, `${place}: the field ${name}`);
 };
 
 const MOST = 65_536;

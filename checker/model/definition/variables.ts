@@ -13,7 +13,8 @@ export const variablesOf = (spec: AnySpec): Variables => {
     name,
     schema: schemaOf(type),
   }));
-  if (variables.length === 0) throw new SpecError(`${spec.name} has no variables: its state is empty.`);
+  if (variables.length === 0)
+    throw new SpecError(`${spec.name} has no variables: its state is empty.`);
   for (const [i, { name, schema }] of variables.entries()) {
     refuseTaken(name, `${spec.name}.state`);
     validateSchema(schema, `${spec.name}.state.${name}`);
@@ -31,7 +32,8 @@ type Held = { readonly standsFor?: unknown };
 
 /** A mutant's network stands for the one that actions and faults refer to. */
 const standsFor = (schema: unknown, type: unknown): boolean =>
-  schema === type || ((schema as Held).standsFor !== undefined && standsFor((schema as Held).standsFor, type));
+  schema === type ||
+  ((schema as Held).standsFor !== undefined && standsFor((schema as Held).standsFor, type));
 
 /** The variable that is this very type: drawn messages and faults refer to variables so. */
 export const variableOf = (variables: Variables, type: unknown): Variables[number] | undefined =>

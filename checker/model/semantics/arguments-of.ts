@@ -11,19 +11,30 @@ const NONE: readonly Arguments[] = [Object.freeze({})];
 const fixed = new WeakMap<ModelAction, readonly Arguments[]>();
 
 /** The arguments that an action can be given in a state, before any guard is asked, in declared order. */
-export const argumentsOf = (model: Model, action: ModelAction, state: PlainState): readonly Arguments[] => {
+export const argumentsOf = (
+  model: Model,
+  action: ModelAction,
+  state: PlainState,
+): readonly Arguments[] => {
   const known = fixed.get(action);
   if (known) return known;
   let rows = NONE;
   for (const { name, source } of action.parameters) {
     const place = () => `${model.spec.name}.${action.name}: parameter ${name}`;
-    rows = rows.flatMap((row) => valuesOf(source, state, row, place).map((value) => Object.freeze({ ...row, [name]: value })));
+    rows = rows.flatMap((row) =>
+      valuesOf(source, state, row, place).map((value) => Object.freeze({ ...row, [name]: value })),
+    );
   }
   if (action.parameters.every(({ source }) => source.kind === "domain")) fixed.set(action, rows);
   return rows;
 };
 
-const valuesOf = (source: Source, state: PlainState, row: Arguments, place: () => string): readonly unknown[] => {
+const valuesOf = (
+  source: Source,
+  state: PlainState,
+  row: Arguments,
+  place: () => string,
+): readonly unknown[] => {
   switch (source.kind) {
     case "domain":
       return source.values;

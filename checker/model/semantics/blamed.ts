@@ -3,7 +3,8 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { PredicateError } from "../../../specs/language/truth.ts";
 import { Misread, VERBS } from "./misread.ts";
 
-const WRITES = /read only|not extensible|Cannot delete property|object is not writable|only a getter/;
+const WRITES =
+  /read only|not extensible|Cannot delete property|object is not writable|only a getter/;
 const REVOKED = /revoked/;
 
 /**
@@ -25,7 +26,8 @@ export const blamed = <T>(
 
 const complaint = (error: unknown, role: string, states: readonly unknown[]): string => {
   if (error instanceof Misread) return error.within(states);
-  if (error instanceof UnknownFieldError) return new Misread(error.record, (path) => error.messageAt(path)).within(states);
+  if (error instanceof UnknownFieldError)
+    return new Misread(error.record, (path) => error.messageAt(path)).within(states);
   if (error instanceof SpecError || error instanceof PredicateError) return error.message;
   const said = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   if (error instanceof TypeError && REVOKED.test(error.message)) {
@@ -33,12 +35,14 @@ const complaint = (error: unknown, role: string, states: readonly unknown[]): st
   }
   if (error instanceof Error && error.name === "DataCloneError")
     return `the ${role} clones what is of the state (${said}). A record of the state cannot be copied: name its fields.`;
-  if (!(error instanceof TypeError && WRITES.test(error.message))) return `the ${role} threw ${said}${verbs(error)}`;
+  if (!(error instanceof TypeError && WRITES.test(error.message)))
+    return `the ${role} threw ${said}${verbs(error)}`;
   if (role === "effect")
     return `the effect writes to what cannot change (${said}). Messages, elements and arguments are immutable values: make new ones.`;
-  const assigned = /Cannot assign to read only property '(.*?)' of object '(?:#<PlainRecord>|\[object Object\])'/.exec(
-    error.message,
-  )?.[1];
+  const assigned =
+    /Cannot assign to read only property '(.*?)' of object '(?:#<PlainRecord>|\[object Object\])'/.exec(
+      error.message,
+    )?.[1];
   // Of a set or a network that is written to, `kept` is the part that changes.
   return assigned === undefined || assigned === "kept"
     ? `the ${role} writes (${said}). Only effects write: copy before you sort or change.`
@@ -47,7 +51,8 @@ const complaint = (error: unknown, role: string, states: readonly unknown[]): st
 
 /** Arrays and the sets of the language itself have other words for what ours can do. */
 const verbs = (error: unknown): string => {
-  const word = error instanceof TypeError && /(?:^|\.)(\w+) is not a function/.exec(error.message)?.[1];
+  const word =
+    error instanceof TypeError && /(?:^|\.)(\w+) is not a function/.exec(error.message)?.[1];
   return word && FOREIGN.has(word) ? `. ${VERBS}` : "";
 };
 

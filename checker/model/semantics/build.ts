@@ -15,7 +15,12 @@ import { canonical } from "./values.ts";
 
 /** The plain state that an initial state, in the form of `init`, stands for. `place` says in errors who gave it. */
 export const build = (variables: Variables, initial: Loose, place: string): PlainState =>
-  recordFrom(Object.fromEntries(variables.map(({ name, schema }) => [name, schema])), initial, "", place);
+  recordFrom(
+    Object.fromEntries(variables.map(({ name, schema }) => [name, schema])),
+    initial,
+    "",
+    place,
+  );
 
 const valueFrom = (schema: Schema, given: Loose, path: string, place: string): unknown => {
   switch (schema.kind) {
@@ -33,7 +38,12 @@ const valueFrom = (schema: Schema, given: Loose, path: string, place: string): u
   }
 };
 
-const recordFrom = (fields: Readonly<Record<string, Schema>>, given: Loose, path: string, place: string) => {
+const recordFrom = (
+  fields: Readonly<Record<string, Schema>>,
+  given: Loose,
+  path: string,
+  place: string,
+) => {
   const names = Object.keys(fields);
   const inside = path ? `${path}.` : "";
   const what = path ? `fields of ${path}` : "variables";
@@ -44,21 +54,32 @@ const recordFrom = (fields: Readonly<Record<string, Schema>>, given: Loose, path
   requireSync(given, path ? `${place}: ${path}` : place);
   // A mapping may hand on a record of the state that has more fields, as it may to the compiled engine.
   const isLiteral = Object.getPrototypeOf(given) === Object.prototype;
-  const unknown = isLiteral ? Object.keys(given).find((name) => !Object.hasOwn(fields, name)) : undefined;
+  const unknown = isLiteral
+    ? Object.keys(given).find((name) => !Object.hasOwn(fields, name))
+    : undefined;
   if (unknown !== undefined)
     throw new SpecError(
       `${place}: unknown ${path ? "field" : "variable"} ${inside}${unknown}; ${suggestion(unknown, names, path ? "fields" : "variables")}`,
     );
   const missing = names.find((name) => !(name in given) || given[name] === undefined);
   if (missing !== undefined)
-    throw new SpecError(`${place}: ${inside}${missing} is missing. Give all ${what}: ${names.join(", ")}.`);
+    throw new SpecError(
+      `${place}: ${inside}${missing} is missing. Give all ${what}: ${names.join(", ")}.`,
+    );
   return plainRecord(
-    Object.fromEntries(names.map((name) => [name, valueFrom(fields[name], given[name], `${inside}${name}`, place)])),
+    Object.fromEntries(
+      names.map((name) => [name, valueFrom(fields[name], given[name], `${inside}${name}`, place)]),
+    ),
   );
 };
 
 /** One value for every key, or a function of the key. */
-const mapFrom = ({ keys, values }: MapSchema, given: Loose, path: string, place: string): unknown => {
+const mapFrom = (
+  { keys, values }: MapSchema,
+  given: Loose,
+  path: string,
+  place: string,
+): unknown => {
   const held = keys.values.map((key) => {
     const value = typeof given === "function" ? given(key) : given;
     return valueFrom(values, value, `${path}[${nameOf(keys, key)}]`, place);
@@ -84,22 +105,30 @@ const withCopies = function* (messages: Loose): Iterable<readonly [unknown, numb
 
 const elementFrom = (schema: Schema, given: unknown, path: string, place: string): unknown => {
   const found = misfit(schema, given);
-  if (found) throw new SpecError(`${place} gives ${path}${found.path} as ${found.found}, outside ${found.allowed}.`);
+  if (found)
+    throw new SpecError(
+      `${place} gives ${path}${found.path} as ${found.found}, outside ${found.allowed}.`,
+    );
   const value = canonical(schema, given);
   // A list belongs to one place of one state: two places must not hold the same array.
-  return isScalar(schema) || schema.kind !== "list" ? value : Object.freeze([...(value as unknown[])]);
+  return isScalar(schema) || schema.kind !== "list"
+    ? value
+    : Object.freeze([...(value as unknown[])]);
 };
 
 const iterable = (given: Loose, name?: string): Iterable<unknown> => {
   if (typeof given?.[Symbol.iterator] === "function" && typeof given !== "string") return given;
-  throw new SpecError(`${name === undefined ? "" : `${name}: `}expected a list of members, got ${showAny(given)}.`);
+  throw new SpecError(
+    `${name === undefined ? "" : `${name}: `}expected a list of members, got ${showAny(given)}.`,
+  );
 };
 
 const placed = <T>(place: string, make: () => T): T => {
   try {
     return make();
   } catch (error) {
-    if (error instanceof SpecError) throw new SpecError(`${place}: ${error.message}`, { cause: error });
+    if (error instanceof SpecError)
+      throw new SpecError(`${place}: ${error.message}`, { cause: error });
     throw error;
   }
 };

@@ -31,7 +31,11 @@ const holdings = new WeakMap<SetSchema | NetworkSchema, Holding>();
 const holdingOf = (schema: SetSchema | NetworkSchema, name: string): Holding => {
   const known = holdings.get(schema);
   if (known?.name === name) return known;
-  const holding = new Holding(schema, schema.kind === "set" ? schema.of : messageSchema(schema), name);
+  const holding = new Holding(
+    schema,
+    schema.kind === "set" ? schema.of : messageSchema(schema),
+    name,
+  );
   holdings.set(schema, holding);
   return holding;
 };
@@ -42,7 +46,11 @@ export const plainSet = (schema: SetSchema, values: Iterable<unknown>): PlainSet
 };
 
 /** `variable` is what errors and quantifiers call the network; so for all networks. */
-export const plainSent = (schema: NetworkSchema, messages: Iterable<unknown>, variable: string = schema.title): PlainSent => {
+export const plainSent = (
+  schema: NetworkSchema,
+  messages: Iterable<unknown>,
+  variable: string = schema.title,
+): PlainSent => {
   const holding = holdingOf(schema, variable);
   return frozen(new PlainSent(holding, distinct(holding, messages)));
 };

@@ -20,12 +20,16 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** Lists are assigned, and so are maps of values and of lists. All else that holds something is edited in place. */
 const isEdited = (schema: Schema): boolean =>
-  Object.hasOwn(ADVICE, schema.kind) && (schema.kind !== "map" || Object.hasOwn(ADVICE, schema.values.kind));
+  Object.hasOwn(ADVICE, schema.kind) &&
+  (schema.kind !== "map" || Object.hasOwn(ADVICE, schema.values.kind));
 
-const isValue = (schema: Schema): boolean => isScalar(schema) || schema.kind === "tuple" || schema.kind === "variants";
+const isValue = (schema: Schema): boolean =>
+  isScalar(schema) || schema.kind === "tuple" || schema.kind === "variants";
 
 export const replaced = (path: string, kind: string): SpecError =>
-  new SpecError(`${path} was replaced. A ${kind === "ghost" ? "record" : kind} is edited in place: ${ADVICE[kind]}.`);
+  new SpecError(
+    `${path} was replaced. A ${kind === "ghost" ? "record" : kind} is edited in place: ${ADVICE[kind]}.`,
+  );
 
 /** What the effect can name: the state, a record, a map, a set or a network in it. */
 export class Part {
@@ -49,7 +53,10 @@ export class Part {
     const { schema, path } = this;
     if (isScalar(schema)) return undefined;
     let part: Part | undefined;
-    if ((schema.kind === "record" || schema.kind === "ghost") && Object.hasOwn(schema.fields, name)) {
+    if (
+      (schema.kind === "record" || schema.kind === "ghost") &&
+      Object.hasOwn(schema.fields, name)
+    ) {
       part = new Part(schema.fields[name], path ? `${path}.${name}` : `${name}`);
     } else if (schema.kind === "map") {
       const key = schema.keys.values.find((each) => String(each) === name);
@@ -79,7 +86,11 @@ export class Part {
   misread(name: string): Misread {
     const { schema, path } = this;
     if (schema.kind === "map") return new Misread(undefined, noSuchKey(schema.keys, name), path);
-    return new Misread(undefined, noSuchField(name, Object.keys((schema as RecordSchema).fields)), path);
+    return new Misread(
+      undefined,
+      noSuchField(name, Object.keys((schema as RecordSchema).fields)),
+      path,
+    );
   }
 }
 
@@ -112,7 +123,8 @@ export class Editing {
     const face: Loose = new Proxy(Array.isArray(draft) ? [] : {}, {
       get: (_, name) => {
         const value = draft[name];
-        if (value === undefined && isUnknown(draft, part, name) && !isAskedOfAll(name)) throw part.misread(name);
+        if (value === undefined && isUnknown(draft, part, name) && !isAskedOfAll(name))
+          throw part.misread(name);
         const inner = typeof value === "object" && value !== null ? part.at(name) : undefined;
         return inner === undefined ? value : this.#expose(value, inner);
       },
@@ -120,7 +132,8 @@ export class Editing {
         if (isUnknown(draft, part, name)) throw stranger(part.schema, part.path, name);
         this.#replaced ??= part.editedAt(name);
         const inner = part.schema.kind === "map" ? undefined : part.at(name);
-        if (inner !== undefined && isValue(inner.schema)) return Reflect.set(draft, name, normalize(inner.schema, value));
+        if (inner !== undefined && isValue(inner.schema))
+          return Reflect.set(draft, name, normalize(inner.schema, value));
         return Reflect.set(draft, name, this.#drafts.get(value) ?? unwrapElements(value));
       },
       has: (_, name) => Reflect.has(draft, name),
@@ -145,7 +158,8 @@ export class Editing {
   #expose(value: object, part: Part): unknown {
     const { schema } = part;
     if (part.hasNames) return this.watch(value, part);
-    if (schema.kind === "list") return hasObjectValues(schema.of) ? withInternedElements(value, schema.of) : value;
+    if (schema.kind === "list")
+      return hasObjectValues(schema.of) ? withInternedElements(value, schema.of) : value;
     return isValue(schema) ? normalize(schema, value) : value;
   }
 

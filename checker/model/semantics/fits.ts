@@ -8,7 +8,9 @@ export const fits = (schema: Schema, value: Loose): boolean => {
   switch (schema.kind) {
     case "tuple":
       return (
-        Array.isArray(value) && value.length === schema.items.length && schema.items.every((item, i) => fits(item, value[i]))
+        Array.isArray(value) &&
+        value.length === schema.items.length &&
+        schema.items.every((item, i) => fits(item, value[i]))
       );
     case "list":
       return Array.isArray(value) && value.length <= schema.atMost && allFit(schema.of, value);

@@ -10,7 +10,9 @@ const proxies = new WeakMap<object, object>();
 
 /** Whether some values of this type are objects. */
 export const hasObjectValues = (schema: Schema): boolean =>
-  !isScalar(schema) || schema.kind === "subsets" || (schema.kind === "optional" && hasObjectValues(schema.of as Schema));
+  !isScalar(schema) ||
+  schema.kind === "subsets" ||
+  (schema.kind === "optional" && hasObjectValues(schema.of as Schema));
 
 /** Wraps a list, or a map of values, that an effect edits, so that reading an element gives the interned value. */
 export const withInternedElements = <T extends object>(container: T, element: Schema): T => {
@@ -26,7 +28,8 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
         return interned === value || Object.isFrozen(target) ? value : interned;
       }
       if (typeof value !== "function" || !SEARCHES.has(name)) return value;
-      return (sought: unknown, ...rest: unknown[]) => value.call(proxy, normalize(element, sought), ...rest);
+      return (sought: unknown, ...rest: unknown[]) =>
+        value.call(proxy, normalize(element, sought), ...rest);
     },
     set: (target, name, value) => Reflect.set(target, name, value),
   }) as T;
@@ -37,10 +40,13 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
 
 const internedCopy = <T extends object>(container: T, element: Schema): T => {
   const entries = Object.entries(container).map(([key, value]) => [key, normalize(element, value)]);
-  const copy = Object.freeze(Object.assign(Array.isArray(container) ? [] : {}, Object.fromEntries(entries)));
+  const copy = Object.freeze(
+    Object.assign(Array.isArray(container) ? [] : {}, Object.fromEntries(entries)),
+  );
   targets.set(copy, container);
   return copy;
 };
 
 /** The container behind such a wrapper. Any other value is returned as it is. */
-export const unwrapElements = <T>(value: T): T => (targets.get(value as object) as T | undefined) ?? value;
+export const unwrapElements = <T>(value: T): T =>
+  (targets.get(value as object) as T | undefined) ?? value;

@@ -5,7 +5,12 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { messageSchema } from "../definition/message-schema.ts";
 import type { Loose } from "../definition/model.ts";
-import { isScalar, type NetworkSchema, type ScalarSchema, type Schema } from "../definition/schema.ts";
+import {
+  isScalar,
+  type NetworkSchema,
+  type ScalarSchema,
+  type Schema,
+} from "../definition/schema.ts";
 import { plainBag, plainChannels, plainSent, plainSet } from "./collections.ts";
 import { plainMap } from "./plain-map.ts";
 import { plainRecord } from "./plain-record.ts";
@@ -29,7 +34,10 @@ export const toJson = (schema: Schema, value: Loose): Json => {
       return { type: value.type, ...fieldsToJson(schema.shapes[value.type], value) };
     case "map":
       return Object.fromEntries(
-        schema.keys.values.map((key) => [nameOf(schema.keys, key), toJson(schema.values, value[key as string])]),
+        schema.keys.values.map((key) => [
+          nameOf(schema.keys, key),
+          toJson(schema.values, value[key as string]),
+        ]),
       );
     case "network":
       return messagesToJson(schema, value);
@@ -39,17 +47,23 @@ export const toJson = (schema: Schema, value: Loose): Json => {
 const scalarToJson = (schema: ScalarSchema, value: Loose): Json => {
   if (value === null || typeof value === "boolean") return value;
   if (schema.kind === "optional") return toJson(schema.of as Schema, value);
-  if (schema.kind === "subsets") return value.map((member: unknown) => scalarToJson(schema.of as ScalarSchema, member));
+  if (schema.kind === "subsets")
+    return value.map((member: unknown) => scalarToJson(schema.of as ScalarSchema, member));
   return schema.kind === "ids" ? nameOf(schema, value) : value;
 };
 
 const fieldsToJson = (fields: Fields, value: Loose): { readonly [name: string]: Json } =>
-  Object.fromEntries(Object.entries(fields).map(([name, schema]) => [name, toJson(schema, value[name])]));
+  Object.fromEntries(
+    Object.entries(fields).map(([name, schema]) => [name, toJson(schema, value[name])]),
+  );
 
 const messagesToJson = (network: NetworkSchema, messages: Loose): Json => {
   const of = messageSchema(network);
-  if (network.discipline !== "unordered") return Array.from(messages, (message) => toJson(of, message));
-  return Array.from(messages, (message) => Array<Json>(messages.copies(message)).fill(toJson(of, message))).flat();
+  if (network.discipline !== "unordered")
+    return Array.from(messages, (message) => toJson(of, message));
+  return Array.from(messages, (message) =>
+    Array<Json>(messages.copies(message)).fill(toJson(of, message)),
+  ).flat();
 };
 
 /** The value that JSON stands for, canonical; `path` is where it stands, for errors. */
@@ -78,8 +92,16 @@ export const fromJson = (schema: Schema, json: Json, path = "the value"): unknow
     case "ghost":
       return isObject(json) ? plainRecord(fieldsFromJson(schema.fields, json, path)) : wrong();
     case "variants": {
-      if (!isObject(json) || typeof json.type !== "string" || !Object.hasOwn(schema.shapes, json.type)) return wrong();
-      return canonical(schema, { type: json.type, ...fieldsFromJson(schema.shapes[json.type], json, path) });
+      if (
+        !isObject(json) ||
+        typeof json.type !== "string" ||
+        !Object.hasOwn(schema.shapes, json.type)
+      )
+        return wrong();
+      return canonical(schema, {
+        type: json.type,
+        ...fieldsFromJson(schema.shapes[json.type], json, path),
+      });
     }
     case "map": {
       if (!isObject(json)) return wrong();
@@ -108,7 +130,12 @@ const scalarFromJson = (schema: ScalarSchema, json: Json, path: string): unknown
 };
 
 const fieldsFromJson = (fields: Fields, json: { readonly [name: string]: Json }, path: string) =>
-  Object.fromEntries(Object.entries(fields).map(([name, schema]) => [name, fromJson(schema, json[name], `${path}.${name}`)]));
+  Object.fromEntries(
+    Object.entries(fields).map(([name, schema]) => [
+      name,
+      fromJson(schema, json[name], `${path}.${name}`),
+    ]),
+  );
 
 const messagesFromJson = (network: NetworkSchema, json: readonly Json[], path: string): unknown => {
   const messages = json.map((message) => fromJson(messageSchema(network), message, path));

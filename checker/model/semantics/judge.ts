@@ -19,7 +19,9 @@ export class Judge {
 
   constructor(model: Model) {
     this.model = model;
-    this.refinements = model.refinements.map((refinement) => new RefinementCheck(model, refinement));
+    this.refinements = model.refinements.map(
+      (refinement) => new RefinementCheck(model, refinement),
+    );
   }
 
   /** The invariants that do not hold. */
@@ -32,13 +34,16 @@ export class Judge {
 
   /** The refinements whose spec does not start so. */
   initial(state: PlainState): Violated[] {
-    return this.refinements.filter((check) => !check.starts(state)).map(({ name }) => ({ kind: "refinement", property: name }));
+    return this.refinements
+      .filter((check) => !check.starts(state))
+      .map(({ name }) => ({ kind: "refinement", property: name }));
   }
 
   /** The step properties that do not hold, and the refinements whose spec has no such step. */
   step(before: PlainState, after: PlainState, step: Step): Violated[] {
     const violated = this.model.steps.filter(
-      ({ name, holds }) => !this.asked("step property", name, () => holds(before, after, step), before, after),
+      ({ name, holds }) =>
+        !this.asked("step property", name, () => holds(before, after, step), before, after),
     );
     const strangers = this.refinements.filter((check) => !check.steps(before, after));
     return [
@@ -48,21 +53,30 @@ export class Judge {
   }
 
   /** The witnesses that the state is, but for those that are known already, which are not asked. */
-  witnessed(state: PlainState, known: { readonly has: (name: string) => boolean } = NONE): string[] {
+  witnessed(
+    state: PlainState,
+    known: { readonly has: (name: string) => boolean } = NONE,
+  ): string[] {
     return this.model.witnesses
-      .filter(({ name, holds }) => !known.has(name) && this.asked("witness", name, () => holds(state), state))
+      .filter(
+        ({ name, holds }) =>
+          !known.has(name) && this.asked("witness", name, () => holds(state), state),
+      )
       .map(({ name }) => name);
   }
 
   /** The first condition of `within` that the state does not meet. */
   outside(state: PlainState): string | undefined {
-    return this.model.within.find(({ name, holds }) => !this.asked("within", name, () => holds(state), state))?.name;
+    return this.model.within.find(
+      ({ name, holds }) => !this.asked("within", name, () => holds(state), state),
+    )?.name;
   }
 
   /** The first condition of `allow` that refuses the step. */
   refused(before: PlainState, after: PlainState, step: Step): string | undefined {
     return this.model.allow.find(
-      ({ name, holds }) => !this.asked("allow", name, () => holds(before, after, step), before, after),
+      ({ name, holds }) =>
+        !this.asked("allow", name, () => holds(before, after, step), before, after),
     )?.name;
   }
 
@@ -72,7 +86,12 @@ export class Judge {
     return terminal !== undefined && this.asked("terminal", "", () => terminal(state), state);
   }
 
-  private asked(kind: string, name: string, predicate: () => unknown, ...states: PlainState[]): boolean {
+  private asked(
+    kind: string,
+    name: string,
+    predicate: () => unknown,
+    ...states: PlainState[]
+  ): boolean {
     return decided(`${this.model.spec.name}: ${kind} ${name}`.trimEnd(), predicate, states);
   }
 }

@@ -8,7 +8,8 @@ import { fieldsOf } from "./conform.ts";
 import type { PlainState } from "./plain.ts";
 
 /** A text that two states of the same variables share when they are equal, and only then. */
-export const keyOf = (variables: Variables, state: PlainState): string => keyedByFields(fieldsOf(variables))(state);
+export const keyOf = (variables: Variables, state: PlainState): string =>
+  keyedByFields(fieldsOf(variables))(state);
 
 export const keyOfValue = (schema: Schema, value: Loose): string => keyedBy(schema)(value);
 
@@ -33,7 +34,12 @@ const keyedByKind = (schema: Schema): Keyed => {
     case "ghost":
       return keyedByFields(schema.fields);
     case "variants": {
-      const tags = new Map(Object.entries(schema.shapes).map(([tag, fields], i) => [tag, { i, of: keyedByFields(fields) }]));
+      const tags = new Map(
+        Object.entries(schema.shapes).map(([tag, fields], i) => [
+          tag,
+          { i, of: keyedByFields(fields) },
+        ]),
+      );
       return (value) => {
         const { i, of } = tags.get(value.type)!;
         return `${i},${of(value)}`;

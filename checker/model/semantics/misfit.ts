@@ -21,7 +21,12 @@ export const misfit = (schema: Schema, value: unknown): Misfit | undefined =>
   fits(schema, value) ? undefined : within(schema, value, "");
 
 const within = (schema: Schema, value: Loose, path: string): Misfit | undefined => {
-  const here = (found = showAny(value)): Misfit => ({ path, found, allowed: domainText(schema), schema });
+  const here = (found = showAny(value)): Misfit => ({
+    path,
+    found,
+    allowed: domainText(schema),
+    schema,
+  });
   if (isScalar(schema)) return positionOf(schema, value) < 0 ? here() : undefined;
   switch (schema.kind) {
     case "tuple":
@@ -33,7 +38,9 @@ const within = (schema: Schema, value: Loose, path: string): Misfit | undefined 
       return first(Array.from(value), (item, i) => within(schema.of, item, `${path}[${i}]`));
     case "record":
     case "ghost":
-      return typeof value === "object" && value !== null ? ofFields(schema.fields, value, path) : here();
+      return typeof value === "object" && value !== null
+        ? ofFields(schema.fields, value, path)
+        : here();
     case "variants":
       if (typeof value !== "object" || value === null) return here();
       if (!Object.hasOwn(schema.shapes, value.type)) {
@@ -47,15 +54,25 @@ const within = (schema: Schema, value: Loose, path: string): Misfit | undefined 
   }
 };
 
-const ofFields = (fields: Readonly<Record<string, Schema>>, value: Loose, path: string): Misfit | undefined =>
+const ofFields = (
+  fields: Readonly<Record<string, Schema>>,
+  value: Loose,
+  path: string,
+): Misfit | undefined =>
   first(Object.keys(fields), (name) => {
     const found = within(fields[name], value[name], `${path}.${name}`);
     if (found === undefined || Object.hasOwn(value, name)) return found;
     const missing = Object.keys(fields).filter((each) => !Object.hasOwn(value, each));
-    return { ...found, wrong: `${path.replace(/^\./, "") || "it"} needs ${missing.join(", ")}: give every field.` };
+    return {
+      ...found,
+      wrong: `${path.replace(/^\./, "") || "it"} needs ${missing.join(", ")}: give every field.`,
+    };
   });
 
-const first = <T>(items: readonly T[], misfitOf: (item: T, i: number) => Misfit | undefined): Misfit | undefined => {
+const first = <T>(
+  items: readonly T[],
+  misfitOf: (item: T, i: number) => Misfit | undefined,
+): Misfit | undefined => {
   for (let i = 0; i < items.length; i++) {
     const found = misfitOf(items[i], i);
     if (found) return found;

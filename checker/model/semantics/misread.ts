@@ -25,7 +25,8 @@ export class Misread extends SpecError {
   }
 }
 
-export const SIZE_HINT = "Use equal(a, b) to compare maps: isDeepStrictEqual asks them for their size.";
+export const SIZE_HINT =
+  "Use equal(a, b) to compare maps: isDeepStrictEqual asks them for their size.";
 
 export const noSuchKey =
   (keys: ScalarSchema, name: string) =>
@@ -53,7 +54,8 @@ export const PARTS = new WeakMap<object, (path: string, name: string) => string>
 
 const pathTo = (part: unknown, whole: Loose, path: string): string | undefined => {
   if (whole === part) return path;
-  const nameOfPart = typeof whole === "object" && whole !== null && PARTS.get(Object.getPrototypeOf(whole));
+  const nameOfPart =
+    typeof whole === "object" && whole !== null && PARTS.get(Object.getPrototypeOf(whole));
   if (!nameOfPart) return undefined;
   for (const name of Object.keys(whole)) {
     const found = pathTo(part, whole[name], nameOfPart(path, name));

@@ -21,13 +21,17 @@ export class PlainChannels extends PlainFlight {
   }
 
   override receivable(type?: string): readonly Loose[] {
-    const heads = this.kept.members.filter((message, i, all) => i === 0 || this.channelOrder(all[i - 1], message) !== 0);
+    const heads = this.kept.members.filter(
+      (message, i, all) => i === 0 || this.channelOrder(all[i - 1], message) !== 0,
+    );
     return type === undefined ? heads : heads.filter((message: Loose) => message.type === type);
   }
 
   consume(message: Loose): void {
     const { members } = this.kept;
-    const head = isIn(this.holding.of, message) ? members.findIndex((member) => this.channelOrder(member, message) === 0) : -1;
+    const head = isIn(this.holding.of, message)
+      ? members.findIndex((member) => this.channelOrder(member, message) === 0)
+      : -1;
     if (head < 0 || !this.isSame(members[head], message)) {
       this.absent(
         message,
@@ -40,7 +44,9 @@ export class PlainChannels extends PlainFlight {
 
   protected override distinct(): readonly Loose[] {
     const { members } = this.kept;
-    return members.filter((message, i) => members.findIndex((other) => this.isSame(other, message)) === i);
+    return members.filter(
+      (message, i) => members.findIndex((other) => this.isSame(other, message)) === i,
+    );
   }
 
   protected insert(message: Loose): void {
@@ -50,7 +56,9 @@ export class PlainChannels extends PlainFlight {
   }
 
   protected isFull(message: Loose): boolean {
-    const queued = this.kept.members.filter((member) => this.channelOrder(member, message) === 0).length;
+    const queued = this.kept.members.filter(
+      (member) => this.channelOrder(member, message) === 0,
+    ).length;
     return queued >= (this.holding.schema.atMost as number);
   }
 
@@ -61,13 +69,19 @@ export class PlainChannels extends PlainFlight {
   }
 
   private isSame(member: Loose, message: Loose): boolean {
-    return member === message || (isIn(this.holding.of, message) && compareValues(this.holding.of, member, message) === 0);
+    return (
+      member === message ||
+      (isIn(this.holding.of, message) && compareValues(this.holding.of, member, message) === 0)
+    );
   }
 
   /** By sender, then by receiver; zero of two messages in one queue. */
   private channelOrder(a: Loose, b: Loose): number {
     const between = (this.holding.schema as NetworkSchema).between;
     if (!between) return 0;
-    return positionOf(between, a.from) - positionOf(between, b.from) || positionOf(between, a.to) - positionOf(between, b.to);
+    return (
+      positionOf(between, a.from) - positionOf(between, b.from) ||
+      positionOf(between, a.to) - positionOf(between, b.to)
+    );
   }
 }

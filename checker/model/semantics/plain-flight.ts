@@ -8,7 +8,9 @@ import { show } from "./show.ts";
 let losses: Set<Schema> | undefined;
 
 /** Runs a step, and also returns the networks that dropped a message because they were full. */
-export const recordingLosses = <T>(run: () => T): readonly [result: T, losses: ReadonlySet<Schema>] => {
+export const recordingLosses = <T>(
+  run: () => T,
+): readonly [result: T, losses: ReadonlySet<Schema>] => {
   const outer = losses;
   losses = new Set();
   try {

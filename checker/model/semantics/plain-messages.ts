@@ -16,12 +16,16 @@ export abstract class PlainMessages extends Members implements Messages<Loose> {
   where(fields: Loose): readonly Loose[] {
     mustBeKnown(this.holding, fields);
     const names = Object.keys(fields).filter((name) => fields[name] !== undefined);
-    return this.distinct().filter((message: Loose) => names.every((name) => same(message[name], fields[name])));
+    return this.distinct().filter((message: Loose) =>
+      names.every((name) => same(message[name], fields[name])),
+    );
   }
 
   /** The messages that can be received now, of one type when one is given, in declared order. */
   receivable(type?: string): readonly Loose[] {
-    return type === undefined ? this.distinct() : this.distinct().filter((message: Loose) => message.type === type);
+    return type === undefined
+      ? this.distinct()
+      : this.distinct().filter((message: Loose) => message.type === type);
   }
 
   protected distinct(): readonly Loose[] {
@@ -35,7 +39,9 @@ const mustBeKnown = ({ name, schema }: Holding, fields: Loose): void => {
   if (unknown === "type") throw unknownType(`${name}.where`, shapes, fields.type);
   if (unknown !== undefined) {
     const names = suggestion(unknown, Object.keys(shapes[fields.type]), "fields");
-    throw new SpecError(`${name}.where: ${fields.type} messages have no field ${unknown}; ${names}`);
+    throw new SpecError(
+      `${name}.where: ${fields.type} messages have no field ${unknown}; ${names}`,
+    );
   }
 };
 
@@ -44,11 +50,15 @@ const mustBeComplete = ({ name, schema }: Holding, message: Loose): void => {
   const missing = missingField(shapes, message);
   if (missing === "type") throw unknownType(`${name}.has`, shapes, Object(message).type);
   if (missing !== undefined)
-    throw new SpecError(`${name}.has: the ${message.type} message has no ${missing}; to leave out fields, use ${name}.where`);
+    throw new SpecError(
+      `${name}.has: the ${message.type} message has no ${missing}; to leave out fields, use ${name}.where`,
+    );
 };
 
 const unknownType = (verb: string, shapes: NetworkSchema["shapes"], type: unknown): SpecError =>
-  new SpecError(`${verb}: unknown message type ${String(type)}; ${suggestion(String(type), Object.keys(shapes), "types")}`);
+  new SpecError(
+    `${verb}: unknown message type ${String(type)}; ${suggestion(String(type), Object.keys(shapes), "types")}`,
+  );
 
 const same = (a: Loose, b: Loose): boolean => {
   if (a === b) return true;

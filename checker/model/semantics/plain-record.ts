@@ -27,5 +27,7 @@ const prototypeOf = (names: readonly string[]): object => {
 };
 
 /** A frozen record of the state, with these fields in declared order. */
-export const plainRecord = (fields: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
+export const plainRecord = (
+  fields: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> =>
   Object.freeze(Object.assign(Object.create(prototypeOf(Object.keys(fields))), fields));

@@ -10,7 +10,8 @@ export class PlainSent extends PlainMessages implements Sent<Loose> {
     const position = this.position(member);
     if (position >= 0) return;
     const { atMost } = this.holding.schema;
-    if (atMost !== undefined && this.size >= atMost) this.holding.full(message, `its ${atMost} messages`);
+    if (atMost !== undefined && this.size >= atMost)
+      this.holding.full(message, `its ${atMost} messages`);
     this.kept = new Kept(this.kept.members.toSpliced(~position, 0, member));
   }
 }

@@ -10,7 +10,8 @@ export class PlainSet extends Members implements WriteSet<Loose> {
     const position = this.position(member);
     if (position >= 0) return;
     const { atMost } = this.holding.schema as SetSchema;
-    if (atMost !== undefined && this.size >= atMost) this.holding.full(value, `its ${atMost} members`);
+    if (atMost !== undefined && this.size >= atMost)
+      this.holding.full(value, `its ${atMost} members`);
     this.kept = new Kept(this.kept.members.toSpliced(~position, 0, member));
   }
 

@@ -56,7 +56,9 @@ export class RefinementCheck {
   private successorsOf(state: PlainState, key: string): ReadonlySet<string> {
     const known = this.successors.get(key);
     if (known) return known;
-    const found = new Set(Array.from(this.system.successors(state), (step) => this.system.key(step.state)));
+    const found = new Set(
+      Array.from(this.system.successors(state), (step) => this.system.key(step.state)),
+    );
     this.successors.set(key, found);
     return found;
   }

@@ -6,12 +6,17 @@ import { isScalar, type ScalarSchema, type Schema } from "../definition/schema.t
 
 /** A value of the schema in one line: ids by name, records as `{ term: 1 }`, messages as `Vote(to=server1)`. */
 export const show = (schema: Schema, value: Loose): string => {
-  if (isScalar(schema)) return positionOf(schema, value) < 0 ? showAny(value) : nameOf(schema, value);
+  if (isScalar(schema))
+    return positionOf(schema, value) < 0 ? showAny(value) : nameOf(schema, value);
   switch (schema.kind) {
     case "tuple":
-      return Array.isArray(value) ? `(${schema.items.map((item, i) => show(item, value[i])).join(", ")})` : showAny(value);
+      return Array.isArray(value)
+        ? `(${schema.items.map((item, i) => show(item, value[i])).join(", ")})`
+        : showAny(value);
     case "list":
-      return Array.isArray(value) ? `[${Array.from(value, (item) => show(schema.of, item)).join(", ")}]` : showAny(value);
+      return Array.isArray(value)
+        ? `[${Array.from(value, (item) => show(schema.of, item)).join(", ")}]`
+        : showAny(value);
     case "record":
     case "ghost":
       return isObject(value) ? `{ ${fieldsOf(schema.fields, value, ": ")} }` : showAny(value);

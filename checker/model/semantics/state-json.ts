@@ -14,14 +14,26 @@ export const stateToJson = (variables: Variables, state: PlainState): JsonObject
   Object.fromEntries(variables.map(({ name, schema }) => [name, toJson(schema, state[name])]));
 
 export const stateFromJson = (variables: Variables, json: JsonObject): PlainState =>
-  plainRecord(Object.fromEntries(variables.map(({ name, schema }) => [name, fromJson(schema, json[name], name)])));
+  plainRecord(
+    Object.fromEntries(
+      variables.map(({ name, schema }) => [name, fromJson(schema, json[name], name)]),
+    ),
+  );
 
 export const argumentsToJson = ({ parameters }: ModelAction, args: Arguments): JsonObject =>
-  Object.fromEntries(parameters.map(({ name, source }) => [name, toJson(sourceSchema(source), args[name])]));
+  Object.fromEntries(
+    parameters.map(({ name, source }) => [name, toJson(sourceSchema(source), args[name])]),
+  );
 
-const argumentFromJson = (schema: Schema, json: Json, name: string): unknown => canonical(schema, fromJson(schema, json, name));
+const argumentFromJson = (schema: Schema, json: Json, name: string): unknown =>
+  canonical(schema, fromJson(schema, json, name));
 
 export const argumentsFromJson = ({ parameters }: ModelAction, json: JsonObject): Arguments =>
   Object.freeze(
-    Object.fromEntries(parameters.map(({ name, source }) => [name, argumentFromJson(sourceSchema(source), json[name], name)])),
+    Object.fromEntries(
+      parameters.map(({ name, source }) => [
+        name,
+        argumentFromJson(sourceSchema(source), json[name], name),
+      ]),
+    ),
   );

@@ -16,5 +16,9 @@ export const sourceSchema = (source: Source): Schema => {
 };
 
 /** A step as errors name it: `raft.timeout(i=server1)`. */
-export const stepText = ({ spec }: Model, { name, parameters }: ModelAction, args: Arguments): string =>
+export const stepText = (
+  { spec }: Model,
+  { name, parameters }: ModelAction,
+  args: Arguments,
+): string =>
   `${spec.name}.${name}(${parameters.map((parameter) => `${parameter.name}=${show(sourceSchema(parameter.source), args[parameter.name])}`).join(", ")})`;

@@ -17,24 +17,48 @@ export { argumentsOf } from "./arguments-of.ts";
 const { produce } = new Immer({ autoFreeze: true });
 
 /** The first condition of the action's guard that does not hold, or undefined when it is enabled. */
-export const refusal = (model: Model, action: ModelAction, state: PlainState, args: Arguments): Condition | undefined => {
-  for (const condition of action.conditions) if (!holds(model, action, condition, state, args)) return condition;
+export const refusal = (
+  model: Model,
+  action: ModelAction,
+  state: PlainState,
+  args: Arguments,
+): Condition | undefined => {
+  for (const condition of action.conditions)
+    if (!holds(model, action, condition, state, args)) return condition;
   return undefined;
 };
 
-export const enabled = (model: Model, action: ModelAction, state: PlainState, args: Arguments): boolean =>
-  refusal(model, action, state, args) === undefined;
+export const enabled = (
+  model: Model,
+  action: ModelAction,
+  state: PlainState,
+  args: Arguments,
+): boolean => refusal(model, action, state, args) === undefined;
 
-const holds = (model: Model, action: ModelAction, condition: Condition, state: PlainState, args: Arguments): boolean => {
+const holds = (
+  model: Model,
+  action: ModelAction,
+  condition: Condition,
+  state: PlainState,
+  args: Arguments,
+): boolean => {
   const seen = action.upon === undefined ? state : state[action.upon];
-  const place = () => `${stepText(model, action, args)}${condition.name === undefined ? "" : `, condition ${condition.name}`}`;
+  const place = () =>
+    `${stepText(model, action, args)}${condition.name === undefined ? "" : `, condition ${condition.name}`}`;
   const answer: unknown = blamed(place, "guard", () => condition.holds(seen, args), [state]);
   if (answer === true || answer === false) return answer;
-  throw new SpecError(`${place()}: expected the guard to return true or false, got ${showAny(answer)}.`);
+  throw new SpecError(
+    `${place()}: expected the guard to return true or false, got ${showAny(answer)}.`,
+  );
 };
 
 /** The state after the action, canonical and frozen; parts that it does not touch are the same objects. */
-export const applied = (model: Model, action: ModelAction, state: PlainState, args: Arguments): PlainState => {
+export const applied = (
+  model: Model,
+  action: ModelAction,
+  state: PlainState,
+  args: Arguments,
+): PlainState => {
   const place = () => stepText(model, action, args);
   return blamed(place, "effect", () => {
     let returned: unknown;
@@ -50,7 +74,9 @@ export const applied = (model: Model, action: ModelAction, state: PlainState, ar
   });
 };
 
-const wholeOf = oncePer((variables: Variables) => new Part({ kind: "record", fields: fieldsOf(variables) }));
+const wholeOf = oncePer(
+  (variables: Variables) => new Part({ kind: "record", fields: fieldsOf(variables) }),
+);
 
 const refuse = (returned: unknown): never => {
   if (typeof (returned as Loose)?.then !== "function") {

@@ -4,7 +4,13 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Loose } from "../definition/model.ts";
 import { oncePer } from "../definition/once-per.ts";
 import { positionOf } from "../definition/positions.ts";
-import { isScalar, type ListSchema, type Schema, type TupleSchema, type VariantsSchema } from "../definition/schema.ts";
+import {
+  isScalar,
+  type ListSchema,
+  type Schema,
+  type TupleSchema,
+  type VariantsSchema,
+} from "../definition/schema.ts";
 import { fits } from "./fits.ts";
 import { misfit } from "./misfit.ts";
 
@@ -16,15 +22,22 @@ export const compareValues = (schema: Schema, a: Loose, b: Loose): number => {
   if (isScalar(schema)) return positionOf(schema, a) - positionOf(schema, b);
   switch (schema.kind) {
     case "tuple":
-      return firstDifference(schema.items.length, (i) => compareValues(schema.items[i], a[i], b[i]));
+      return firstDifference(schema.items.length, (i) =>
+        compareValues(schema.items[i], a[i], b[i]),
+      );
     case "list":
-      return a.length - b.length || firstDifference(a.length, (i) => compareValues(schema.of, a[i], b[i]));
+      return (
+        a.length - b.length ||
+        firstDifference(a.length, (i) => compareValues(schema.of, a[i], b[i]))
+      );
     case "record":
     case "ghost":
       return compareFields(schema.fields, a, b);
     case "variants": {
       const types = Object.keys(schema.shapes);
-      return types.indexOf(a.type) - types.indexOf(b.type) || compareFields(schema.shapes[a.type], a, b);
+      return (
+        types.indexOf(a.type) - types.indexOf(b.type) || compareFields(schema.shapes[a.type], a, b)
+      );
     }
     default:
       throw new Error(`a ${schema.kind} changes in place and has no order`);
@@ -41,11 +54,14 @@ const firstDifference = (size: number, compareAt: (i: number) => number): number
 
 const compareFields = (fields: Fields, a: Loose, b: Loose): number => {
   const names = Object.keys(fields);
-  return firstDifference(names.length, (i) => compareValues(fields[names[i]], a[names[i]], b[names[i]]));
+  return firstDifference(names.length, (i) =>
+    compareValues(fields[names[i]], a[names[i]], b[names[i]]),
+  );
 };
 
 /** Whether the value is one of the schema's. Fields beyond the declared ones do not matter: `canonical` drops them. */
-export const isIn = (schema: Schema, value: Loose): boolean => isCanonical(schema, value) || fits(schema, value);
+export const isIn = (schema: Schema, value: Loose): boolean =>
+  isCanonical(schema, value) || fits(schema, value);
 
 /** The value as the state holds it: interned and frozen, with the declared fields and no others. */
 export const canonical = (schema: Schema, value: Loose): unknown => {
@@ -73,7 +89,9 @@ const intern = (schema: Schema, value: Loose): object => {
       return internerOfRecord(schema.fields)(fieldValues(schema.fields, value));
     case "variants": {
       const interner = internersOfVariants(schema.shapes).get(value.type);
-      return interner ? interner(fieldValues(schema.shapes[value.type], value)) : refuse(schema, value);
+      return interner
+        ? interner(fieldValues(schema.shapes[value.type], value))
+        : refuse(schema, value);
     }
     default:
       throw new Error(`a ${schema.kind} changes in place and is no value`);
@@ -83,21 +101,30 @@ const intern = (schema: Schema, value: Loose): object => {
 const refuse = (schema: Schema, value: unknown): never => {
   const found = misfit(schema, value);
   throw new SpecError(
-    found ? `${found.path || "the value"} is ${found.found}, outside ${found.allowed}` : "the value changed while it was read",
+    found
+      ? `${found.path || "the value"} is ${found.found}, outside ${found.allowed}`
+      : "the value changed while it was read",
   );
 };
 
-const scalar = (schema: Schema & { readonly values: readonly unknown[] }, value: unknown): unknown => {
+const scalar = (
+  schema: Schema & { readonly values: readonly unknown[] },
+  value: unknown,
+): unknown => {
   const position = positionOf(schema as Loose, value);
   return position < 0 ? refuse(schema, value) : schema.values[position];
 };
 
 const items = (schema: TupleSchema | ListSchema, value: Loose): object => {
   const fits =
-    Array.isArray(value) && (schema.kind === "tuple" ? value.length === schema.items.length : value.length <= schema.atMost);
+    Array.isArray(value) &&
+    (schema.kind === "tuple"
+      ? value.length === schema.items.length
+      : value.length <= schema.atMost);
   if (!fits) return refuse(schema, value);
   const copy: unknown[] = [];
-  for (let i = 0; i < value.length; i++) copy.push(canonical(schema.kind === "tuple" ? schema.items[i] : schema.of, value[i]));
+  for (let i = 0; i < value.length; i++)
+    copy.push(canonical(schema.kind === "tuple" ? schema.items[i] : schema.of, value[i]));
   return internArray(copy);
 };
 
@@ -107,10 +134,12 @@ const fieldValues = (fields: Fields, value: Loose): unknown[] =>
 const internerOfRecord = oncePer((fields: Fields) => recordInterner(Object.keys(fields)));
 
 const internersOfVariants = oncePer(
-  (shapes: VariantsSchema["shapes"]) => new Map(Object.keys(shapes).map((tag) => [tag, variantInterner(shapes, tag)])),
+  (shapes: VariantsSchema["shapes"]) =>
+    new Map(Object.keys(shapes).map((tag) => [tag, variantInterner(shapes, tag)])),
 );
 
 /** The values that are known to fit each schema. */
 const canonicalValues = oncePer((_: Schema) => new WeakSet<object>());
 
-const isCanonical = (schema: Schema, value: Loose): boolean => typeof value === "object" && canonicalValues(schema).has(value);
+const isCanonical = (schema: Schema, value: Loose): boolean =>
+  typeof value === "object" && canonicalValues(schema).has(value);

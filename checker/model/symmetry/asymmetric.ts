@@ -2,14 +2,22 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
 import { stepText } from "../semantics/step-text.ts";
 
-export const ADVICE = "Treat them alike there, take them off symmetric, or search without symmetry.";
+export const ADVICE =
+  "Treat them alike there, take them off symmetric, or search without symmetry.";
 
 /** What says something else of a state or a step when two ids are exchanged. */
 export const saysElse = (what: string, said: string): SpecError =>
-  new SpecError(`${what} is not symmetric: it says something else when ${said} are exchanged. ${ADVICE}`);
+  new SpecError(
+    `${what} is not symmetric: it says something else when ${said} are exchanged. ${ADVICE}`,
+  );
 
 /** What cannot be done, or does something else, when two ids are exchanged. */
-export const stepAsymmetric = (model: Model, action: ModelAction, args: Arguments, said: string): SpecError =>
+export const stepAsymmetric = (
+  model: Model,
+  action: ModelAction,
+  args: Arguments,
+  said: string,
+): SpecError =>
   new SpecError(
     `${stepText(model, action, args)} is not symmetric: with ${said} exchanged, in the state and in the arguments, it cannot be taken, or leads elsewhere. ${ADVICE}`,
   );

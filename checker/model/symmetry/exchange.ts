@@ -20,7 +20,9 @@ export const exchangesOf = (domains: readonly ScalarSchema[]): readonly Exchange
 /** Of these, neighbours alone: one after the other they lead to every order. */
 export const neighboursOf = (domains: readonly ScalarSchema[]): readonly Exchange[] =>
   exchangesOf(domains).filter(({ permutation }) =>
-    [...permutation.values()].every((images) => images.every((image, i) => Math.abs(image - i) <= 1)),
+    [...permutation.values()].every((images) =>
+      images.every((image, i) => Math.abs(image - i) <= 1),
+    ),
   );
 
 /** Any two ids. Neighbours come first, since by exchanging these every order is reached, and then those that are far apart. */
@@ -32,7 +34,10 @@ const exchangesOfOne = (domain: ScalarSchema): Exchange[] => {
   return pairs.map(([one, other]) => {
     const images = domain.values.map((_, position) => position);
     [images[one], images[other]] = [other, one];
-    return { permutation: new Map([[domain, images]]), said: `${domain.title}${one + 1} and ${domain.title}${other + 1}` };
+    return {
+      permutation: new Map([[domain, images]]),
+      said: `${domain.title}${one + 1} and ${domain.title}${other + 1}`,
+    };
   });
 };
 

@@ -1,20 +1,32 @@
 // A state with ids exchanged, as a text: two are the same exactly when the states are. No such state is built.
 import type { Loose } from "../definition/model.ts";
 import { positionOf } from "../definition/positions.ts";
-import { isScalar, type NetworkSchema, type ScalarSchema, type Schema } from "../definition/schema.ts";
+import {
+  isScalar,
+  type NetworkSchema,
+  type ScalarSchema,
+  type Schema,
+} from "../definition/schema.ts";
 import type { Variables } from "../definition/variables.ts";
 import type { PlainState } from "../semantics/plain.ts";
 import { knownByObject } from "./known-by-object.ts";
 import type { Permutation } from "./permutation.ts";
 
-export const exchangedText = (variables: Variables, state: PlainState, permutation: Permutation): string => {
+export const exchangedText = (
+  variables: Variables,
+  state: PlainState,
+  permutation: Permutation,
+): string => {
   let text = "";
-  for (const { name, schema } of variables) text += exchangedTextOf(schema, state[name], permutation);
+  for (const { name, schema } of variables)
+    text += exchangedTextOf(schema, state[name], permutation);
   return text;
 };
 
 /** The same for many states: steps leave most parts of a state as they are, and of those the texts are known. */
-export const exchangedTexts = (variables: Variables): ((state: PlainState, permutation: Permutation) => string) => {
+export const exchangedTexts = (
+  variables: Variables,
+): ((state: PlainState, permutation: Permutation) => string) => {
   const texts = variables.map(({ name, schema }) => {
     const textOf = knownByObject((part, permutation) => exchangedTextOf(schema, part, permutation));
     return (state: PlainState, permutation: Permutation) => textOf(state[name], permutation);
@@ -42,12 +54,18 @@ export const exchangedTextOf = (schema: Schema, value: Loose, permutation: Permu
     case "map": {
       const texts: string[] = [];
       schema.keys.values.forEach((key, i) => {
-        texts[imageOf(schema.keys, i, permutation)] = exchangedTextOf(schema.values, value[key as string], permutation);
+        texts[imageOf(schema.keys, i, permutation)] = exchangedTextOf(
+          schema.values,
+          value[key as string],
+          permutation,
+        );
       });
       return texts.join("");
     }
     case "set":
-      return unordered(Array.from(value, (member) => exchangedTextOf(schema.of, member, permutation)));
+      return unordered(
+        Array.from(value, (member) => exchangedTextOf(schema.of, member, permutation)),
+      );
     case "network":
       return ofMessages(schema, value, permutation);
   }
@@ -67,9 +85,14 @@ const ofScalar = (schema: ScalarSchema, value: Loose, permutation: Permutation):
   return unordered(Array.from(value, (member) => exchangedTextOf(of, member, permutation)));
 };
 
-const ofFields = (fields: Readonly<Record<string, Schema>>, value: Loose, permutation: Permutation): string => {
+const ofFields = (
+  fields: Readonly<Record<string, Schema>>,
+  value: Loose,
+  permutation: Permutation,
+): string => {
   let text = "";
-  for (const name of Object.keys(fields)) text += exchangedTextOf(fields[name], value[name], permutation);
+  for (const name of Object.keys(fields))
+    text += exchangedTextOf(fields[name], value[name], permutation);
   return text;
 };
 
@@ -78,12 +101,15 @@ const ofMessages = (schema: NetworkSchema, messages: Loose, permutation: Permuta
   const textOf = (message: Loose) =>
     `${tags.indexOf(message.type)},${ofFields(schema.shapes[message.type], message, permutation)}`;
   if (schema.discipline !== "ordered") {
-    const copies = (message: unknown) => (schema.discipline === "unordered" ? `${messages.copies(message)}*` : "");
+    const copies = (message: unknown) =>
+      schema.discipline === "unordered" ? `${messages.copies(message)}*` : "";
     return unordered(Array.from(messages, (message) => copies(message) + textOf(message)));
   }
   const queues = new Map<string, string>();
   for (const message of messages) {
-    const ends = ofScalar(schema.between!, message.from, permutation) + ofScalar(schema.between!, message.to, permutation);
+    const ends =
+      ofScalar(schema.between!, message.from, permutation) +
+      ofScalar(schema.between!, message.to, permutation);
     queues.set(ends, (queues.get(ends) ?? "") + textOf(message));
   }
   return unordered(Array.from(queues, ([ends, texts]) => `${ends}(${texts})`));

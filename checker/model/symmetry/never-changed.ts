@@ -14,7 +14,9 @@ export const mappingsNeverChanged = (
   amongRepresentatives: readonly string[],
   one: PlainState,
 ): readonly string[] => {
-  const images = exchangesOf(model.symmetric).map(({ permutation }) => permuted(model.variables, one, permutation));
+  const images = exchangesOf(model.symmetric).map(({ permutation }) =>
+    permuted(model.variables, one, permutation),
+  );
   return refinementsOf(model)
     .filter(({ name }) => amongRepresentatives.includes(name))
     .map((refinement) => new RefinementCheck(model, refinement))
@@ -31,10 +33,13 @@ export const neverChanged = (
   amongRepresentatives: readonly string[],
   one: PlainState,
 ): readonly string[] => {
-  const images = exchangesOf(symmetric).map(({ permutation }) => permuted(variables, one, permutation));
+  const images = exchangesOf(symmetric).map(({ permutation }) =>
+    permuted(variables, one, permutation),
+  );
   const valueIn = ({ schema, read }: Leaf, state: PlainState) => keyOfValue(schema, read(state));
   const changes = (leaf: Leaf): boolean =>
-    !amongRepresentatives.includes(leaf.path) || images.some((image) => valueIn(leaf, image) !== valueIn(leaf, one));
+    !amongRepresentatives.includes(leaf.path) ||
+    images.some((image) => valueIn(leaf, image) !== valueIn(leaf, one));
   /** What exchanging ids that lead there leads to. */
   const orbitOf = ({ group, keys }: Leaf): string =>
     `${group} ${keys.map(([domain, key]) => (symmetric.includes(domain) ? "" : nameOf(domain, key))).join()}`;

@@ -20,7 +20,9 @@ export class Orbits {
 
   key(state: PlainState): string {
     const { variables } = this.#model;
-    const keys = this.#permutations.map((permutation) => exchangedText(variables, state, permutation));
+    const keys = this.#permutations.map((permutation) =>
+      exchangedText(variables, state, permutation),
+    );
     return keys.reduce((least, key) => (key < least ? key : least));
   }
 

@@ -5,7 +5,11 @@ import type { Permutation } from "./permutation.ts";
 import { permutedValue } from "./permuted-value.ts";
 
 /** The arguments of an action with their ids exchanged, interned like any others. */
-export const permutedArguments = ({ parameters }: ModelAction, args: Arguments, permutation: Permutation): Arguments =>
+export const permutedArguments = (
+  { parameters }: ModelAction,
+  args: Arguments,
+  permutation: Permutation,
+): Arguments =>
   Object.fromEntries(
     parameters.map(({ name, source }) => {
       const schema = sourceSchema(source);

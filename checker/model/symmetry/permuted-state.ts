@@ -13,8 +13,16 @@ import type { Permutation } from "./permutation.ts";
 import { permutedValue } from "./permuted-value.ts";
 
 /** The state with its ids exchanged, and canonical again. Parts that can hold none of them are the same objects. */
-export const permuted = (variables: Variables, state: PlainState, permutation: Permutation): PlainState =>
-  plainRecord(Object.fromEntries(variables.map(({ name, schema }) => [name, permutedPart(schema, state[name], permutation)])));
+export const permuted = (
+  variables: Variables,
+  state: PlainState,
+  permutation: Permutation,
+): PlainState =>
+  plainRecord(
+    Object.fromEntries(
+      variables.map(({ name, schema }) => [name, permutedPart(schema, state[name], permutation)]),
+    ),
+  );
 
 const permutedPart = (schema: Schema, part: Loose, permutation: Permutation): unknown => {
   if (![...permutation.keys()].some((domain) => mentions(schema, domain))) return part;
@@ -23,7 +31,10 @@ const permutedPart = (schema: Schema, part: Loose, permutation: Permutation): un
     case "ghost":
       return plainRecord(
         Object.fromEntries(
-          Object.entries(schema.fields).map(([name, field]) => [name, permutedPart(field, part[name], permutation)]),
+          Object.entries(schema.fields).map(([name, field]) => [
+            name,
+            permutedPart(field, part[name], permutation),
+          ]),
         ),
       );
     case "map":
@@ -37,13 +48,19 @@ const permutedPart = (schema: Schema, part: Loose, permutation: Permutation): un
       return permutedNetwork(schema, part, permutation);
     case "list":
       // A list that is a variable has an array of its own, not an interned one.
-      return Object.freeze([...(canonical(schema, permutedValue(schema, part, permutation)) as unknown[])]);
+      return Object.freeze([
+        ...(canonical(schema, permutedValue(schema, part, permutation)) as unknown[]),
+      ]);
     default:
       return canonical(schema, permutedValue(schema, part, permutation));
   }
 };
 
-const permutedMap = ({ keys, values }: MapSchema, part: Loose, permutation: Permutation): unknown => {
+const permutedMap = (
+  { keys, values }: MapSchema,
+  part: Loose,
+  permutation: Permutation,
+): unknown => {
   const images = permutation.get(keys);
   const parts: unknown[] = [];
   keys.values.forEach((key, i) => {
@@ -52,7 +69,11 @@ const permutedMap = ({ keys, values }: MapSchema, part: Loose, permutation: Perm
   return plainMap(keys, parts);
 };
 
-const permutedNetwork = (schema: NetworkSchema, network: Loose, permutation: Permutation): unknown => {
+const permutedNetwork = (
+  schema: NetworkSchema,
+  network: Loose,
+  permutation: Permutation,
+): unknown => {
   const of = messageSchema(schema);
   const image = (message: unknown) => permutedValue(of, message, permutation);
   const { name } = network.holding;
@@ -64,7 +85,10 @@ const permutedNetwork = (schema: NetworkSchema, network: Loose, permutation: Per
     case "unordered":
       return plainBag(
         schema,
-        Array.from(network.entries(), ([message, copies]: [unknown, number]) => [image(message), copies] as const),
+        Array.from(
+          network.entries(),
+          ([message, copies]: [unknown, number]) => [image(message), copies] as const,
+        ),
         name,
       );
   }

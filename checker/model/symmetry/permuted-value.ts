@@ -32,5 +32,14 @@ const permutedScalar = (schema: ScalarSchema, value: Loose, permutation: Permuta
   return members.sort((one, other) => positionOf(of, one) - positionOf(of, other));
 };
 
-const permutedFields = (fields: Readonly<Record<string, Schema>>, value: Loose, permutation: Permutation): Loose =>
-  Object.fromEntries(Object.keys(fields).map((name) => [name, permutedValue(fields[name], value[name], permutation)]));
+const permutedFields = (
+  fields: Readonly<Record<string, Schema>>,
+  value: Loose,
+  permutation: Permutation,
+): Loose =>
+  Object.fromEntries(
+    Object.keys(fields).map((name) => [
+      name,
+      permutedValue(fields[name], value[name], permutation),
+    ]),
+  );

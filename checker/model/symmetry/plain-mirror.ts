@@ -27,7 +27,10 @@ export class PlainMirror implements Mirror {
     this.#shared = new Shared(model, refinement);
     const { other } = this.#check;
     this.#textOf = exchangedTexts(other.variables);
-    this.#symmetric = new SymmetryCheck({ ...other, within: [], allow: [], symmetric: this.#shared.domains }, []);
+    this.#symmetric = new SymmetryCheck(
+      { ...other, within: [], allow: [], symmetric: this.#shared.domains },
+      [],
+    );
   }
 
   initial(): void {

@@ -18,7 +18,11 @@ export class StateTurns {
   next(): readonly Exchange[] {
     const nth = this.#states++;
     if (nth < STATES_WITH_ALL) return this.#exchanges.slice(0, MOST_EXCHANGES);
-    if (this.#exchanges.length === 0 || (nth >= STATES_WITH_ALL + STATES_WITH_ONE && nth % STATES_BETWEEN !== 0)) return [];
+    if (
+      this.#exchanges.length === 0 ||
+      (nth >= STATES_WITH_ALL + STATES_WITH_ONE && nth % STATES_BETWEEN !== 0)
+    )
+      return [];
     return [this.#exchanges[nth % this.#exchanges.length]];
   }
 }

@@ -43,10 +43,16 @@ export class SymmetryCheck {
   readonly compared = { states: 0, steps: 0, choices: 0 };
 
   /** Given what tells states with ids exchanged apart: their texts, unless there is something quicker. */
-  constructor(model: Model, mirrors: readonly Mirror[], keyOf: KeyOf = exchangedTexts(model.variables)) {
+  constructor(
+    model: Model,
+    mirrors: readonly Mirror[],
+    keyOf: KeyOf = exchangedTexts(model.variables),
+  ) {
     this.#model = model;
     this.#mirrors = mirrors;
-    this.#imageOf = knownByObject((state, permutation) => permuted(model.variables, state, permutation));
+    this.#imageOf = knownByObject((state, permutation) =>
+      permuted(model.variables, state, permutation),
+    );
     this.#keyOf = keyOf;
     this.#exchanges = exchangesOf(model.symmetric);
     this.#neighbours = neighboursOf(model.symmetric);
@@ -63,7 +69,9 @@ export class SymmetryCheck {
     for (const mirror of this.#mirrors) mirror.initial();
     for (const { permutation, said } of this.#exchanges) {
       if (states.every((state) => texts.has(this.#keyOf(state, permutation)))) continue;
-      throw new SpecError(`${spec.name}: init is not symmetric: it changes when ${said} are exchanged. ${ADVICE}`);
+      throw new SpecError(
+        `${spec.name}: init is not symmetric: it changes when ${said} are exchanged. ${ADVICE}`,
+      );
     }
   }
 
@@ -88,14 +96,17 @@ export class SymmetryCheck {
     for (const one of this.#orbitOf(state)) {
       for (const mirror of this.#mirrors) mirror.state(one);
       for (const exchange of this.#neighbours)
-        this.#exchange(one, from(one), exchange, () => from(this.#imageOf(one, exchange.permutation)));
+        this.#exchange(one, from(one), exchange, () =>
+          from(this.#imageOf(one, exchange.permutation)),
+        );
     }
   }
 
   /** The same of properties of states and bounds alone. */
   properties(state: PlainState): void {
     for (const one of this.#orbitOf(state))
-      for (const { permutation, said } of this.#neighbours) this.#properties(one, this.#imageOf(one, permutation), said);
+      for (const { permutation, said } of this.#neighbours)
+        this.#properties(one, this.#imageOf(one, permutation), said);
   }
 
   *#orbitOf(state: PlainState): Iterable<PlainState> {
@@ -126,17 +137,21 @@ export class SymmetryCheck {
     const image = isFixed ? state : this.#imageOf(state, permutation);
     if (!isFixed) this.#properties(state, image, said);
     for (const mirror of this.#mirrors) {
-      if (!mirror.isSame(state, image, permutation)) throw saysElse(`${spec.name}: the mapping of ${mirror.name}`, said);
+      if (!mirror.isSame(state, image, permutation))
+        throw saysElse(`${spec.name}: the mapping of ${mirror.name}`, said);
     }
     const there = isFixed ? here : (thereFrom?.() ?? this.#taken(image));
     const twins = new Map(there.map((taken) => [this.#text(taken, NOBODY), taken]));
     for (const taken of here) {
       const twin = twins.get(this.#text(taken, permutation));
-      if (twin === undefined) throw stepAsymmetric(this.#model, actions[taken.action], taken.args, said);
+      if (twin === undefined)
+        throw stepAsymmetric(this.#model, actions[taken.action], taken.args, said);
       this.#stepProperties(state, taken, image, twin, said);
     }
     for (const { name, index } of actions) {
-      const [times, without] = [there, here].map((all) => all.filter(({ action }) => action === index).length);
+      const [times, without] = [there, here].map(
+        (all) => all.filter(({ action }) => action === index).length,
+      );
       if (times !== without)
         throw new SpecError(
           `${spec.name}.${name} is not symmetric: with ${said} exchanged it can be taken ${times} times, and ${without} times without. ${ADVICE}`,
@@ -157,7 +172,11 @@ export class SymmetryCheck {
       const possible = choices.filter((args) => enabled(model, action, state, args));
       this.compared.choices += choices.length;
       this.compared.steps += possible.length;
-      return possible.map((args) => ({ action: action.index, args, after: applied(model, action, state, args) }));
+      return possible.map((args) => ({
+        action: action.index,
+        args,
+        after: applied(model, action, state, args),
+      }));
     });
   }
 
@@ -171,11 +190,18 @@ export class SymmetryCheck {
 
   #properties(state: PlainState, image: PlainState, said: string): void {
     for (const { name, holds } of this.#ofStates) {
-      if (Boolean(holds(state)) !== Boolean(holds(image))) throw saysElse(`${this.#model.spec.name}: ${name}`, said);
+      if (Boolean(holds(state)) !== Boolean(holds(image)))
+        throw saysElse(`${this.#model.spec.name}: ${name}`, said);
     }
   }
 
-  #stepProperties(before: PlainState, taken: Taken, image: PlainState, twin: Taken, said: string): void {
+  #stepProperties(
+    before: PlainState,
+    taken: Taken,
+    image: PlainState,
+    twin: Taken,
+    said: string,
+  ): void {
     const { spec, actions } = this.#model;
     const { name } = actions[taken.action];
     for (const property of this.#ofSteps) {

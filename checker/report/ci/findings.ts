@@ -34,7 +34,11 @@ export interface Finding {
 }
 
 /** `root` is the folder to which places are relative. */
-export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: string): readonly Finding[] => {
+export const findingsOf = (
+  result: Result,
+  instance: Instance<AnySpec>,
+  root: string,
+): readonly Finding[] => {
   if (asRecorded(result)) return [];
   const { target, verdict, expected, properties, violations, mismatches } = result;
   const { spec, options } = instance;
@@ -43,13 +47,22 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
   const action = sourceFinder(module, spec, root, ["actions"]);
   const specAt = declaredAt(spec, root) ?? startOfModule(module, root);
 
-  const finding = (rule: string, type: Finding["type"], message: string, at = specAt, trace?: Trace): Finding => ({
+  const finding = (
+    rule: string,
+    type: Finding["type"],
+    message: string,
+    at = specAt,
+    trace?: Trace,
+  ): Finding => ({
     ...{ target, rule, type, message },
     isProperty: Object.hasOwn(properties, rule),
     run: trace === undefined ? [] : traceLines(trace, spec),
     steps: (trace?.steps ?? []).map((step, i) => {
       const place = i === 0 ? specAt : (placeOf(action(step.action)?.at) ?? specAt);
-      return { text: i === 0 ? "initially" : actionText(step.action, step.args), ...(place && { at: place }) };
+      return {
+        text: i === 0 ? "initially" : actionText(step.action, step.args),
+        ...(place && { at: place }),
+      };
     }),
     ...(at && { at }),
   });
@@ -60,9 +73,13 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
     const at = placeOf(placeFinder(instance, module, root)(message, stack));
     return [finding("error", "error", message, at, violations[0])];
   }
-  if (verdict === "incomplete") return [finding("incomplete", "incomplete", result.message ?? "the search ended early")];
+  if (verdict === "incomplete")
+    return [finding("incomplete", "incomplete", result.message ?? "the search ended early")];
   const broken = Object.entries(properties).filter(
-    ([name, property]) => verdict !== expected && BROKEN.includes(property.verdict) && !options.outOfReach?.includes(name),
+    ([name, property]) =>
+      verdict !== expected &&
+      BROKEN.includes(property.verdict) &&
+      !options.outOfReach?.includes(name),
   );
   const found = broken.map(([name, property]) => {
     const trace = violations.find((violation) => violation.property === name);
@@ -74,22 +91,37 @@ export const findingsOf = (result: Result, instance: Instance<AnySpec>, root: st
       trace,
     );
   });
-  const differs = mismatches.map((one) => `${one.what}: expected ${one.expected}, found ${one.found}`);
-  if (found.length === 0 && verdict !== expected) differs.unshift(`the verdict is ${verdict}, and ${expected} is expected`);
-  return differs.length === 0 ? found : [...found, finding("expectation", "expectation", differs.join("; "))];
+  const differs = mismatches.map(
+    (one) => `${one.what}: expected ${one.expected}, found ${one.found}`,
+  );
+  if (found.length === 0 && verdict !== expected)
+    differs.unshift(`the verdict is ${verdict}, and ${expected} is expected`);
+  return differs.length === 0
+    ? found
+    : [...found, finding("expectation", "expectation", differs.join("; "))];
 };
 
-const brokenText = (name: string, { kind, verdict, depth }: PropertyResult, trace: Trace | undefined): string => {
+const brokenText = (
+  name: string,
+  { kind, verdict, depth }: PropertyResult,
+  trace: Trace | undefined,
+): string => {
   if (verdict === "unwitnessed") return `no reachable state satisfies the witness ${name}`;
   const after =
-    depth === undefined || kind === "liveness" || trace?.loop !== undefined ? "" : ` after ${counted(depth - 1, "action")}`;
-  return verdict === "deadlocked" ? `the protocol is deadlocked${after}` : `${name} is violated${after}`;
+    depth === undefined || kind === "liveness" || trace?.loop !== undefined
+      ? ""
+      : ` after ${counted(depth - 1, "action")}`;
+  return verdict === "deadlocked"
+    ? `the protocol is deadlocked${after}`
+    : `${name} is violated${after}`;
 };
 
 /** A file outside the repository is no place that a CI service could show. */
 const placeOf = (at: string | undefined): Place | undefined => {
   const [, file, line] = /^(.+):(\d+)$/.exec(at ?? "") ?? [];
-  return file === undefined || isAbsolute(file) ? undefined : { file: file.replaceAll("\\", "/"), line: Number(line) };
+  return file === undefined || isAbsolute(file)
+    ? undefined
+    : { file: file.replaceAll("\\", "/"), line: Number(line) };
 };
 
 /** The first line of the instance's module, for a spec that is declared outside the repository. */
@@ -102,6 +134,8 @@ const startOfModule = (module: string | undefined, root: string): Place | undefi
 /** Where `spec` was called. A clone of the repository may have that function twice, as source and as built. */
 const declaredAt = (spec: AnySpec, root: string): Place | undefined => {
   const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
-  const frames = declared?.stack?.split("\n").filter((frame) => !/[/\\]specs[/\\]language[/\\]spec\.[jt]s/.test(frame));
+  const frames = declared?.stack
+    ?.split("\n")
+    .filter((frame) => !/[/\\]specs[/\\]language[/\\]spec\.[jt]s/.test(frame));
   return placeOf(thrownAt(frames?.join("\n"), root));
 };

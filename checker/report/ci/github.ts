@@ -31,7 +31,9 @@ const annotation = (level: string, { target, rule, message, run, at }: Finding):
   return `::${level} ${place}title=${property(`${target}: ${rule}`)}::${data(cut([message, ...run].join("\n")))}`;
 };
 
-const cut = (text: string): string => (text.length <= LONGEST ? text : `${text.slice(0, LONGEST)}\n… (the log has the rest)`);
+const cut = (text: string): string =>
+  text.length <= LONGEST ? text : `${text.slice(0, LONGEST)}\n… (the log has the rest)`;
 
-const data = (text: string): string => text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
+const data = (text: string): string =>
+  text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
 const property = (text: string): string => data(text).replaceAll(":", "%3A").replaceAll(",", "%2C");

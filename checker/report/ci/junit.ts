@@ -15,7 +15,10 @@ interface Case {
 
 /** A JUnit report: a suite for each target, with a case for each property and one for the result as a whole. */
 export const junitReport = (reported: readonly Reported[]): string => {
-  const suites = reported.map(({ result, findings }) => ({ result, cases: casesOf(result, findings) }));
+  const suites = reported.map(({ result, findings }) => ({
+    result,
+    cases: casesOf(result, findings),
+  }));
   const all = suites.flatMap(({ cases }) => cases);
   const seconds = reported.reduce((sum, { result }) => sum + result.seconds, 0);
   return [
@@ -34,14 +37,20 @@ export const junitReport = (reported: readonly Reported[]): string => {
   ].join("\n");
 };
 
-const nameOf = ({ target, mutant }: Result): string => (mutant === undefined ? target : `${target} "${mutant}"`);
+const nameOf = ({ target, mutant }: Result): string =>
+  mutant === undefined ? target : `${target} "${mutant}"`;
 
 const casesOf = (result: Result, findings: readonly Finding[]): readonly Case[] => [
   ...Object.entries(result.properties).map(([name, { verdict }]): Case => {
     const found = findings.find(({ rule, isProperty }) => isProperty && rule === name);
     if (found !== undefined) return { name, seconds: 0, ...failed(found) };
     if (verdict !== "incomplete") return { name, seconds: 0, outcome: "passed", body: "" };
-    return { name, seconds: 0, outcome: "skipped", body: '<skipped message="not decided: the search ended before"/>' };
+    return {
+      name,
+      seconds: 0,
+      outcome: "skipped",
+      body: '<skipped message="not decided: the search ended before"/>',
+    };
   }),
   wholeOf(result, findings),
 ];
@@ -49,7 +58,9 @@ const casesOf = (result: Result, findings: readonly Finding[]): readonly Case[] 
 const wholeOf = ({ seconds }: Result, findings: readonly Finding[]): Case => {
   const found = findings.find(({ isProperty }) => !isProperty);
   const name = "(result)";
-  return found === undefined ? { name, seconds, outcome: "passed", body: "" } : { name, seconds, ...failed(found) };
+  return found === undefined
+    ? { name, seconds, outcome: "passed", body: "" }
+    : { name, seconds, ...failed(found) };
 };
 
 const failed = ({ type, message, run }: Finding): Pick<Case, "outcome" | "body"> => {

@@ -25,7 +25,9 @@ export const jobSummary = (reported: readonly Summarised[]): string => {
     ...results.map(rowOf),
     "",
   ];
-  const parts = found.slice(0, SHOWN).map(({ finding, result, instance }) => detailsOf(finding, result, instance));
+  const parts = found
+    .slice(0, SHOWN)
+    .map(({ finding, result, instance }) => detailsOf(finding, result, instance));
   if (found.length > SHOWN) parts.push(`${found.length - SHOWN} more are in the log.\n`);
   // Whole parts alone, or a diagram would end in the middle.
   let text = head.join("\n");
@@ -52,7 +54,9 @@ const detailsOf = (
     `<details><summary>${escaped(`${target}: ${message}`)}</summary>`,
     "",
     ...(at === undefined ? [] : [`${escaped(`${at.file}:${at.line}`)}`, ""]),
-    ...(diagram === "" || diagram.length > MOST_CHARACTERS ? [] : ["```mermaid", diagram.trimEnd(), "```", ""]),
+    ...(diagram === "" || diagram.length > MOST_CHARACTERS
+      ? []
+      : ["```mermaid", diagram.trimEnd(), "```", ""]),
     ...(run.length === 0 ? [] : [`<pre>${run.map(inHtml).join("\n")}</pre>`, ""]),
     "</details>",
     "",
@@ -60,7 +64,8 @@ const detailsOf = (
   ].join("\n");
 };
 
-const inHtml = (text: string): string => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+const inHtml = (text: string): string =>
+  text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 /** Signs that mean something in Markdown or HTML, as numbers, which mean nothing. */
 const escaped = (text: string): string =>

@@ -10,14 +10,22 @@ export const dotOf = (trace: Trace, { spec }: Instance<AnySpec>): string => {
   const { steps, loop, verdict, property } = trace;
   const isWrong = verdict !== "incomplete" && loop === undefined;
   const nodes = steps.map(({ state }, i) => {
-    const lines = i === 0 ? stateText(state, spec.state) : stateChange(steps[i - 1].state, state, spec.state);
-    const end = isWrong && i === steps.length - 1 ? [property === undefined ? verdict : `${verdict}: ${property}`] : [];
+    const lines =
+      i === 0 ? stateText(state, spec.state) : stateChange(steps[i - 1].state, state, spec.state);
+    const end =
+      isWrong && i === steps.length - 1
+        ? [property === undefined ? verdict : `${verdict}: ${property}`]
+        : [];
     return `  s${i} [label=${dotText([`${i}`, ...lines, ...end])}${end.length > 0 ? ", color=red" : ""}];`;
   });
   const edges = steps
     .slice(1)
-    .map(({ action, args }, i) => `  s${i} -> s${i + 1} [label=${dotText([actionText(action, args)])}];`);
-  const round = loop === undefined ? [] : [`  s${steps.length - 1} -> s${loop} [label="for ever", color=red];`];
+    .map(
+      ({ action, args }, i) =>
+        `  s${i} -> s${i + 1} [label=${dotText([actionText(action, args)])}];`,
+    );
+  const round =
+    loop === undefined ? [] : [`  s${steps.length - 1} -> s${loop} [label="for ever", color=red];`];
   return [
     `digraph ${dotText([trace.target], "")} {`,
     '  node [shape=box, fontname="monospace", fontsize=10];',
@@ -32,6 +40,8 @@ export const dotOf = (trace: Trace, { spec }: Instance<AnySpec>): string => {
 
 /** A quoted text whose lines stand at the left. Graphviz reads HTML's entities in labels, too. */
 export const dotText = (lines: readonly string[], end = "\\l"): string => {
-  const texts = lines.map((line) => printable(line).replace(/["\\]/g, "\\$&").replaceAll("&", "&amp;"));
+  const texts = lines.map((line) =>
+    printable(line).replace(/["\\]/g, "\\$&").replaceAll("&", "&amp;"),
+  );
   return `"${texts.length === 1 ? texts[0] : texts.map((text) => `${text}${end}`).join("")}"`;
 };

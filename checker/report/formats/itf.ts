@@ -7,7 +7,9 @@ import { type TlaValue, tlaValue } from "./tla-value.ts";
 export const itfOf = (trace: Trace, { variables }: Model): string => {
   const states = trace.steps.map(({ action, args, state }, index) => ({
     "#meta": { index, action: index === 0 ? "init" : actionText(action, args) },
-    ...Object.fromEntries(variables.map(({ name, schema }) => [name, written(tlaValue(state[name], schema))])),
+    ...Object.fromEntries(
+      variables.map(({ name, schema }) => [name, written(tlaValue(state[name], schema))]),
+    ),
   }));
   const { target, module, mutant, constants, verdict, property, loop } = trace;
   const about = {

@@ -13,7 +13,8 @@ export type RunFormat = "json" | "mermaid" | "dot" | "itf" | "shiviz" | "tla";
 
 /** A run as a document for another tool. */
 export const runAs = (format: RunFormat, trace: Trace, instance: Instance<AnySpec>): string => {
-  const model = () => modelOf(instance, trace.property === undefined ? undefined : [trace.property], false);
+  const model = () =>
+    modelOf(instance, trace.property === undefined ? undefined : [trace.property], false);
   switch (format) {
     case "json":
       return `${JSON.stringify(told(trace, model()), null, 1)}\n`;

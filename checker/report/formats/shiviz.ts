@@ -16,7 +16,9 @@ export const shivizOf = (trace: Trace, model: Model): string => {
   const lines: string[] = [];
   const event = (host: string, text: string, heard: readonly Clock[]): Clock => {
     const clock: Record<string, number> = { ...now.get(host) };
-    for (const other of heard) for (const [name, time] of Object.entries(other)) clock[name] = Math.max(clock[name] ?? 0, time);
+    for (const other of heard)
+      for (const [name, time] of Object.entries(other))
+        clock[name] = Math.max(clock[name] ?? 0, time);
     clock[host] = (now.get(host)?.[host] ?? 0) + 1;
     now.set(host, clock);
     // The host's own time first, as people look for it there.

@@ -11,9 +11,16 @@ export interface Imported {
 }
 
 /** A run as a test for vitest or for Node's own runner. What is expected to be broken must stay so, and the rest must be mended. */
-export const testFile = (trace: Trace, instance: Imported, runner: "vitest" | "node:test", isExpected: boolean): string => {
+export const testFile = (
+  trace: Trace,
+  instance: Imported,
+  runner: "vitest" | "node:test",
+  isExpected: boolean,
+): string => {
   const { target, property, steps, loop } = trace;
-  const [assertion, says] = isExpected ? ["assertBreaks", "is still broken by"] : ["assertAvoids", "is not broken by"];
+  const [assertion, says] = isExpected
+    ? ["assertBreaks", "is still broken by"]
+    : ["assertAvoids", "is not broken by"];
   const text = (value: unknown) => JSON.stringify(value);
   const written = steps.slice(1).map(({ action, args }) => {
     const given = Object.keys(args).length === 0 ? "" : `, ${literal(args)}`;
@@ -43,7 +50,8 @@ const literal = (value: Json): string => {
   if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const fields = Object.entries(value).map(
-    ([name, held]) => `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}: ${literal(held)}`,
+    ([name, held]) =>
+      `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}: ${literal(held)}`,
   );
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
 };

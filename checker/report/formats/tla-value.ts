@@ -15,24 +15,36 @@ export const NULL = "null";
 
 /** A network that keeps what was sent is a set; any other is a sequence, since it may hold a message twice. */
 export const tlaValue = (value: Json, schema?: Schema): TlaValue => {
-  if (schema?.kind === "optional" && schema.of !== undefined) return tlaValue(value, value === null ? undefined : schema.of);
+  if (schema?.kind === "optional" && schema.of !== undefined)
+    return tlaValue(value, value === null ? undefined : schema.of);
   if (isList(value))
-    return { kind: isSet(schema) ? "set" : "sequence", of: value.map((each, i) => tlaValue(each, itemOf(schema, i))) };
+    return {
+      kind: isSet(schema) ? "set" : "sequence",
+      of: value.map((each, i) => tlaValue(each, itemOf(schema, i))),
+    };
   if (!isObject(value)) return { kind: "scalar", value: value ?? NULL };
   if (schema?.kind === "map")
     return {
       kind: "function",
-      of: Object.entries(value).map(([key, held]) => [keyOf(key, schema.keys), tlaValue(held, schema.values)]),
+      of: Object.entries(value).map(([key, held]) => [
+        keyOf(key, schema.keys),
+        tlaValue(held, schema.values),
+      ]),
     };
   const type = typeof value.type === "string" ? value.type : undefined;
   return {
     kind: "record",
-    of: Object.entries(value).map(([name, held]) => [name, tlaValue(held, fieldSchema(schema, name, type))]),
+    of: Object.entries(value).map(([name, held]) => [
+      name,
+      tlaValue(held, fieldSchema(schema, name, type)),
+    ]),
   };
 };
 
 const isSet = (schema: Schema | undefined): boolean =>
-  schema?.kind === "set" || schema?.kind === "subsets" || (schema?.kind === "network" && schema.discipline === "sent");
+  schema?.kind === "set" ||
+  schema?.kind === "subsets" ||
+  (schema?.kind === "network" && schema.discipline === "sent");
 
 const itemOf = (schema: Schema | undefined, at: number): Schema | undefined => {
   if (schema?.kind === "list" || schema?.kind === "set") return schema.of;
@@ -42,6 +54,10 @@ const itemOf = (schema: Schema | undefined, at: number): Schema | undefined => {
 
 /** JSON has the keys of a map as texts, whatever they are; ids go by their names. */
 const keyOf = (text: string, keys: ScalarSchema): TlaValue => {
-  const key = keys.kind === "ids" ? undefined : keys.values.find((one) => nameOf(keys, one) === text);
-  return { kind: "scalar", value: typeof key === "number" || typeof key === "boolean" ? key : text };
+  const key =
+    keys.kind === "ids" ? undefined : keys.values.find((one) => nameOf(keys, one) === text);
+  return {
+    kind: "scalar",
+    value: typeof key === "number" || typeof key === "boolean" ? key : text,
+  };
 };

@@ -13,7 +13,8 @@ export const tlaOf = (trace: Trace, { variables, target }: Model): string => {
     `  \\* ${i} ${i === 0 ? "initially" : ascii(actionText(action, args))}`,
     `  [ ${named.map(({ name, schema, as }) => `${as} |-> ${written(tlaValue(state[name], schema))}`).join(",\n    ")} ]${i < trace.steps.length - 1 ? "," : ""}`,
   ]);
-  const is = (prime: string) => named.map(({ as }) => `        /\\ ${as}${prime} = Trace[${step}${prime}].${as}`);
+  const is = (prime: string) =>
+    named.map(({ as }) => `        /\\ ${as}${prime} = Trace[${step}${prime}].${as}`);
   const last = trace.loop === undefined ? step : String(trace.loop + 1);
   return [
     `Save this as ${module}.tla. With INIT Init and NEXT Next, TLC plays the run of ${ascii(target)}.`,
@@ -70,7 +71,8 @@ const KNOWN: readonly string[] =
   Nat Int Seq Len Append Head Tail SubSeq SelectSeq Print PrintT Assert JavaTime TLCGet TLCSet Permutations SortSeq RandomElement
   Any ToString TLCEval Trace Init Next`.split(/\s+/);
 
-const isName = (name: string): boolean => /^\w*[A-Za-z]\w*$/.test(name) && !/^(WF_|SF_)/.test(name) && !KNOWN.includes(name);
+const isName = (name: string): boolean =>
+  /^\w*[A-Za-z]\w*$/.test(name) && !/^(WF_|SF_)/.test(name) && !KNOWN.includes(name);
 
 const unused = (name: string, taken: Set<string>): string => {
   const word = name.replace(/\W/g, "_").replace(/^(WF_|SF_|(?=[\d_]*$))/, "v$1");

@@ -10,6 +10,10 @@ export interface Told extends Trace {
 }
 
 export const told = (trace: Trace, model: Model): Told => {
-  const { steps, messages } = new Story(model, processesOf(trace.steps[0].state, shapesOf(model)), trace);
+  const { steps, messages } = new Story(
+    model,
+    processesOf(trace.steps[0].state, shapesOf(model)),
+    trace,
+  );
   return { ...trace, steps: trace.steps.map((step, i) => ({ ...step, ...steps[i] })), messages };
 };

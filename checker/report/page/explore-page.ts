@@ -44,7 +44,11 @@ export const explorePage = (walker: Walker, place: Place, sources: Sources): str
     isTerminal: walker.isTerminal,
   };
   const title = `${place.taken.length === 0 ? "explore" : `step ${place.taken.length}`} – ${trace.target}`;
-  return documentOf({ ...runData(trace, model, sources), explore }, title, ["parts.js", "explore.js", "page.js"]);
+  return documentOf({ ...runData(trace, model, sources), explore }, title, [
+    "parts.js",
+    "explore.js",
+    "page.js",
+  ]);
 };
 
 interface Refused {
@@ -56,12 +60,21 @@ interface Refused {
 
 /** One line for each reason of an action, with the choices that it refuses. */
 const grouped = (refused: readonly Refused[]) => {
-  const groups = new Map<string, { action: string; reason: string; text?: string; calls: string[] }>();
+  const groups = new Map<
+    string,
+    { action: string; reason: string; text?: string; calls: string[] }
+  >();
   for (const { action, args, reason, text } of refused) {
     const key = JSON.stringify([action, reason]);
-    const group = groups.get(key) ?? { action, reason, ...(text === undefined ? {} : { text }), calls: [] };
+    const group = groups.get(key) ?? {
+      action,
+      reason,
+      ...(text === undefined ? {} : { text }),
+      calls: [],
+    };
     groups.set(key, group);
-    if (args !== undefined && Object.keys(args).length > 0) group.calls.push(actionText(action, args));
+    if (args !== undefined && Object.keys(args).length > 0)
+      group.calls.push(actionText(action, args));
   }
   return [...groups.values()];
 };
@@ -70,5 +83,8 @@ const startsOf = ({ model }: Walker, now: Json) =>
   model.initials.length === 1
     ? []
     : model.initials.slice(0, MOST_STARTS).map((initial) => ({
-        patch: changesOf(now, stateToJson(model.variables, build(model.variables, initial, `${model.spec.name}: init`))),
+        patch: changesOf(
+          now,
+          stateToJson(model.variables, build(model.variables, initial, `${model.spec.name}: init`)),
+        ),
       }));

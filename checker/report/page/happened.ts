@@ -49,7 +49,9 @@ export class Story {
   constructor(model: Model, processes: readonly Process[], { steps }: Trace) {
     this.#model = model;
     this.#processes = processes;
-    this.#networks = model.variables.filter((variable): variable is Network => variable.schema.kind === "network");
+    this.#networks = model.variables.filter(
+      (variable): variable is Network => variable.schema.kind === "network",
+    );
     for (const network of this.#networks)
       for (const value of listed(steps[0].state, network)) this.#send(network, value, 0, undefined);
     for (let i = 1; i < steps.length; i++) this.#tell(i, steps[i - 1].state, steps[i]);
@@ -59,22 +61,35 @@ export class Story {
     const action = this.#model.actions.find(({ name }) => name === step.action);
     if (action === undefined) return void this.steps.push({});
     const args = argumentsFromJson(action, step.args);
-    const { fault: declared } = this.#model.spec.actions[step.action] as { readonly fault?: string };
-    const changed = this.#processes.filter(({ at: path }) => !isSameJson(valueAt(before, path), valueAt(step.state, path)));
+    const { fault: declared } = this.#model.spec.actions[step.action] as {
+      readonly fault?: string;
+    };
+    const changed = this.#processes.filter(
+      ({ at: path }) => !isSameJson(valueAt(before, path), valueAt(step.state, path)),
+    );
     const names = changed.map(({ name }) => name);
-    const isLoss = declared === "loses" || (action.environment && names.length === 0 && this.#onlyLost(before, step.state));
+    const isLoss =
+      declared === "loses" ||
+      (action.environment && names.length === 0 && this.#onlyLost(before, step.state));
     const fault = isLoss ? "loses" : declared;
-    const by = isLoss || fault === "duplicates" ? undefined : this.#actor(action, args, step.args, names);
+    const by =
+      isLoss || fault === "duplicates" ? undefined : this.#actor(action, args, step.args, names);
     this.steps.push(this.#happened(by, names, action, fault));
     for (const network of this.#networks) {
       const gone = without(listed(before, network), listed(step.state, network));
       const read = fault === undefined ? this.#read(network, action, before, step) : [];
       this.#end([...read, ...without(gone, read)], gone, network, at, isLoss, by);
-      for (const value of without(listed(step.state, network), listed(before, network))) this.#send(network, value, at, by);
+      for (const value of without(listed(step.state, network), listed(before, network)))
+        this.#send(network, value, at, by);
     }
   }
 
-  #happened(by: string | undefined, changed: readonly string[], action: ModelAction, fault: string | undefined): Happened {
+  #happened(
+    by: string | undefined,
+    changed: readonly string[],
+    action: ModelAction,
+    fault: string | undefined,
+  ): Happened {
     const recovers = by !== undefined && this.#down.has(by) && changed.includes(by);
     if (fault === "crashes" && by !== undefined) this.#down.add(by);
     else if (recovers) this.#down.delete(by);
@@ -96,8 +111,14 @@ export class Story {
   }
 
   /** Who the spec says acts; else whom a message is for, whose state alone changed, or who is named. */
-  #actor(action: ModelAction, args: Arguments, json: TraceStep["args"], changed: readonly string[]): string | undefined {
-    const isProcess = (value: unknown): value is string => this.#processes.some(({ name }) => name === value);
+  #actor(
+    action: ModelAction,
+    args: Arguments,
+    json: TraceStep["args"],
+    changed: readonly string[],
+  ): string | undefined {
+    const isProcess = (value: unknown): value is string =>
+      this.#processes.some(({ name }) => name === value);
     const named = Object.values(json).filter(isProcess);
     const addressed = Object.values(json).map((arg) => (arg as { readonly to?: Json } | null)?.to);
     const alone = changed.length === 1 ? changed[0] : undefined;
@@ -120,7 +141,12 @@ export class Story {
   }
 
   /** What the step received: without these messages it could not be taken, or would do something else. */
-  #read({ name, schema }: Network, action: ModelAction, before: State, step: TraceStep): readonly Json[] {
+  #read(
+    { name, schema }: Network,
+    action: ModelAction,
+    before: State,
+    step: TraceStep,
+  ): readonly Json[] {
     const drawn = action.parameters.flatMap(({ name: parameter, source }) =>
       source.kind === "drawn" && source.variable === name ? [step.args[parameter]] : [],
     );
@@ -130,13 +156,23 @@ export class Story {
     // Of several that would do, those that were sent first.
     for (const { value } of this.#flying.filter((one) => one.in === name).reverse()) {
       const fewer = without(kept, [value]);
-      if (!drawn.some((one) => isSameJson(one, value)) && this.#does(name, fewer, action, before, step)) kept = fewer;
+      if (
+        !drawn.some((one) => isSameJson(one, value)) &&
+        this.#does(name, fewer, action, before, step)
+      )
+        kept = fewer;
     }
     return [...drawn, ...without(kept, drawn)];
   }
 
   /** Whether the step could be taken with these messages alone, and would do the same. */
-  #does(network: string, messages: readonly Json[], action: ModelAction, before: State, step: TraceStep): boolean {
+  #does(
+    network: string,
+    messages: readonly Json[],
+    action: ModelAction,
+    before: State,
+    step: TraceStep,
+  ): boolean {
     const { variables } = this.#model;
     try {
       const state = stateFromJson(variables, { ...before, [network]: messages });
@@ -147,20 +183,33 @@ export class Story {
       const rest = (all: State) => ({ ...all, [network]: null });
       return (
         isSameJson(rest(after), rest(step.state)) &&
-        isSameJson(sent, without(step.state[network] as readonly Json[], before[network] as readonly Json[]))
+        isSameJson(
+          sent,
+          without(step.state[network] as readonly Json[], before[network] as readonly Json[]),
+        )
       );
     } catch {
       return false;
     }
   }
 
-  #end(values: readonly Json[], gone: readonly Json[], { name }: Network, step: number, isLoss: boolean, by?: string): void {
+  #end(
+    values: readonly Json[],
+    gone: readonly Json[],
+    { name }: Network,
+    step: number,
+    isLoss: boolean,
+    by?: string,
+  ): void {
     for (const value of values) {
-      const one = this.#flying.find((message) => message.in === name && isSameJson(message.value, value));
+      const one = this.#flying.find(
+        (message) => message.in === name && isSameJson(message.value, value),
+      );
       if (one === undefined) continue;
       if (isLoss) one.lost = step;
       else one.received.push({ step, ...(by !== undefined && { by }) });
-      if (gone.some((each) => isSameJson(each, value))) this.#flying = this.#flying.filter((other) => other !== one);
+      if (gone.some((each) => isSameJson(each, value)))
+        this.#flying = this.#flying.filter((other) => other !== one);
     }
   }
 

@@ -7,12 +7,14 @@ const parts = (() => {
   const fill = (node, attributes, children) => {
     for (const [name, value] of Object.entries(attributes ?? {})) {
       if (typeof value === "function") node.addEventListener(name, value);
-      else if (value !== undefined && value !== false) node.setAttribute(name, value === true ? "" : value);
+      else if (value !== undefined && value !== false)
+        node.setAttribute(name, value === true ? "" : value);
     }
     node.append(...children.flat(9).filter((child) => child !== undefined && child !== false));
     return node;
   };
-  const el = (name, attributes, ...children) => fill(document.createElement(name), attributes, children);
+  const el = (name, attributes, ...children) =>
+    fill(document.createElement(name), attributes, children);
   const svg = (name, attributes, ...children) =>
     fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
   const code = (text) => el("code", {}, text);
@@ -23,7 +25,9 @@ const parts = (() => {
   const same = (one, other) => one === other || JSON.stringify(one) === JSON.stringify(other);
   /** Text that runs from right to left, or turns others round, is kept from doing so to what stands beside it. */
   const isolated = (text) =>
-    /[\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufefc]/.test(text) ? `\u2068${text}\u2069` : text;
+    /[\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufefc]/.test(text)
+      ? `\u2068${text}\u2069`
+      : text;
   const given = (fields) => Object.entries(fields).map(([name, value]) => `${name}=${show(value)}`);
   const show = (value, shape) => {
     if (Array.isArray(value)) {
@@ -56,16 +60,24 @@ const parts = (() => {
     ]);
     return `${action}(${inner.length === 1 ? inner[0][1] : inner.map(([name, text]) => `${name}=${text}`).join(", ")})`;
   };
-  const typeOf = (message) => (isObject(message.value) ? String(message.value.type ?? "message") : show(message.value));
+  const typeOf = (message) =>
+    isObject(message.value) ? String(message.value.type ?? "message") : show(message.value);
   const fieldsOf = (message) =>
-    isObject(message.value) ? Object.entries(message.value).filter(([name]) => !["type", "from", "to"].includes(name)) : [];
+    isObject(message.value)
+      ? Object.entries(message.value).filter(([name]) => !["type", "from", "to"].includes(name))
+      : [];
 
-  const put = (value, [name, ...rest], now) => (name === undefined ? now : { ...value, [name]: put(value[name], rest, now) });
+  const put = (value, [name, ...rest], now) =>
+    name === undefined ? now : { ...value, [name]: put(value[name], rest, now) };
   /** What differs, down to single fields: [path, old, new, shape]. */
   const changes = (path, before, after, shape) => {
     if (same(before, after)) return [];
     const isMap = shape?.kind === "map";
-    if (isObject(before) && isObject(after) && (isMap || shape?.kind === "record" || shape?.kind === "ghost"))
+    if (
+      isObject(before) &&
+      isObject(after) &&
+      (isMap || shape?.kind === "record" || shape?.kind === "ghost")
+    )
       return Object.keys(after).flatMap((name) =>
         changes(
           isMap ? `${path}[${name}]` : `${path}.${name}`,
@@ -85,8 +97,10 @@ const parts = (() => {
     });
   };
 
-  const cell = (value, old, shape) => el("td", {}, same(value, old) ? show(value, shape) : el("mark", {}, show(value, shape)));
-  const titled = (name, ...rows) => el("div", { class: "scroll" }, el("table", {}, el("caption", {}, name), ...rows));
+  const cell = (value, old, shape) =>
+    el("td", {}, same(value, old) ? show(value, shape) : el("mark", {}, show(value, shape)));
+  const titled = (name, ...rows) =>
+    el("div", { class: "scroll" }, el("table", {}, el("caption", {}, name), ...rows));
   /** Maps of records are tables, a process a column, so that processes can be compared. */
   const stateTable = (name, state, before, shape) => {
     const [value, old] = [state[name], before[name]];
@@ -116,15 +130,43 @@ const parts = (() => {
       name,
       isParts
         ? Object.keys(value).map((field) =>
-            el("tr", {}, el("th", { scope: "row" }, field), cell(value[field], old[field], shape.fields?.[field])),
+            el(
+              "tr",
+              {},
+              el("th", { scope: "row" }, field),
+              cell(value[field], old[field], shape.fields?.[field]),
+            ),
           )
         : Array.isArray(value) && value.length > 0
           ? value.map((each) =>
-              el("tr", {}, el("td", {}, without([each], old).length > 0 ? el("mark", {}, show(each)) : show(each))),
+              el(
+                "tr",
+                {},
+                el(
+                  "td",
+                  {},
+                  without([each], old).length > 0 ? el("mark", {}, show(each)) : show(each),
+                ),
+              ),
             )
           : el("tr", {}, cell(value, old, shape)),
     );
   };
 
-  return { el, svg, code, isObject, same, show, messageText, callText, typeOf, fieldsOf, put, changes, without, stateTable };
+  return {
+    el,
+    svg,
+    code,
+    isObject,
+    same,
+    show,
+    messageText,
+    callText,
+    typeOf,
+    fieldsOf,
+    put,
+    changes,
+    without,
+    stateTable,
+  };
 })();

@@ -24,12 +24,16 @@ export const resultsPage = (found: readonly Found[], cwd: string): string => {
   let graphs = 0;
   const results = found.map(({ result, instance }) => {
     const model = modelOf(instance, undefined, false);
-    const isSmall = result.states <= MOST_STATES && result.verdict !== "error" && graphs < MOST_GRAPHS;
+    const isSmall =
+      result.states <= MOST_STATES && result.verdict !== "error" && graphs < MOST_GRAPHS;
     const graph = isSmall ? stateGraph(model, MOST_STATES) : undefined;
     if (graph !== undefined) graphs++;
     return resultData(result, model, graph, cwd);
   });
-  const title = results.length === 1 ? `${results[0].verdict} – ${results[0].target}` : `${results.length} targets`;
+  const title =
+    results.length === 1
+      ? `${results[0].verdict} – ${results[0].target}`
+      : `${results.length} targets`;
   return documentOf({ results }, title, ["parts.js", "graph.js", "results.js"]);
 };
 
@@ -41,16 +45,28 @@ const resultData = (result: Result, model: Model, graph: StateGraph | undefined,
     isAsExpected: verdict === expected && result.mismatches.length === 0,
     properties: Object.entries(properties).map(([name, { kind, verdict: said, depth: after }]) => {
       const { at, says } = source(name) ?? {};
-      return { name, kind, verdict: said, ...(kind === "witness" && after !== undefined && { after: after - 1 }), at, says };
+      return {
+        name,
+        kind,
+        verdict: said,
+        ...(kind === "witness" && after !== undefined && { after: after - 1 }),
+        at,
+        says,
+      };
     }),
     actions: model.actions.map((action) => ({
       name: action.name,
       environment: action.environment,
       taken: result.actions[action.name] ?? 0,
-      conditions: action.conditions.map(({ name }) => conditionOf(name, action.name, result, graph)),
+      conditions: action.conditions.map(({ name }) =>
+        conditionOf(name, action.name, result, graph),
+      ),
     })),
     notes: strengthRows(result).filter(([title, text]) => text !== "" && title !== "reached"),
-    ...(graph && { graph: { states: graph.states, ...graphLayout(graph) }, shapes: shapesOf(model) }),
+    ...(graph && {
+      graph: { states: graph.states, ...graphLayout(graph) },
+      shapes: shapesOf(model),
+    }),
   };
 };
 
@@ -64,6 +80,7 @@ const conditionOf = (
   const path = name === undefined ? action : `${action}.${name}`;
   const refused = graph === undefined ? undefined : (graph.refused.get(path) ?? 0);
   const isKnown = strength !== undefined && verdict !== "incomplete";
-  const neverFalse = refused === 0 || (refused === undefined && isKnown && strength.guardsAlwaysTrue.includes(path));
+  const neverFalse =
+    refused === 0 || (refused === undefined && isKnown && strength.guardsAlwaysTrue.includes(path));
   return { name: name ?? "guard", ...(refused !== undefined && { refused }), neverFalse };
 };

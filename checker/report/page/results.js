@@ -31,7 +31,11 @@
         "tr",
         {},
         el("th", { scope: "row" }, code(name)),
-        el("td", { class: !isAsExpected && property.verdict !== "verified" && "wrong" }, said(property)),
+        el(
+          "td",
+          { class: !isAsExpected && property.verdict !== "verified" && "wrong" },
+          said(property),
+        ),
         el("td", {}, says, at !== undefined && el("small", {}, code(at))),
       );
 
@@ -40,20 +44,38 @@
       "div",
       { class: neverFalse && "fault" },
       code(name),
-      neverFalse ? " never refused a step" : refused !== undefined && ` refused ${count(refused, "step")}`,
+      neverFalse
+        ? " never refused a step"
+        : refused !== undefined && ` refused ${count(refused, "step")}`,
     );
   const actionRow = ({ name, environment, taken, conditions }) =>
     el(
       "tr",
       {},
       el("th", { scope: "row" }, code(name), environment && el("small", {}, "environment")),
-      el("td", { class: taken === 0 ? "number fault" : "number" }, taken === 0 ? "never" : taken.toLocaleString("en")),
+      el(
+        "td",
+        { class: taken === 0 ? "number fault" : "number" },
+        taken === 0 ? "never" : taken.toLocaleString("en"),
+      ),
       el("td", {}, conditions.map(conditionText)),
     );
 
   const graphs = [];
   const section = (result) => {
-    const { target, mutant, verdict, expected, isAsExpected, states, depth, message, properties, actions, notes } = result;
+    const {
+      target,
+      mutant,
+      verdict,
+      expected,
+      isAsExpected,
+      states,
+      depth,
+      message,
+      properties,
+      actions,
+      notes,
+    } = result;
     const steps = actions.reduce((sum, { taken }) => sum + taken, 0);
     const graph = result.graph && stateGraph(result, detail);
     if (graph) graphs.push(graph);
@@ -78,12 +100,18 @@
         el(
           "table",
           { class: "wide" },
-          notes.map(([title, text]) => el("tr", {}, el("th", { scope: "row" }, title), el("td", {}, text))),
+          notes.map(([title, text]) =>
+            el("tr", {}, el("th", { scope: "row" }, title), el("td", {}, text)),
+          ),
         ),
       ],
       graph !== undefined && [
         el("h3", {}, "States"),
-        el("p", {}, "A line is a step, downwards unless it is bent. Choose a state to see it, and how it is reached."),
+        el(
+          "p",
+          {},
+          "A line is a step, downwards unless it is bent. Choose a state to see it, and how it is reached.",
+        ),
         graph.frame,
       ],
     );
@@ -98,7 +126,12 @@
     if (first.verdict === "verified") return "Every property holds.";
     return [el("span", { class: "wrong" }, first.verdict), "."];
   };
-  const header = el("header", {}, el("p", {}, results.length === 1 ? first.target : "quorate check"), el("h1", {}, headline()));
+  const header = el(
+    "header",
+    {},
+    el("p", {}, results.length === 1 ? first.target : "quorate check"),
+    el("h1", {}, headline()),
+  );
   const all = el("main", { class: "results", tabindex: 0 }, results.map(section));
   document.body.classList.add("report");
   document.body.append(header, all);

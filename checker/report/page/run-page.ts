@@ -10,10 +10,22 @@ import { isSameJson, processesOf, shapesOf } from "./shape.ts";
 import type { Sources } from "./sources.ts";
 
 /** The page of a trace. `again` is the command that replays it. */
-export const runPage = (trace: Trace, instance: Instance<AnySpec>, sources: Sources, again: string): string => {
-  const model = modelOf(instance, trace.property === undefined ? undefined : [trace.property], false);
+export const runPage = (
+  trace: Trace,
+  instance: Instance<AnySpec>,
+  sources: Sources,
+  again: string,
+): string => {
+  const model = modelOf(
+    instance,
+    trace.property === undefined ? undefined : [trace.property],
+    false,
+  );
   const title = `${trace.property ?? trace.verdict} – ${trace.target}`;
-  return documentOf({ ...runData(trace, model, sources), command: again }, title, ["parts.js", "page.js"]);
+  return documentOf({ ...runData(trace, model, sources), command: again }, title, [
+    "parts.js",
+    "page.js",
+  ]);
 };
 
 /** What the page is given of a run. */
@@ -50,10 +62,15 @@ export const changesOf = (
 ): readonly (readonly [readonly string[], Json])[] => {
   if (isSameJson(before, after)) return [];
   const [old, now] = [namesIn(before), namesIn(after)];
-  if (old === undefined || now === undefined || old.join("\0") !== now.join("\0")) return [[path, after]];
+  if (old === undefined || now === undefined || old.join("\0") !== now.join("\0"))
+    return [[path, after]];
   type Fields = { readonly [name: string]: Json };
-  return now.flatMap((name) => changesOf((before as Fields)[name], (after as Fields)[name], [...path, name]));
+  return now.flatMap((name) =>
+    changesOf((before as Fields)[name], (after as Fields)[name], [...path, name]),
+  );
 };
 
 const namesIn = (value: Json): string[] | undefined =>
-  typeof value === "object" && value !== null && !Array.isArray(value) ? Object.keys(value) : undefined;
+  typeof value === "object" && value !== null && !Array.isArray(value)
+    ? Object.keys(value)
+    : undefined;

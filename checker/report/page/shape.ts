@@ -36,7 +36,10 @@ const shapeOf = (schema: Schema): Shape => {
 };
 
 /** Processes are the keys of maps whose values are records, and single records beside them: rm1, rm2, tm. */
-export const processesOf = (state: TraceStep["state"], shapes: Readonly<Record<string, Shape>>): readonly Process[] =>
+export const processesOf = (
+  state: TraceStep["state"],
+  shapes: Readonly<Record<string, Shape>>,
+): readonly Process[] =>
   Object.entries(shapes).flatMap(([name, { kind, of }]) => {
     if (kind === "record") return [{ name, at: [name] }];
     if (kind !== "map" || of?.kind !== "record") return [];
@@ -44,9 +47,13 @@ export const processesOf = (state: TraceStep["state"], shapes: Readonly<Record<s
   });
 
 export const valueAt = (state: TraceStep["state"], path: readonly string[]): Json | undefined =>
-  path.reduce<Json | undefined>((value, name) => (value as { readonly [name: string]: Json } | undefined)?.[name], state);
+  path.reduce<Json | undefined>(
+    (value, name) => (value as { readonly [name: string]: Json } | undefined)?.[name],
+    state,
+  );
 
-export const isSameJson = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other);
+export const isSameJson = (one: unknown, other: unknown): boolean =>
+  JSON.stringify(one) === JSON.stringify(other);
 
 /** Values of the one that the other lacks, each as often as it does. */
 export const without = (values: readonly Json[], others: readonly Json[]): readonly Json[] => {

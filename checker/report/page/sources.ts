@@ -13,7 +13,11 @@ export interface Sources {
   readonly why: (trace: Trace) => readonly string[];
 }
 
-export const noSources: Sources = { property: () => undefined, action: () => undefined, why: () => [] };
+export const noSources: Sources = {
+  property: () => undefined,
+  action: () => undefined,
+  why: () => [],
+};
 
 /** Places are relative to `cwd`. */
 export const sourcesOfSpec = (instance: Instance<AnySpec>, cwd: string): Sources => {

@@ -40,7 +40,8 @@ export const stateGraph = (model: Model, most: number): StateGraph | undefined =
     }
     return at;
   };
-  for (const initial of model.initials) numberOf(build(model.variables, initial, `${model.spec.name}: init`));
+  for (const initial of model.initials)
+    numberOf(build(model.variables, initial, `${model.spec.name}: init`));
   const refused = new Map<string, number>();
   const witnessed = new Set<string>();
   const states: GraphState[] = [];
@@ -59,7 +60,12 @@ export const stateGraph = (model: Model, most: number): StateGraph | undefined =
       const { action, args } = named(choice);
       return { to: numberOf(choice.after, at), call: actionText(action, args) };
     });
-    states.push({ state: stateToJson(model.variables, state), ...(before !== undefined && { before }), witnesses, steps });
+    states.push({
+      state: stateToJson(model.variables, state),
+      ...(before !== undefined && { before }),
+      witnesses,
+      steps,
+    });
   }
   return { states, refused };
 };

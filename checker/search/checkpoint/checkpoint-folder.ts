@@ -46,7 +46,8 @@ interface Written {
   readonly origin?: string;
 }
 
-const bytesOf = (rows: Int32Array): Uint8Array => new Uint8Array(rows.buffer, rows.byteOffset, rows.byteLength);
+const bytesOf = (rows: Int32Array): Uint8Array =>
+  new Uint8Array(rows.buffer, rows.byteOffset, rows.byteLength);
 
 /** `writeSync` may write only a part, for example when the disk fills up, and reports the error on the next call. */
 const writeAll = (file: number, bytes: Uint8Array, position: number): void => {
@@ -98,9 +99,11 @@ export class CheckpointFolder {
       }
       return some;
     };
-    for (let from = 0; from < states; from += ROWS) this.#hash.update(bytesOf(rows(from, Math.min(states, from + ROWS))));
+    for (let from = 0; from < states; from += ROWS)
+      this.#hash.update(bytesOf(rows(from, Math.min(states, from + ROWS))));
     this.#written = states;
-    if (this.#digest(progress + origin) !== written.digest) throw this.#damaged("its checksum is another");
+    if (this.#digest(progress + origin) !== written.digest)
+      throw this.#damaged("its checksum is another");
     const parsedOrigin: Origin = origin === "" ? { uncheckedStates: states } : JSON.parse(origin);
     return { states, width, of, progress: JSON.parse(progress), rows, origin: parsedOrigin };
   }
@@ -118,7 +121,10 @@ export class CheckpointFolder {
       );
     const { states, width, progress, of } = written ?? {};
     const isWhole =
-      Number.isInteger(states) && Number.isInteger(width) && typeof progress === "string" && typeof of === "object";
+      Number.isInteger(states) &&
+      Number.isInteger(width) &&
+      typeof progress === "string" &&
+      typeof of === "object";
     if (!isWhole) throw this.#damaged("search.json is incomplete");
     return written as Written;
   }
@@ -128,7 +134,9 @@ export class CheckpointFolder {
   }
 
   #damaged(how: string): SpecError {
-    return new SpecError(`the checkpoint in ${this.path} is damaged: ${how}. Delete the folder to start again.`);
+    return new SpecError(
+      `the checkpoint in ${this.path} is damaged: ${how}. Delete the folder to start again.`,
+    );
   }
 
   /** Adds the states that are new since the last one. Whatever ends the process meanwhile, the last checkpoint stands. */
@@ -144,7 +152,15 @@ export class CheckpointFolder {
     const progressText = JSON.stringify(progress);
     const originText = JSON.stringify(origin);
     const digest = this.#digest(progressText + originText);
-    const written: Written = { format: FORMAT, digest, states, width, of, progress: progressText, origin: originText };
+    const written: Written = {
+      format: FORMAT,
+      digest,
+      states,
+      width,
+      of,
+      progress: progressText,
+      origin: originText,
+    };
     const next = `${this.#search}.next`;
     const file = openSync(next, "w");
     try {

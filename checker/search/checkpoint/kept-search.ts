@@ -29,7 +29,9 @@ export class KeptSearch {
   /** Throws a SpecError when the checkpoint is damaged, or belongs to another search. */
   constructor(search: Search, model: Model, folder: string, target: string) {
     if (search.checkpoint === undefined)
-      throw new SpecError(`the ${search.engine} engine keeps no checkpoints. Leave out the engine or the checkpoint.`);
+      throw new SpecError(
+        `the ${search.engine} engine keeps no checkpoints. Leave out the engine or the checkpoint.`,
+      );
     this.#search = search;
     this.#spec = digestSpec(model);
     this.#folder = new CheckpointFolder(folder, target);

@@ -54,7 +54,8 @@ export class AbstractFairness {
   promiseOf(constraint: number): Promised {
     const images = this.#images;
     return {
-      kind: this.#descriptions[constraint].fairness === "weak" ? "infinitelyOften" : "eventuallyAlways",
+      kind:
+        this.#descriptions[constraint].fairness === "weak" ? "infinitelyOften" : "eventuallyAlways",
       raised: new Uint8Array(images.length).fill(1),
       met: Uint8Array.from(images, (image) => Number(!image.enabled!.has(constraint))),
       isMetByStep: (from, to) => images[from].steps.get(images[to])?.has(constraint) ?? false,
@@ -76,7 +77,10 @@ export class AbstractFairness {
     const { other } = this.#check;
     image.enabled = new Set();
     for (const action of other.actions) {
-      if (!other.fairness.some(({ actions }) => actions.some((fair) => fair.action === action.index))) continue;
+      if (
+        !other.fairness.some(({ actions }) => actions.some((fair) => fair.action === action.index))
+      )
+        continue;
       for (const args of argumentsOf(other, action, state)) {
         if (!enabled(other, action, state, args)) continue;
         const successor = this.#intern(applied(other, action, state, args));
@@ -110,7 +114,11 @@ export class AbstractFairness {
 }
 
 /** Whether a run that goes round these states for ever is unfair in the abstract spec. The last state equals the first. */
-export const breaksAbstractFairness = (model: Model, refinement: Refinement, round: readonly PlainState[]): boolean => {
+export const breaksAbstractFairness = (
+  model: Model,
+  refinement: Refinement,
+  round: readonly PlainState[],
+): boolean => {
   const fairness = new AbstractFairness(model, refinement);
   for (const state of round) fairness.add(state);
   return fairness.constraints.some(({ fairness: kind }, constraint) => {

@@ -54,7 +54,8 @@ export class Components {
         const target = targets[edge];
         if (this.part[target] !== id) continue;
         if (this.#order[target] === 0) enter(target);
-        else if (this.#order[target] !== CLOSED) this.#low[state] = Math.min(this.#low[state], this.#order[target]);
+        else if (this.#order[target] !== CLOSED)
+          this.#low[state] = Math.min(this.#low[state], this.#order[target]);
       } else {
         path.pop();
         const parent = path.at(-1);

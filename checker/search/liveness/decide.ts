@@ -31,7 +31,10 @@ export interface LivenessDecided {
  * Decides the model's liveness on all states of a search that is exhausted, and pauses now and then. Runs that a bound has cut
  * look as if they stopped, so that nothing is decided where one did: that is an error, which says so.
  */
-export function* decideLiveness(model: Model, search: Search): Generator<Deciding, LivenessDecided> {
+export function* decideLiveness(
+  model: Model,
+  search: Search,
+): Generator<Deciding, LivenessDecided> {
   refuseCut(model, search);
   const labels = new Labels(model);
   const builder = yield* search.graph((action, args) => labels.of(action, args));
@@ -47,26 +50,39 @@ export function* decideLiveness(model: Model, search: Search): Generator<Decidin
     yield { bytes: builder.bytes, findings };
     const lasso = brokenPromise(graph, fairness, promised[i], enabled);
     if (lasso === undefined) continue;
-    findings.push({ ...findingOf(search, name, lasso, labels), ...(choice === undefined ? {} : { choice: choiceOf(choice) }) });
+    findings.push({
+      ...findingOf(search, name, lasso, labels),
+      ...(choice === undefined ? {} : { choice: choiceOf(choice) }),
+    });
     broken.push(promised[i]);
   }
   for (const refinement of model.fairRefinements) {
     const { name } = refinement;
     // A search that kept going may have found its safety violated.
     if (search.findings.some(({ property }) => property === name)) continue;
-    const abstract = yield* mapStates(model, search, refinement, { bytes: builder.bytes, findings });
+    const abstract = yield* mapStates(model, search, refinement, {
+      bytes: builder.bytes,
+      findings,
+    });
     for (const [constraint, abstractFairness] of abstract.constraints.entries()) {
       // The second graph is the one without the steps of the constraint.
       yield { bytes: 2 * builder.bytes + abstract.bytes, findings };
       const promise = abstract.promiseOf(constraint);
       const lasso = brokenPromise(graph, fairness, promise, enabled);
       if (lasso === undefined) continue;
-      findings.push({ ...findingOf(search, name, lasso, labels), kind: "refinement", abstractFairness });
+      findings.push({
+        ...findingOf(search, name, lasso, labels),
+        kind: "refinement",
+        abstractFairness,
+      });
       broken.push(promise);
       break;
     }
   }
-  const least = broken.length === 0 ? [] : yield* sufficientOf(model, search, { bytes: builder.bytes, findings }, broken);
+  const least =
+    broken.length === 0
+      ? []
+      : yield* sufficientOf(model, search, { bytes: builder.bytes, findings }, broken);
   return {
     findings: findings.map((finding, i) => ({ ...finding, ...least[i] })),
     premisesNeverHeld: neverRaised(model, promised),
@@ -82,7 +98,8 @@ function* mapStates(
 ): Generator<Deciding, AbstractFairness> {
   const abstract = new AbstractFairness(model, refinement);
   for (let state = 0; state < search.states; state++) {
-    if (state % STATES_BETWEEN_PAUSES === 0) yield { ...before, bytes: before.bytes + abstract.bytes };
+    if (state % STATES_BETWEEN_PAUSES === 0)
+      yield { ...before, bytes: before.bytes + abstract.bytes };
     abstract.add(search.stateAt(state));
   }
   return abstract;
@@ -100,7 +117,9 @@ const neverRaised = ({ liveness }: Model, promised: readonly Promised[]): string
 };
 
 /** Each once, though there may be one for each value. */
-const namesOf = (liveness: readonly Liveness[]): string[] => [...new Set(liveness.map(({ name }) => name))];
+const namesOf = (liveness: readonly Liveness[]): string[] => [
+  ...new Set(liveness.map(({ name }) => name)),
+];
 
 /** Of each promise what would keep it: told by a graph of its own, in which every step has its arguments. */
 function* sufficientOf(
@@ -123,7 +142,8 @@ function* sufficientOf(
   const found: Pick<Finding, "sufficient" | "together">[] = [];
   for (const one of promised) {
     const sufficient = yield* told(sufficientFairness(model, graph, labels, one));
-    const together = sufficient.length > 0 ? [] : yield* told(sufficientTogether(model, graph, labels, one));
+    const together =
+      sufficient.length > 0 ? [] : yield* told(sufficientTogether(model, graph, labels, one));
     found.push({ sufficient, ...(together.length === 0 ? {} : { together }) });
   }
   return found;
@@ -133,13 +153,21 @@ const refuseCut = (model: Model, search: Search): void => {
   // A step that loses a message to a full network is still taken, so it ends no run.
   const cut = [...model.within, ...model.allow].filter(({ name }) => search.cut[name] > 0);
   if (cut.length === 0) return;
-  const [bounds, promises] = [cut.map(({ name }) => name).join(", "), livenessNames(model).join(", ")];
+  const [bounds, promises] = [
+    cut.map(({ name }) => name).join(", "),
+    livenessNames(model).join(", "),
+  ];
   throw new SpecError(
     `${model.target}: ${promises} cannot be decided, since ${bounds} cut the search: a run that is cut looks as if it stopped. Give liveness an instance without bounds, or select other properties by name.`,
   );
 };
 
-const findingOf = (search: Search, property: string, { stem, cycle }: Lasso, labels: Labels): Finding => {
+const findingOf = (
+  search: Search,
+  property: string,
+  { stem, cycle }: Lasso,
+  labels: Labels,
+): Finding => {
   const states = [...stem, ...around(cycle)];
   return {
     kind: "liveness",
@@ -147,10 +175,12 @@ const findingOf = (search: Search, property: string, { stem, cycle }: Lasso, lab
     depth: states.length,
     run: () => states.map((state) => search.stateAt(state)),
     loop: stem.length - 1,
-    isTaken: (step, action, args) => step < stem.length || labels.of(action, args) === cycle.labels[step - stem.length],
+    isTaken: (step, action, args) =>
+      step < stem.length || labels.of(action, args) === cycle.labels[step - stem.length],
     sufficient: [],
   };
 };
 
 /** The states after the first, and back to it. */
-const around = ({ states, labels }: Cycle): number[] => (labels.length === 0 ? [] : [...states.slice(1), states[0]]);
+const around = ({ states, labels }: Cycle): number[] =>
+  labels.length === 0 ? [] : [...states.slice(1), states[0]];

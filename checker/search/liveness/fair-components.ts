@@ -39,7 +39,9 @@ export const fairComponents = (
       fair.push(component);
       continue;
     }
-    const rest = component.filter((state) => !forbidden.some((constraint) => enabled.has(state, constraint)));
+    const rest = component.filter(
+      (state) => !forbidden.some((constraint) => enabled.has(state, constraint)),
+    );
     for (const smaller of split(rest)) work.push(smaller);
   }
   return fair;
@@ -60,12 +62,16 @@ const judged = (
       for (const constraint of constraintsOf[labels[edge]]) isTaken[constraint] = 1;
     }
   }
-  const untaken = kinds.map((_, constraint) => constraint).filter((constraint) => !isTaken[constraint]);
+  const untaken = kinds
+    .map((_, constraint) => constraint)
+    .filter((constraint) => !isTaken[constraint]);
   const isUnfair = untaken.some(
-    (constraint) => kinds[constraint] === "weak" && component.every((state) => enabled.has(state, constraint)),
+    (constraint) =>
+      kinds[constraint] === "weak" && component.every((state) => enabled.has(state, constraint)),
   );
   const forbidden = untaken.filter(
-    (constraint) => kinds[constraint] === "strong" && component.some((state) => enabled.has(state, constraint)),
+    (constraint) =>
+      kinds[constraint] === "strong" && component.some((state) => enabled.has(state, constraint)),
   );
   return { isUnfair, forbidden };
 };

@@ -31,7 +31,8 @@ export class Enabled {
   }
 
   hasAny(state: number): boolean {
-    for (let word = state * this.#words; word < (state + 1) * this.#words; word++) if (this.#bits[word] !== 0) return true;
+    for (let word = state * this.#words; word < (state + 1) * this.#words; word++)
+      if (this.#bits[word] !== 0) return true;
     return false;
   }
 

@@ -32,12 +32,15 @@ export class FineLabels {
 
   of(action: number, args: Arguments): number {
     const { parameters } = this.#model.actions[action];
-    const given = parameters.map(({ name, source }) => keyOfValue(sourceSchema(source), args[name]));
+    const given = parameters.map(({ name, source }) =>
+      keyOfValue(sourceSchema(source), args[name]),
+    );
     const key = [action, ...given].join("|");
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     const leftOutBy = this.#model.fairness.filter(
-      ({ actions, where }) => where && actions.some((one) => one.action === action) && !where(action, args),
+      ({ actions, where }) =>
+        where && actions.some((one) => one.action === action) && !where(action, args),
     );
     this.#known.set(key, this.#labels.length);
     return this.#labels.push({ action, given, leftOutBy }) - 1;

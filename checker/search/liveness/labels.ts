@@ -31,7 +31,9 @@ export class Labels {
     for (const { index, by } of this.#declared[action]) {
       const { kind, where } = this.#model.fairness[index];
       if (where && !where(action, args)) continue;
-      const choice = by.map(({ name, source }) => keyOfValue(sourceSchema(source), args[name])).join("|");
+      const choice = by
+        .map(({ name, source }) => keyOfValue(sourceSchema(source), args[name]))
+        .join("|");
       constraints.push(this.#constraints.of(index, kind, choice));
     }
     const key = `${action}|${constraints.join()}`;

@@ -39,7 +39,10 @@ export const fairCycle = (
     if (at() === start) break;
     goOn((state) => state === start);
   }
-  return { states: [start, ...way.slice(0, -1).map(([state]) => state)], labels: way.map(([, label]) => label) };
+  return {
+    states: [start, ...way.slice(0, -1).map(([state]) => state)],
+    labels: way.map(([, label]) => label),
+  };
 };
 
 /** What a cycle must still do. A strong constraint is owed from the first state on that enables it. */
@@ -74,16 +77,23 @@ class Owed {
   }
 
   get isPaid(): boolean {
-    return this.#isVisited && this.#isOwed.every((isOwed, constraint) => !isOwed || this.#paid[constraint] === 1);
+    return (
+      this.#isVisited &&
+      this.#isOwed.every((isOwed, constraint) => !isOwed || this.#paid[constraint] === 1)
+    );
   }
 
   /** Whether this step, or the state it leads to, pays some of what is owed. */
   isPaidBy(state: number, label: number): boolean {
     const { kinds, constraintsOf } = this.#fairness;
-    const isUnpaid = (constraint: number) => this.#isOwed[constraint] === 1 && this.#paid[constraint] === 0;
+    const isUnpaid = (constraint: number) =>
+      this.#isOwed[constraint] === 1 && this.#paid[constraint] === 0;
     if (constraintsOf[label].some(isUnpaid)) return true;
     if (!this.#isVisited && this.#visited?.[state] === 1) return true;
-    return kinds.some((kind, constraint) => kind === "weak" && isUnpaid(constraint) && !this.#enabled.has(state, constraint));
+    return kinds.some(
+      (kind, constraint) =>
+        kind === "weak" && isUnpaid(constraint) && !this.#enabled.has(state, constraint),
+    );
   }
 }
 
@@ -105,7 +115,8 @@ const nearest = (
       if (!component.has(target)) continue;
       if (isWanted(target, label)) {
         const way: Step[] = [[target, label]];
-        for (let at = from; at !== start; at = cameBy.get(at)![0]) way.push([at, cameBy.get(at)![1]]);
+        for (let at = from; at !== start; at = cameBy.get(at)![0])
+          way.push([at, cameBy.get(at)![1]]);
         return way.reverse();
       }
       if (target === start || cameBy.has(target)) continue;
@@ -113,5 +124,7 @@ const nearest = (
       queue.push(target);
     }
   }
-  throw new Error("internal error: a fair component has no fair cycle. Please report it with the spec.");
+  throw new Error(
+    "internal error: a fair component has no fair cycle. Please report it with the spec.",
+  );
 };

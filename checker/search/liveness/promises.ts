@@ -12,7 +12,11 @@ export class Promises {
 
   constructor(liveness: readonly Liveness[], states: number) {
     this.#liveness = liveness;
-    this.all = liveness.map(() => ({ kind: "eventually", raised: new Uint8Array(states), met: new Uint8Array(states) }));
+    this.all = liveness.map(() => ({
+      kind: "eventually",
+      raised: new Uint8Array(states),
+      met: new Uint8Array(states),
+    }));
   }
 
   /** States come in their order. */

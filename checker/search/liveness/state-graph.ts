@@ -58,7 +58,10 @@ export class GraphBuilder {
 }
 
 /** The same states with fewer steps. */
-export const withoutSteps = (graph: StateGraph, isLeftOut: (from: number, to: number) => boolean): StateGraph => {
+export const withoutSteps = (
+  graph: StateGraph,
+  isLeftOut: (from: number, to: number) => boolean,
+): StateGraph => {
   const offsets = new Float64Array(graph.offsets.length);
   const targets = new Int32Array(graph.targets.length);
   const labels = new Int32Array(graph.labels.length);
@@ -71,7 +74,12 @@ export const withoutSteps = (graph: StateGraph, isLeftOut: (from: number, to: nu
     }
     offsets[state + 1] = kept;
   }
-  return { ...graph, offsets, targets: targets.subarray(0, kept), labels: labels.subarray(0, kept) };
+  return {
+    ...graph,
+    offsets,
+    targets: targets.subarray(0, kept),
+    labels: labels.subarray(0, kept),
+  };
 };
 
 const grown = <T extends Int32Array | Float64Array>(from: T, to: T): T => {

@@ -44,17 +44,29 @@ export const isOf = ({ actions, where }: FairBy, { index }: ModelAction): boolea
   where === undefined && actions.length === 1 && actions[0].action === index;
 
 /** What is more than the spec says of the action, or other than that. */
-export const candidates = ({ index, parameters }: ModelAction, own: readonly FairBy[]): FairBy[] => {
+export const candidates = (
+  { index, parameters }: ModelAction,
+  own: readonly FairBy[],
+): FairBy[] => {
   const places = parameters.map((_, place) => place);
   const choices = [[], ...places.map((place) => [place]), ...(places.length > 1 ? [places] : [])];
-  const kinds: readonly Kind[] = own.some(({ kind }) => kind === "strong") ? ["strong"] : ["weak", "strong"];
+  const kinds: readonly Kind[] = own.some(({ kind }) => kind === "strong")
+    ? ["strong"]
+    : ["weak", "strong"];
   return kinds
     .flatMap((kind) => choices.map((by) => ({ kind, actions: [{ action: index, by }] })))
-    .filter(({ kind, actions }) => !own.some((one) => one.kind === kind && one.actions[0].by.join() === actions[0].by.join()));
+    .filter(
+      ({ kind, actions }) =>
+        !own.some((one) => one.kind === kind && one.actions[0].by.join() === actions[0].by.join()),
+    );
 };
 
 /** Whether a run that goes round for ever puts off what would be fair: what it could always do, or, strongly, what it could at times. */
-export const rulesOut = ({ offsets, labels }: StateGraph, { kinds, constraintsOf }: Fairness, cycle: Cycle): boolean => {
+export const rulesOut = (
+  { offsets, labels }: StateGraph,
+  { kinds, constraintsOf }: Fairness,
+  cycle: Cycle,
+): boolean => {
   const taken = new Set(cycle.labels.flatMap((label) => constraintsOf[label]));
   const times = kinds.map(() => 0);
   for (const state of cycle.states) {
@@ -65,12 +77,17 @@ export const rulesOut = ({ offsets, labels }: StateGraph, { kinds, constraintsOf
   }
   return kinds.some(
     (kind, constraint) =>
-      !taken.has(constraint) && (kind === "weak" ? times[constraint] === cycle.states.length : times[constraint] > 0),
+      !taken.has(constraint) &&
+      (kind === "weak" ? times[constraint] === cycle.states.length : times[constraint] > 0),
   );
 };
 
 /** Of fairness that is about one action alone. */
 export const named = (model: Model, { kind, actions: [{ action, by }] }: FairBy): Fair => {
   const { name, parameters } = model.actions[action];
-  return { action: name, fairness: kind, ...(by.length === 0 ? {} : { by: by.map((place) => parameters[place].name) }) };
+  return {
+    action: name,
+    fairness: kind,
+    ...(by.length === 0 ? {} : { by: by.map((place) => parameters[place].name) }),
+  };
 };

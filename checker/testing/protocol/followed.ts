@@ -67,15 +67,20 @@ export const follow = async (
   const actions = Object.keys(spec.actions).filter((name) => spec.actions[name].when !== false);
   const stranger = takes.find((action) => !actions.includes(action));
   if (stranger !== undefined)
-    throw new SpecError(`takes: ${target} has no action "${stranger}"; ${suggestion(stranger, actions, "actions")}`);
+    throw new SpecError(
+      `takes: ${target} has no action "${stranger}"; ${suggestion(stranger, actions, "actions")}`,
+    );
   if (walks !== undefined && !(Number.isInteger(walks) && walks > 0))
     throw new SpecError(`walks: expected a whole number from 1, got ${walks}.`);
 
   const runs = runsOf(protocol, row);
-  const outcome = walks === undefined ? await searched(runs, specified) : walked(runs, specified, walks, takes);
+  const outcome =
+    walks === undefined ? await searched(runs, specified) : walked(runs, specified, walks, takes);
   if (typeof outcome === "string") return outcome;
   const missed = takes.filter((action) => outcome.includes(action));
-  return missed.length === 0 ? undefined : `actions of ${target} that never happen: ${missed.join(", ")}.`;
+  return missed.length === 0
+    ? undefined
+    : `actions of ${target} that never happen: ${missed.join(", ")}.`;
 };
 
 const runsOf = (protocol: Protocol<Schema, unknown>, row: Row) => {
@@ -83,7 +88,9 @@ const runsOf = (protocol: Protocol<Schema, unknown>, row: Row) => {
   const { nodes, requests } = clientScene(row);
   const whole = system({
     core: coreOf(protocol),
-    nodes: Object.fromEntries(nodes.map((node) => [node, configOf(protocol, { nodes, ...config })])),
+    nodes: Object.fromEntries(
+      nodes.map((node) => [node, configOf(protocol, { nodes, ...config })]),
+    ),
     ...{ requests, crashes, losses, duplicates, timers },
   });
   return {
@@ -99,11 +106,17 @@ const searched = async (runs: Runs, { target, mapped }: Specified): Promise<Outc
   if (result.verdict === "conforms") return result.neverMatched;
   const text = conformanceText(target, result);
   // A mutant that throws says nothing of the mapping.
-  if (result.verdict === "inconclusive" || result.divergence?.class === "threw") throw new SpecError(text);
+  if (result.verdict === "inconclusive" || result.divergence?.class === "threw")
+    throw new SpecError(text);
   return text;
 };
 
-const walked = (runs: Runs, { target, mapped }: Specified, walks: number, takes: readonly string[]): Outcome => {
+const walked = (
+  runs: Runs,
+  { target, mapped }: Specified,
+  walks: number,
+  takes: readonly string[],
+): Outcome => {
   let missed = Object.keys(target.spec.actions);
   let hasObservation = false;
   for (let seed = 0; seed < walks; seed++) {

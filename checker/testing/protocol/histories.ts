@@ -46,13 +46,20 @@ export interface Model<State, Command extends Tagged = Tagged> {
 export const isLinearizable = <State>(history: readonly Seen[], model: Model<State>): boolean => {
   // An answer that leaves it open says as much as none.
   const known = history
-    .filter(({ call, result }) => result?.type !== "refused" && !requireSync(model.isBeside?.(call), "the model's isBeside"))
+    .filter(
+      ({ call, result }) =>
+        result?.type !== "refused" && !requireSync(model.isBeside?.(call), "the model's isBeside"),
+    )
     .filter(({ result }) => !model.undone?.includes(result?.type ?? ""))
     .map(
       (one): Seen =>
-        model.open.includes(one.result?.type ?? "") ? { ...one, result: undefined } : without(one, model.ignored),
+        model.open.includes(one.result?.type ?? "")
+          ? { ...one, result: undefined }
+          : without(one, model.ignored),
     );
-  const parts = new Set(known.map(({ call }) => requireSync(model.partOf(call), "the model's partOf")));
+  const parts = new Set(
+    known.map(({ call }) => requireSync(model.partOf(call), "the model's partOf")),
+  );
   return [...parts].every((part) =>
     isExplained(
       known.filter(({ call }) => model.partOf(call) === part),
@@ -68,9 +75,14 @@ const without = (one: Seen, fields: readonly string[] | undefined): Seen => {
 };
 
 /** The operations on a part that is not linearizable, if there is one. */
-export const wrongHistory = <State>(history: readonly Seen[], model: Model<State>): string | undefined => {
+export const wrongHistory = <State>(
+  history: readonly Seen[],
+  model: Model<State>,
+): string | undefined => {
   if (isLinearizable(history, model)) return undefined;
-  const own = history.filter(({ call, result }) => result?.type !== "refused" && !model.isBeside?.(call));
+  const own = history.filter(
+    ({ call, result }) => result?.type !== "refused" && !model.isBeside?.(call),
+  );
   const parts = [...new Set(own.map(({ call }) => model.partOf(call)))];
   const wrong = parts
     .map((part) => own.filter(({ call }) => model.partOf(call) === part))
@@ -82,9 +94,13 @@ export const wrongHistory = <State>(history: readonly Seen[], model: Model<State
 
 /** Whether the operations can be put in an order that time allows, and in which the object gives these answers. */
 const isExplained = <State>(operations: readonly Seen[], model: Model<State>): boolean => {
-  const results = operations.map(({ result }) => (result === undefined ? undefined : textOf(result)));
+  const results = operations.map(({ result }) =>
+    result === undefined ? undefined : textOf(result),
+  );
   // An operation without an answer may take effect at any later time, so nothing has to wait for it.
-  const answered = new Map(operations.flatMap(({ id, result }, i) => (result === undefined ? [] : [[id, i]])));
+  const answered = new Map(
+    operations.flatMap(({ id, result }, i) => (result === undefined ? [] : [[id, i]])),
+  );
   const edges: OrderEdge[] = [];
   operations.forEach(({ after }, to) => {
     for (const [id, from] of answered) if (after.has(id)) edges.push([from, to]);
@@ -101,7 +117,8 @@ const isExplained = <State>(operations: readonly Seen[], model: Model<State>): b
   const problem = {
     size: operations.length,
     order: buildOrder(operations.length, edges),
-    optionalKind: (i: number) => (results[i] === undefined ? textOf(operations[i].call) : undefined),
+    optionalKind: (i: number) =>
+      results[i] === undefined ? textOf(operations[i].call) : undefined,
     rank: (i: number) => i,
   };
   return findOrder(problem, machine, Budget.unlimited()).kind === "order";
@@ -115,14 +132,22 @@ export const continued = <P extends Protocol>(
 ): readonly Seen[] => {
   let next = history;
   if (step.action === "request") {
-    const { session, seq, command } = step.args as { session: string; seq: number; command: Tagged };
+    const { session, seq, command } = step.args as {
+      session: string;
+      seq: number;
+      command: Tagged;
+    };
     const id = `${session} ${seq}`;
     if (!history.some((one) => one.id === id)) {
-      const after = new Set(history.filter(({ result }) => result !== undefined).map((one) => one.id));
+      const after = new Set(
+        history.filter(({ result }) => result !== undefined).map((one) => one.id),
+      );
       next = [...history, { id, client: session, call: command, result: undefined, after }];
     }
   }
-  const answers = new Map(replies.map(({ session, seq, result }) => [`${session} ${seq}`, result as Tagged]));
+  const answers = new Map(
+    replies.map(({ session, seq, result }) => [`${session} ${seq}`, result as Tagged]),
+  );
   return next.some(({ id, result }) => result === undefined && answers.has(id))
     ? next.map((one) => (one.result === undefined ? { ...one, result: answers.get(one.id) } : one))
     : next;
@@ -139,7 +164,10 @@ export const withHistory = <State extends Cluster<Protocol>>(
   initial: () => [...system.initial()].map((state) => ({ state, history: [] })),
   *successors({ state, history }) {
     for (const step of system.successors(state) as Iterable<Transition<State, unknown>>)
-      yield { ...step, state: { state: step.state, history: continued(history, step, step.state) } };
+      yield {
+        ...step,
+        state: { state: step.state, history: continued(history, step, step.state) },
+      };
   },
   key: ({ state, history }) =>
     `${system.key(state)} ${history.map(({ id, result, after }) => `${id}:${result === undefined ? "" : textOf(result)}:${[...after].sort()}`).sort()}`,

@@ -15,13 +15,18 @@ export interface Program {
 process.on("disconnect", () => process.exit());
 if (!process.connected) process.exit();
 
-const { module, name, mutant, ...options } = JSON.parse(process.argv[2]) as Program & StartOptions<Schema>;
+const { module, name, mutant, ...options } = JSON.parse(process.argv[2]) as Program &
+  StartOptions<Schema>;
 const loaded = await importModule(module);
 const [right, ...others] = protocolsIn(loaded).filter((one) => one.name === name);
-if (right === undefined || others.length > 0) throw new Error(`${module} must export exactly one protocol "${name}"`);
-const mutants = loaded.mutants as Record<string, { readonly mistake: Mistake<Schema, unknown> }> | undefined;
+if (right === undefined || others.length > 0)
+  throw new Error(`${module} must export exactly one protocol "${name}"`);
+const mutants = loaded.mutants as
+  | Record<string, { readonly mistake: Mistake<Schema, unknown> }>
+  | undefined;
 const mistake = mutant === undefined ? undefined : mutants?.[mutant]?.mistake;
-if (mutant !== undefined && mistake === undefined) throw new Error(`${module} must export \`mutants\` with "${mutant}"`);
+if (mutant !== undefined && mistake === undefined)
+  throw new Error(`${module} must export \`mutants\` with "${mutant}"`);
 
 const { node } = await start(mistake ? mutate(right, mistake) : right, options);
 process.send?.("ready");

@@ -23,12 +23,19 @@ export interface ProcessCluster {
 const ending = extname(import.meta.url);
 const main = join(fileURLToPath(import.meta.url), "..", `node-process${ending}`);
 /** Run from its sources, the program itself needs the loader. */
-const execArgv = ending === ".ts" ? ["--import", pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href] : [];
+const execArgv =
+  ending === ".ts"
+    ? ["--import", pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href]
+    : [];
 
 /** Characters of a node's stderr that are kept. */
 const LAST_WORDS = 4_000;
 
-export const processCluster = async (program: Program, all: readonly NodeId[], config: object): Promise<ProcessCluster> => {
+export const processCluster = async (
+  program: Program,
+  all: readonly NodeId[],
+  config: object,
+): Promise<ProcessCluster> => {
   const peers: Record<NodeId, Address> = {};
   for (const id of all)
     while (peers[id] === undefined) {
@@ -36,7 +43,10 @@ export const processCluster = async (program: Program, all: readonly NodeId[], c
       if (Object.values(peers).every(({ port }) => port !== address.port)) peers[id] = address;
     }
   const home = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-  const running = new Map<NodeId, { readonly child: ChildProcess; readonly ended: Promise<void> }>();
+  const running = new Map<
+    NodeId,
+    { readonly child: ChildProcess; readonly ended: Promise<void> }
+  >();
   let failure: string | undefined;
 
   const start = (id: NodeId): Promise<unknown> => {
@@ -61,5 +71,11 @@ export const processCluster = async (program: Program, all: readonly NodeId[], c
     await kill(all);
     rmSync(home, { recursive: true, force: true });
   };
-  return { peers, start: (nodes) => Promise.all(nodes.map(start)), kill, failure: () => failure, close };
+  return {
+    peers,
+    start: (nodes) => Promise.all(nodes.map(start)),
+    kill,
+    failure: () => failure,
+    close,
+  };
 };

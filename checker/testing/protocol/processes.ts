@@ -11,7 +11,8 @@ import { type Seen, wrongHistory } from "./histories.ts";
 import { processCluster } from "./process-cluster.ts";
 import { nodesOf, type Simulated, type Tried } from "./trials.ts";
 
-export interface Processes<W extends Schema> extends Pick<Simulated<W>, "nodes" | "config" | "next" | "to"> {
+export interface Processes<W extends Schema>
+  extends Pick<Simulated<W>, "nodes" | "config" | "next" | "to"> {
   /** Each process imports it: a path from the working folder, or a URL. It exports the protocol, and the table's `mutants`. */
   readonly module: string | URL;
   /** How often nodes are killed: 4. */
@@ -33,7 +34,11 @@ export const killed = async <State>(
   const { module, next, kills = 4, answers = 20, seconds = 120 } = row;
   const nodes = nodesOf(row);
   const cluster = await processCluster(
-    { module: String(typeof module === "string" ? pathToFileURL(module) : module), name: protocol.name, mutant },
+    {
+      module: String(typeof module === "string" ? pathToFileURL(module) : module),
+      name: protocol.name,
+      mutant,
+    },
     nodes,
     {
       ...config,
@@ -42,20 +47,35 @@ export const killed = async <State>(
   );
   const draw = new Tape({ seed: 0 });
   const history: Seen[] = [];
-  const isAnswered = ({ result }: Seen): boolean => result !== undefined && ![...model.open, "refused"].includes(result.type);
+  const isAnswered = ({ result }: Seen): boolean =>
+    result !== undefined && ![...model.open, "refused"].includes(result.type);
 
   /** Asks until there are enough answers, and kills these nodes then. */
   const round = async (victims: readonly string[]): Promise<string | undefined> => {
-    const clients = nodes.map((node) => connect(protocol, { at: [cluster.peers[node]], timeoutMs: seconds * 1_000 }));
+    const clients = nodes.map((node) =>
+      connect(protocol, { at: [cluster.peers[node]], timeoutMs: seconds * 1_000 }),
+    );
     const deadline = performance.now() + seconds * 1_000;
     let left = answers;
     let isOver = false;
     const working = clients.map(async (own, i) => {
-      while (!isOver && left > 0 && performance.now() < deadline && cluster.failure() === undefined) {
+      while (
+        !isOver &&
+        left > 0 &&
+        performance.now() < deadline &&
+        cluster.failure() === undefined
+      ) {
         const call = next(draw, history.length, history);
         const client = row.to ? clients[nodes.indexOf(row.to(call))] : own;
         const after = new Set(history.filter(isAnswered).map(({ id }) => id));
-        const at = history.push({ id: `${history.length}`, client: nodes[i], call, result: undefined, after }) - 1;
+        const at =
+          history.push({
+            id: `${history.length}`,
+            client: nodes[i],
+            call,
+            result: undefined,
+            after,
+          }) - 1;
         history[at] = { ...history[at], result: await client[call.type](call).catch(unanswered) };
         if (isAnswered(history[at])) left--;
         else await sleep(PAUSE);
@@ -69,10 +89,14 @@ export const killed = async <State>(
       await Promise.all(clients.map((client) => client.close()));
     }
     await Promise.all(working);
-    const last = JSON.stringify(history.findLast(({ result }) => result !== undefined)?.result ?? "none");
+    const last = JSON.stringify(
+      history.findLast(({ result }) => result !== undefined)?.result ?? "none",
+    );
     return (
       cluster.failure() ??
-      (left > 0 ? `only ${answers - left} of ${answers} answers in ${seconds} s; the last: ${last}` : undefined)
+      (left > 0
+        ? `only ${answers - left} of ${answers} answers in ${seconds} s; the last: ${last}`
+        : undefined)
     );
   };
 

@@ -12,7 +12,14 @@ import { clientScene, type Followed, follow } from "./followed.ts";
 import { killed } from "./processes.ts";
 import { played } from "./scripts.ts";
 import type { Scene, Table, Toured } from "./table.ts";
-import { type Explored, MOST_STATES, type Simulated, sceneOf, type Tried, trials } from "./trials.ts";
+import {
+  type Explored,
+  MOST_STATES,
+  type Simulated,
+  sceneOf,
+  type Tried,
+  trials,
+} from "./trials.ts";
 
 export type AnyTable = Table<Schema, unknown, unknown, object, AnySpec> & Tried<unknown, unknown>;
 
@@ -51,7 +58,9 @@ export const rowsOf = (table: AnyTable): readonly Row[] => {
     ...rows("followed", table.followed, followed),
     ...rows("simulated", { ...(simulated && { simulated }), ...table.alsoSimulated }, sampled),
     ...rows("scripted", table.scripted, (_, row, { protocol }) => played(protocol, table, row)),
-    ...rows("processes", processes && { processes }, (_, row, { protocol, mutant }) => killed(protocol, table, row, mutant)),
+    ...rows("processes", processes && { processes }, (_, row, { protocol, mutant }) =>
+      killed(protocol, table, row, mutant),
+    ),
   ];
 };
 
@@ -69,9 +78,15 @@ const explored = async (
 ): Promise<Found> => {
   const { searched, systemOf } = trials(table);
   const { ended, states, wrong } = searched(protocol, row);
-  if (wrong) return [wrong.what, ...wrong.steps.map(({ action, args }) => `  ${action} ${JSON.stringify(args)}`)].join("\n");
+  if (wrong)
+    return [
+      wrong.what,
+      ...wrong.steps.map(({ action, args }) => `  ${action} ${JSON.stringify(args)}`),
+    ].join("\n");
   if (ended === "bounded")
-    throw new SpecError(`the row has more than ${MOST_STATES} states. Take fewer nodes, requests or faults.`);
+    throw new SpecError(
+      `the row has more than ${MOST_STATES} states. Take fewer nodes, requests or faults.`,
+    );
   if (row.constants !== undefined) {
     const { target, mapped } = specified(table, sceneOf(row), row.constants);
     const result = await conforms(target, systemOf(protocol, row), mapped);
@@ -81,10 +96,19 @@ const explored = async (
   return mutant === undefined ? changed("states", row.states, states) : undefined;
 };
 
-const toured = (table: AnyTable, row: Toured<Schema, object>, { protocol, mutant }: Subject): Found => {
+const toured = (
+  table: AnyTable,
+  row: Toured<Schema, object>,
+  { protocol, mutant }: Subject,
+): Found => {
   const { constants, detour = 4, never = [] } = row;
   const { target, mapped } = specified(table, sceneOf(row), constants);
-  const { steps, taken, neverTaken, diverged } = guidedTour(target, trials(table).systemOf(protocol, row), mapped, detour);
+  const { steps, taken, neverTaken, diverged } = guidedTour(
+    target,
+    trials(table).systemOf(protocol, row),
+    mapped,
+    detour,
+  );
   if (diverged?.outcome.verdict === "inconclusive") throw new SpecError(runText(target, diverged));
   if (diverged) return runText(target, diverged);
   const missing = neverTaken.filter((action) => !never.includes(action));
@@ -93,11 +117,19 @@ const toured = (table: AnyTable, row: Toured<Schema, object>, { protocol, mutant
   return mutant === undefined ? changed("steps", row.steps, [taken, steps]) : undefined;
 };
 
-const followed = (table: AnyTable, row: Followed<Schema, unknown, object>, { protocol, mutant }: Subject): Promise<Found> => {
+const followed = (
+  table: AnyTable,
+  row: Followed<Schema, unknown, object>,
+  { protocol, mutant }: Subject,
+): Promise<Found> => {
   // A mutant counts as found only if it leaves the spec.
   const takes = mutant === undefined ? row.takes : [];
   const config = { ...table.config, ...row.config };
-  return follow(protocol, { ...row, config, takes }, specified(table, clientScene(row), row.constants));
+  return follow(
+    protocol,
+    { ...row, config, takes },
+    specified(table, clientScene(row), row.constants),
+  );
 };
 
 const sampled = (table: AnyTable, row: Simulated<Schema>, { protocol, seeds }: Subject): Found => {

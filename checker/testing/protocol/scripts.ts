@@ -20,7 +20,11 @@ export interface Scripted<W extends Schema, S> extends Sized {
 
 type Types<W extends Schema, S> = Words<W, S>;
 export type Said = Tagged & { readonly [field: string]: unknown };
-type Wanted = (envelope: { readonly from: string; readonly to: string; readonly message: Said }) => boolean;
+type Wanted = (envelope: {
+  readonly from: string;
+  readonly to: string;
+  readonly message: Said;
+}) => boolean;
 
 /** What cannot happen is left out: a protocol with a mistake may not come to it. */
 export class Script<W extends Schema, S> {
@@ -55,7 +59,10 @@ export class Script<W extends Schema, S> {
   }
 
   fire(node: string, type: string): void {
-    this.#take(({ action, args }) => action === "timer" && args.node === node && (args.timer as string).includes(`"${type}"`));
+    this.#take(
+      ({ action, args }) =>
+        action === "timer" && args.node === node && (args.timer as string).includes(`"${type}"`),
+    );
   }
 
   /** Delivers one such message. */
@@ -70,7 +77,12 @@ export class Script<W extends Schema, S> {
   }
 
   lose(isLost: Wanted = () => true): void {
-    while (this.#take(({ action, args }) => action === "lose" && requireSync(isLost(args as never), "the predicate of lose")));
+    while (
+      this.#take(
+        ({ action, args }) =>
+          action === "lose" && requireSync(isLost(args as never), "the predicate of lose"),
+      )
+    );
   }
 
   /** Writes what is pending, or only the first so many records of it. */
@@ -89,13 +101,27 @@ export class Script<W extends Schema, S> {
   }
 
   /** These nodes talk and write until there is nothing more, or until then. Only some of their disks may do anything. */
-  settle(nodes: readonly string[], until: () => boolean = () => false, about = /./, disks = nodes): void {
-    for (let steps = 0; steps < 1_000 && !requireSync(until(), "the predicate of settle"); steps++) {
+  settle(
+    nodes: readonly string[],
+    until: () => boolean = () => false,
+    about = /./,
+    disks = nodes,
+  ): void {
+    for (
+      let steps = 0;
+      steps < 1_000 && !requireSync(until(), "the predicate of settle");
+      steps++
+    ) {
       const isAmong = ({ from, to, message }: Envelope<Types<W, S>>) =>
         nodes.includes(from) && nodes.includes(to) && about.test(message.type);
       // What is written comes first, or messages that never end would keep it from being on disk.
-      const isSync = ({ action, args }: SystemTransition<Types<W, S>>) => action === "sync" && disks.includes(args.node);
-      if (!this.#take(isSync) && !this.#take(({ action, args }) => action === "deliver" && isAmong(args))) return;
+      const isSync = ({ action, args }: SystemTransition<Types<W, S>>) =>
+        action === "sync" && disks.includes(args.node);
+      if (
+        !this.#take(isSync) &&
+        !this.#take(({ action, args }) => action === "deliver" && isAmong(args))
+      )
+        return;
     }
   }
 
@@ -109,7 +135,9 @@ export class Script<W extends Schema, S> {
       this.#state = step.state;
       this.history = continued(this.history, step, step.state);
       this.failure ??= this.#wrong(
-        Object.values(step.state.nodes).flatMap(({ core }) => (core === undefined ? [] : [core.state])),
+        Object.values(step.state.nodes).flatMap(({ core }) =>
+          core === undefined ? [] : [core.state],
+        ),
       );
       return true;
     }

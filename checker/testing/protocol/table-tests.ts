@@ -15,8 +15,25 @@ export interface TableTest {
 }
 
 const PARTS = membersOf<AnyTable>({
-  ...{ protocol: true, spec: true, mapping: true, config: true, model: true, wrong: true, unsettled: true, mutants: true },
-  ...{ explored: true, toured: true, followed: true, simulated: true, alsoSimulated: true, scripted: true, processes: true },
+  ...{
+    protocol: true,
+    spec: true,
+    mapping: true,
+    config: true,
+    model: true,
+    wrong: true,
+    unsettled: true,
+    mutants: true,
+  },
+  ...{
+    explored: true,
+    toured: true,
+    followed: true,
+    simulated: true,
+    alsoSimulated: true,
+    scripted: true,
+    processes: true,
+  },
 });
 
 /** A large run takes so many times the seeds of a row. */
@@ -29,22 +46,33 @@ export const tableTests = <W extends Schema, S, State, C, D extends AnySpec>(
 ): readonly TableTest[] => {
   const table = given as unknown as AnyTable;
   refuseUnknown("the table of conformance", table, PARTS);
-  if (table.protocol === undefined) throw new SpecError("the table of conformance has no `protocol`.");
+  if (table.protocol === undefined)
+    throw new SpecError("the table of conformance has no `protocol`.");
   const rows = rowsOf(table);
-  if (table.model === undefined && rows.some(({ mode }) => mode !== "toured" && mode !== "followed"))
-    throw new SpecError("the table of conformance has no `model`. Only toured and followed rows need none.");
+  if (
+    table.model === undefined &&
+    rows.some(({ mode }) => mode !== "toured" && mode !== "followed")
+  )
+    throw new SpecError(
+      "the table of conformance has no `model`. Only toured and followed rows need none.",
+    );
   if (rows.length === 0)
     throw new SpecError(
       "the table of conformance has no row. Give explored, toured, followed, simulated, scripted or processes.",
     );
-  const right: Subject = { protocol: table.protocol, seeds: (asked) => asked * (isLarge ? MORE_SEEDS : 1) };
+  const right: Subject = {
+    protocol: table.protocol,
+    seeds: (asked) => asked * (isLarge ? MORE_SEEDS : 1),
+  };
   const testOf = ({ mode, name, wrong }: Row): TableTest => ({
     name: name === mode ? mode : `${mode}: ${name}`,
     run: async () => fail(await wrong(right)),
   });
   return [
     ...rows.filter(({ large }) => isLarge || !large).map(testOf),
-    ...Object.entries(table.mutants ?? {}).flatMap(([name, mutant]) => mutantTests(right, name, mutant, rows, isLarge)),
+    ...Object.entries(table.mutants ?? {}).flatMap(([name, mutant]) =>
+      mutantTests(right, name, mutant, rows, isLarge),
+    ),
   ];
 };
 
@@ -61,21 +89,31 @@ const mutantTests = (
   const known = isList ? modes : [...new Set([...modes, ...all.map(({ name }) => name)])];
   const stranger = finders.length === 0 ? "" : finders.find((way) => !known.includes(way));
   if (stranger !== undefined)
-    throw new SpecError(`foundBy of "${mutant}": the table has no "${stranger}"; ${suggestion(stranger, known, "choices")}`);
+    throw new SpecError(
+      `foundBy of "${mutant}": the table has no "${stranger}"; ${suggestion(stranger, known, "choices")}`,
+    );
   if (large && !isLarge) return [];
 
   const subject = { ...right, protocol: mutate(right.protocol, mistake), mutant };
   return (isLarge && isList ? modes : finders.slice(0, 1)).flatMap((way): TableTest[] => {
-    const rows = all.filter((row) => (row.name === way || row.mode === way) && (isLarge || !row.large));
+    const rows = all.filter(
+      (row) => (row.name === way || row.mode === way) && (isLarge || !row.large),
+    );
     if (rows.length === 0) return [];
-    const test = (verb: string, run: TableTest["run"]) => [{ name: `${way} ${verb} the mistake: ${mutant}`, run }];
+    const test = (verb: string, run: TableTest["run"]) => [
+      { name: `${way} ${verb} the mistake: ${mutant}`, run },
+    ];
     if (finders.includes(way))
       return test("finds", async () => {
-        const found = await firstWrong(rows, { ...subject, seeds: (asked) => Math.max(asked, isLarge ? 20_000 : 500) });
+        const found = await firstWrong(rows, {
+          ...subject,
+          seeds: (asked) => Math.max(asked, isLarge ? 20_000 : 500),
+        });
         return fail(found === undefined ? `${way} does not find the mistake` : undefined);
       });
     // What processes find depends on their timing.
-    if (way === "processes") return test("may find", async () => ((await firstWrong(rows, subject)) ? "found" : "missed"));
+    if (way === "processes")
+      return test("may find", async () => ((await firstWrong(rows, subject)) ? "found" : "missed"));
     return test("misses", async () => {
       const found = await firstWrong(rows, subject);
       return fail(found && `${way} finds the mistake; add it to foundBy:\n${found}`);

@@ -52,7 +52,9 @@ export interface Table<W extends Schema, S, State, C = never, D extends AnySpec 
   /** What clients may see: every history must be linearizable for it. Toured and followed rows need none. */
   readonly model?: Model<State, NoInfer<Union<W["commands"]>>>;
   readonly spec?: (constants: C) => D;
-  readonly mapping?: NoInfer<(target: Instance<D>, scene: Scene<W>) => Mapping<D, Cluster<Words<W, S>>, Event<Words<W, S>>>>;
+  readonly mapping?: NoInfer<
+    (target: Instance<D>, scene: Scene<W>) => Mapping<D, Cluster<Words<W, S>>, Event<Words<W, S>>>
+  >;
   /** Every interleaving. A row with `constants` is held against the spec, too. */
   readonly explored?: NoInfer<Rows<Explored<W> & { readonly constants?: C }>>;
   /** Along the spec's graph. */

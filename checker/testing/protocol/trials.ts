@@ -70,14 +70,27 @@ export const nodesOf = ({ nodes }: Sized): string[] => {
 
 export const sceneOf = <W extends Schema>(size: Bounded<W>) => ({
   nodes: nodesOf(size),
-  requests: size.requests.map(([to, command], i) => ({ session: `client${i}`, seq: 1, command, to: names[to] })),
+  requests: size.requests.map(([to, command], i) => ({
+    session: `client${i}`,
+    seq: 1,
+    command,
+    to: names[to],
+  })),
 });
 
 export const MOST_STATES = 2_000_000;
 
 /** A run is short, so a lot must go wrong in it. */
 const harsh: Partial<Faults> = {
-  ...{ loss: 0.3, delay: 0.3, latency: 30, crashes: 5, pauses: 2, partitions: 2, crashesOnAppend: 0.2 },
+  ...{
+    loss: 0.3,
+    delay: 0.3,
+    latency: 30,
+    crashes: 5,
+    pauses: 2,
+    partitions: 2,
+    crashesOnAppend: 0.2,
+  },
 };
 
 export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
@@ -88,11 +101,16 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
   };
   const statesOf = (hosts: SystemState<Words<W, S>>["nodes"]) =>
     Object.values(hosts).flatMap(({ core }) => (core === undefined ? [] : [core.state]));
-  const wrongStates = (hosts: SystemState<Words<W, S>>["nodes"]) => requireSync(wrong(statesOf(hosts)), "wrong");
+  const wrongStates = (hosts: SystemState<Words<W, S>>["nodes"]) =>
+    requireSync(wrong(statesOf(hosts)), "wrong");
 
   const systemOf = (protocol: Protocol<W, S>, size: Bounded<W>) => {
     const { crashes, losses, timers = 0, inFlight } = size;
-    const bounds = { ...(crashes && { crashes }), ...(losses && { losses }), ...(inFlight && { inFlight }) };
+    const bounds = {
+      ...(crashes && { crashes }),
+      ...(losses && { losses }),
+      ...(inFlight && { inFlight }),
+    };
     return system({
       core: coreOf(protocol, { gathers: size.gathers ?? false }),
       nodes: configsOf(protocol, size),
@@ -104,14 +122,22 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
 
   const searched = (protocol: Protocol<W, S>, size: Bounded<W>) => {
     const whole = systemOf(protocol, size);
-    return explore(withHistory(whole as unknown as TransitionSystem<SystemState<Words<W, S>>, unknown>), {
-      states: MOST_STATES,
-      wrongState: ({ state, history }) => wrongStates(state.nodes) ?? wrongHistory(history, model),
-    });
+    return explore(
+      withHistory(whole as unknown as TransitionSystem<SystemState<Words<W, S>>, unknown>),
+      {
+        states: MOST_STATES,
+        wrongState: ({ state, history }) =>
+          wrongStates(state.nodes) ?? wrongHistory(history, model),
+      },
+    );
   };
 
   /** What went wrong with the run of a seed, if anything did. */
-  const failureOf = (protocol: Protocol<W, S>, seed: number, kind: Simulated<W>): string | undefined => {
+  const failureOf = (
+    protocol: Protocol<W, S>,
+    seed: number,
+    kind: Simulated<W>,
+  ): string | undefined => {
     const { nodes, next, faults, requests = 6 } = kind;
     let history: readonly Seen[] = [];
     let count = 0;

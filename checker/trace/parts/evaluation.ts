@@ -45,11 +45,18 @@ export class Evaluation {
 
   /** The quantifier that this calls, if it was evaluated. */
   told(expression: Expression): Quantified | undefined {
-    if (expression.kind !== "call" || expression.callee.kind !== "member" || expression.args.length !== 1) return undefined;
+    if (
+      expression.kind !== "call" ||
+      expression.callee.kind !== "member" ||
+      expression.args.length !== 1
+    )
+      return undefined;
     const { name } = expression.callee;
     const [{ start, end }] = expression.args;
     const predicate = this.#text.slice(start, end);
-    return this.#scope.told.find((one) => one.quantifier === name && String(one.predicate) === predicate);
+    return this.#scope.told.find(
+      (one) => one.quantifier === name && String(one.predicate) === predicate,
+    );
   }
 
   #evaluated(expression: Expression): Known | undefined {
@@ -89,7 +96,8 @@ export class Evaluation {
 
   #called(expression: Expression & { readonly kind: "call" }): Known | undefined {
     const told = this.told(expression);
-    if (told !== undefined) return told.quantifier === "filter" ? undefined : { value: told.result };
+    if (told !== undefined)
+      return told.quantifier === "filter" ? undefined : { value: told.result };
     const { callee, args } = expression;
     if (callee.kind !== "member") return undefined;
     const of = this.of(callee.of);
@@ -107,7 +115,11 @@ export class Evaluation {
       : undefined;
   }
 
-  #combined({ operator, left, right }: Expression & { readonly kind: "binary" }): Known | undefined {
+  #combined({
+    operator,
+    left,
+    right,
+  }: Expression & { readonly kind: "binary" }): Known | undefined {
     const one = this.of(left);
     if (one === undefined) return undefined;
     if (operator === "&&") return one.value ? this.of(right) : one;

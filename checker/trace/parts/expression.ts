@@ -12,7 +12,12 @@ export type Expression = Span &
     | { readonly kind: "index"; readonly of: Expression; readonly at: Expression }
     | { readonly kind: "call"; readonly callee: Expression; readonly args: readonly Expression[] }
     | { readonly kind: "not"; readonly of: Expression }
-    | { readonly kind: "binary"; readonly operator: string; readonly left: Expression; readonly right: Expression }
+    | {
+        readonly kind: "binary";
+        readonly operator: string;
+        readonly left: Expression;
+        readonly right: Expression;
+      }
     | { readonly kind: "opaque" }
   );
 
@@ -43,7 +48,12 @@ const BINDS: Readonly<Record<string, number>> = {
   "/": 7,
   "%": 7,
 };
-const WORDS: Readonly<Record<string, unknown>> = { true: true, false: false, null: null, undefined };
+const WORDS: Readonly<Record<string, unknown>> = {
+  true: true,
+  false: false,
+  null: null,
+  undefined,
+};
 
 interface Token extends Span {
   readonly text: string;
@@ -58,7 +68,9 @@ export const parsedFunction = (text: string): ParsedFunction | undefined => {
   const parser = new Parser(tokens);
   const body = parser.expression(0);
   // A part of destructuring is no name, and is not known.
-  const parameters = (head[1] ?? head[2]).split(",").map((name) => (/^\s*[\w$]+\s*$/.test(name) ? name.trim() : undefined));
+  const parameters = (head[1] ?? head[2])
+    .split(",")
+    .map((name) => (/^\s*[\w$]+\s*$/.test(name) ? name.trim() : undefined));
   return parser.isDone ? { text, parameters, body } : undefined;
 };
 
@@ -117,13 +129,25 @@ class Parser {
       return this.#followed({ ...inner, start, end });
     }
     if (token.type === "number")
-      return { kind: "literal", value: Number(token.text.replaceAll("_", "")), start, end: token.end };
-    if (token.type === "string") return this.#followed({ kind: "literal", value: unquoted(token.text), start, end: token.end });
+      return {
+        kind: "literal",
+        value: Number(token.text.replaceAll("_", "")),
+        start,
+        end: token.end,
+      };
+    if (token.type === "string")
+      return this.#followed({
+        kind: "literal",
+        value: unquoted(token.text),
+        start,
+        end: token.end,
+      });
     if (token.type === "sign") {
       this.#at--;
       return this.#skipped(start);
     }
-    if (Object.hasOwn(WORDS, token.text)) return { kind: "literal", value: WORDS[token.text], start, end: token.end };
+    if (Object.hasOwn(WORDS, token.text))
+      return { kind: "literal", value: WORDS[token.text], start, end: token.end };
     return this.#followed({ kind: "name", name: token.text, start, end: token.end });
   }
 

@@ -19,11 +19,15 @@ export const falsePart = (predicate: unknown, scope: Scope): Part | undefined =>
   for (const path of pathsIn(part)) {
     const known = evaluation.before(path);
     const of = text.slice(path.start, path.end);
-    if (known?.schema === undefined || known.value === undefined || known.schema.kind === "map") continue;
+    if (known?.schema === undefined || known.value === undefined || known.schema.kind === "map")
+      continue;
     values.set(of, { text: of, value: toJson(known.schema, known.value) });
   }
   if (part === body && values.size === 0) return undefined;
-  return { ...(part === body ? {} : { text: text.slice(part.start, part.end) }), values: [...values.values()] };
+  return {
+    ...(part === body ? {} : { text: text.slice(part.start, part.end) }),
+    values: [...values.values()],
+  };
 };
 
 const conjunct = (expression: Expression, evaluation: Evaluation): Expression | undefined => {
@@ -33,7 +37,9 @@ const conjunct = (expression: Expression, evaluation: Evaluation): Expression | 
   if (known !== undefined) return conjunct(known.value ? right : left, evaluation);
   // A quantifier that was never asked stands behind what was false.
   const first = leftmost(right);
-  return isQuantifier(first) && evaluation.told(first) === undefined ? conjunct(left, evaluation) : undefined;
+  return isQuantifier(first) && evaluation.told(first) === undefined
+    ? conjunct(left, evaluation)
+    : undefined;
 };
 
 const leftmost = (expression: Expression): Expression => {

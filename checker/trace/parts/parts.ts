@@ -36,7 +36,11 @@ export const partsOf = ({ variables }: Model, holds: Loose, state: Loose): Parts
       const isFalse = one.quantifier === "every" && one.result === false;
       return isFalse
         ? quietly(() =>
-            falsePart(one.predicate, { ...scope, told: listen(() => (one.predicate as Loose)(one.because[0])), reads: [] }),
+            falsePart(one.predicate, {
+              ...scope,
+              told: listen(() => (one.predicate as Loose)(one.because[0])),
+              reads: [],
+            }),
           )
         : undefined;
     },

@@ -1,6 +1,10 @@
 import { dirname, resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { openTables, type QueryAnswer, type QueryPlan } from "../../services/queries/open-tables.ts";
+import {
+  openTables,
+  type QueryAnswer,
+  type QueryPlan,
+} from "../../services/queries/open-tables.ts";
 import type { Move } from "../../services/queries/plan.ts";
 import { QueryError } from "../../services/queries/query-error.ts";
 import type { Step } from "../../services/queries/run-plan.ts";
@@ -10,7 +14,11 @@ import type { LoadModule } from "../command-table.ts";
 import { columnsOf } from "./columns-of.ts";
 import type { QueryFlags } from "./query-options.ts";
 
-export const queryCommand = async ([sql]: readonly string[], flags: QueryFlags, loadModule: LoadModule): Promise<number> => {
+export const queryCommand = async (
+  [sql]: readonly string[],
+  flags: QueryFlags,
+  loadModule: LoadModule,
+): Promise<number> => {
   try {
     process.stdout.write(await answered(sql, flags, loadModule));
     return 0;
@@ -24,11 +32,15 @@ const answered = async (
   { tables: file, site, strategy, explain, json }: QueryFlags,
   loadModule: LoadModule,
 ): Promise<string> => {
-  if (file === undefined) throw new QueryError("--tables is missing: the file that declares the tables");
+  if (file === undefined)
+    throw new QueryError("--tables is missing: the file that declares the tables");
   const path = resolve(file);
   const declared = await readTables(path, loadModule);
   const tables = await openTables(declared, { folder: dirname(path) });
-  const options = { ...(site === undefined ? {} : { at: site }), ...(strategy === undefined ? {} : { strategy }) };
+  const options = {
+    ...(site === undefined ? {} : { at: site }),
+    ...(strategy === undefined ? {} : { strategy }),
+  };
   try {
     if (explain && Object.values(declared.tables).some(({ size }) => size !== undefined)) {
       const plan = await tables.plan(sql, options);
@@ -36,7 +48,9 @@ const answered = async (
     }
     const answer = await tables.query(sql, options);
     if (json) return `${JSON.stringify(answer)}\n`;
-    return explain ? `${lines(answer.steps)}\n\n${bytes(answer.bytes)} moved\n\n${strategies(answer.plan)}` : table(answer);
+    return explain
+      ? `${lines(answer.steps)}\n\n${bytes(answer.bytes)} moved\n\n${strategies(answer.plan)}`
+      : table(answer);
   } finally {
     await tables.close();
   }
@@ -51,7 +65,8 @@ const readTables = async (path: string, loadModule: LoadModule): Promise<TablesF
 };
 
 const bytes = (count: number): string => {
-  const [unit, size] = count < 10_000 ? ["bytes", 1] : count < 10_000_000 ? ["kB", 1e3] : ["MB", 1e6];
+  const [unit, size] =
+    count < 10_000 ? ["bytes", 1] : count < 10_000_000 ? ["kB", 1e3] : ["MB", 1e6];
   return `${(count / (size as number)).toLocaleString("en", { maximumFractionDigits: size === 1 ? 0 : 1 })} ${unit}`;
 };
 
@@ -69,14 +84,20 @@ const lines = (steps: readonly Step[]): string =>
 
 const strategies = ({ strategies: all, strategy: chosen }: QueryPlan): string =>
   `Estimated for each strategy:\n${columnsOf(
-    all.map(({ strategy, bytes: count }) => [`  ${strategy}`, bytes(count), strategy === chosen ? "chosen" : ""]),
+    all.map(({ strategy, bytes: count }) => [
+      `  ${strategy}`,
+      bytes(count),
+      strategy === chosen ? "chosen" : "",
+    ]),
     [1],
   )}\n`;
 
 const table = ({ columns, rows }: QueryAnswer): string => {
   const text = (value: unknown): string => {
     if (value === null) return "";
-    return typeof value === "object" ? JSON.stringify(value) : String(value).replace(/[\p{Cc}]/gu, " ");
+    return typeof value === "object"
+      ? JSON.stringify(value)
+      : String(value).replace(/[\p{Cc}]/gu, " ");
   };
   const numbers = columns.flatMap((_, i) =>
     rows.length > 0 && rows.every((row) => /^-?[\d.]*$/.test(text(row[i]))) ? [i] : [],

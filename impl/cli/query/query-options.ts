@@ -19,13 +19,22 @@ const strategy = (text: string): StrategyName => {
 
 export const queryOptions: OptionTable<QueryFlags> = {
   ...common,
-  tables: { flags: "--tables <file>", says: "the tables, as JSON or as a TypeScript module that exports them" },
-  site: { flags: "--site <name>", says: "the site that needs the answer (default: that of the first fragment)" },
+  tables: {
+    flags: "--tables <file>",
+    says: "the tables, as JSON or as a TypeScript module that exports them",
+  },
+  site: {
+    flags: "--site <name>",
+    says: "the site that needs the answer (default: that of the first fragment)",
+  },
   strategy: {
     flags: "--strategy <name>",
     says: `${STRATEGIES.join(", ")} (default: what moves the fewest bytes)`,
     parse: strategy,
   },
-  explain: { flags: "--explain", says: "show what runs where, and the bytes that move, instead of the answer" },
+  explain: {
+    flags: "--explain",
+    says: "show what runs where, and the bytes that move, instead of the answer",
+  },
   json: { flags: "--json", says: "print the answer, its plan and its steps as JSON" },
 };

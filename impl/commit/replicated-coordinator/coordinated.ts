@@ -17,7 +17,10 @@ export interface Outcome {
 
 export interface Coordinated<Name extends string> {
   /** Rejects with `RequestFailed` if the coordinator does not answer. Then the transaction may have committed. */
-  transaction(work: Readonly<Partial<Record<Name, string>>>, options?: { readonly patienceMs?: number }): Promise<Outcome>;
+  transaction(
+    work: Readonly<Partial<Record<Name, string>>>,
+    options?: { readonly patienceMs?: number },
+  ): Promise<Outcome>;
   /** Finishes what is decided or overdue. If some participants fail, it serves the others, and rejects with an AggregateError. */
   recover(): Promise<void>;
 }
@@ -35,7 +38,11 @@ export const coordinated = <Name extends string>(
   log: Coordinator,
   managers: Readonly<Record<Name, ResourceManager>>,
 ): Coordinated<Name> => {
-  const finish = async (transaction: number, participant: Name, isCommitted: boolean): Promise<void> => {
+  const finish = async (
+    transaction: number,
+    participant: Name,
+    isCommitted: boolean,
+  ): Promise<void> => {
     await managers[participant][isCommitted ? "commit" : "abort"](nameOf(transaction));
     await log.acknowledge({ transaction, participant });
   };
@@ -43,12 +50,17 @@ export const coordinated = <Name extends string>(
   const recover = async (participant: Name): Promise<void> => {
     const prepared = numbersIn(await managers[participant].recover());
     const pending = await log.pending({ participant });
-    for (const transaction of new Set([...prepared, ...(pending.type === "pending" ? pending.transactions : [])])) {
+    for (const transaction of new Set([
+      ...prepared,
+      ...(pending.type === "pending" ? pending.transactions : []),
+    ])) {
       const { type } = await log.outcome({ transaction });
       if (type === "committed" || type === "aborted" || type === "forgotten")
         await finish(transaction, participant, type === "committed");
       else if (type !== "undecided")
-        throw new RangeError(`${participant} has prepared ${nameOf(transaction)}, which this coordinator never began`);
+        throw new RangeError(
+          `${participant} has prepared ${nameOf(transaction)}, which this coordinator never began`,
+        );
     }
   };
 
@@ -57,11 +69,14 @@ export const coordinated = <Name extends string>(
       const participants = Object.keys(work) as Name[];
       const stranger = participants.find((name) => !Object.hasOwn(managers, name));
       if (stranger !== undefined)
-        throw new RangeError(`${JSON.stringify(stranger)} is none of the participants: ${Object.keys(managers).join(", ")}`);
+        throw new RangeError(
+          `${JSON.stringify(stranger)} is none of the participants: ${Object.keys(managers).join(", ")}`,
+        );
       const begun = await log.begin({ participants, patience: patienceMs });
       if (begun.type !== "begun") throw new RangeError("why" in begun ? begun.why : begun.type);
       const { transaction } = begun;
-      const prepare = async (name: Name) => managers[name].prepare(nameOf(transaction), work[name] as string);
+      const prepare = async (name: Name) =>
+        managers[name].prepare(nameOf(transaction), work[name] as string);
       const refusals = reasonsOf(await Promise.allSettled(participants.map(prepare)));
       const votes =
         refusals.length > 0
@@ -69,7 +84,9 @@ export const coordinated = <Name extends string>(
           : participants.map((participant) => log.prepared({ transaction, participant }));
       // If it commits, the vote that is the last in the log says so.
       const isCommitted = (await Promise.all(votes)).some(({ type }) => type === "committed");
-      const told = await Promise.allSettled(participants.map((name) => finish(transaction, name, isCommitted)));
+      const told = await Promise.allSettled(
+        participants.map((name) => finish(transaction, name, isCommitted)),
+      );
       return {
         type: isCommitted ? "committed" : "aborted",
         refusals,
@@ -77,8 +94,11 @@ export const coordinated = <Name extends string>(
       };
     },
     recover: async () => {
-      const errors = reasonsOf(await Promise.allSettled((Object.keys(managers) as Name[]).map(recover)));
-      if (errors.length > 0) throw new AggregateError(errors, `recovery is not complete: ${errors.join("; ")}`);
+      const errors = reasonsOf(
+        await Promise.allSettled((Object.keys(managers) as Name[]).map(recover)),
+      );
+      if (errors.length > 0)
+        throw new AggregateError(errors, `recovery is not complete: ${errors.join("; ")}`);
     },
   };
 };

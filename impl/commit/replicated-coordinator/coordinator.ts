@@ -35,7 +35,8 @@ const MOST = 10_000;
 /** Changes a transaction, and says how it stands then. */
 const change = (state: CoordinatorState, number: number, edit: (one: Transaction) => void) => {
   const one = state.transactions[number];
-  if (one === undefined) return { type: number > state.last ? "never-begun" : "forgotten" } as const;
+  if (one === undefined)
+    return { type: number > state.last ? "never-begun" : "forgotten" } as const;
   edit(one);
   if (one.unfinished.length === 0) delete state.transactions[number];
   return { type: one.outcome };
@@ -49,7 +50,11 @@ export const coordinator = replicated({
   name: "commit-coordinator",
   commands: {
     begin: {
-      participants: z.array(participant).min(1).max(1_000).describe('their names, as ["bank","shop"]'),
+      participants: z
+        .array(participant)
+        .min(1)
+        .max(1_000)
+        .describe('their names, as ["bank","shop"]'),
       patience: natural.default(10_000).describe("milliseconds in which all must have voted"),
       now: clock,
     },
@@ -76,7 +81,12 @@ export const coordinator = replicated({
   apply: {
     begin: (state, { participants, patience, now = 0 }) => {
       const [unprepared, unfinished] = [[...participants], [...participants]];
-      state.transactions[++state.last] = { outcome: "undecided", deadline: now + patience, unprepared, unfinished };
+      state.transactions[++state.last] = {
+        outcome: "undecided",
+        deadline: now + patience,
+        unprepared,
+        unfinished,
+      };
       return { type: "begun", transaction: state.last };
     },
     prepared: (state, { transaction, participant }) =>
@@ -92,13 +102,16 @@ export const coordinator = replicated({
       }),
     acknowledge: (state, { transaction, participant }) =>
       change(state, transaction, (one) => {
-        if (one.outcome !== "undecided") one.unfinished = one.unfinished.filter((other) => other !== participant);
+        if (one.outcome !== "undecided")
+          one.unfinished = one.unfinished.filter((other) => other !== participant);
       }),
     pending: ({ transactions }, { participant }) => {
       const numbers = Object.keys(transactions).map(Number);
       return {
         type: "pending",
-        transactions: numbers.filter((n) => transactions[n].unfinished.includes(participant)).slice(0, MOST),
+        transactions: numbers
+          .filter((n) => transactions[n].unfinished.includes(participant))
+          .slice(0, MOST),
       };
     },
   },

@@ -18,14 +18,19 @@ export const proceed = (node: Site, transaction: string): void => {
   if (one.state === "preCommitted" && one.acks.length > 0) {
     if (everyOther((site) => one.acks.includes(site))) decide(node, transaction, "committed");
   } else if (node.self === nodes[0]) {
-    const cannot = (site: string) => one.votes[site] === false || (one.crashed.includes(site) && !one.votes[site]);
+    const cannot = (site: string) =>
+      one.votes[site] === false || (one.crashed.includes(site) && !one.votes[site]);
     if (nodes.some(cannot)) decide(node, transaction, "aborted");
     else if (nodes.every((site) => one.votes[site])) preCommit(node, transaction);
   } else takeOver(node, transaction, everyOther);
 };
 
 /** The termination rule. Nobody can have committed if no site that is up has heard that all can. */
-const takeOver = (node: Site, transaction: string, everyOther: (holds: (site: string) => boolean) => boolean): void => {
+const takeOver = (
+  node: Site,
+  transaction: string,
+  everyOther: (holds: (site: string) => boolean) => boolean,
+): void => {
   const one = at(node.state, transaction);
   if (one.states === null) {
     one.states = {};
@@ -35,16 +40,20 @@ const takeOver = (node: Site, transaction: string, everyOther: (holds: (site: st
   if (!everyOther((site) => states[site] !== undefined)) return;
   const outcome = outcomeOf([one.state, ...Object.values(states)]);
   // Those that are uncertain must know first that all can commit: this coordinator may crash, too.
-  if (outcome === "committed" && !Object.values(states).includes("committed")) preCommit(node, transaction);
+  if (outcome === "committed" && !Object.values(states).includes("committed"))
+    preCommit(node, transaction);
   else decide(node, transaction, outcome);
 };
 
 export const outcomeOf = (states: readonly SiteState[]): "committed" | "aborted" =>
-  !states.includes("aborted") && (states.includes("committed") || states.includes("preCommitted")) ? "committed" : "aborted";
+  !states.includes("aborted") && (states.includes("committed") || states.includes("preCommitted"))
+    ? "committed"
+    : "aborted";
 
 const preCommit = (node: Site, transaction: string): void => {
   const one = at(node.state, transaction);
-  if (one.state !== "preCommitted") node.append({ type: "Became", transaction, state: "preCommitted" });
+  if (one.state !== "preCommitted")
+    node.append({ type: "Became", transaction, state: "preCommitted" });
   one.acks = [node.self];
   node.sendAll(others(node), { type: "PreCommit", transaction });
   proceed(node, transaction);
@@ -64,4 +73,5 @@ export const learn = (node: Site, transaction: string, state: "committed" | "abo
   for (const request of one.waiting.splice(0)) node.reply(request, { type: state });
 };
 
-export const others = ({ config, self }: Site): readonly string[] => config.nodes.filter((one) => one !== self);
+export const others = ({ config, self }: Site): readonly string[] =>
+  config.nodes.filter((one) => one !== self);

@@ -18,7 +18,9 @@ export const threePhaseCommitMapping = (
   const statesOf = onDisks(threePhaseCommit, nodes);
   return {
     view: (cluster) => {
-      const states = statesOf(cluster).map(({ transactions }) => Object.values(transactions).at(0)?.state ?? "working");
+      const states = statesOf(cluster).map(
+        ({ transactions }) => Object.values(transactions).at(0)?.state ?? "working",
+      );
       return {
         site: (id) => {
           const i = ids.indexOf(id);

@@ -16,7 +16,15 @@
 import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol, type RequestId } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
-import { coordinatorOf, decide, inTurn, learn, others, outcomeOf, proceed } from "./coordinating.ts";
+import {
+  coordinatorOf,
+  decide,
+  inTurn,
+  learn,
+  others,
+  outcomeOf,
+  proceed,
+} from "./coordinating.ts";
 import { at, isDecided, type Site, type ThreePhaseCommitState, words } from "./words.ts";
 
 export const threePhaseCommit = protocol(
@@ -25,7 +33,8 @@ export const threePhaseCommit = protocol(
     initial: (): ThreePhaseCommitState => ({ transactions: dictionary(), silent: [] }),
     start: (node) => {
       node.expireIn({ type: "heartbeat" }, [1, 1]);
-      for (const site of others(node)) node.expireIn({ type: "silence", node: site }, node.config.silence);
+      for (const site of others(node))
+        node.expireIn({ type: "silence", node: site }, node.config.silence);
       for (const [transaction, one] of Object.entries(node.state.transactions)) {
         if (isDecided(one)) continue;
         one.isBack = true;
@@ -60,15 +69,18 @@ export const threePhaseCommit = protocol(
       },
       Vote: (node, { transaction, yes }, from) => {
         const one = at(node.state, transaction);
-        if (isDecided(one)) return node.send(from, { type: "Decided", transaction, state: one.state });
-        if (Object.keys(one.votes).length === 0) node.expireIn({ type: "patience", transaction }, node.config.patience);
+        if (isDecided(one))
+          return node.send(from, { type: "Decided", transaction, state: one.state });
+        if (Object.keys(one.votes).length === 0)
+          node.expireIn({ type: "patience", transaction }, node.config.patience);
         one.votes[from] = yes;
         proceed(node, transaction);
       },
       PreCommit: (node, { transaction }, from) => {
         const one = at(node.state, transaction);
         if (one.isBack || one.crashed.includes(from) || isDecided(one)) return;
-        if (one.state !== "preCommitted") node.append({ type: "Became", transaction, state: "preCommitted" });
+        if (one.state !== "preCommitted")
+          node.append({ type: "Became", transaction, state: "preCommitted" });
         node.send(from, { type: "Ack", transaction });
       },
       Ack: (node, { transaction }, from) => {
@@ -80,7 +92,8 @@ export const threePhaseCommit = protocol(
         if (one.isBack) return;
         // Whoever takes over has noticed that all sites before it have crashed. They are not listened to any more.
         const nodes = inTurn(node);
-        for (const site of nodes.slice(0, nodes.indexOf(from))) if (!one.crashed.includes(site)) one.crashed.push(site);
+        for (const site of nodes.slice(0, nodes.indexOf(from)))
+          if (!one.crashed.includes(site)) one.crashed.push(site);
         node.send(from, { type: "State", transaction, state: one.state });
       },
       State: (node, { transaction, state }, from) => {
@@ -93,12 +106,14 @@ export const threePhaseCommit = protocol(
       },
       Back: (node, { transaction, state }, from) => {
         const one = at(node.state, transaction);
-        if (isDecided(one)) return node.send(from, { type: "Decided", transaction, state: one.state });
+        if (isDecided(one))
+          return node.send(from, { type: "Decided", transaction, state: one.state });
         if (one.isBack && one.states !== null) {
           one.states[from] = state;
           // All have crashed and are back, and none has decided. So each comes to the same decision by itself.
           const states = [one.state, ...Object.values(one.states)];
-          if (states.length === node.config.nodes.length) decide(node, transaction, outcomeOf(states));
+          if (states.length === node.config.nodes.length)
+            decide(node, transaction, outcomeOf(states));
         } else crashed(node, transaction, from);
       },
     },
@@ -117,20 +132,25 @@ export const threePhaseCommit = protocol(
       patience: (node, { transaction }) => {
         const one = at(node.state, transaction);
         const isVoting = one.state === "working" || one.state === "uncertain";
-        if (isVoting && !one.isBack && node.self === inTurn(node)[0]) decide(node, transaction, "aborted");
+        if (isVoting && !one.isBack && node.self === inTurn(node)[0])
+          decide(node, transaction, "aborted");
       },
       askAgain: (node, { transaction }) => askForOutcome(node, transaction),
     },
     standing: ({ transactions }) => {
       const all = Object.values(transactions);
-      return { role: "site", also: { transactions: all.length, open: all.filter((one) => !isDecided(one)).length } };
+      return {
+        role: "site",
+        also: { transactions: all.length, open: all.filter((one) => !isDecided(one)).length },
+      };
     },
   },
 );
 
 const vote = (node: Site, transaction: string, yes: boolean, request: RequestId): void => {
   const one = at(node.state, transaction);
-  if (one.state === "committed" || one.state === "aborted") return node.reply(request, { type: one.state });
+  if (one.state === "committed" || one.state === "aborted")
+    return node.reply(request, { type: one.state });
   one.waiting.push(request);
   if (one.state !== "working" || one.isBack) return;
   if (yes) node.append({ type: "Became", transaction, state: "uncertain" });
@@ -146,7 +166,8 @@ const crashed = (node: Site, transaction: string, site: string): void => {
   // The next coordinator may not know the transaction yet.
   const coordinator = coordinatorOf(node, one);
   const hasVoted = one.state === "uncertain" || one.state === "preCommitted";
-  if (hasVoted && !one.isBack && coordinator !== undefined) node.send(coordinator, { type: "Vote", transaction, yes: true });
+  if (hasVoted && !one.isBack && coordinator !== undefined)
+    node.send(coordinator, { type: "Vote", transaction, yes: true });
   proceed(node, transaction);
 };
 

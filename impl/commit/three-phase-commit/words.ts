@@ -10,8 +10,12 @@ export type SiteState = z.infer<typeof siteState>;
 export const words = schema({
   config: {
     heartbeat: interval(200, 200).describe("milliseconds between signs of life"),
-    silence: interval(2_000, 2_000).describe("milliseconds without one after which a site counts as crashed"),
-    patience: interval(3_000, 5_000).describe("milliseconds after which the coordinator aborts if votes are missing"),
+    silence: interval(2_000, 2_000).describe(
+      "milliseconds without one after which a site counts as crashed",
+    ),
+    patience: interval(3_000, 5_000).describe(
+      "milliseconds after which the coordinator aborts if votes are missing",
+    ),
   },
   messages: {
     Alive: {},
@@ -28,7 +32,12 @@ export const words = schema({
   records: { Became: { transaction, state: siteState } },
   commands: { prepare: { transaction }, abort: { transaction } },
   results: { committed: {}, aborted: {} },
-  timers: { heartbeat: {}, silence: { node }, patience: { transaction }, askAgain: { transaction } },
+  timers: {
+    heartbeat: {},
+    silence: { node },
+    patience: { transaction },
+    askAgain: { transaction },
+  },
 });
 
 export interface Transaction {
@@ -64,4 +73,5 @@ export const at = (state: ThreePhaseCommitState, transaction: string): Transacti
   return state.transactions[transaction];
 };
 
-export const isDecided = ({ state }: Pick<Transaction, "state">): boolean => state === "committed" || state === "aborted";
+export const isDecided = ({ state }: Pick<Transaction, "state">): boolean =>
+  state === "committed" || state === "aborted";

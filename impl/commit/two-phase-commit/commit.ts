@@ -34,7 +34,8 @@ import { isCommand, isMessage, isResult } from "./wire.ts";
 import { words } from "./words.ts";
 
 const coordinates = ({ state }: SiteNode): boolean => state.role === "coordinator";
-const isJoining = ({ state }: SiteNode): boolean => state.role === "participant" && state.joining !== undefined;
+const isJoining = ({ state }: SiteNode): boolean =>
+  state.role === "participant" && state.joining !== undefined;
 // `refuses` lets a message through only to the role that it is for.
 const coordinator = (node: SiteNode) => node as CoordinatorNode;
 const store = (node: SiteNode) => node as ParticipantNode;
@@ -71,7 +72,14 @@ export const commit = protocol(
         };
       }
       if (config.participants.includes(self))
-        return { role: "participant", config, accounts: {}, transactions: {}, doubts: {}, low: { start: 0, number: 0 } };
+        return {
+          role: "participant",
+          config,
+          accounts: {},
+          transactions: {},
+          doubts: {},
+          low: { start: 0, number: 0 },
+        };
       const all = [config.coordinator, ...config.participants].join(", ");
       throw new RangeError(`${JSON.stringify(self)} is none of the nodes ${all}`);
     },
@@ -86,7 +94,8 @@ export const commit = protocol(
     isLong,
     synced: (node) => {
       if (node.state.role !== "coordinator") return;
-      for (const transaction of Object.values(node.state.transactions)) endIfDone(coordinator(node), transaction);
+      for (const transaction of Object.values(node.state.transactions))
+        endIfDone(coordinator(node), transaction);
       releasePresumed(coordinator(node));
     },
 
@@ -98,26 +107,35 @@ export const commit = protocol(
 
     refuses: (node, message, from) => {
       const { type, tx } = message;
-      if (isJoining(node) && type !== "Fence" && !(type === "Decision" && isQuestion(tx))) return JOINING;
+      if (isJoining(node) && type !== "Fence" && !(type === "Decision" && isQuestion(tx)))
+        return JOINING;
       const isFromStore = node.config.participants.includes(from);
       const isForCoordinator = type === "Vote" || type === "Ack" || type === "Report";
       if (coordinates(node)) {
         if (!isFromStore) return `${JSON.stringify(from)} is none of the stores`;
-        return isForCoordinator || type === "Inquiry" ? undefined : `${type} is for stores, and this is the coordinator`;
+        return isForCoordinator || type === "Inquiry"
+          ? undefined
+          : `${type} is for stores, and this is the coordinator`;
       }
-      if (isFencedOff(store(node).state, message as Message)) return `${type} is from a coordinator that has been replaced`;
+      if (isFencedOff(store(node).state, message as Message))
+        return `${type} is from a coordinator that has been replaced`;
       const isAllowed =
         type === "Prepare" || type === "Decision" || type === "Fence"
           ? from === node.config.coordinator
           : isFromStore && !isForCoordinator;
-      return isAllowed ? undefined : `${type} is not for ${JSON.stringify(from)} to send to a store`;
+      return isAllowed
+        ? undefined
+        : `${type} is not for ${JSON.stringify(from)} to send to a store`;
     },
     receive: {
       Prepare: (node, prepare, from) => onPrepare(store(node), from, prepare),
       // `isMessage` has checked that a no has a reason.
-      Vote: (node, vote, from) => onVote(coordinator(node), from, vote as Extract<Message, { type: "Vote" }>),
+      Vote: (node, vote, from) =>
+        onVote(coordinator(node), from, vote as Extract<Message, { type: "Vote" }>),
       Decision: (node, decision, from) =>
-        isQuestion(decision.tx) ? onNext(store(node), decision) : onDecision(store(node), from, decision),
+        isQuestion(decision.tx)
+          ? onNext(store(node), decision)
+          : onDecision(store(node), from, decision),
       Ack: (node, { tx }, from) => onAck(coordinator(node), from, tx),
       // A store is in doubt.
       Inquiry: (node, { tx }, from) => {

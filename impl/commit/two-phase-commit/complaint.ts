@@ -16,7 +16,8 @@ export const complaintOf = (command: unknown, config: CommitConfig): string | nu
   if (command.type === "open") {
     return ofText("account", command.account, name) ?? ofAmount("amount", command.amount, 0);
   }
-  if (command.type === "transaction") return ofTransfer(command, config) ?? ofWork(command.work, config);
+  if (command.type === "transaction")
+    return ofTransfer(command, config) ?? ofWork(command.work, config);
   // Work that is left out silently could be missed.
   return command.work === undefined
     ? ofTransfer(command, config)
@@ -58,7 +59,10 @@ const ofWork = (all: readonly Work[], { participants }: CommitConfig): string | 
     return ofText(`work[${i}].work`, work, LONGEST_WORK);
   });
 
-const first = <T>(all: readonly T[], complain: (one: T, i: number) => string | null): string | null => {
+const first = <T>(
+  all: readonly T[],
+  complain: (one: T, i: number) => string | null,
+): string | null => {
   for (const [i, one] of all.entries()) {
     const complaint = complain(one, i);
     if (complaint !== null) return complaint;
@@ -66,7 +70,11 @@ const first = <T>(all: readonly T[], complain: (one: T, i: number) => string | n
   return null;
 };
 
-const ofPlace = (where: string, { store, account }: Place, { participants, limits }: CommitConfig): string | null => {
+const ofPlace = (
+  where: string,
+  { store, account }: Place,
+  { participants, limits }: CommitConfig,
+): string | null => {
   if (participants.includes(store)) return ofText(`${where}.account`, account, limits.name);
   return `${where}.store: ${JSON.stringify(store)} is none of the stores ${participants.join(", ")}`;
 };
@@ -74,8 +82,11 @@ const ofPlace = (where: string, { store, account }: Place, { participants, limit
 /** A surrogate without its partner has no UTF-8: on its way it would become another text. */
 const ofText = (name: string, text: string, most: number): string | null => {
   if (text === "") return `${name}: it is empty; give one unit at least`;
-  if (text.length > most) return `${name}: ${text.length} UTF-16 units are too many; at most ${most} are allowed`;
-  return /\p{Surrogate}/u.test(text) ? `${name}: it is no well-formed Unicode, half a surrogate pair stands alone` : null;
+  if (text.length > most)
+    return `${name}: ${text.length} UTF-16 units are too many; at most ${most} are allowed`;
+  return /\p{Surrogate}/u.test(text)
+    ? `${name}: it is no well-formed Unicode, half a surrogate pair stands alone`
+    : null;
 };
 
 const ofAmount = (name: string, amount: number, least: number): string | null => {

@@ -17,5 +17,7 @@ export const commitConfig = (options: CommitOptions): CommitConfig => {
   const config = settingsOf(words.config, options);
   const { coordinator, participants } = config;
   if (!participants.includes(coordinator)) return config;
-  throw new RangeError(`coordinator: ${JSON.stringify(coordinator)} is one of the participants; give it a name of its own`);
+  throw new RangeError(
+    `coordinator: ${JSON.stringify(coordinator)} is one of the participants; give it a name of its own`,
+  );
 };

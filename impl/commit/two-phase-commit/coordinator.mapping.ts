@@ -5,24 +5,45 @@ import { leaving, maybe, type Sight, type Slot, surely } from "./ways.mapping.ts
 
 export const coordinatorSlots = (sight: Sight): readonly Slot[] => {
   const { names, node, before, after, step } = sight;
-  const flushes = flushed(names, before, after, node).map(() => surely({ action: "coordinatorFlushes" }));
-  if (step.action === "crash") return [...flushes, ...ifAsked(sight, { action: "coordinatorCrashes" })];
+  const flushes = flushed(names, before, after, node).map(() =>
+    surely({ action: "coordinatorFlushes" }),
+  );
+  if (step.action === "crash")
+    return [...flushes, ...ifAsked(sight, { action: "coordinatorCrashes" })];
   const begun = step.action === "restart" ? ifAsked(sight, { action: "coordinatorRestarts" }) : [];
-  return [...begun, ...flushes, ...asking(sight), ...hearing(sight), ...telling(sight), ...ending(sight)];
+  return [
+    ...begun,
+    ...flushes,
+    ...asking(sight),
+    ...hearing(sight),
+    ...telling(sight),
+    ...ending(sight),
+  ];
 };
 
 type Crash = { readonly action: "coordinatorCrashes" | "coordinatorRestarts" };
 
 /** As long as nobody has asked for the transfer there is nothing that a crash could take away. */
-const ifAsked = ({ names, before }: Sight, action: Crash): readonly Slot[] => (names.isAsked(before) ? [surely(action)] : []);
+const ifAsked = ({ names, before }: Sight, action: Crash): readonly Slot[] =>
+  names.isAsked(before) ? [surely(action)] : [];
 
 const asking = ({ names, node, before, after, step }: Sight): readonly Slot[] => {
-  const written = names.words(step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])));
-  const slots: Slot[] = written.includes("collecting") ? [surely({ action: "coordinatorInitiates" })] : [];
+  const written = names.words(
+    step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])),
+  );
+  const slots: Slot[] = written.includes("collecting")
+    ? [surely({ action: "coordinatorInitiates" })]
+    : [];
   const was = transactionAt(names, before);
   const is = transactionAt(names, after) ?? was;
   const hadAsked = was !== undefined && isDurable(before, node, was.asksAfter);
-  if (step.action === "restart" || hadAsked || is === undefined || !isDurable(after, node, is.asksAfter)) return slots;
+  if (
+    step.action === "restart" ||
+    hadAsked ||
+    is === undefined ||
+    !isDurable(after, node, is.asksAfter)
+  )
+    return slots;
   return [...slots, surely({ action: "coordinatorAsksForVotes" })];
 };
 
@@ -38,13 +59,16 @@ const hearing = ({ names, before, after, step }: Sight): readonly Slot[] => {
   const p = names.participant(from);
   if (message.type === "Ack") {
     const isNew = was.outcome !== null && !was.done.includes(from);
-    return isNew ? [surely({ action: "coordinatorReceivesAck", args: { m: { type: "Ack", from: p } } })] : [];
+    return isNew
+      ? [surely({ action: "coordinatorReceivesAck", args: { m: { type: "Ack", from: p } } })]
+      : [];
   }
   if (message.type !== "Vote" || was.outcome !== null) return [];
   const m = { type: "Vote", from: p, vote: message.vote } as const;
   if (message.vote === "no") return [surely({ action: "coordinatorReceivesNo", args: { m } })];
   const isHeard = (message.vote === "yes" ? was.yes : was.done).includes(from);
-  const receives = message.vote === "yes" ? "coordinatorReceivesYes" : "coordinatorReceivesReadOnly";
+  const receives =
+    message.vote === "yes" ? "coordinatorReceivesYes" : "coordinatorReceivesReadOnly";
   return [
     ...(isHeard ? [] : [surely({ action: receives, args: { m } })]),
     ...(decides ? [surely({ action: "coordinatorDecidesCommit" })] : []),
@@ -55,8 +79,11 @@ type Asked = { readonly session: string; readonly seq: number };
 
 const telling = (sight: Sight): readonly Slot[] => {
   const { names, before, after } = sight;
-  const isSame = (one: Asked, other: Asked) => one.session === other.session && one.seq === other.seq;
-  const fresh = after.replies.filter((reply) => !before.replies.some((known) => isSame(known, reply)));
+  const isSame = (one: Asked, other: Asked) =>
+    one.session === other.session && one.seq === other.seq;
+  const fresh = after.replies.filter(
+    (reply) => !before.replies.some((known) => isSame(known, reply)),
+  );
   const replies = fresh.flatMap(({ command, result }): readonly Slot[] => {
     if (command.type !== "transfer" || !names.isTransfer(command)) return [];
     if (result.type !== "committed" && result.type !== "aborted") return [];
@@ -70,9 +97,14 @@ const telling = (sight: Sight): readonly Slot[] => {
 };
 
 /** As long as the coordinator knows it tells what was decided; then what it presumes. */
-const decision = ({ names, before, after }: Sight, to: string, { decision }: Extract<Message, { type: "Decision" }>): Slot => {
+const decision = (
+  { names, before, after }: Sight,
+  to: string,
+  { decision }: Extract<Message, { type: "Decision" }>,
+): Slot => {
   const p = names.participant(to);
-  const isKnown = transactionAt(names, before) !== undefined || transactionAt(names, after) !== undefined;
+  const isKnown =
+    transactionAt(names, before) !== undefined || transactionAt(names, after) !== undefined;
   if (isKnown) return maybe({ action: "coordinatorSendsDecision", args: { p, decision } });
   return maybe({ action: "coordinatorPresumes", args: { m: { type: "Inquiry", from: p } } });
 };
@@ -80,6 +112,8 @@ const decision = ({ names, before, after }: Sight, to: string, { decision }: Ext
 const ending = ({ names, before, after, step }: Sight): readonly Slot[] => {
   if (step.action === "restart" || transactionAt(names, after) !== undefined) return [];
   if (transactionAt(names, before) === undefined) return [];
-  const written = names.words(step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])));
+  const written = names.words(
+    step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])),
+  );
   return [surely({ action: written.includes("end") ? "coordinatorEnds" : "coordinatorForgets" })];
 };

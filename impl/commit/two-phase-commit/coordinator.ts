@@ -18,7 +18,12 @@ export const startCoordinator = (node: CoordinatorNode): void => {
     const outcome: Outcome = known.outcome ?? { type: "aborted", reason: "restarted", store: null };
     if (known.outcome === null) remember(node, remembered({ transfer, outcome }, 0));
     const work = workOf(transfer);
-    const transaction = { ...known, outcome, stores: storesOf(work), writers: writersOf(work, rulesOf(node)) };
+    const transaction = {
+      ...known,
+      outcome,
+      stores: storesOf(work),
+      writers: writersOf(work, rulesOf(node)),
+    };
     hold(node, transaction);
     if (isAcknowledged(node, outcome)) tell(node, transaction);
     endIfDone(node, transaction);
@@ -28,10 +33,18 @@ export const startCoordinator = (node: CoordinatorNode): void => {
 };
 
 /** A transfer that makes sense and is not known. */
-export const begin = (node: CoordinatorNode, { session, seq }: Request<TwoPhaseCommit>, transfer: Transfer): void =>
-  attempt(node, transfer, [{ session, seq }], 0);
+export const begin = (
+  node: CoordinatorNode,
+  { session, seq }: Request<TwoPhaseCommit>,
+  transfer: Transfer,
+): void => attempt(node, transfer, [{ session, seq }], 0);
 
-export const attempt = (node: CoordinatorNode, transfer: Transfer, askers: Transaction["askers"], tries: number): void => {
+export const attempt = (
+  node: CoordinatorNode,
+  transfer: Transfer,
+  askers: Transaction["askers"],
+  tries: number,
+): void => {
   const rules = rulesOf(node);
   const { state } = node;
   // Nothing leaves under the name of this start before the log has it, so that no later start can take the same name.
@@ -39,23 +52,44 @@ export const attempt = (node: CoordinatorNode, transfer: Transfer, askers: Trans
   const { start, startedAt } = state;
   const number = ++state.begun;
   const tx: TransactionId = { start, number };
-  const collecting = variantOf(node).collects ? node.append({ type: "collecting", tx, transfer }) : null;
+  const collecting = variantOf(node).collects
+    ? node.append({ type: "collecting", tx, transfer })
+    : null;
   const asksAfter = rules.asksAfter({ started: startedAt, collecting });
   const low = earliestOf(state.inherited, earliestOf(state.transactions, tx));
   const work = workOf(transfer);
   const writers = writersOf(work, rules);
   for (const { store, operations } of work) {
-    node.send(store, { type: "Prepare", tx, low, operations, writers, id: transfer.id, ...termOf(node) }, { after: asksAfter });
+    node.send(
+      store,
+      { type: "Prepare", tx, low, operations, writers, id: transfer.id, ...termOf(node) },
+      { after: asksAfter },
+    );
   }
   setTimer(node, tx, "votes");
   const stores = storesOf(work);
-  hold(node, { tx, transfer, stores, writers, askers, tries, asksAfter, outcome: null, decidedAt: 0, yes: [], done: [] });
+  hold(node, {
+    tx,
+    transfer,
+    stores,
+    writers,
+    askers,
+    tries,
+    asksAfter,
+    outcome: null,
+    decidedAt: 0,
+    yes: [],
+    done: [],
+  });
 };
 
-const earliestOf = (all: Readonly<Record<string, { readonly tx: TransactionId }>>, tx: TransactionId): TransactionId =>
-  Object.values(all).reduce((least, one) => earliest(least, one.tx), tx);
+const earliestOf = (
+  all: Readonly<Record<string, { readonly tx: TransactionId }>>,
+  tx: TransactionId,
+): TransactionId => Object.values(all).reduce((least, one) => earliest(least, one.tx), tx);
 
-const transactionOf = (node: CoordinatorNode, tx: TransactionId): Transaction | undefined => node.state.transactions[keyOf(tx)];
+const transactionOf = (node: CoordinatorNode, tx: TransactionId): Transaction | undefined =>
+  node.state.transactions[keyOf(tx)];
 
 export const hold = ({ state }: Pick<CoordinatorNode, "state">, transaction: Transaction): void => {
   state.transactions[keyOf(transaction.tx)] = transaction;
@@ -66,12 +100,17 @@ export const drop = ({ state }: Pick<CoordinatorNode, "state">, tx: TransactionI
 };
 
 /** Votes that nobody waits for any more are ignored. */
-export const onVote = (node: CoordinatorNode, from: NodeId, message: Extract<Message, { type: "Vote" }>): void => {
+export const onVote = (
+  node: CoordinatorNode,
+  from: NodeId,
+  message: Extract<Message, { type: "Vote" }>,
+): void => {
   const rules = rulesOf(node);
   const transaction = transactionOf(node, message.tx);
   if (transaction === undefined || transaction.outcome !== null) return;
   const { stores } = transaction;
-  if (!stores.includes(from)) return node.reject(from, `transaction ${keyOf(message.tx)} is none of this store`);
+  if (!stores.includes(from))
+    return node.reject(from, `transaction ${keyOf(message.tx)} is none of this store`);
   if (message.vote === "no") {
     const outcome = { type: "aborted", reason: message.reason, store: from } as const;
     const refused = { ...transaction, done: [...transaction.done, from] };
@@ -138,7 +177,8 @@ export const onAck = (node: CoordinatorNode, from: NodeId, tx: TransactionId): v
   const inherited = node.state.inherited[keyOf(tx)];
   if (inherited !== undefined) return onInheritedAck(node, from, inherited);
   const transaction = transactionOf(node, tx);
-  if (transaction === undefined || transaction.outcome === null || transaction.done.includes(from)) return;
+  if (transaction === undefined || transaction.outcome === null || transaction.done.includes(from))
+    return;
   if (!concernedBy(transaction, transaction.outcome).includes(from)) {
     return node.reject(from, `transaction ${keyOf(tx)} is none of this store`);
   }
@@ -162,7 +202,8 @@ export const onInquiry = (node: CoordinatorNode, from: NodeId, tx: TransactionId
   }
   const decision = rules.answers(transaction.outcome);
   if (decision === null) return;
-  const after = transaction.outcome === null ? 0 : sentAfter(node, transaction, transaction.outcome);
+  const after =
+    transaction.outcome === null ? 0 : sentAfter(node, transaction, transaction.outcome);
   node.send(from, { type: "Decision", tx, decision, ...termOf(node) }, { after });
 };
 
@@ -174,7 +215,8 @@ export const onTimeout = (node: CoordinatorNode, tx: TransactionId): void => {
   if (transaction === undefined) return;
   const { stores, outcome, asksAfter, decidedAt } = transaction;
   // What still waits for the disk need not be said twice.
-  if (outcome !== null) return decidedAt > durable ? setTimer(node, tx, "again") : tell(node, transaction);
+  if (outcome !== null)
+    return decidedAt > durable ? setTimer(node, tx, "again") : tell(node, transaction);
   if (asksAfter > durable) return setTimer(node, tx, "votes");
   const heard = [...transaction.yes, ...transaction.done];
   const missing = stores.find((store) => !heard.includes(store));

@@ -17,7 +17,9 @@ import { flat } from "./state.ts";
 import { wire } from "./wire.ts";
 
 type Asked<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
-type Answer<T extends Result["type"]> = Promise<Extract<Result, { type: T | "unavailable" | "refused" }>>;
+type Answer<T extends Result["type"]> = Promise<
+  Extract<Result, { type: T | "unavailable" | "refused" }>
+>;
 
 /** Each rejects with `RequestFailed` when there is no answer. Asked again, with the same `id`, none does anything twice. */
 export interface Transactions {
@@ -55,8 +57,14 @@ export interface StartedCommitNode extends Transactions {
 
 /** What all starts of a node have in common. */
 export const commitSettings = ({ coordinator, presumed }: CommitConfig): Settings => ({
-  "--coordinator": { value: coordinator, why: "Transactions that are not decided would be asked for elsewhere." },
-  "--presumed": { value: presumed, why: "What was decided and forgotten would be presumed to be otherwise." },
+  "--coordinator": {
+    value: coordinator,
+    why: "Transactions that are not decided would be asked for elsewhere.",
+  },
+  "--presumed": {
+    value: presumed,
+    why: "What was decided and forgotten would be presumed to be otherwise.",
+  },
 });
 
 /** Rejects with a `LogError`, or the system's error, when the node cannot start, or with what `resource.recover` threw. */
@@ -65,10 +73,13 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
   const place = placed(options);
   const participants = Object.keys(place.peers).filter((node) => node !== coordinator);
   const config = commitConfig({ ...options.config, coordinator, participants });
-  const usual = nodeOptions(place.self === coordinator ? replaceableCoordinator : replaceableStore, {
-    ...place,
-    config,
-  }) as unknown as NodeOptions<Served>;
+  const usual = nodeOptions(
+    place.self === coordinator ? replaceableCoordinator : replaceableStore,
+    {
+      ...place,
+      config,
+    },
+  ) as unknown as NodeOptions<Served>;
   const started = (all: NodeOptions<Served>) =>
     withSettings(
       place.data,
@@ -78,9 +89,13 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     );
   if (manager === undefined) {
     const node = await started(usual);
-    return { ...callsOf((command) => node.request(command, timeoutMs), node.stop), node: shown(node, flat) };
+    return {
+      ...callsOf((command) => node.request(command, timeoutMs), node.stop),
+      node: shown(node, flat),
+    };
   }
-  if (place.self === coordinator) throw new RangeError("resource: the coordinator holds no data; give it to one of the stores");
+  if (place.self === coordinator)
+    throw new RangeError("resource: the coordinator holds no data; give it to one of the stores");
   if (config.presumed === "commit")
     throw new RangeError(
       'presumed: with "commit" nobody waits until a resource manager has committed; take "abort" or "nothing"',
@@ -109,7 +124,10 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     await close();
     throw error;
   }
-  return { ...callsOf((command) => node.request(command, timeoutMs), close), node: shown(node, flat) };
+  return {
+    ...callsOf((command) => node.request(command, timeoutMs), close),
+    node: shown(node, flat),
+  };
 };
 
 export const connectCommit = (options: ClientOptions): Transactions => {
@@ -117,5 +135,7 @@ export const connectCommit = (options: ClientOptions): Transactions => {
   return callsOf((command) => client[command.type](command as never), client.close);
 };
 
-const callsOf = (request: (command: Command) => Promise<Result>, close: () => Promise<void>): Transactions =>
-  ({ ...wire.calls(request), close }) as Transactions;
+const callsOf = (
+  request: (command: Command) => Promise<Result>,
+  close: () => Promise<void>,
+): Transactions => ({ ...wire.calls(request), close }) as Transactions;

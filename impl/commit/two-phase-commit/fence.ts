@@ -30,5 +30,11 @@ export const onFence = (node: ParticipantNode, from: NodeId, question: Transacti
       add: balance - (find(accounts, account)?.balance ?? 0),
     })),
   }));
-  node.send(from, { type: "Report", tx: question, ended: endedOf(node.state), since: sinceOf(node.state), entries });
+  node.send(from, {
+    type: "Report",
+    tx: question,
+    ended: endedOf(node.state),
+    since: sinceOf(node.state),
+    entries,
+  });
 };

@@ -14,7 +14,8 @@ export const noneForgotten: Forgotten = Object.freeze({ size: 0, hashes: Object.
 const slotOf = (hash: string): string => `=${hash.slice(0, FIRST)}`;
 
 const holds = (text: string, rest: string): boolean => {
-  for (let at = text.indexOf(rest); at >= 0; at = text.indexOf(rest, at + 1)) if (at % rest.length === 0) return true;
+  for (let at = text.indexOf(rest); at >= 0; at = text.indexOf(rest, at + 1))
+    if (at % rest.length === 0) return true;
   return false;
 };
 
@@ -46,11 +47,16 @@ const withHashes = (known: Forgotten, more: readonly string[]): Forgotten => {
 
 /** As texts for the log. Each is of use alone, so that it does not matter which of them a crash leaves. */
 export const textsOf = ({ hashes }: Forgotten): readonly string[] => {
-  const all = Object.entries(hashes).flatMap(([slot, text]) => cut(text, DIGITS - FIRST).map((rest) => slot.slice(1) + rest));
-  return Array.from({ length: Math.ceil(all.length / MOST) }, (_, i) => all.slice(i * MOST, (i + 1) * MOST).join(""));
+  const all = Object.entries(hashes).flatMap(([slot, text]) =>
+    cut(text, DIGITS - FIRST).map((rest) => slot.slice(1) + rest),
+  );
+  return Array.from({ length: Math.ceil(all.length / MOST) }, (_, i) =>
+    all.slice(i * MOST, (i + 1) * MOST).join(""),
+  );
 };
 
-export const withText = (known: Forgotten, text: string): Forgotten => withHashes(known, cut(text, DIGITS));
+export const withText = (known: Forgotten, text: string): Forgotten =>
+  withHashes(known, cut(text, DIGITS));
 
 const cut = (text: string, length: number): string[] =>
   Array.from({ length: text.length / length }, (_, i) => text.slice(i * length, (i + 1) * length));

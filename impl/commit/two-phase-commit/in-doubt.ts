@@ -21,7 +21,8 @@ export const onInDoubt = (node: ParticipantNode, tx: TransactionId): void => {
   node.send(config.coordinator, { type: "Inquiry", tx }, EARLY);
   const others = entry.writers.filter((store) => store !== self);
   if (others.length > 0 && isPatienceOver(node, keyOf(tx))) return takeOver(node, entry, others);
-  if (config.cooperative) for (const store of others) node.send(store, { type: "Inquiry", tx }, EARLY);
+  if (config.cooperative)
+    for (const store of others) node.send(store, { type: "Inquiry", tx }, EARLY);
 };
 
 /** Only those are asked that have something to change, so that one without a record of the transaction has not voted yet. */

@@ -10,7 +10,10 @@ type Known = Report["entries"][number] & { readonly store: NodeId };
 
 /** Those that need a coordinator still, the earliest first. */
 export const inheritanceOf = (reports: Reports, presumed: Decision): readonly Inherited[] => {
-  const ended = Object.values(reports).reduce((most, report) => latest(most, report.ended), BEFORE_ALL);
+  const ended = Object.values(reports).reduce(
+    (most, report) => latest(most, report.ended),
+    BEFORE_ALL,
+  );
   return byTransaction(reports).flatMap((known) => {
     const [{ tx }] = known;
     const some = (state: Known["state"]): boolean => known.some((one) => one.state === state);
@@ -19,7 +22,9 @@ export const inheritanceOf = (reports: Reports, presumed: Decision): readonly In
     if (!some("prepared") && (hasEnded || !some("committed"))) return [];
     const stores = known.map(({ store }) => store);
     const neverVoted = (store: NodeId): boolean =>
-      !stores.includes(store) && Object.hasOwn(reports, store) && !isBefore(tx, reports[store].since);
+      !stores.includes(store) &&
+      Object.hasOwn(reports, store) &&
+      !isBefore(tx, reports[store].since);
     const proven = (): Decision | null => {
       if (some("committed")) return "commit";
       if (some("aborted")) return "abort";
@@ -28,7 +33,9 @@ export const inheritanceOf = (reports: Reports, presumed: Decision): readonly In
       return known.some(({ writers }) => writers.some(neverVoted)) ? "abort" : null;
     };
     const id = known.find((one) => one.id !== null)?.id ?? null;
-    return [{ tx, id, stores, changes: known.flatMap(({ changes }) => changes), decision: proven() }];
+    return [
+      { tx, id, stores, changes: known.flatMap(({ changes }) => changes), decision: proven() },
+    ];
   });
 };
 

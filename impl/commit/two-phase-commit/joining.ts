@@ -6,7 +6,13 @@
 import type { NodeId } from "../../runtime/core.ts";
 import { fence } from "./fence.ts";
 import type { CommitRecord, Message } from "./messages.ts";
-import { type CoordinatorNode, cancelTimer, type ParticipantNode, setTimer, termOf } from "./node.ts";
+import {
+  type CoordinatorNode,
+  cancelTimer,
+  type ParticipantNode,
+  setTimer,
+  termOf,
+} from "./node.ts";
 import { startParticipant } from "./participant.ts";
 import { storeCheckpoint } from "./records.ts";
 import { keyOf, type TransactionId } from "./transaction-id.ts";
@@ -21,7 +27,10 @@ export const replacing = (joining: number, held: readonly TransactionId[] = []):
 });
 
 /** The question is an inquiry about no transaction: starts count from 1. The number tells it from that of an earlier replacement. */
-const questionOf = ({ state }: ParticipantNode): TransactionId => ({ start: 0, number: state.joining ?? 0 });
+const questionOf = ({ state }: ParticipantNode): TransactionId => ({
+  start: 0,
+  number: state.joining ?? 0,
+});
 
 export const isQuestion = ({ start }: TransactionId): boolean => start === 0;
 
@@ -39,8 +48,16 @@ export const tellNext = (node: CoordinatorNode, to: NodeId, tx: TransactionId): 
 };
 
 /** A coordinator of an earlier release answers without `next`. */
-export const onNext = (node: ParticipantNode, { tx, next, term }: Extract<Message, { type: "Decision" }>): void => {
-  if (node.state.joining === undefined || next === undefined || keyOf(tx) !== keyOf(questionOf(node))) return;
+export const onNext = (
+  node: ParticipantNode,
+  { tx, next, term }: Extract<Message, { type: "Decision" }>,
+): void => {
+  if (
+    node.state.joining === undefined ||
+    next === undefined ||
+    keyOf(tx) !== keyOf(questionOf(node))
+  )
+    return;
   fence(node, term);
   const { joining, ...known } = storeCheckpoint(node.state);
   node.append({ ...known, low: next });

@@ -5,7 +5,12 @@
  * when its client had asked, a store when it had a record on its disk. Otherwise it is as if it had taken its time. So it is with
  * a store that has only read, which keeps nothing: of it only the messages are seen.
  */
-import { type Instance, type Mapping, unobserved, type View } from "../../../specs/language/index.ts";
+import {
+  type Instance,
+  type Mapping,
+  unobserved,
+  type View,
+} from "../../../specs/language/index.ts";
 import { byNode } from "../../runtime/by-node.ts";
 import type { Event } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -46,7 +51,8 @@ export const twoPhaseCommitMapping =
 
 const viewOf = (names: Names, sites: Sites): View<Commit["state"]> => ({
   coordinator: coordinatorOf(names, sites),
-  participant: ((p: ParticipantId) => participantOf(names, sites, names.node(p))) as Seen["participant"],
+  participant: ((p: ParticipantId) =>
+    participantOf(names, sites, names.node(p))) as Seen["participant"],
   messages: messagesOf(names, sites),
   history: unobserved,
 });
@@ -75,7 +81,13 @@ const coordinatorState = (names: Names, sites: Sites) => {
 };
 
 const participantOf = (names: Names, sites: Sites, node: NodeId) => {
-  if (names.isReader(node)) return { state: unobserved, ...fenced(names, unobserved), stable: unobserved, buffer: unobserved };
+  if (names.isReader(node))
+    return {
+      state: unobserved,
+      ...fenced(names, unobserved),
+      stable: unobserved,
+      buffer: unobserved,
+    };
   // A store that agrees to another without having voted has refused, on its disk: that fences it better.
   return { ...logged(names, sites, node), ...fenced(names, false) };
 };
@@ -90,7 +102,8 @@ const logged = (names: Names, sites: Sites, node: NodeId) => {
   const { core } = sites.nodes[node];
   // What is decided, and nobody asks about any more, its log alone remembers.
   const isForgotten = core?.role === "participant" && isBefore(names.tx, core.low);
-  const last = [...stable, ...buffer].at(-1) === "commit" ? ("committed" as const) : ("aborted" as const);
+  const last =
+    [...stable, ...buffer].at(-1) === "commit" ? ("committed" as const) : ("aborted" as const);
   const known = entryAt(names, sites, node)?.state ?? (isForgotten ? last : ("working" as const));
   const state = core === undefined ? ("down" as const) : known;
   return { state, stable: stable.filter(isRecord), buffer: buffer.filter(isRecord) };
@@ -101,7 +114,9 @@ const messagesOf = (names: Names, { network, replies }: Sites) => {
   const sent = network
     .filter(({ message }) => names.isIts(message.tx))
     .map(({ from, to, message }) => messageOf(names, from, to, message));
-  const told = replies.filter(({ command }) => command.type === "transfer" && names.isTransfer(command));
+  const told = replies.filter(
+    ({ command }) => command.type === "transfer" && names.isTransfer(command),
+  );
   const reply = (decision: "commit" | "abort") => ({ type: "Reply", decision }) as const;
   const isTold = (decision: "commit" | "abort") =>
     told.some(({ result }) => result.type === (decision === "commit" ? "committed" : "aborted"));

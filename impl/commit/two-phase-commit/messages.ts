@@ -5,11 +5,14 @@ import type { words } from "./words.ts";
 
 type Of<U, T> = Extract<U, { type: T }>;
 type Said = Frozen<Union<typeof words.messages>>;
-type Vote = Pick<Of<Said, "Vote">, "type" | "tx"> & Frozen<{ vote: "yes" | "readOnly" } | { vote: "no"; reason: Reason }>;
+type Vote = Pick<Of<Said, "Vote">, "type" | "tx"> &
+  Frozen<{ vote: "yes" | "readOnly" } | { vote: "no"; reason: Reason }>;
 
 export type Message = Exclude<Said, { type: "Vote" }> | Vote;
 export type CommitRecord = Frozen<Union<typeof words.records>>;
-export type Command = Exclude<Frozen<Union<typeof words.commands>>, { type: "transfer" }> | Transfer;
+export type Command =
+  | Exclude<Frozen<Union<typeof words.commands>>, { type: "transfer" }>
+  | Transfer;
 export type Result = Frozen<Union<typeof words.results>>;
 
 export type Transfer = Of<CommitRecord, "decided">["transfer"];

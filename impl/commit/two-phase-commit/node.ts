@@ -22,12 +22,18 @@ export type ParticipantNode = SiteNode<Participant>;
 
 export const rulesOf = ({ rules = commitRules }: SiteNode): CommitRules => rules;
 
-export const variantOf = ({ config }: Pick<SiteNode, "config">): Variant => variants[config.presumed];
+export const variantOf = ({ config }: Pick<SiteNode, "config">): Variant =>
+  variants[config.presumed];
 
 /** For Prepare and Decision. */
-export const termOf = ({ state: { term } }: Pick<SiteNode, "state">) => (term === undefined ? undefined : { term });
+export const termOf = ({ state: { term } }: Pick<SiteNode, "state">) =>
+  term === undefined ? undefined : { term };
 
-export const setTimer = (node: SiteNode, tx: TransactionId, name: keyof CommitConfig["milliseconds"]): void =>
-  node.expireIn({ type: "transaction", key: keyOf(tx) }, node.config.milliseconds[name]);
+export const setTimer = (
+  node: SiteNode,
+  tx: TransactionId,
+  name: keyof CommitConfig["milliseconds"],
+): void => node.expireIn({ type: "transaction", key: keyOf(tx) }, node.config.milliseconds[name]);
 
-export const cancelTimer = (node: SiteNode, tx: TransactionId): void => node.cancel({ type: "transaction", key: keyOf(tx) });
+export const cancelTimer = (node: SiteNode, tx: TransactionId): void =>
+  node.cancel({ type: "transaction", key: keyOf(tx) });

@@ -39,10 +39,22 @@ export const onPrepare = (
   const found = weigh(node, tx, operations, rules);
   if (typeof found === "string") {
     const at = refuse(node, tx);
-    return node.send(from, { type: "Vote", tx, vote: "no", reason: found }, { after: rules.votesAfter("no", at) });
+    return node.send(
+      from,
+      { type: "Vote", tx, vote: "no", reason: found },
+      { after: rules.votesAfter("no", at) },
+    );
   }
-  if (rules.hasOnlyRead(operations)) return node.send(from, { type: "Vote", tx, vote: "readOnly" }, { after: found.at });
-  const at = node.append({ type: "prepared", tx, low: known, redo: found.redo, writers, ...(id !== undefined && { id }) });
+  if (rules.hasOnlyRead(operations))
+    return node.send(from, { type: "Vote", tx, vote: "readOnly" }, { after: found.at });
+  const at = node.append({
+    type: "prepared",
+    tx,
+    low: known,
+    redo: found.redo,
+    writers,
+    ...(id !== undefined && { id }),
+  });
   if (rules.keepsLocks()) lock(node, found.redo, keyOf(tx));
   setTimer(node, tx, "inDoubt");
   node.send(from, { type: "Vote", tx, vote: "yes" }, { after: rules.votesAfter("yes", at) });
@@ -53,9 +65,14 @@ const voteAgain = (node: ParticipantNode, to: NodeId, entry: Entry | undefined):
   if (entry === undefined) return;
   const { tx, state, redo, at } = entry;
   const { votesAfter } = rulesOf(node);
-  if (state === "prepared") node.send(to, { type: "Vote", tx, vote: "yes" }, { after: votesAfter("yes", at) });
+  if (state === "prepared")
+    node.send(to, { type: "Vote", tx, vote: "yes" }, { after: votesAfter("yes", at) });
   else if (redo.length === 0)
-    node.send(to, { type: "Vote", tx, vote: "no", reason: "refused" }, { after: votesAfter("no", at) });
+    node.send(
+      to,
+      { type: "Vote", tx, vote: "no", reason: "refused" },
+      { after: votesAfter("no", at) },
+    );
 };
 
 /** What the operations make of the accounts, and where the log says what they rest on; or why they cannot be done. */
@@ -78,7 +95,8 @@ const weigh = (
     if (!rules.isFree(account.lock, keyOf(tx))) return "locked";
     const before = balances.get(operation.account) ?? account.balance;
     const after = "add" in operation ? before + operation.add : before;
-    if (!rules.isCovered(after) || ("atLeast" in operation && before < operation.atLeast)) return "insufficient funds";
+    if (!rules.isCovered(after) || ("atLeast" in operation && before < operation.atLeast))
+      return "insufficient funds";
     if (!Number.isSafeInteger(after)) return "too much";
     balances.set(operation.account, after);
     at = Math.max(at, account.at);
@@ -90,21 +108,35 @@ const weigh = (
 export const refuse = (node: ParticipantNode, tx: TransactionId): Lsn =>
   node.append({ type: "carriedOut", tx, decision: "abort" });
 
-export const onDecision = (node: ParticipantNode, from: NodeId, { tx, decision }: Of<"Decision">): void => {
+export const onDecision = (
+  node: ParticipantNode,
+  from: NodeId,
+  { tx, decision }: Of<"Decision">,
+): void => {
   const rules = rulesOf(node);
   const entry = entryOf(node, tx);
   if (entry === undefined) {
     if (rules.isStale(tx, node.state.low)) return acknowledge(node, from, tx, decision, 0);
     if (decision === "abort") return acknowledge(node, from, tx, decision, refuse(node, tx));
-    return node.reject(from, `transaction ${keyOf(tx)} cannot have been committed: this store has not voted for it`);
+    return node.reject(
+      from,
+      `transaction ${keyOf(tx)} cannot have been committed: this store has not voted for it`,
+    );
   }
-  if (rules.isUndecided(entry)) return acknowledge(node, from, tx, decision, carryOut(node, entry, decision));
+  if (rules.isUndecided(entry))
+    return acknowledge(node, from, tx, decision, carryOut(node, entry, decision));
   // What is presumed for an inquiry that comes late can be wrong, and does no harm here.
   const isDone = entry.state === (decision === "commit" ? "committed" : "aborted");
   if (isDone) acknowledge(node, from, tx, decision, entry.at);
 };
 
-const acknowledge = (node: ParticipantNode, to: NodeId, tx: TransactionId, decision: Decision, at: Lsn): void => {
+const acknowledge = (
+  node: ParticipantNode,
+  to: NodeId,
+  tx: TransactionId,
+  decision: Decision,
+  at: Lsn,
+): void => {
   if (!variantOf(node).acknowledged.includes(decision)) return;
   node.send(to, { type: "Ack", tx }, { after: rulesOf(node).acknowledgesAfter(at) });
 };
@@ -117,7 +149,11 @@ export const carryOut = (node: ParticipantNode, entry: Entry, decision: Decision
 };
 
 /** The balances become what was written down when it was prepared. */
-export const settle = (node: Pick<ParticipantNode, "state">, entry: Entry, decision: Decision): void => {
+export const settle = (
+  node: Pick<ParticipantNode, "state">,
+  entry: Entry,
+  decision: Decision,
+): void => {
   keep(node, { ...entry, state: decision === "commit" ? "committed" : "aborted" });
   for (const { account, balance } of entry.redo) {
     const before = find(node.state.accounts, account);
@@ -135,12 +171,18 @@ export const lock = (node: ParticipantNode, redo: readonly Redo[], key: Transact
   }
 };
 
-export const keepAccount = ({ state }: Pick<ParticipantNode, "state">, name: string, account: Account): void => {
+export const keepAccount = (
+  { state }: Pick<ParticipantNode, "state">,
+  name: string,
+  account: Account,
+): void => {
   state.accounts = withValue(state.accounts, name, account);
 };
 
-export const entryOf = ({ state }: Pick<ParticipantNode, "state">, tx: TransactionId): Entry | undefined =>
-  state.transactions[keyOf(tx)];
+export const entryOf = (
+  { state }: Pick<ParticipantNode, "state">,
+  tx: TransactionId,
+): Entry | undefined => state.transactions[keyOf(tx)];
 
 export const keep = ({ state }: Pick<ParticipantNode, "state">, entry: Entry): void => {
   state.transactions[keyOf(entry.tx)] = entry;

@@ -10,7 +10,9 @@ import { commitRules } from "./rules.ts";
 import type { Coordinator, Participant, Site, Transaction } from "./state.ts";
 import { keyOf, latest } from "./transaction-id.ts";
 
-type Apply = { readonly [R in CommitRecord as R["type"]]: (state: Site, record: R, at?: Lsn) => void };
+type Apply = {
+  readonly [R in CommitRecord as R["type"]]: (state: Site, record: R, at?: Lsn) => void;
+};
 
 const only =
   <Role extends Site["role"], R extends CommitRecord>(
@@ -19,12 +21,17 @@ const only =
   ) =>
   (state: Site, record: R, at = 0): void => {
     if (state.role !== role)
-      throw new RangeError(`the log has a record of a ${role}, ${record.type}: this node was no ${state.role}`);
+      throw new RangeError(
+        `the log has a record of a ${role}, ${record.type}: this node was no ${state.role}`,
+      );
     apply(state as Extract<Site, { role: Role }>, record, at);
   };
 
 /** As far as the log knows it. The coordinator adds who takes part, and what it has heard. */
-const logged = ({ tx, transfer, outcome }: CoordinatorCheckpoint["transactions"][number], decidedAt: Lsn): Transaction => ({
+const logged = (
+  { tx, transfer, outcome }: CoordinatorCheckpoint["transactions"][number],
+  decidedAt: Lsn,
+): Transaction => ({
   tx,
   transfer,
   stores: [],
@@ -45,14 +52,17 @@ export const apply: Apply = {
   started: only("coordinator", (state, { start }) => {
     state.start = start;
   }),
-  collecting: only("coordinator", (state, { tx, transfer }) => hold({ state }, logged({ tx, transfer, outcome: null }, 0))),
+  collecting: only("coordinator", (state, { tx, transfer }) =>
+    hold({ state }, logged({ tx, transfer, outcome: null }, 0)),
+  ),
   decided: only("coordinator", (state, record, at) => {
     hold({ state }, logged(record, at));
     remember({ state }, remembered(record, at));
   }),
   end: only("coordinator", (state, { tx, outcome }) => {
     const ended = state.transactions[keyOf(tx)];
-    if (ended?.outcome === null) remember({ state }, remembered({ transfer: ended.transfer, outcome }, 0));
+    if (ended?.outcome === null)
+      remember({ state }, remembered({ transfer: ended.transfer, outcome }, 0));
     drop({ state }, tx);
   }),
   forgotten: only("coordinator", (state, { ids }) => {
@@ -106,24 +116,29 @@ export const apply: Apply = {
     const { redo = [], writers = [] } = entryOf({ state }, tx) ?? {};
     settle({ state }, { tx, state: "prepared", redo, writers, at }, decision);
   }),
-  participantCheckpoint: only("participant", (state, { low, accounts, transactions, joining, since, term }) => {
-    if (term !== undefined) state.term = term;
-    if (since !== undefined) state.since = since;
-    else if (state.joining !== undefined && joining === undefined) state.since = low;
-    if (joining === undefined) delete state.joining;
-    else state.joining = joining;
-    state.low = latest(state.low, low);
-    state.accounts = {};
-    state.transactions = {};
-    for (const { account, opened, balance } of accounts)
-      keepAccount({ state }, account, { opened, balance, at: 0, lock: null });
-    for (const one of transactions) keep({ state }, { ...one, at: 0 });
-  }),
+  participantCheckpoint: only(
+    "participant",
+    (state, { low, accounts, transactions, joining, since, term }) => {
+      if (term !== undefined) state.term = term;
+      if (since !== undefined) state.since = since;
+      else if (state.joining !== undefined && joining === undefined) state.since = low;
+      if (joining === undefined) delete state.joining;
+      else state.joining = joining;
+      state.low = latest(state.low, low);
+      state.accounts = {};
+      state.transactions = {};
+      for (const { account, opened, balance } of accounts)
+        keepAccount({ state }, account, { opened, balance, at: 0, lock: null });
+      for (const one of transactions) keep({ state }, { ...one, at: 0 });
+    },
+  ),
 };
 
 /** What is written again is at most a few times what was written since, however many ids there are. */
 export const isLong = (state: Site, records: number): boolean =>
-  records > state.config.limits.log + (state.role === "coordinator" ? Math.floor(state.remembered.gone.size / 8) : 0);
+  records >
+  state.config.limits.log +
+    (state.role === "coordinator" ? Math.floor(state.remembered.gone.size / 8) : 0);
 
 /** All but the forgotten ids is one record, so that it is on disk as a whole or not at all. */
 export function* checkpoint(state: Site, rules = commitRules): Iterable<CommitRecord> {
@@ -133,9 +148,17 @@ export function* checkpoint(state: Site, rules = commitRules): Iterable<CommitRe
       type: "coordinatorCheckpoint",
       start: state.start,
       transactions: rules.kept(
-        Object.values(state.transactions).map(({ tx, transfer, outcome }) => ({ tx, transfer, outcome })),
+        Object.values(state.transactions).map(({ tx, transfer, outcome }) => ({
+          tx,
+          transfer,
+          outcome,
+        })),
       ),
-      remembered: allRemembered(state.remembered).map(({ id, digest, outcome }) => ({ id, digest, outcome })),
+      remembered: allRemembered(state.remembered).map(({ id, digest, outcome }) => ({
+        id,
+        digest,
+        outcome,
+      })),
       ...(state.term !== undefined && {
         successor: {
           term: state.term,
@@ -157,6 +180,10 @@ export const storeCheckpoint = (
   ...(state.joining !== undefined && { joining: state.joining }),
   ...(state.since !== undefined && { since: state.since }),
   ...(state.term !== undefined && { term: state.term }),
-  accounts: entries(state.accounts).map(([account, { opened, balance }]) => ({ account, opened, balance })),
+  accounts: entries(state.accounts).map(([account, { opened, balance }]) => ({
+    account,
+    opened,
+    balance,
+  })),
   transactions: rules.kept(Object.values(state.transactions).map(({ at, ...entry }) => entry)),
 });

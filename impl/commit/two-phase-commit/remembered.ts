@@ -11,7 +11,8 @@ import type { CoordinatorState, Remembered } from "./state.ts";
 
 type Generations = CoordinatorState["remembered"];
 
-export const recall = ({ young, old }: Generations, id: string): Remembered | undefined => find(young, id) ?? find(old, id);
+export const recall = ({ young, old }: Generations, id: string): Remembered | undefined =>
+  find(young, id) ?? find(old, id);
 
 export const remember = ({ state }: Pick<CoordinatorNode, "state">, one: Remembered): void => {
   const { id } = one;
@@ -38,7 +39,8 @@ interface Decided {
   readonly outcome: Outcome;
 }
 
-const idsIn = (generation: Generations["old"]): readonly string[] => entries(generation).map(([id]) => id);
+const idsIn = (generation: Generations["old"]): readonly string[] =>
+  entries(generation).map(([id]) => id);
 
 /** The older generation first. */
 export const allRemembered = ({ young, old }: Generations): readonly Remembered[] =>

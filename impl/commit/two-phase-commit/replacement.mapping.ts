@@ -26,7 +26,8 @@ export const isReplaced = ([first]: Records): boolean =>
 
 export const logOf = (records: Records) =>
   records.reduce<"empty" | "held" | "prepared" | Decision>((log, record) => {
-    if (record.type === "participantCheckpoint") return record.transactions.some(isFirst) ? "held" : "empty";
+    if (record.type === "participantCheckpoint")
+      return record.transactions.some(isFirst) ? "held" : "empty";
     if (record.type === "prepared" && isFirst(record)) return "prepared";
     return record.type === "carriedOut" && isFirst(record) ? record.decision : log;
   }, "empty");
@@ -40,15 +41,19 @@ export const toldOf = ({ replies }: Sites, id: string): readonly Decision[] =>
 
 const ofCoordinator = (record: CommitRecord): readonly Step[] => {
   if (record.type === "succeeding") return ["loseCoordinator"];
-  if (record.type === "resolved" && isFirst(record)) return [{ action: "resolve", args: { outcome: record.decision } }];
+  if (record.type === "resolved" && isFirst(record))
+    return [{ action: "resolve", args: { outcome: record.decision } }];
   if (record.type !== "succeeded") return [];
   const found = record.inherited.find(isFirst);
-  return [{ action: "succeed", args: { outcome: found === undefined ? unobserved : found.decision } }];
+  return [
+    { action: "succeed", args: { outcome: found === undefined ? unobserved : found.decision } },
+  ];
 };
 
 const ofStore = (store: Id<"store">, record: CommitRecord, earlier: Records): readonly Step[] => {
   if (record.type === "fenced") return [{ action: "fence", args: { store } }];
-  if (earlier.length === 0 && isReplaced([record])) return [{ action: "loseStore", args: { store, held: unobserved } }];
+  if (earlier.length === 0 && isReplaced([record]))
+    return [{ action: "loseStore", args: { store, held: unobserved } }];
   if (!("tx" in record && isFirst(record))) return [];
   if (record.type === "carriedOut" && logOf(earlier) !== "empty")
     return [{ action: "carryOut", args: { store, outcome: record.decision } }];
@@ -64,7 +69,8 @@ export const replacementMapping = (
   const stores = spec.state.log.keys.values;
   return {
     view: (sites) => ({
-      log: (store: Id<"store">) => logOf(sites.nodes[participants[stores.indexOf(store)]].disk.records),
+      log: (store: Id<"store">) =>
+        logOf(sites.nodes[participants[stores.indexOf(store)]].disk.records),
       outside: { has: toldOf(sites, id) },
       begun: unobserved,
       who: unobserved,
@@ -74,21 +80,27 @@ export const replacementMapping = (
       report: unobserved,
       done: unobserved,
     }),
-    actions: byNode((node: NodeId, before: Sites, after: Sites, { effects }: Event<TwoPhaseCommit>) => {
-      const [was, is] = [before, after].map(({ nodes }) => nodes[node].disk.records);
-      const kept = isReplaced(was) === isReplaced(is) ? was.length : 0;
-      const inOrder = is
-        .slice(kept)
-        .flatMap((record, i) =>
-          node === coordinator
-            ? ofCoordinator(record)
-            : ofStore(stores[participants.indexOf(node)], record, is.slice(0, kept + i)),
-        );
-      if (effects.some((one) => one.kind === "send" && one.message.type === "Prepare" && one.message.id === id))
-        inOrder.push("begin");
-      if (toldOf(after, id).length > toldOf(before, id).length) inOrder.push("answer");
-      return inOrder.length === 0 ? ("stutter" as const) : { inOrder };
-    }),
+    actions: byNode(
+      (node: NodeId, before: Sites, after: Sites, { effects }: Event<TwoPhaseCommit>) => {
+        const [was, is] = [before, after].map(({ nodes }) => nodes[node].disk.records);
+        const kept = isReplaced(was) === isReplaced(is) ? was.length : 0;
+        const inOrder = is
+          .slice(kept)
+          .flatMap((record, i) =>
+            node === coordinator
+              ? ofCoordinator(record)
+              : ofStore(stores[participants.indexOf(node)], record, is.slice(0, kept + i)),
+          );
+        if (
+          effects.some(
+            (one) => one.kind === "send" && one.message.type === "Prepare" && one.message.id === id,
+          )
+        )
+          inOrder.push("begin");
+        if (toldOf(after, id).length > toldOf(before, id).length) inOrder.push("answer");
+        return inOrder.length === 0 ? ("stutter" as const) : { inOrder };
+      },
+    ),
     hidden: ["decide", "acknowledge", "joinEarly", "report"],
     maxHidden: 6,
   };

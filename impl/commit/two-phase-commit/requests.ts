@@ -25,14 +25,17 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
   const rules = rulesOf(node);
   const asked = request.command;
   const prefix = prefixOf(node.state);
-  const refuse = (why: string) => node.reply(request, { type: "refused", why, ...(prefix !== "" && { prefix }) }, EARLY);
+  const refuse = (why: string) =>
+    node.reply(request, { type: "refused", why, ...(prefix !== "" && { prefix }) }, EARLY);
   const complaint = complaintOf(asked, config);
   if (complaint !== null) return refuse(complaint);
   if (asked.type === "inDoubt") return node.reply(request, inDoubt(node.state));
   if (asked.type === "resolve") return node.reply(request, resolve(node, asked));
   const command: Command = asked.type === "transaction" ? { ...asked, type: "transfer" } : asked;
   if (command.type !== "transfer") {
-    return refuse(`the coordinator holds no accounts; ask one of the stores ${config.participants.join(", ")}`);
+    return refuse(
+      `the coordinator holds no accounts; ask one of the stores ${config.participants.join(", ")}`,
+    );
   }
   const obstacle = obstacleTo(node.state, command.id);
   if (obstacle !== undefined) return node.reply(request, obstacle, EARLY);
@@ -47,7 +50,9 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
   const known = remembered && rules.isSameTransfer(remembered, command) ? remembered : undefined;
   const digest = pending ? digestOf(pending.transfer) : known?.digest;
   if (digest !== undefined && digest !== digestOf(command)) {
-    return refuse(`${JSON.stringify(command.id)} was another transfer; give a new one an id of its own`);
+    return refuse(
+      `${JSON.stringify(command.id)} was another transfer; give a new one an id of its own`,
+    );
   }
   const { session, seq } = request;
   if (pending !== undefined) {
@@ -57,7 +62,8 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
     else if (waits !== undefined) keepWaiting(node, waits[0], { ...waits[1], askers });
     return;
   }
-  if (known !== undefined) return node.reply(request, known.outcome, { after: rules.toldAfter(known.at) });
+  if (known !== undefined)
+    return node.reply(request, known.outcome, { after: rules.toldAfter(known.at) });
 
   if (isForgotten(node.state.remembered.gone, command.id)) {
     const why = `more than ${config.limits.results} transfers ago, and what it came to is no longer known`;
@@ -66,8 +72,13 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
   }
 
   const { transactions: most } = config.limits;
-  if (transactions.length + Object.keys(node.state.waiting).length < most) return begin(node, request, command);
-  node.reply(request, { type: "unavailable", why: `${most} transactions are under way, and no more at a time` }, EARLY);
+  if (transactions.length + Object.keys(node.state.waiting).length < most)
+    return begin(node, request, command);
+  node.reply(
+    request,
+    { type: "unavailable", why: `${most} transactions are under way, and no more at a time` },
+    EARLY,
+  );
 };
 
 /** A transfer that met a lock as this transaction is tried again. */
@@ -89,7 +100,8 @@ export const onStoreRequest = (node: ParticipantNode, request: Request<TwoPhaseC
 
   const account = find(node.state.accounts, command.account);
   if (command.type === "open") return open(node, request, command, account);
-  if (account === undefined) return refuse(`${JSON.stringify(command.account)} is no account of this store`);
+  if (account === undefined)
+    return refuse(`${JSON.stringify(command.account)} is no account of this store`);
   if (account.lock !== null) return node.reply(request, { type: "locked" }, EARLY);
   node.reply(request, { type: "balance", amount: account.balance }, { after: account.at });
 };

@@ -14,7 +14,14 @@ import type { Served } from "./protocol.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
 import { endedOf, sinceOf } from "./since.ts";
 import type { Participant } from "./state.ts";
-import { idOf, isBefore, keyOf, latest, type TransactionId, type TransactionKey } from "./transaction-id.ts";
+import {
+  idOf,
+  isBefore,
+  keyOf,
+  latest,
+  type TransactionId,
+  type TransactionKey,
+} from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
 type Done = void | Promise<void>;
@@ -51,10 +58,16 @@ const AGAIN = 1_000;
 
 const rules: CommitRules = { ...commitRules, takesWork: (work) => work !== null };
 const takingWork = mutate(replaceableStore, {
-  receive: { Prepare: (node, prepare, from) => onPrepare(node as ParticipantNode, from, prepare, rules) },
+  receive: {
+    Prepare: (node, prepare, from) => onPrepare(node as ParticipantNode, from, prepare, rules),
+  },
 });
 
-export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (line: string) => void): Resource => {
+export const resourceOf = (
+  manager: ResourceManager,
+  coordinator: NodeId,
+  log: (line: string) => void,
+): Resource => {
   const inner = liveCoreOf(takingWork) as unknown as Core<Served>;
   /** What the resource manager may have prepared and has not finished. */
   const held = new Set<TransactionKey>();
@@ -113,7 +126,8 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
     if (isEnded) return;
     hand(from, { ...message, operations });
     // Its accounts may have refused, or the coordinator has given up meanwhile.
-    if (state?.transactions[key]?.state !== "prepared" && held.has(key)) await finish(message.tx, "abort");
+    if (state?.transactions[key]?.state !== "prepared" && held.has(key))
+      await finish(message.tx, "abort");
   };
 
   const hear = (from: NodeId, message: Message): void => {
@@ -147,8 +161,11 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
     event: (event) => {
       if (event.kind !== "step") return;
       state = event.state.state as Participant;
-      for (const record of event.effects.flatMap((effect) => (effect.kind === "append" ? effect.records : [])))
-        if (record.type === "carriedOut" && held.has(keyOf(record.tx))) due.push({ ...record, at: event.state.lsn });
+      for (const record of event.effects.flatMap((effect) =>
+        effect.kind === "append" ? effect.records : [],
+      ))
+        if (record.type === "carriedOut" && held.has(keyOf(record.tx)))
+          due.push({ ...record, at: event.state.lsn });
       while (due.length > 0 && due[0].at <= event.state.durable) {
         const [{ tx, decision }] = due.splice(0, 1);
         if (!isEnded && held.has(keyOf(tx))) work(finish(tx, decision));
@@ -159,14 +176,19 @@ export const resourceOf = (manager: ResourceManager, coordinator: NodeId, log: (
         const key = name as TransactionKey;
         const store = booted.state as Participant;
         const entry = store.transactions[key];
-        if (entry === undefined && isBefore(idOf(name), sinceOf(store)) && !isBefore(idOf(name), endedOf(store)))
+        if (
+          entry === undefined &&
+          isBefore(idOf(name), sinceOf(store)) &&
+          !isBefore(idOf(name), endedOf(store))
+        )
           throw new RangeError(
             `resource: the outcome of ${name} is not known, since recover did not name it when the store was replaced; ` +
               "commit or abort it in the resource manager, and start again",
           );
         held.add(key);
         // What it has no record of it has not voted for.
-        if (entry?.state !== "prepared") await finish(idOf(name), entry?.state === "committed" ? "commit" : "abort");
+        if (entry?.state !== "prepared")
+          await finish(idOf(name), entry?.state === "committed" ? "commit" : "abort");
       }
       open();
     },

@@ -84,7 +84,8 @@ export const commitRules: CommitRules = {
   /** Even where the stores need not wait for the disk: what a client is told once it must be told again when it asks again. */
   toldAfter: (decidedAt) => decidedAt,
   mayEnd: (done, concerned) => concerned.every((store) => done.includes(store)),
-  answers: (outcome) => (outcome === null ? null : outcome.type === "committed" ? "commit" : "abort"),
+  answers: (outcome) =>
+    outcome === null ? null : outcome.type === "committed" ? "commit" : "abort",
   presumes: ({ presumes }) => presumes,
 
   isFree: (lock, key) => lock === null || lock === key,

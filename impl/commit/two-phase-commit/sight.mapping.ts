@@ -38,7 +38,13 @@ export const commitConstants = (
   const work = workOf(given);
   const readers = work.length - writersOf(work, commitRules).length;
   const transfer = takesOverAfter !== null;
-  return { participants: work.length, presumed, readers, crashes: "everybody", ...(transfer ? { transfer } : {}) };
+  return {
+    participants: work.length,
+    presumed,
+    readers,
+    crashes: "everybody",
+    ...(transfer ? { transfer } : {}),
+  };
 };
 
 export type Names = ReturnType<typeof namesOf>;
@@ -64,8 +70,11 @@ export const namesOf = ({ spec }: Instance<Commit>, { config, transfer, tx }: Lo
     isTransfer: ({ id }: Transfer) => id === transfer.id,
     /** Whether its client has asked, that is, whether anybody has heard of it. */
     isAsked: ({ requests, replies }: Sites) =>
-      [...requests, ...replies].some(({ command }) => command.type === "transfer" && command.id === transfer.id),
-    words: (records: readonly CommitRecord[]) => records.flatMap((record) => wordsOf(record, isIts)),
+      [...requests, ...replies].some(
+        ({ command }) => command.type === "transfer" && command.id === transfer.id,
+      ),
+    words: (records: readonly CommitRecord[]) =>
+      records.flatMap((record) => wordsOf(record, isIts)),
   };
 };
 
@@ -79,7 +88,10 @@ const wordsOf = (record: CommitRecord, isIts: (tx: TransactionId) => boolean): r
 };
 
 /** The transaction at the coordinator; undefined as well when the coordinator is down. */
-export const transactionAt = ({ key, coordinator }: Names, { nodes }: Sites): Transaction | undefined => {
+export const transactionAt = (
+  { key, coordinator }: Names,
+  { nodes }: Sites,
+): Transaction | undefined => {
   const { core } = nodes[coordinator];
   return core?.role === "coordinator" ? core.transactions[key] : undefined;
 };
@@ -96,7 +108,12 @@ export const logOf = ({ words }: Names, { nodes }: Sites, node: NodeId) => {
 };
 
 /** What a step makes durable at a node. */
-export const flushed = ({ words }: Names, before: Sites, after: Sites, node: NodeId): readonly Word[] => {
+export const flushed = (
+  { words }: Names,
+  before: Sites,
+  after: Sites,
+  node: NodeId,
+): readonly Word[] => {
   const { lsn, pending } = before.nodes[node].disk;
   return words(pending.slice(0, Math.max(0, after.nodes[node].disk.lsn - lsn)));
 };
@@ -119,10 +136,16 @@ export const messageOf = (names: Names, from: NodeId, to: NodeId, message: Messa
     case "TakeOver":
       return { type: "TakeOver", by: names.participant(from) } as const;
     case "Agreement":
-      return { type: "Agreement", from: names.participant(from), to: names.participant(to), state: message.state } as const;
+      return {
+        type: "Agreement",
+        from: names.participant(from),
+        to: names.participant(to),
+        state: message.state,
+      } as const;
     default:
       throw new RangeError(`${message.type} is of no transaction; see replacement.mapping.ts`);
   }
 };
 
-export const isDurable = ({ nodes }: Sites, node: NodeId, lsn: Lsn): boolean => lsn <= nodes[node].disk.lsn;
+export const isDurable = ({ nodes }: Sites, node: NodeId, lsn: Lsn): boolean =>
+  lsn <= nodes[node].disk.lsn;

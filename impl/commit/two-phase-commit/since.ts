@@ -10,4 +10,5 @@ export const sinceOf = ({ joining, since = BEFORE_ALL }: Participant): Transacti
   joining === undefined ? since : AFTER_ALL;
 
 /** The coordinator has ended all transactions before this one. The `low` that a new store begins with does not say so. */
-export const endedOf = (store: Participant): TransactionId => (isBefore(sinceOf(store), store.low) ? store.low : BEFORE_ALL);
+export const endedOf = (store: Participant): TransactionId =>
+  isBefore(sinceOf(store), store.low) ? store.low : BEFORE_ALL;

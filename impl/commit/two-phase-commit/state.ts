@@ -148,7 +148,13 @@ export type Site = Coordinator | Participant;
 export interface CoordinatorState extends Kept, Readonly<Coordinator> {}
 export interface ParticipantState extends Kept, Readonly<Participant> {}
 
-export const flat = ({ state, self, lsn, durable, discarded }: Memory<Site>): CoordinatorState | ParticipantState => ({
+export const flat = ({
+  state,
+  self,
+  lsn,
+  durable,
+  discarded,
+}: Memory<Site>): CoordinatorState | ParticipantState => ({
   ...state,
   self,
   lsn,

@@ -12,18 +12,24 @@ import { keyOf, type TransactionId } from "./transaction-id.ts";
 export const succeeding = (term: number): CommitRecord => ({ type: "succeeding", term });
 
 /** As that of a new store, see joining.ts. It also names the timer. */
-const questionOf = ({ state }: CoordinatorNode): TransactionId => ({ start: 0, number: state.term ?? 0 });
+const questionOf = ({ state }: CoordinatorNode): TransactionId => ({
+  start: 0,
+  number: state.term ?? 0,
+});
 
 /** The stores whose reports are missing. */
 export const awaited = ({ config, reports }: Coordinator): readonly NodeId[] =>
-  reports === undefined ? [] : config.participants.filter((store) => !Object.hasOwn(reports, store));
+  reports === undefined
+    ? []
+    : config.participants.filter((store) => !Object.hasOwn(reports, store));
 
 /** Asks and tells whoever has not answered, and again later. */
 export const pursue = (node: CoordinatorNode): void => {
   const { state, config } = node;
   for (const store of awaited(state)) node.send(store, { type: "Fence", tx: questionOf(node) });
   const decided = Object.values(state.inherited).filter(({ decision }) => decision !== null);
-  for (const one of decided.slice(0, config.limits.transactions)) tellInherited(node, one, one.stores);
+  for (const one of decided.slice(0, config.limits.transactions))
+    tellInherited(node, one, one.stores);
   if (state.reports !== undefined || decided.length > 0) setTimer(node, questionOf(node), "again");
 };
 
@@ -36,12 +42,22 @@ export const onReport = (node: CoordinatorNode, from: NodeId, report: Report): v
   const start = Object.values(state.reports)
     .flatMap(({ ended, entries }) => [ended, ...entries.map(({ tx }) => tx)])
     .reduce((most, tx) => Math.max(most, tx.start), state.term);
-  node.append({ type: "succeeded", start, inherited: inheritanceOf(state.reports, variantOf(node).presumes) });
+  node.append({
+    type: "succeeded",
+    start,
+    inherited: inheritanceOf(state.reports, variantOf(node).presumes),
+  });
   pursue(node);
 };
 
-export const tellInherited = (node: CoordinatorNode, { tx, decision }: Inherited, stores: readonly NodeId[]): void => {
-  if (decision !== null) for (const store of stores) node.send(store, { type: "Decision", tx, decision, ...termOf(node) });
+export const tellInherited = (
+  node: CoordinatorNode,
+  { tx, decision }: Inherited,
+  stores: readonly NodeId[],
+): void => {
+  if (decision !== null)
+    for (const store of stores)
+      node.send(store, { type: "Decision", tx, decision, ...termOf(node) });
 };
 
 export const onInheritedAck = (node: CoordinatorNode, from: NodeId, one: Inherited): void => {
@@ -55,5 +71,6 @@ export const onInheritedAck = (node: CoordinatorNode, from: NodeId, one: Inherit
 export const releasePresumed = (node: CoordinatorNode): void => {
   if ((node.state.inheritedAt ?? 0) > node.durable) return;
   for (const { tx, decision } of Object.values(node.state.inherited))
-    if (decision !== null && !variantOf(node).acknowledged.includes(decision)) node.append({ type: "released", tx });
+    if (decision !== null && !variantOf(node).acknowledged.includes(decision))
+      node.append({ type: "released", tx });
 };

@@ -12,7 +12,8 @@ import { keyOf, type TransactionId, type TransactionKey } from "./transaction-id
 
 const NO_DOUBT: Doubt = { asked: 0, agreed: [] };
 
-const doubtOf = (node: ParticipantNode, key: TransactionKey): Doubt => node.state.doubts[key] ?? NO_DOUBT;
+const doubtOf = (node: ParticipantNode, key: TransactionKey): Doubt =>
+  node.state.doubts[key] ?? NO_DOUBT;
 
 const keepDoubt = (node: ParticipantNode, key: TransactionKey, doubt: Doubt): void => {
   node.state.doubts[key] = doubt;
@@ -42,15 +43,22 @@ export const onTakeOver = (node: ParticipantNode, from: NodeId, tx: TransactionI
   };
   if (entry !== undefined) return agree(entry.state, entry.at);
   // What was decided long ago the coordinator has ended, and this store has forgotten.
-  if (rules.mayRefuse(rules.isStale(tx, node.state.low))) agree("aborted", rules.isFenced() ? refuse(node, tx) : 0);
+  if (rules.mayRefuse(rules.isStale(tx, node.state.low)))
+    agree("aborted", rules.isFenced() ? refuse(node, tx) : 0);
 };
 
 /** What it said before it was told is out of date, should it come late. */
-export const onAgreement = (node: ParticipantNode, from: NodeId, tx: TransactionId, state: Standing): void => {
+export const onAgreement = (
+  node: ParticipantNode,
+  from: NodeId,
+  tx: TransactionId,
+  state: Standing,
+): void => {
   const entry = entryOf(node, tx);
   if (entry?.state !== "prepared") return;
   const others = entry.writers.filter((store) => store !== node.self);
-  if (!others.includes(from)) return node.reject(from, `transaction ${keyOf(tx)} is none of this store`);
+  if (!others.includes(from))
+    return node.reject(from, `transaction ${keyOf(tx)} is none of this store`);
   const key = keyOf(tx);
   const { asked, agreed } = doubtOf(node, key);
   const known = agreed.find(({ store }) => store === from);
@@ -60,13 +68,19 @@ export const onAgreement = (node: ParticipantNode, from: NodeId, tx: Transaction
 };
 
 /** Who is in doubt, too, is told. */
-const decideIfAgreed = (node: ParticipantNode, entry: Entry, agreed: Doubt["agreed"], others: readonly NodeId[]): boolean => {
+const decideIfAgreed = (
+  node: ParticipantNode,
+  entry: Entry,
+  agreed: Doubt["agreed"],
+  others: readonly NodeId[],
+): boolean => {
   const states = agreed.map(({ state }) => state);
   const decision = rulesOf(node).takesOver(states, others.length);
   if (decision === null) return false;
   const at = carryOut(node, entry, decision);
   for (const { store, state } of agreed) {
-    if (state === "prepared") node.send(store, { type: "Answer", tx: entry.tx, decision }, { after: at });
+    if (state === "prepared")
+      node.send(store, { type: "Answer", tx: entry.tx, decision }, { after: at });
   }
   return true;
 };

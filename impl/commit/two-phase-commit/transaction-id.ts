@@ -14,10 +14,13 @@ export const keyOf = ({ start, number }: TransactionId): TransactionKey => `${st
 export const isBefore = (one: TransactionId, other: TransactionId): boolean =>
   one.start < other.start || (one.start === other.start && one.number < other.number);
 
-export const earliest = (first: TransactionId, ...others: readonly TransactionId[]): TransactionId =>
-  others.reduce((least, tx) => (isBefore(tx, least) ? tx : least), first);
+export const earliest = (
+  first: TransactionId,
+  ...others: readonly TransactionId[]
+): TransactionId => others.reduce((least, tx) => (isBefore(tx, least) ? tx : least), first);
 
-export const latest = (one: TransactionId, other: TransactionId): TransactionId => (isBefore(one, other) ? other : one);
+export const latest = (one: TransactionId, other: TransactionId): TransactionId =>
+  isBefore(one, other) ? other : one;
 
 export const idOf = (key: string): TransactionId => {
   const [start, number] = key.split(".").map(Number);

@@ -17,7 +17,12 @@ export interface Variant {
 }
 
 export const variants: Readonly<Record<Presumed, Variant>> = {
-  nothing: { presumes: "abort", collects: false, acknowledged: ["commit", "abort"], forced: ["commit", "abort"] },
+  nothing: {
+    presumes: "abort",
+    collects: false,
+    acknowledged: ["commit", "abort"],
+    forced: ["commit", "abort"],
+  },
   abort: { presumes: "abort", collects: false, acknowledged: ["commit"], forced: ["commit"] },
   commit: { presumes: "commit", collects: true, acknowledged: ["abort"], forced: ["commit"] },
 };

@@ -4,7 +4,15 @@ import type { Event } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Message } from "./messages.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
-import { type Commit, flushed, isDurable, logOf, messageOf, type Names, type Sites } from "./sight.mapping.ts";
+import {
+  type Commit,
+  flushed,
+  isDurable,
+  logOf,
+  messageOf,
+  type Names,
+  type Sites,
+} from "./sight.mapping.ts";
 
 export type Hints = ReturnType<Mapping<Commit, Sites, Event<TwoPhaseCommit>>["actions"]["sync"]>;
 type Way = Extract<Hints, { readonly inOrder: unknown }>["inOrder"];
@@ -36,7 +44,9 @@ export const maybe = (...way: Way): Slot => [way, []];
 export const leaving = ({ names, node, before, after, step }: Sight) => {
   const held = step.action === "crash" ? [] : [...before.nodes[node].held, ...step.effects];
   const isFree = ({ after: lsn }: { readonly after: number }) => isDurable(after, node, lsn);
-  const sends = held.flatMap((effect) => (effect.kind === "send" && isFree(effect) ? [effect] : []));
+  const sends = held.flatMap((effect) =>
+    effect.kind === "send" && isFree(effect) ? [effect] : [],
+  );
   const distinct = new Map(sends.map((send) => [JSON.stringify([send.to, send.message]), send]));
   return [...distinct.values()].filter(({ message }) => names.isIts(message.tx));
 };
@@ -45,14 +55,17 @@ export const participantSlots = (sight: Sight): readonly Slot[] => {
   const { names, node, after, step } = sight;
   const p = names.participant(node);
   const isKept = logOf(names, after, node).stable.length > 0 && !names.isReader(node);
-  if (step.action === "restart") return isKept ? [surely({ action: "participantRestarts", args: { p } })] : [];
+  if (step.action === "restart")
+    return isKept ? [surely({ action: "participantRestarts", args: { p } })] : [];
   return [
     ...becomingDurable(sight),
     ...appended(sight),
     ...leaving(sight)
       .filter(({ message }) => !(isOvertaken(sight) && isSaidInDoubt(message)))
       .map(({ to, message }) => sent(sight, to, message)),
-    ...(step.action === "crash" && isKept ? [surely({ action: "participantCrashes", args: { process: p } })] : []),
+    ...(step.action === "crash" && isKept
+      ? [surely({ action: "participantCrashes", args: { process: p } })]
+      : []),
   ];
 };
 
@@ -76,10 +89,13 @@ const becomingDurable = (sight: Sight): readonly Slot[] => {
 
 /** Of a participant that was prepared and decided before either was durable, what it said in doubt leaves late, out of date. */
 const saidBetween = (sight: Sight): readonly Slot[] =>
-  leaving(sight).flatMap(({ to, message }) => (isSaidInDoubt(message) ? [sent(sight, to, message)] : []));
+  leaving(sight).flatMap(({ to, message }) =>
+    isSaidInDoubt(message) ? [sent(sight, to, message)] : [],
+  );
 
 const isSaidInDoubt = (message: Message): boolean =>
-  (message.type === "Vote" && message.vote === "yes") || (message.type === "Agreement" && message.state === "prepared");
+  (message.type === "Vote" && message.vote === "yes") ||
+  (message.type === "Agreement" && message.state === "prepared");
 
 const isOvertaken = ({ names, node, before, after }: Sight): boolean => {
   const { stable, buffer } = logOf(names, after, node);
@@ -97,13 +113,18 @@ const appended = (sight: Sight): readonly Slot[] => {
     was.stable.length === 0
       ? is.buffer
       : names.words(step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])));
-  return fresh.flatMap((word) => [...(was.stable.length === 0 ? saidBetween(sight) : []), decided(sight, word)]);
+  return fresh.flatMap((word) => [
+    ...(was.stable.length === 0 ? saidBetween(sight) : []),
+    decided(sight, word),
+  ]);
 };
 
 const decided = ({ names, node, step }: Sight, word: string): Slot => {
   const decision = word === "commit" ? "commit" : "abort";
   const to = names.participant(node);
-  const told: Way = [{ action: "participantReceivesDecision", args: { m: { type: "Decision", to, decision } } }];
+  const told: Way = [
+    { action: "participantReceivesDecision", args: { m: { type: "Decision", to, decision } } },
+  ];
   const answered: Way =
     names.participants.length > 1
       ? [{ action: "participantReceivesAnswer", args: { m: { type: "Answer", to, decision } } }]
@@ -122,7 +143,9 @@ const sent = ({ names, node }: Sight, to: NodeId, message: Message): Slot => {
       if (message.vote === "yes") return maybe({ action: "participantVotesYes", args: { p } });
       if (message.vote === "no") return maybe({ action: "participantVotesNo", args: { p } });
       // Where all have something to change, the spec has no such vote, and will not have sent it.
-      return names.participants.some(names.isReader) ? maybe({ action: "participantVotesReadOnly", args: { p } }) : [[]];
+      return names.participants.some(names.isReader)
+        ? maybe({ action: "participantVotesReadOnly", args: { p } })
+        : [[]];
     case "Ack": {
       const ack = (decision: "commit" | "abort"): Way => [
         { action: "participantAcknowledges", args: { m: { type: "Decision", to: p, decision } } },
@@ -135,7 +158,12 @@ const sent = ({ names, node }: Sight, to: NodeId, message: Message): Slot => {
       const m = { type: "Inquiry", from: names.participant(to) } as const;
       const { decision } = message;
       const answers: Way = [{ action: "participantAnswers", args: { p, m, decision } }];
-      const tells: Way = [{ action: "newCoordinatorSendsDecision", args: { c: p, p: names.participant(to), decision } }];
+      const tells: Way = [
+        {
+          action: "newCoordinatorSendsDecision",
+          args: { c: p, p: names.participant(to), decision },
+        },
+      ];
       return names.areTransferred ? [answers, tells, []] : [answers, []];
     }
     case "TakeOver":

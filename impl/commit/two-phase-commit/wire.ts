@@ -7,6 +7,8 @@ export const wire = wireOf(words);
 
 export const isCommand = (value: unknown): value is Command => wire.malformed(value) === undefined;
 export const isResult = (value: unknown): value is Result => wire.isResult(value);
-export const isMessage = (value: unknown): value is Message => wire.isMessage(value) && !lacksReason(value as Message);
+export const isMessage = (value: unknown): value is Message =>
+  wire.isMessage(value) && !lacksReason(value as Message);
 
-const lacksReason = (message: Message): boolean => message.type === "Vote" && message.vote === "no" && !message.reason;
+const lacksReason = (message: Message): boolean =>
+  message.type === "Vote" && message.vote === "no" && !message.reason;

@@ -17,7 +17,15 @@ const decision = z.enum(["commit", "abort"]);
 /** Where a store stands in a transaction in which it has a record. */
 const state = z.enum(["prepared", "committed", "aborted"]);
 /** Why a transaction aborts: what a store found, or that it had refused before; or that somebody was not heard in time. */
-const reason = z.enum(["refused", "locked", "insufficient funds", "unknown account", "too much", "timeout", "restarted"]);
+const reason = z.enum([
+  "refused",
+  "locked",
+  "insufficient funds",
+  "unknown account",
+  "too much",
+  "timeout",
+  "restarted",
+]);
 /** New balances. */
 const redo = z.object({ account, balance: amount }).array();
 /** What a transaction does to an account, or has a resource manager do; null is what that one has refused. */
@@ -31,23 +39,41 @@ const place = z.object({ store, account });
 const moved = {
   id: text.describe("a transfer that is asked for again with the same id is done once"),
   ...{ from: place, to: place, amount },
-  also: place.extend({ amount }).array().optional().describe("more that is paid out of the same account"),
+  also: place
+    .extend({ amount })
+    .array()
+    .optional()
+    .describe("more that is paid out of the same account"),
   /** They are looked at before the money moves, and may hold less by then. */
-  provided: place.extend({ atLeast: amount }).array().optional().describe("accounts that must hold so much"),
+  provided: place
+    .extend({ atLeast: amount })
+    .array()
+    .optional()
+    .describe("accounts that must hold so much"),
 };
-const work = z.object({ store, work: text }).array().describe("what stores with a resource manager do besides");
+const work = z
+  .object({ store, work: text })
+  .array()
+  .describe("what stores with a resource manager do besides");
 const transfer = z.object({ type: z.literal("transfer"), ...moved, work: work.optional() });
 const aborted = { reason, store: store.nullable() };
-const outcome = z.union([z.object({ type: z.literal("committed") }), z.object({ type: z.literal("aborted"), ...aborted })]);
+const outcome = z.union([
+  z.object({ type: z.literal("committed") }),
+  z.object({ type: z.literal("aborted"), ...aborted }),
+]);
 
 /** When the coordinator replaced a lost one. The first coordinator has none. */
 const term = natural;
 /** For an operator: the transfer's id, if a store knows it, and what a commit would add to each account. */
 const described = { id: text.nullable(), changes: place.extend({ add: z.int() }).array() };
 /** A transaction of a lost coordinator, and the stores that have to hear its outcome. Null is in doubt. */
-const inherited = z.object({ tx, ...described, stores: store.array(), decision: decision.nullable() }).array();
+const inherited = z
+  .object({ tx, ...described, stores: store.array(), decision: decision.nullable() })
+  .array();
 
-const presumed = z.enum(PRESUMED, { error: ({ input }) => `${JSON.stringify(input)} is none of ${PRESUMED.join(", ")}` });
+const presumed = z.enum(PRESUMED, {
+  error: ({ input }) => `${JSON.stringify(input)} is none of ${PRESUMED.join(", ")}`,
+});
 const milliseconds = z.object({
   /** How long the coordinator waits for votes. */
   votes: between(500, 1_000),
@@ -75,18 +101,34 @@ export const words = {
     participants: distinct("there must be one store at least"),
     presumed: presumed
       .default("abort")
-      .describe("the outcome presumed for a forgotten transaction: nothing, abort or commit; the same for every node"),
-    cooperative: z.boolean().default(true).describe("whether a store in doubt also asks the other stores"),
+      .describe(
+        "the outcome presumed for a forgotten transaction: nothing, abort or commit; the same for every node",
+      ),
+    cooperative: z
+      .boolean()
+      .default(true)
+      .describe("whether a store in doubt also asks the other stores"),
     takesOverAfter: whole(0)
       .nullable()
       .default(3)
-      .describe("number of unanswered questions after which a store in doubt takes over coordination; null for never"),
-    lockedTries: whole(0).default(20).describe("how often a transfer that meets a lock is retried before its client is told"),
+      .describe(
+        "number of unanswered questions after which a store in doubt takes over coordination; null for never",
+      ),
+    lockedTries: whole(0)
+      .default(20)
+      .describe("how often a transfer that meets a lock is retried before its client is told"),
     milliseconds: milliseconds.prefault({}).describe("timeouts and retry intervals, as JSON"),
     limits: limits.prefault({}).describe("limits on sizes and counts, as JSON"),
   },
   messages: {
-    Prepare: { tx, low, operations: operation.array(), writers, id: text.optional(), term: term.optional() },
+    Prepare: {
+      tx,
+      low,
+      operations: operation.array(),
+      writers,
+      id: text.optional(),
+      term: term.optional(),
+    },
     /** A no has a reason. */
     Vote: { tx, vote: z.enum(["yes", "readOnly", "no"]), reason: reason.optional() },
     /** `next` is for a store that replaces a lost one: no transaction from this one on has begun. */
@@ -103,7 +145,12 @@ export const words = {
     /** I replace the coordinator: obey no earlier one. `tx` has start 0, and my term as its number. */
     Fence: { tx },
     /** All that I know. See since.ts for the two bounds. */
-    Report: { tx, ended: tx, since: tx, entries: z.object({ tx, state, writers, ...described }).array() },
+    Report: {
+      tx,
+      ended: tx,
+      since: tx,
+      entries: z.object({ tx, state, writers, ...described }).array(),
+    },
   },
   records: {
     /** The coordinator has begun to number transactions again. */
@@ -119,7 +166,14 @@ export const words = {
       start: natural,
       transactions: z.object({ tx, transfer, outcome: outcome.nullable() }).array(),
       remembered: z.object({ id: text, digest: text, outcome }).array(),
-      successor: z.object({ term, isReady: z.boolean(), inherited, resolved: z.object({ tx, decision }).array() }).optional(),
+      successor: z
+        .object({
+          term,
+          isReady: z.boolean(),
+          inherited,
+          resolved: z.object({ tx, decision }).array(),
+        })
+        .optional(),
     },
     // A coordinator that replaces a lost one.
     succeeding: { term },
@@ -165,7 +219,10 @@ export const words = {
     /** The account takes part in a transfer that is not decided, as far as the store knows. */
     locked: {},
     /** Ids of new transfers must begin with `prefix`. */
-    inDoubt: { prefix: text, transactions: z.object({ transaction: text, ...described, stores: store.array() }).array() },
+    inDoubt: {
+      prefix: text,
+      transactions: z.object({ transaction: text, ...described, stores: store.array() }).array(),
+    },
     resolved: {},
     unavailable: { why: text },
     /** The command makes no sense, and will not later. With `outcome` it was asked for so long ago that it may have been done then. */

@@ -9,7 +9,14 @@ export interface Work {
 }
 
 /** By store, in the order in which the transfer names them. */
-export const workOf = ({ from, to, amount, also = [], provided = [], work = [] }: Transfer): readonly Work[] => {
+export const workOf = ({
+  from,
+  to,
+  amount,
+  also = [],
+  provided = [],
+  work = [],
+}: Transfer): readonly Work[] => {
   const all: readonly (readonly [NodeId, Operation])[] = [
     ...[{ ...to, amount }, ...also].flatMap((paid): readonly (readonly [NodeId, Operation])[] => [
       [from.store, { account: from.account, add: -paid.amount }],
@@ -25,8 +32,11 @@ export const workOf = ({ from, to, amount, also = [], provided = [], work = [] }
   }));
 };
 
-export const storesOf = (work: readonly Work[]): readonly NodeId[] => work.map(({ store }) => store);
+export const storesOf = (work: readonly Work[]): readonly NodeId[] =>
+  work.map(({ store }) => store);
 
 /** The stores to which it makes a difference whether it commits. */
-export const writersOf = (work: readonly Work[], { hasOnlyRead }: Pick<CommitRules, "hasOnlyRead">): readonly NodeId[] =>
-  storesOf(work.filter(({ operations }) => !hasOnlyRead(operations)));
+export const writersOf = (
+  work: readonly Work[],
+  { hasOnlyRead }: Pick<CommitRules, "hasOnlyRead">,
+): readonly NodeId[] => storesOf(work.filter(({ operations }) => !hasOnlyRead(operations)));

@@ -19,20 +19,26 @@ export const bullyMapping = (
   const statesOf = onDisks(bullyElection, nodes);
   const sent = ({ from, to, message }: Envelope<Types>) => {
     if (message.type === "Follows") return { ...message, from: idOf(from), to: idOf(to) };
-    return message.type === "Follow" || message.type === "Lead" ? { ...message, by: idOf(from) } : undefined;
+    return message.type === "Follow" || message.type === "Lead"
+      ? { ...message, by: idOf(from) }
+      : undefined;
   };
   return {
     view: (cluster) => {
       const states = statesOf(cluster);
       const believed = Object.values(cluster.nodes).flatMap(({ core }) =>
-        core?.state.leader ? [{ type: "Lead", term: core.state.term, by: idOf(core.state.leader) } as const] : [],
+        core?.state.leader
+          ? [{ type: "Lead", term: core.state.term, by: idOf(core.state.leader) } as const]
+          : [],
       );
       return {
         node: (id) => {
           const { term, follows } = states[ids.indexOf(id)];
           return { term, follows: follows === null ? null : idOf(follows) };
         },
-        messages: { has: [...cluster.network.flatMap((envelope) => sent(envelope) ?? []), ...believed] },
+        messages: {
+          has: [...cluster.network.flatMap((envelope) => sent(envelope) ?? []), ...believed],
+        },
       };
     },
     actions: diskSteps,

@@ -57,13 +57,26 @@ type Voter = Node<typeof words, BullyState>;
 export const bullyElection = protocol(
   { name: "bully-election", version: 1, schema: words },
   {
-    initial: (): BullyState => ({ term: 0, follows: null, role: "follower", leader: null, followers: [], waiting: [] }),
+    initial: (): BullyState => ({
+      term: 0,
+      follows: null,
+      role: "follower",
+      leader: null,
+      followers: [],
+      waiting: [],
+    }),
     /** A node that is back takes over from a lower one. */
     start: (node) => node.expireIn({ type: "silence" }, node.config.patience),
 
     apply: {
       Followed: (state, { term, node }) => {
-        Object.assign(state, { term, follows: node, role: "follower", leader: null, followers: [] });
+        Object.assign(state, {
+          term,
+          follows: node,
+          role: "follower",
+          leader: null,
+          followers: [],
+        });
       },
     },
     *checkpoint({ term, follows }) {
@@ -99,7 +112,8 @@ export const bullyElection = protocol(
       },
       Follows: (node, { term }, from) => {
         const { state, config } = node;
-        if (term !== state.term || state.follows !== node.self || state.followers.includes(from)) return;
+        if (term !== state.term || state.follows !== node.self || state.followers.includes(from))
+          return;
         state.followers.push(from);
         if (state.role === "leader" || state.followers.length <= config.nodes.length / 2) return;
         Object.assign(state, { role: "leader", leader: node.self });
@@ -163,5 +177,7 @@ const beat = (node: Voter): void => {
 
 const answer = (node: Voter): void => {
   const { leader, term, waiting } = node.state;
-  if (leader !== null) for (const request of waiting.splice(0)) node.reply(request, { type: "leader", node: leader, term });
+  if (leader !== null)
+    for (const request of waiting.splice(0))
+      node.reply(request, { type: "leader", node: leader, term });
 };

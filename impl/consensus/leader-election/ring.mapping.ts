@@ -24,7 +24,10 @@ export const ringMapping = (
       node: (id) => {
         const { passedOn, leader } = stateOf(cluster, nodes[ids.indexOf(id)]);
         // A late name is answered with the outcome, ahead of the second round. Then the spec's round is ahead of the nodes.
-        return { takesPart: passedOn !== null, leader: leader === null ? unobserved : idOf(leader) };
+        return {
+          takesPart: passedOn !== null,
+          leader: leader === null ? unobserved : idOf(leader),
+        };
       },
       network: {
         has: cluster.network.flatMap(({ from, to, message }) =>
@@ -36,11 +39,15 @@ export const ringMapping = (
     actions: {
       ...diskSteps,
       sync: () => "stutter",
-      request: ({ node }, before) => (stateOf(before, node).passedOn === null ? "start" : "stutter"),
+      request: ({ node }, before) =>
+        stateOf(before, node).passedOn === null ? "start" : "stutter",
       deliver: ({ from, to, message }) => {
         if (message.type === "Elected") return "stutter";
         const m = candidate(from, to, message.highest);
-        return (["forward", "replace", "drop", "win"] as const).map((action) => ({ action, args: { m } }));
+        return (["forward", "replace", "drop", "win"] as const).map((action) => ({
+          action,
+          args: { m },
+        }));
       },
     },
     hidden: ["learn"],

@@ -99,5 +99,6 @@ const passOn = (node: Member, name: string): void => {
 const learn = (node: Member, leader: string): void => {
   node.append({ type: "Elected", leader });
   node.send(next(node), { type: "Elected", leader });
-  for (const request of node.state.waiting.splice(0)) node.reply(request, { type: "leader", node: leader });
+  for (const request of node.state.waiting.splice(0))
+    node.reply(request, { type: "leader", node: leader });
 };

@@ -12,7 +12,12 @@ import { type Entry, isMajority, type MultiPaxosNode } from "./words.ts";
 export const gather = (node: MultiPaxosNode, { request, command }: PendingRequest): void => {
   const { state } = node;
   const name = nameOf(request);
-  if (state.role !== "leader" || state.answered[request.session]?.[request.seq] !== undefined || name in state.proposed) return;
+  if (
+    state.role !== "leader" ||
+    state.answered[request.session]?.[request.seq] !== undefined ||
+    name in state.proposed
+  )
+    return;
   state.proposed[name] = true;
   if (state.gathered === undefined) node.expireIn({ type: "gathered" }, SOON);
   (state.gathered ??= []).push({ request, command });
@@ -50,7 +55,13 @@ export const vote = (node: MultiPaxosNode, ballot: Ballot, slot: number, entry: 
 };
 
 /** A node has voted in `count` slots, from `first` on. */
-export const countVotes = (node: MultiPaxosNode, ballot: Ballot, first: number, count: number, from: string): void => {
+export const countVotes = (
+  node: MultiPaxosNode,
+  ballot: Ballot,
+  first: number,
+  count: number,
+  from: string,
+): void => {
   const { state } = node;
   if (state.role !== "leader" || !isSame(ballot, state.promised)) return;
   const { proposals, chosen, next } = state;
@@ -58,7 +69,8 @@ export const countVotes = (node: MultiPaxosNode, ballot: Ballot, first: number, 
     const { accepted } = proposals[slot];
     if (!accepted.includes(from)) accepted.push(from);
   }
-  while (isMajority(node, proposals[state.chosen + 1]?.accepted.length ?? 0)) delete proposals[++state.chosen];
+  while (isMajority(node, proposals[state.chosen + 1]?.accepted.length ?? 0))
+    delete proposals[++state.chosen];
   if (state.chosen === chosen) return;
   state.stuck = 0;
   node.expireIn({ type: "chosen" }, SOON);

@@ -12,7 +12,12 @@ import type { MultiPaxosNode, MultiPaxosState } from "./words.ts";
 const UNRECORDED = 256;
 
 /** Its leader says that all slots up to `upTo` are chosen. What this node has accepted in the same ballot is what was chosen. */
-export const execute = (node: MultiPaxosNode, machine: AnyStateMachine, ballot: Ballot, upTo: number): void => {
+export const execute = (
+  node: MultiPaxosNode,
+  machine: AnyStateMachine,
+  ballot: Ballot,
+  upTo: number,
+): void => {
   const { state, config } = node;
   while (state.executed < upTo) {
     const vote = state.votes[state.executed + 1];
@@ -43,7 +48,11 @@ export const learn = (state: MultiPaxosState, machine: AnyStateMachine, upTo: nu
 };
 
 /** What the state machine is now stands for all slots that it has executed. */
-export const snapshotOf = ({ executed, machine, answered }: MultiPaxosState) => ({ executed, machine, answered });
+export const snapshotOf = ({ executed, machine, answered }: MultiPaxosState) => ({
+  executed,
+  machine,
+  answered,
+});
 
 /** One that was read from the log, or came from another node. */
 interface Snapshot {
@@ -57,12 +66,17 @@ export const install = (
   { initial }: AnyStateMachine,
   { executed, machine, answered }: Snapshot,
 ): void => {
-  Object.assign(state, { executed, machine: likewise(initial(), machine), answered: likewise(dictionary(), answered) });
+  Object.assign(state, {
+    executed,
+    machine: likewise(initial(), machine),
+    answered: likewise(dictionary(), answered),
+  });
   dropUpTo(state, executed);
 };
 
 const dropUpTo = (state: MultiPaxosState, slot: number): void => {
-  for (const one of Object.keys(state.votes)) if (Number(one) <= slot) delete state.votes[Number(one)];
+  for (const one of Object.keys(state.votes))
+    if (Number(one) <= slot) delete state.votes[Number(one)];
   state.base = slot;
 };
 

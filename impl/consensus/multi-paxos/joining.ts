@@ -4,7 +4,8 @@
 import { lead, reported, stand } from "./leading.ts";
 import { isMajority, type MultiPaxosNode } from "./words.ts";
 
-const othersOf = ({ config, self }: MultiPaxosNode): readonly string[] => config.nodes.filter((id) => id !== self);
+const othersOf = ({ config, self }: MultiPaxosNode): readonly string[] =>
+  config.nodes.filter((id) => id !== self);
 
 /** Phase 1 deposes the leader, so that it begins only when all others are there. */
 export const lookForOthers = (node: MultiPaxosNode): void => {
@@ -12,7 +13,8 @@ export const lookForOthers = (node: MultiPaxosNode): void => {
   state.role = "follower";
   state.joining = [];
   node.expireIn({ type: "election" }, config.election);
-  for (const id of othersOf(node)) node.send(id, { type: "Rejoin", executed: state.executed }, { early: true });
+  for (const id of othersOf(node))
+    node.send(id, { type: "Rejoin", executed: state.executed }, { early: true });
 };
 
 export const welcomed = (node: MultiPaxosNode, from: string): void => {
@@ -33,7 +35,8 @@ export const begin = (node: MultiPaxosNode): void => {
   const { state } = node;
   if (state.joining !== null) {
     // Should the log end amid these after a crash, the node joins once more.
-    for (const { slot, entry } of reported(state)) node.append({ type: "Accepted", ballot: state.promised, slot, entry });
+    for (const { slot, entry } of reported(state))
+      node.append({ type: "Accepted", ballot: state.promised, slot, entry });
     node.append({ type: "Joined" });
   }
   lead(node);

@@ -33,10 +33,14 @@ export const stand = (node: MultiPaxosNode): void => {
 };
 
 /** What those who have promised voted for may be chosen, so that this is proposed again; gaps are filled with no-ops. */
-export const reported = ({ promises, executed }: MultiPaxosState): { readonly slot: number; readonly entry: Entry }[] => {
+export const reported = ({
+  promises,
+  executed,
+}: MultiPaxosState): { readonly slot: number; readonly entry: Entry }[] => {
   const latest: Record<number, Vote> = {};
   for (const { slot, ballot, entry } of Object.values(promises).flat())
-    if (latest[slot] === undefined || isBefore(latest[slot].ballot, ballot)) latest[slot] = { ballot, entry };
+    if (latest[slot] === undefined || isBefore(latest[slot].ballot, ballot))
+      latest[slot] = { ballot, entry };
   const last = Object.keys(latest).reduce((most, slot) => Math.max(most, Number(slot)), executed);
   return Array.from({ length: last - executed }, (_, i) => {
     const slot = executed + 1 + i;
@@ -69,7 +73,12 @@ export const propose = (node: MultiPaxosNode, entry: Entry): void => {
   const slot = state.next++;
   state.proposals[slot] = { entry, accepted: [] };
   if (entry.request !== undefined) state.proposed[nameOf(entry.request)] = true;
-  const message = constant({ type: "Accept", ballot: thawed(state.promised), slot, entry: thawed(entry) } as const);
+  const message = constant({
+    type: "Accept",
+    ballot: thawed(state.promised),
+    slot,
+    entry: thawed(entry),
+  } as const);
   for (const id of config.nodes) node.send(id, message, early);
 };
 
@@ -78,7 +87,8 @@ export const heartbeat = (node: MultiPaxosNode): void => {
   if (state.chosen + 1 < state.late) state.stuck++;
   // It may be heard and hear nobody, as when its disk stands still and it has stopped reading. Then the others need another leader.
   if (state.stuck * config.heartbeat[0] > 2 * config.election[1]) return follow(node, null);
-  for (const id of Object.keys(state.helped)) if (--state.helped[id].beats <= 0) delete state.helped[id];
+  for (const id of Object.keys(state.helped))
+    if (--state.helped[id].beats <= 0) delete state.helped[id];
   proposeAgain(node);
   state.late = state.next;
   beat(node);
@@ -98,10 +108,15 @@ export const sayChosen = (node: MultiPaxosNode): void => {
 /** Messages may be lost: whoever has not accepted is asked again. */
 export const proposeAgain = (node: MultiPaxosNode): void => {
   const { state, config } = node;
-  for (let slot = state.chosen + 1; slot < state.late && slot <= state.chosen + config.batch; slot++) {
+  for (
+    let slot = state.chosen + 1;
+    slot < state.late && slot <= state.chosen + config.batch;
+    slot++
+  ) {
     const { entry, accepted } = state.proposals[slot];
     const others = config.nodes.filter((id) => !accepted.includes(id));
-    for (const id of others) node.send(id, { type: "Accept", ballot: state.promised, slot, entry }, early);
+    for (const id of others)
+      node.send(id, { type: "Accept", ballot: state.promised, slot, entry }, early);
   }
 };
 
@@ -110,7 +125,10 @@ export const catchUp = (node: MultiPaxosNode, executed: number, to: string): voi
   const { state, config } = node;
   // It says that it is behind whenever it hears what is chosen. To answer each time would keep the leader from all else.
   if (state.role !== "leader" || state.helped[to]?.executed === executed) return;
-  state.helped[to] = { executed, beats: executed < state.base ? Math.ceil(config.election[1] / config.heartbeat[0]) : 1 };
+  state.helped[to] = {
+    executed,
+    beats: executed < state.base ? Math.ceil(config.election[1] / config.heartbeat[0]) : 1,
+  };
   if (executed < state.base) return node.send(to, { type: "CatchUp", snapshot: snapshotOf(state) });
   const last = Math.min(state.executed, executed + config.batch);
   for (let slot = executed + 1; slot <= last; slot++)

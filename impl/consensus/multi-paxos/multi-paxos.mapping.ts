@@ -17,18 +17,28 @@ type Types = Words<Schema, MultiPaxosState>;
 
 /** `sessions` are the clients, each with one request: the spec's commands, in this order. */
 export const multiPaxosMapping =
-  (protocol: Protocol<Schema, MultiPaxosState>, nodes: readonly NodeId[], sessions: readonly string[]) =>
+  (
+    protocol: Protocol<Schema, MultiPaxosState>,
+    nodes: readonly NodeId[],
+    sessions: readonly string[],
+  ) =>
   ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, Event<Types>> => {
     const acceptors = spec.state.acceptor.keys.values;
     const replicas = spec.state.replica.keys.values;
-    const { cmd } = spec.state.acceptor.values.fields.vote.values.fields as unknown as { cmd: { values: readonly unknown[] } };
+    const { cmd } = spec.state.acceptor.values.fields.vote.values.fields as unknown as {
+      cmd: { values: readonly unknown[] };
+    };
     const commands = cmd.values.filter((value) => value !== null);
-    const commandOf = ({ request }: Entry) => (request === undefined ? null : commands[sessions.indexOf(request.session)]);
-    const ballotOf = ({ round, leader }: Ballot) => (round === 0 ? -1 : (round - 1) * nodes.length + nodes.indexOf(leader));
+    const commandOf = ({ request }: Entry) =>
+      request === undefined ? null : commands[sessions.indexOf(request.session)];
+    const ballotOf = ({ round, leader }: Ballot) =>
+      round === 0 ? -1 : (round - 1) * nodes.length + nodes.indexOf(leader);
 
     const durable = (cluster: Cluster<Types>, node: NodeId): MultiPaxosState => {
       const state = protocol.initial({ nodes }, node);
-      const apply = protocol.apply as Readonly<Record<string, (state: MultiPaxosState, record: Tagged) => void>>;
+      const apply = protocol.apply as Readonly<
+        Record<string, (state: MultiPaxosState, record: Tagged) => void>
+      >;
       for (const record of cluster.nodes[node].disk.records) apply[record.type](state, record);
       return state;
     };
@@ -37,13 +47,17 @@ export const multiPaxosMapping =
       return {
         maxBal: ballotOf(promised),
         vote: (slot: number) =>
-          slot in votes ? { bal: ballotOf(votes[slot].ballot), cmd: commandOf(votes[slot].entry) } : { bal: -1, cmd: null },
+          slot in votes
+            ? { bal: ballotOf(votes[slot].ballot), cmd: commandOf(votes[slot].entry) }
+            : { bal: -1, cmd: null },
       };
     };
     const replica = (cluster: Cluster<Types>, node: NodeId) => {
       const state = cluster.nodes[node].core?.state;
       if (state === undefined) return { log: unobserved };
-      return { log: Array.from({ length: state.executed }, (_, i) => commandOf(state.votes[i + 1].entry)) };
+      return {
+        log: Array.from({ length: state.executed }, (_, i) => commandOf(state.votes[i + 1].entry)),
+      };
     };
     // What the spec does meanwhile is hidden: it follows from what is seen.
     const step = () => "stutter" as const;
@@ -53,7 +67,8 @@ export const multiPaxosMapping =
     };
     return {
       view: (cluster: Cluster<Types>) => ({
-        acceptor: (id: (typeof acceptors)[number]) => acceptor(cluster, nodes[acceptors.indexOf(id)]),
+        acceptor: (id: (typeof acceptors)[number]) =>
+          acceptor(cluster, nodes[acceptors.indexOf(id)]),
         replica: (id: (typeof replicas)[number]) => replica(cluster, nodes[replicas.indexOf(id)]),
         messages: unobserved,
       }),

@@ -22,14 +22,28 @@ import { canvass, catchUp, follow, hear, heartbeat, sayChosen, stand } from "./l
 import { isMajority, type MultiPaxosState, wordsOf } from "./words.ts";
 
 const initial = (machine: AnyStateMachine): MultiPaxosState => ({
-  ...{ promised: first, votes: {}, base: 0, joining: null, executed: 0, machine: machine.initial(), answered: dictionary() },
+  ...{
+    promised: first,
+    votes: {},
+    base: 0,
+    joining: null,
+    executed: 0,
+    machine: machine.initial(),
+    answered: dictionary(),
+  },
   ...{ role: "follower", leader: null, round: 0, waiting: dictionary(), missing: [], promises: {} },
   ...{ next: 1, chosen: 0, proposals: {}, proposed: dictionary(), late: 0, stuck: 0, helped: {} },
 });
 
 const multiPaxosOf = (machine: AnyStateMachine) =>
   protocol(
-    { name: `multi-paxos-${machine.name}`, version: 2, opens: [1], schema: wordsOf(machine), repeatable: true },
+    {
+      name: `multi-paxos-${machine.name}`,
+      version: 2,
+      opens: [1],
+      schema: wordsOf(machine),
+      repeatable: true,
+    },
     {
       initial: () => initial(machine),
       start: (node) => node.expireIn({ type: "election" }, node.config.election),
@@ -57,7 +71,8 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
         if (state.joining !== null) yield { type: "Joining" };
         yield { type: "Executed", snapshot: snapshotOf(state) };
         for (const [slot, { ballot, entry }] of Object.entries(state.votes))
-          if (Number(slot) > state.executed) yield { type: "Accepted", ballot, slot: Number(slot), entry };
+          if (Number(slot) > state.executed)
+            yield { type: "Accepted", ballot, slot: Number(slot), entry };
         yield { type: "Promised", ballot: state.promised };
       },
 
@@ -71,20 +86,30 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           const { leader, missing } = node.state;
           if (leader !== null || node.state.joining !== null || missing.includes(from)) return;
           missing.push(from);
-          if (isMajority(node, missing.length) && !isMajority(node, missing.length - 1)) stand(node);
+          if (isMajority(node, missing.length) && !isMajority(node, missing.length - 1))
+            stand(node);
         },
 
         // Acceptors.
         Prepare: (node, { ballot, executed }, from) => {
           const { state } = node;
           if (state.joining !== null) return;
-          if (isBefore(ballot, state.promised)) return node.send(from, { type: "Conflict", promised: state.promised });
+          if (isBefore(ballot, state.promised))
+            return node.send(from, { type: "Conflict", promised: state.promised });
           // The votes that the candidate would have to know are gone. What they led to is not.
-          if (executed < state.base) return node.send(from, { type: "CatchUp", snapshot: snapshotOf(state) });
+          if (executed < state.base)
+            return node.send(from, { type: "CatchUp", snapshot: snapshotOf(state) });
           if (!isSame(ballot, state.promised)) node.append({ type: "Promised", ballot });
           if (from !== node.self) follow(node, null);
-          const votes = Object.entries(state.votes).map(([slot, vote]) => ({ slot: Number(slot), ...vote }));
-          node.send(from, { type: "Promise", ballot, votes: votes.filter(({ slot }) => slot > executed) });
+          const votes = Object.entries(state.votes).map(([slot, vote]) => ({
+            slot: Number(slot),
+            ...vote,
+          }));
+          node.send(from, {
+            type: "Promise",
+            ballot,
+            votes: votes.filter(({ slot }) => slot > executed),
+          });
         },
         Accept: (node, { ballot, slot, entry }, from) => {
           if (node.state.joining !== null || !hear(node, ballot, from)) return;
@@ -105,7 +130,8 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           if (hasPromises(node)) begin(node);
         },
         Accepted: (node, { ballot, slot }, from) => countVotes(node, ballot, slot, 1, from),
-        AcceptedAll: (node, { ballot, slot, count }, from) => countVotes(node, ballot, slot, count, from),
+        AcceptedAll: (node, { ballot, slot, count }, from) =>
+          countVotes(node, ballot, slot, count, from),
         Conflict: (node, { promised }) => {
           const { state } = node;
           state.round = Math.max(state.round, promised.round);
@@ -117,7 +143,8 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
         Rejoin: (node, { executed }, from) => {
           const { state } = node;
           if (state.joining !== null) return;
-          if (executed < state.base) node.send(from, { type: "CatchUp", snapshot: snapshotOf(state) });
+          if (executed < state.base)
+            node.send(from, { type: "CatchUp", snapshot: snapshotOf(state) });
           else node.send(from, { type: "Welcome" }, { early: true });
         },
         Welcome: (node, _, from) => welcomed(node, from),
@@ -158,4 +185,5 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
 /** Multi-Paxos that carries this state machine. */
 export const multiPaxos = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Carrying<Q, A>, MultiPaxosState> => multiPaxosOf(machine) as unknown as Protocol<Carrying<Q, A>, MultiPaxosState>;
+): Protocol<Carrying<Q, A>, MultiPaxosState> =>
+  multiPaxosOf(machine) as unknown as Protocol<Carrying<Q, A>, MultiPaxosState>;

@@ -27,11 +27,17 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
   const snapshot = z.object({ executed: slot, machine: z.unknown(), answered: z.unknown() });
   return schema({
     config: {
-      election: interval(150, 300).describe("milliseconds without a leader after which a node tries to lead"),
+      election: interval(150, 300).describe(
+        "milliseconds without a leader after which a node tries to lead",
+      ),
       heartbeat: interval(40, 40).describe("milliseconds between a leader's messages"),
-      askAgain: interval(500, 1_000).describe("milliseconds after which a client's request is passed on again"),
+      askAgain: interval(500, 1_000).describe(
+        "milliseconds after which a client's request is passed on again",
+      ),
       batch: natural.min(1).default(100).describe("slots that are proposed again at a time"),
-      keep: natural.default(10_000).describe("executed slots kept for nodes that lag; beyond that they get a snapshot"),
+      keep: natural
+        .default(10_000)
+        .describe("executed slots kept for nodes that lag; beyond that they get a snapshot"),
     },
     messages: {
       /** Hears no leader. Whoever does not either says so, too. */
@@ -125,4 +131,5 @@ export interface MultiPaxosState {
 
 export type MultiPaxosNode = Node<ReturnType<typeof wordsOf>, MultiPaxosState>;
 
-export const isMajority = ({ config }: MultiPaxosNode, count: number): boolean => count > config.nodes.length / 2;
+export const isMajority = ({ config }: MultiPaxosNode, count: number): boolean =>
+  count > config.nodes.length / 2;

@@ -22,7 +22,8 @@ export const ask = (node: ServerNode, command: Tagged, request: RequestId): void
 
 const pass = (node: ServerNode, asked: PendingRequest): void => {
   const { view, isAcknowledged } = viewsOf(node.state);
-  if (isAcknowledged && view.primary !== null) node.send(view.primary, { type: "Ask", ...asked }, early);
+  if (isAcknowledged && view.primary !== null)
+    node.send(view.primary, { type: "Ask", ...asked }, early);
 };
 
 /** The message, or the primary, may be lost. */
@@ -45,7 +46,12 @@ export const told = (node: ServerNode, request: RequestId, result: Tagged): void
 /** Whether it takes requests. If there is a later view, it cannot answer them: its backup refuses. */
 export const serves = (state: ServerState): boolean => {
   const { view, isAcknowledged } = viewsOf(state);
-  return state.view.primary === state.self && state.isReady && isAcknowledged && view.number === state.view.number;
+  return (
+    state.view.primary === state.self &&
+    state.isReady &&
+    isAcknowledged &&
+    view.number === state.view.number
+  );
 };
 
 export const take = (node: ServerNode, { request, command }: PendingRequest, via: string): void => {
@@ -66,7 +72,8 @@ export const take = (node: ServerNode, { request, command }: PendingRequest, via
 const forward = (node: ServerNode, at: number): void => {
   const { view, forwarded } = node.state;
   const { request, command } = forwarded[at];
-  if (view.backup !== null) node.send(view.backup, { type: "Forward", number: view.number, at, request, command }, early);
+  if (view.backup !== null)
+    node.send(view.backup, { type: "Forward", number: view.number, at, request, command }, early);
 };
 
 export const forwardAgain = (node: ServerNode): void => {
@@ -82,7 +89,8 @@ export const execute = (node: ServerNode, upTo: number): void => {
     node.append({ type: "Operation", request, command });
     delete state.forwarded[at];
     delete state.numbers[nameOf(request)];
-    if (!isForgotten(state, request)) answer(node, via, request, state.answered[request.session][request.seq]);
+    if (!isForgotten(state, request))
+      answer(node, via, request, state.answered[request.session][request.seq]);
   }
 };
 

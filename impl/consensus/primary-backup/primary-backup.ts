@@ -22,8 +22,18 @@ import { begin, groupOf, learn, takeState, tend, watch } from "./views.ts";
 import { type ServerState, viewGroup, viewsOf, wordsOf } from "./words.ts";
 
 const initial = (machine: AnyStateMachine, config: never, self: string): ServerState => ({
-  ...{ self, views: viewGroup.initial(config, self), view: { number: 0, primary: null, backup: null } },
-  ...{ done: 0, machine: machine.initial(), answered: dictionary(), waiting: dictionary(), known: 0 },
+  ...{
+    self,
+    views: viewGroup.initial(config, self),
+    view: { number: 0, primary: null, backup: null },
+  },
+  ...{
+    done: 0,
+    machine: machine.initial(),
+    answered: dictionary(),
+    waiting: dictionary(),
+    known: 0,
+  },
   ...{ isRestarted: false, isReady: false, forwarded: {}, numbers: dictionary(), next: 1 },
 });
 
@@ -31,7 +41,12 @@ const snapshotOf = ({ done, machine, answered }: ServerState) => ({ done, machin
 
 const primaryBackupOf = (machine: AnyStateMachine) =>
   protocol(
-    { name: `primary-backup-${machine.name}`, version: 1, schema: wordsOf(machine), repeatable: true },
+    {
+      name: `primary-backup-${machine.name}`,
+      version: 1,
+      schema: wordsOf(machine),
+      repeatable: true,
+    },
     {
       initial: (config, self) => initial(machine, config as never, self),
       start: (node) => {
@@ -48,7 +63,11 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
           state.view = view;
         },
         State: (state, { view, snapshot }) => {
-          Object.assign(state, { view, done: snapshot.done, machine: likewise(machine.initial(), snapshot.machine) });
+          Object.assign(state, {
+            view,
+            done: snapshot.done,
+            machine: likewise(machine.initial(), snapshot.machine),
+          });
           state.answered = likewise(dictionary(), snapshot.answered) as ServerState["answered"];
         },
         Operation: (state, { request, command }) => {
@@ -57,7 +76,8 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
         },
       },
       *checkpoint(state) {
-        for (const record of viewGroup.checkpoint(state.views)) yield { type: "views", of: 0, record: record as Tagged };
+        for (const record of viewGroup.checkpoint(state.views))
+          yield { type: "views", of: 0, record: record as Tagged };
         yield { type: "State", view: state.view, snapshot: snapshotOf(state) };
       },
 
@@ -118,7 +138,12 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
       isServing: (state) => viewsOf(state).isAcknowledged,
       standing: ({ self, view, done }) => ({
         role: view.primary === self ? "primary" : view.backup === self ? "backup" : "spare",
-        also: { view: view.number, primary: view.primary ?? "none", backup: view.backup ?? "none", done },
+        also: {
+          view: view.number,
+          primary: view.primary ?? "none",
+          backup: view.backup ?? "none",
+          done,
+        },
       }),
     },
   );
@@ -126,4 +151,5 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
 /** A primary and its backup that carry this state machine. */
 export const primaryBackup = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Carrying<Q, A>, ServerState> => primaryBackupOf(machine) as unknown as Protocol<Carrying<Q, A>, ServerState>;
+): Protocol<Carrying<Q, A>, ServerState> =>
+  primaryBackupOf(machine) as unknown as Protocol<Carrying<Q, A>, ServerState>;

@@ -9,7 +9,11 @@ export interface View {
   readonly backup: string | null;
 }
 
-export const view: z.ZodType<View> = z.object({ number: natural, primary: node.nullable(), backup: node.nullable() });
+export const view: z.ZodType<View> = z.object({
+  number: natural,
+  primary: node.nullable(),
+  backup: node.nullable(),
+});
 
 export interface Views {
   view: View;
@@ -25,9 +29,13 @@ export const nextView = ({ view, holders }: Views, up: readonly string[]): View 
   const able = (holders.length === 0 ? up : holders).filter((one) => up.includes(one));
   const primary = [view.primary, ...able].find((one) => one !== null && able.includes(one));
   if (primary === undefined || primary === null) return null;
-  const others = [view.backup, ...able, ...up].filter((one) => one !== null && one !== primary && up.includes(one));
+  const others = [view.backup, ...able, ...up].filter(
+    (one) => one !== null && one !== primary && up.includes(one),
+  );
   const backup = others[0] ?? null;
-  return primary === view.primary && backup === view.backup ? null : { number: view.number + 1, primary, backup };
+  return primary === view.primary && backup === view.backup
+    ? null
+    : { number: view.number + 1, primary, backup };
 };
 
 const told = ({ view }: Views) => ({ type: "view", view: { ...view } }) as const;
@@ -43,7 +51,11 @@ export const viewServer = replicated({
   },
   results: { view: { view } },
   reads: [],
-  initial: (): Views => ({ view: { number: 0, primary: null, backup: null }, isAcknowledged: false, holders: [] }),
+  initial: (): Views => ({
+    view: { number: 0, primary: null, backup: null },
+    isAcknowledged: false,
+    holders: [],
+  }),
   apply: {
     change: (views, { number, up }) => {
       const next = number === views.view.number ? nextView(views, up) : null;
@@ -52,13 +64,19 @@ export const viewServer = replicated({
     },
     renew: (views, { number }) => {
       if (number === views.view.number)
-        Object.assign(views, { view: { ...views.view, number: number + 1 }, isAcknowledged: false });
+        Object.assign(views, {
+          view: { ...views.view, number: number + 1 },
+          isAcknowledged: false,
+        });
       return told(views);
     },
     acknowledge: (views, { number }) => {
       const { primary, backup } = views.view;
       if (number === views.view.number && !views.isAcknowledged)
-        Object.assign(views, { isAcknowledged: true, holders: [primary, backup].filter((one) => one !== null) });
+        Object.assign(views, {
+          isAcknowledged: true,
+          holders: [primary, backup].filter((one) => one !== null),
+        });
       return told(views);
     },
   },

@@ -58,15 +58,21 @@ export const watch = (node: ServerNode): void => {
   const { state, config, self } = node;
   const { role, peers } = state.views;
   if (role !== "leader") return;
-  const isUp = (id: string) => id === self || (peers[id]?.silence ?? 0) * config.heartbeat[0] <= config.election[1];
+  const isUp = (id: string) =>
+    id === self || (peers[id]?.silence ?? 0) * config.heartbeat[0] <= config.election[1];
   const up = config.nodes.filter(isUp);
   const views = viewsOf(state);
-  if (nextView(views, up) !== null) ask(node, { type: "change", number: views.view.number, up } as Tagged);
+  if (nextView(views, up) !== null)
+    ask(node, { type: "change", number: views.view.number, up } as Tagged);
 };
 
 interface Given {
   readonly view: View;
-  readonly snapshot: { readonly done: number; readonly machine: unknown; readonly answered: unknown };
+  readonly snapshot: {
+    readonly done: number;
+    readonly machine: unknown;
+    readonly answered: unknown;
+  };
 }
 
 /** Once in each view, or a late message would undo what was done since. */

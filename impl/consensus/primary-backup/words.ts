@@ -23,7 +23,9 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
   return schema({
     config: {
       ...groupWords(viewServer).config,
-      election: interval(150, 300).describe("milliseconds without a sign of life after which a node counts as down"),
+      election: interval(150, 300).describe(
+        "milliseconds without a sign of life after which a node counts as down",
+      ),
       heartbeat: interval(40, 40).describe("milliseconds between such signs"),
       watch: interval(100, 100).describe(
         "milliseconds after which a server looks whether something was lost, or somebody is down",

@@ -13,11 +13,15 @@ export const answer = (node: RaftNode, via: string, request: RequestId, result: 
 };
 
 export const told = (node: RaftNode, request: RequestId, result: Tagged): void => {
-  if (remove(node.state.waiting, request) !== undefined) node.reply(request, result as never, early);
+  if (remove(node.state.waiting, request) !== undefined)
+    node.reply(request, result as never, early);
 };
 
 /** A change of the members is in the log: whoever asks for it again need not begin it anew. */
-export const begun = ({ answered }: Pick<RaftState, "answered">, { session, seq }: RequestId): void => {
+export const begun = (
+  { answered }: Pick<RaftState, "answered">,
+  { session, seq }: RequestId,
+): void => {
   answered[session] ??= dictionary();
   answered[session][seq] = { type: "begun" };
 };

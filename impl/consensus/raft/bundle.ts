@@ -41,7 +41,8 @@ const bundleOf = (entries: readonly Requested[]): Entry => {
   return { term: entries[0].term, count: entries.length, bundle };
 };
 
-export const hasBundles = (entries: readonly Entry[]): boolean => entries.some(({ bundle }) => bundle !== undefined);
+export const hasBundles = (entries: readonly Entry[]): boolean =>
+  entries.some(({ bundle }) => bundle !== undefined);
 
 /** A release that knows no bundles would skip them, so they stand in a record that it cannot read. */
 export const recordOf = (prevLogIndex: number, entries: Entry[]) =>
@@ -71,7 +72,10 @@ const own = (one: Known): Run[] => {
   return one.requests;
 };
 
-const copyOf = ([session, requests]: Run): Run => [session, requests.map((request) => [request[0], thawed(request[1])])];
+const copyOf = ([session, requests]: Run): Run => [
+  session,
+  requests.map((request) => [request[0], thawed(request[1])]),
+];
 
 /** The caller may keep and edit them. */
 export const requestsIn = (bundle: string): Run[] => {

@@ -5,7 +5,10 @@ import type { RequestId } from "../../kit/protocol.ts";
 const PAGE = 32;
 
 /** No page ends in null, so that equal tables are equal data. */
-export type ByRequest<T> = Record<string, { size: number; readonly pages: Record<number, (T | null)[]> }>;
+export type ByRequest<T> = Record<
+  string,
+  { size: number; readonly pages: Record<number, (T | null)[]> }
+>;
 
 /** Whether the request is new to the table. */
 export const put = <T>(table: ByRequest<T>, { session, seq }: RequestId, item: T): boolean => {
@@ -32,4 +35,6 @@ export const remove = <T>(table: ByRequest<T>, { session, seq }: RequestId): T |
 };
 
 export const allIn = <T>(table: ByRequest<T>): T[] =>
-  Object.values(table).flatMap(({ pages }) => Object.values(pages).flatMap((page) => page.filter((item) => item !== null)));
+  Object.values(table).flatMap(({ pages }) =>
+    Object.values(pages).flatMap((page) => page.filter((item) => item !== null)),
+  );

@@ -12,30 +12,43 @@ export const firstConfiguration = (nodes: readonly NodeId[]): Configuration => (
   members: nodes.map((id) => ({ id, address: null, votes: true })),
 });
 
-export const latest = ({ configurations }: { readonly configurations: Configurations }): Configuration =>
-  configurations[configurations.length - 1];
+export const latest = ({
+  configurations,
+}: {
+  readonly configurations: Configurations;
+}): Configuration => configurations[configurations.length - 1];
 
 /** The configuration at an index that is committed, or before it. */
 export const configurationAt = (configurations: Configurations, index: number): Configuration =>
   configurations.findLast((one) => one.index <= index) ?? configurations[0];
 
 /** Also those who leave, or may not have joined yet, as long as that is not committed. */
-export const everyone = ({ configurations }: { readonly configurations: Configurations }): readonly Member[] => {
+export const everyone = ({
+  configurations,
+}: {
+  readonly configurations: Configurations;
+}): readonly Member[] => {
   if (configurations.length === 1) return configurations[0].members;
-  const all = new Map(configurations.flatMap(({ members }) => members.map((member) => [member.id, member])));
+  const all = new Map(
+    configurations.flatMap(({ members }) => members.map((member) => [member.id, member])),
+  );
   return [...all.values()];
 };
 
-const isVoter = ({ members }: Configuration, id: NodeId): boolean => members.some((member) => member.votes && member.id === id);
+const isVoter = ({ members }: Configuration, id: NodeId): boolean =>
+  members.some((member) => member.votes && member.id === id);
 
-export const votes = (log: { readonly configurations: Configurations }, id: NodeId): boolean => isVoter(latest(log), id);
+export const votes = (log: { readonly configurations: Configurations }, id: NodeId): boolean =>
+  isVoter(latest(log), id);
 
 /**
  * Who is removed may be needed once more, as long as the others do not know of it: only its log has the entry, so only it can be
  * elected (section 4.2.2 of Ongaro's thesis).
  */
-export const mayStand = ({ configurations }: { readonly configurations: Configurations }, id: NodeId): boolean =>
-  configurations.some((one) => isVoter(one, id));
+export const mayStand = (
+  { configurations }: { readonly configurations: Configurations },
+  id: NodeId,
+): boolean => configurations.some((one) => isVoter(one, id));
 
 export const votersOf = ({ members }: Configuration): readonly NodeId[] =>
   members.filter((member) => member.votes).map(({ id }) => id);

@@ -21,7 +21,10 @@ const candidacyOf = ({ log }: RaftState): Candidacy => ({
 /** Whoever has all committed entries is at least as up to date as a majority. */
 export const isUpToDate = (state: RaftState, { lastLogTerm, lastLogIndex }: Candidacy): boolean => {
   const own = candidacyOf(state);
-  return lastLogTerm > own.lastLogTerm || (lastLogTerm === own.lastLogTerm && lastLogIndex >= own.lastLogIndex);
+  return (
+    lastLogTerm > own.lastLogTerm ||
+    (lastLogTerm === own.lastLogTerm && lastLogIndex >= own.lastLogIndex)
+  );
 };
 
 /** No leader was heard for a while. */
@@ -32,7 +35,11 @@ export const standForElection = (node: RaftNode): void => {
   state.role = "preCandidate";
   state.votesGranted = [];
   node.expireIn({ type: "election" }, node.config.election);
-  const message = { type: "PreVoteRequest", term: state.currentTerm + 1, ...candidacyOf(state) } as const;
+  const message = {
+    type: "PreVoteRequest",
+    term: state.currentTerm + 1,
+    ...candidacyOf(state),
+  } as const;
   node.sendAll(votersOf(latest(state.log)), message);
 };
 
@@ -43,12 +50,20 @@ export const beginTerm = (node: RaftNode): void => {
   state.leader = null;
   state.votesGranted = [];
   node.expireIn({ type: "election" }, node.config.election);
-  const message = { type: "RequestVoteRequest", term: state.currentTerm, ...candidacyOf(state) } as const;
+  const message = {
+    type: "RequestVoteRequest",
+    term: state.currentTerm,
+    ...candidacyOf(state),
+  } as const;
   node.sendAll(votersOf(latest(state.log)), message);
 };
 
 /** A vote, or the promise of one, for the role that this node is in. */
-export const countVote = (node: RaftNode, from: string, role: "preCandidate" | "candidate"): void => {
+export const countVote = (
+  node: RaftNode,
+  from: string,
+  role: "preCandidate" | "candidate",
+): void => {
   const { state } = node;
   if (state.role !== role || state.votesGranted.includes(from)) return;
   state.votesGranted.push(from);

@@ -19,24 +19,39 @@ interface Append {
   readonly commitIndex: number;
 }
 
-export const append = (node: RaftNode, machine: AnyStateMachine, message: Append, from: string): void => {
+export const append = (
+  node: RaftNode,
+  machine: AnyStateMachine,
+  message: Append,
+  from: string,
+): void => {
   const { term, round, prevLogIndex, prevLogTerm, entries, commitIndex } = message;
   const { state } = node;
   const answer = (success: boolean, matchIndex: number) =>
-    node.send(from, { type: "AppendEntriesResponse", term: state.currentTerm, round, success, matchIndex });
+    node.send(from, {
+      type: "AppendEntriesResponse",
+      term: state.currentTerm,
+      round,
+      success,
+      matchIndex,
+    });
   if (!isCurrent(node, term)) return answer(false, 0);
   hear(node, from);
   const { log } = state;
   // What was dropped is committed, and so the same everywhere.
   const known = Math.max(0, log.base.index - prevLogIndex);
-  if (known === 0 && termAt(log, prevLogIndex) !== prevLogTerm) return answer(false, beforeConflict(log, prevLogIndex));
+  if (known === 0 && termAt(log, prevLogIndex) !== prevLogTerm)
+    return answer(false, beforeConflict(log, prevLogIndex));
   // A late message may tell less than is known already: only what differs is written, and drops what followed.
-  const fresh = entries.findIndex((entry, i) => i >= known && termAt(log, prevLogIndex + i + 1) !== entry.term);
+  const fresh = entries.findIndex(
+    (entry, i) => i >= known && termAt(log, prevLogIndex + i + 1) !== entry.term,
+  );
   if (fresh >= 0) node.append(recordOf(prevLogIndex + fresh, entries.slice(fresh)));
   const matchIndex = prevLogIndex + entries.length;
   const index = Math.min(commitIndex, matchIndex);
   // The leader waits for this write. So start it first, and apply the committed entries while it runs.
-  if (entries[fresh]?.bundle !== undefined && index > state.commitIndex) node.expireIn({ type: "commit", index }, SOON);
+  if (entries[fresh]?.bundle !== undefined && index > state.commitIndex)
+    node.expireIn({ type: "commit", index }, SOON);
   else commit(node, machine, index);
   answer(true, matchIndex);
 };
@@ -57,14 +72,26 @@ export const takePiece = (node: RaftNode, message: Install, from: string): void 
   const { term, round, index, lastTerm, members, at, text, isLast } = message;
   const { state } = node;
   const answer = (success: boolean, matchIndex: number) =>
-    node.send(from, { type: "AppendEntriesResponse", term: state.currentTerm, round, success, matchIndex });
+    node.send(from, {
+      type: "AppendEntriesResponse",
+      term: state.currentTerm,
+      round,
+      success,
+      matchIndex,
+    });
   if (!isCurrent(node, term)) return answer(false, 0);
   hear(node, from);
   if (index <= state.commitIndex) return answer(true, index);
   const isNext = at === receivedOf(state, message);
   if (isNext && text !== "") node.append({ type: "Piece", term, index, at, text });
   if (!isNext || !isLast) {
-    node.send(from, { type: "InstallSnapshotResponse", term, round, index, at: receivedOf(state, message) });
+    node.send(from, {
+      type: "InstallSnapshotResponse",
+      term,
+      round,
+      index,
+      at: receivedOf(state, message),
+    });
     return;
   }
   node.append({ type: "Installed", index, term: lastTerm, members });

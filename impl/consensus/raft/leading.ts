@@ -20,7 +20,9 @@ export const progress = (node: RaftNode, machine: AnyStateMachine): void => {
   answerReads(
     node,
     ({ command }): Tagged =>
-      isForCluster(machine, command) ? membersOf(node) : thawed(resultOf(machine, state.machine, thawed(command))),
+      isForCluster(machine, command)
+        ? membersOf(node)
+        : thawed(resultOf(machine, state.machine, thawed(command))),
   );
   reconfigure(node);
   if (hasLeft(node)) return leave(node);

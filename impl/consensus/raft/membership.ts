@@ -11,13 +11,17 @@ import { latest, type Member, votersOf } from "./configuration.ts";
 import { meet, replicate } from "./replication.ts";
 import type { RaftNode, RaftState, Taken } from "./state.ts";
 
-type Change = Extract<ClusterCommand, { readonly type: "add-member" | "remove-member" | "replace-member" }>;
+type Change = Extract<
+  ClusterCommand,
+  { readonly type: "add-member" | "remove-member" | "replace-member" }
+>;
 
 /** A client wants the members to change. */
 export const change = (node: RaftNode, asked: Taken): void => {
   const { state } = node;
   // Where several groups share their nodes, nobody could connect a new one.
-  if (node.config.addresses === undefined) return tell(node, asked, { type: "refused", why: "the members are fixed here" });
+  if (node.config.addresses === undefined)
+    return tell(node, asked, { type: "refused", why: "the members are fixed here" });
   const name = nameOf(asked.request);
   state.changes = [...state.changes.filter(({ request }) => nameOf(request) !== name), asked];
   reconfigure(node);
@@ -36,9 +40,14 @@ export const reconfigure = (node: RaftNode): void => {
   const { members } = latest(state.log);
   if (state.changes.length === 0 && members.every(isComplete)) return;
   if (state.role !== "leader" || !isSettled(state)) return;
-  const ready = members.find((member) => !isComplete(member) && (member.votes || hasCaughtUp(node, member)));
+  const ready = members.find(
+    (member) => !isComplete(member) && (member.votes || hasCaughtUp(node, member)),
+  );
   if (ready)
-    return configure(node, ready.votes ? withoutReplaced(members, ready) : replaced(members, { ...ready, votes: true }));
+    return configure(
+      node,
+      ready.votes ? withoutReplaced(members, ready) : replaced(members, { ...ready, votes: true }),
+    );
   state.changes = state.changes.filter((asked) => !isSettled(state) || !proceed(node, asked));
 };
 
@@ -47,7 +56,10 @@ const isComplete = ({ votes, replaces }: Member): boolean => votes && replaces =
 /** It has the entry by which it joined, and lacks less than a message holds. */
 const hasCaughtUp = ({ state, config }: RaftNode, { id }: Member): boolean => {
   const { matchIndex } = state.peers[id];
-  return matchIndex >= latest(state.log).index && matchIndex >= indexBefore(state.log, lastIndex(state.log), config.batch);
+  return (
+    matchIndex >= latest(state.log).index &&
+    matchIndex >= indexBefore(state.log, lastIndex(state.log), config.batch)
+  );
 };
 
 /** Answers a change that is done, and begins one that is not. Whether its client has an answer now. */
@@ -55,7 +67,9 @@ const proceed = (node: RaftNode, asked: Taken): boolean => {
   const { state } = node;
   const command = asked.command as Change;
   const { members } = latest(state.log);
-  const joining = members.find(({ id }) => id === (command.type === "replace-member" ? command.by : command.id));
+  const joining = members.find(
+    ({ id }) => id === (command.type === "replace-member" ? command.by : command.id),
+  );
   const hasBegun = answerTo(state.answered, asked.request) !== undefined;
   const next = hasBegun ? undefined : after(located(node), command, lastIndex(state.log) + 1);
   if (typeof next === "object") {
@@ -63,24 +77,32 @@ const proceed = (node: RaftNode, asked: Taken): boolean => {
     return false;
   }
   // It has not caught up, or another has still to leave.
-  if (next === undefined && command.type !== "remove-member" && joining && !isComplete(joining)) return false;
+  if (next === undefined && command.type !== "remove-member" && joining && !isComplete(joining))
+    return false;
   tell(node, asked, next === undefined ? membersOf(node) : { type: "refused", why: next });
   return true;
 };
 
 /** The members after a change, which is entry `since`; nothing if they are the same, and a text if it must not be. */
-const after = (members: readonly Member[], command: Change, since: number): readonly Member[] | string | undefined => {
+const after = (
+  members: readonly Member[],
+  command: Change,
+  since: number,
+): readonly Member[] | string | undefined => {
   const member = members.find(({ id }) => id === command.id);
   if (command.type === "remove-member") {
     const others = members.filter((one) => one !== member);
-    if (member?.votes && !others.some((one) => one.votes)) return `${command.id} is the only member with a vote`;
+    if (member?.votes && !others.some((one) => one.votes))
+      return `${command.id} is the only member with a vote`;
     return member && others;
   }
   if (command.type === "replace-member") {
     const { id, by, address } = command;
     if (id === by) return `${id} cannot replace itself: remove it, and add it again`;
     if (member) return joined(members, { id: by, address, votes: false, replaces: id, since });
-    return members.some((one) => one.id === by) ? undefined : `${id} is no member; those are ${namesOf(members)}`;
+    return members.some((one) => one.id === by)
+      ? undefined
+      : `${id} is no member; those are ${namesOf(members)}`;
   }
   return member?.address === command.address
     ? undefined
@@ -95,17 +117,26 @@ const joined = (members: readonly Member[], member: Member): readonly Member[] |
   const there = members.find((one) => one.address === address && one.id !== id);
   if (there) return `${there.id} has the address ${address}; each node needs its own`;
   const before = members.find((one) => one.id === id);
-  return before ? replaced(members, { ...before, ...member, votes: before.votes, since: before.since }) : [...members, member];
+  return before
+    ? replaced(members, { ...before, ...member, votes: before.votes, since: before.since })
+    : [...members, member];
 };
 
-const replaced = (members: readonly Member[], by: Member): Member[] => members.map((one) => (one.id === by.id ? by : one));
+const replaced = (members: readonly Member[], by: Member): Member[] =>
+  members.map((one) => (one.id === by.id ? by : one));
 
-const withoutReplaced = (members: readonly Member[], { replaces, ...member }: Member): readonly Member[] =>
-  replaced(members, member).filter(({ id }) => id !== replaces);
+const withoutReplaced = (
+  members: readonly Member[],
+  { replaces, ...member }: Member,
+): readonly Member[] => replaced(members, member).filter(({ id }) => id !== replaces);
 
 const configure = (node: RaftNode, members: readonly Member[], asked?: Taken): void => {
   const { log, currentTerm: term } = node.state;
-  const entry = { term, members: members.map((member) => ({ ...member })), ...(asked && { request: asked.request }) };
+  const entry = {
+    term,
+    members: members.map((member) => ({ ...member })),
+    ...(asked && { request: asked.request }),
+  };
   node.append({ type: "Entries", prevLogIndex: lastIndex(log), entries: [entry] });
   for (const { id } of members) meet(node, id);
   replicate(node, false);
@@ -114,7 +145,10 @@ const configure = (node: RaftNode, members: readonly Member[], asked?: Taken): v
 /** The members, with the addresses that only the operator has said. */
 const located = ({ state, config }: RaftNode): readonly Member[] => {
   const { addresses = {} } = config;
-  return latest(state.log).members.map((member) => ({ ...member, address: member.address ?? addresses[member.id] ?? null }));
+  return latest(state.log).members.map((member) => ({
+    ...member,
+    address: member.address ?? addresses[member.id] ?? null,
+  }));
 };
 
 export const membersOf = (node: RaftNode): ClusterResult => {

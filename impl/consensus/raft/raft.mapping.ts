@@ -26,9 +26,12 @@ export const raftMapping =
   (nodes: readonly NodeId[], sessions: readonly string[]) =>
   ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, Event<Types>> => {
     const servers = spec.state.server.keys.values;
-    const { of: entry } = spec.state.server.values.fields.log as unknown as { readonly of: { readonly fields: Fields } };
+    const { of: entry } = spec.state.server.values.fields.log as unknown as {
+      readonly of: { readonly fields: Fields };
+    };
     const { values } = entry.fields.value;
-    const valueOf = ({ request }: Entry) => values[request === undefined ? 0 : sessions.indexOf(request.session) + 1];
+    const valueOf = ({ request }: Entry) =>
+      values[request === undefined ? 0 : sessions.indexOf(request.session) + 1];
     const entryOf = (entry: Entry) => ({ term: entry.term, value: valueOf(entry) });
     // What the spec does meanwhile is hidden: it follows from what is seen.
     const step = () => "stutter" as const;
@@ -43,7 +46,12 @@ export const raftMapping =
       // What a follower is still writing can be lost, and nobody was told of it.
       const isSeen = state !== undefined && (isLeader || disk.pending.length === 0);
       return {
-        ...{ votedFor: unobserved, votesGranted: unobserved, nextIndex: unobserved, matchIndex: unobserved },
+        ...{
+          votedFor: unobserved,
+          votesGranted: unobserved,
+          nextIndex: unobserved,
+          matchIndex: unobserved,
+        },
         currentTerm: isLeader ? state.currentTerm : unobserved,
         role: isLeader ? "leader" : unobserved,
         log: isSeen ? state.log.entries.map(entryOf) : unobserved,

@@ -7,7 +7,11 @@
  * Spec:   specs/consensus/raft/, with the same names.
  */
 import { dictionary } from "../../kit/fields.ts";
-import { type clusterCommands, type clusterResults, isForCluster } from "../../kit/log/cluster-words.ts";
+import {
+  type clusterCommands,
+  type clusterResults,
+  isForCluster,
+} from "../../kit/log/cluster-words.ts";
 import { entriesFrom, entryAt, lastIndex, putAfter } from "../../kit/log/log.ts";
 import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
@@ -30,7 +34,14 @@ import { wordsOf } from "./words.ts";
 const initial = (machine: AnyStateMachine, nodes: readonly string[]): RaftState => ({
   ...{ currentTerm: 0, votedFor: null, received: null },
   log: { base: { index: 0, term: 0 }, entries: [], configurations: [firstConfiguration(nodes)] },
-  ...{ role: "follower", leader: null, commitIndex: 0, kept: 0, machine: machine.initial(), answered: dictionary() },
+  ...{
+    role: "follower",
+    leader: null,
+    commitIndex: 0,
+    kept: 0,
+    machine: machine.initial(),
+    answered: dictionary(),
+  },
   ...{ votesGranted: [], waiting: dictionary(), asksAgain: false },
   ...{ peers: {}, round: 0, beat: 0, unheard: 0, reads: [], firstIndex: 0, underWay: dictionary() },
   ...{ snapshot: null, changes: [], transfer: null, gathered: null },
@@ -39,14 +50,23 @@ const initial = (machine: AnyStateMachine, nodes: readonly string[]): RaftState 
 const standing = ({ role, leader, currentTerm, commitIndex, log, peers }: RaftState): Standing => ({
   role,
   ...(role === "leader" && {
-    behind: Object.fromEntries(Object.entries(peers).map(([id, { matchIndex }]) => [id, lastIndex(log) - matchIndex])),
+    behind: Object.fromEntries(
+      Object.entries(peers).map(([id, { matchIndex }]) => [id, lastIndex(log) - matchIndex]),
+    ),
   }),
   also: { leader: leader ?? "none", term: currentTerm, committed: commitIndex },
 });
 
 const raftOf = (machine: AnyStateMachine) =>
   protocol(
-    { name: `raft-${machine.name}`, version: 2, opens: [1], schema: wordsOf(machine), repeatable: true, shares: true },
+    {
+      name: `raft-${machine.name}`,
+      version: 2,
+      opens: [1],
+      schema: wordsOf(machine),
+      repeatable: true,
+      shares: true,
+    },
     {
       initial: ({ nodes }) => initial(machine, nodes),
       start: (node) => {
@@ -56,7 +76,10 @@ const raftOf = (machine: AnyStateMachine) =>
       },
       members: ({ log }) => everyone(log),
       isServing: ({ leader }) => leader !== null,
-      stopping: { message: { type: "Resign" }, isDone: ({ role, transfer }) => role !== "leader" || transfer === null },
+      stopping: {
+        message: { type: "Resign" },
+        isDone: ({ role, transfer }) => role !== "leader" || transfer === null,
+      },
 
       apply: {
         Term: (state, { term, votedFor }) => {
@@ -70,7 +93,8 @@ const raftOf = (machine: AnyStateMachine) =>
         Bundles: ({ log }, { prevLogIndex, entries }) => putAfter(log, prevLogIndex, entries),
         Piece: (state, piece) => receive(state, piece),
         Installed: (state, snapshot) => install(state, machine, snapshot),
-        Snapshot: (state, { snapshot }) => replace(state, snapshot as Parameters<typeof replace>[1], latest(state.log)),
+        Snapshot: (state, { snapshot }) =>
+          replace(state, snapshot as Parameters<typeof replace>[1], latest(state.log)),
       },
       *checkpoint(state) {
         yield { type: "Term", term: state.currentTerm, votedFor: state.votedFor };
@@ -85,8 +109,13 @@ const raftOf = (machine: AnyStateMachine) =>
         PreVoteRequest: (node, { term, ...candidacy }, from) => {
           const { state } = node;
           // Whoever hears a leader wants no other.
-          const granted = term > state.currentTerm && state.leader === null && isUpToDate(state, candidacy);
-          node.send(from, { type: "PreVoteResponse", term: granted ? term : state.currentTerm, granted });
+          const granted =
+            term > state.currentTerm && state.leader === null && isUpToDate(state, candidacy);
+          node.send(from, {
+            type: "PreVoteResponse",
+            term: granted ? term : state.currentTerm,
+            granted,
+          });
         },
         PreVoteResponse: (node, { term, granted }, from) => {
           if (granted && term === node.state.currentTerm + 1) countVote(node, from, "preCandidate");
@@ -94,8 +123,12 @@ const raftOf = (machine: AnyStateMachine) =>
         },
         RequestVoteRequest: (node, { term, ...candidacy }, from) => {
           const { state } = node;
-          const granted = isCurrent(node, term) && (state.votedFor ?? from) === from && isUpToDate(state, candidacy);
-          if (granted && state.votedFor === null) node.append({ type: "Term", term, votedFor: from });
+          const granted =
+            isCurrent(node, term) &&
+            (state.votedFor ?? from) === from &&
+            isUpToDate(state, candidacy);
+          if (granted && state.votedFor === null)
+            node.append({ type: "Term", term, votedFor: from });
           if (granted) node.expireIn({ type: "election" }, node.config.election);
           node.send(from, { type: "RequestVoteResponse", term: state.currentTerm, granted });
         },
@@ -103,7 +136,12 @@ const raftOf = (machine: AnyStateMachine) =>
           if (isCurrent(node, term) && granted) countVote(node, from, "candidate");
         },
         TimeoutNow: (node, { term }) => {
-          if (isCurrent(node, term) && node.state.role !== "leader" && mayStand(node.state.log, node.self)) beginTerm(node);
+          if (
+            isCurrent(node, term) &&
+            node.state.role !== "leader" &&
+            mayStand(node.state.log, node.self)
+          )
+            beginTerm(node);
         },
 
         // Followers.
@@ -123,13 +161,15 @@ const raftOf = (machine: AnyStateMachine) =>
           peer.nextIndex = Math.max(peer.nextIndex, peer.matchIndex + 1);
           progress(node, machine);
           // Its own disk is mostly the first to answer, and then it waits for the others.
-          if (from === node.self) readAhead(entryAt(node.state.log, node.state.commitIndex + 1)?.bundle);
+          if (from === node.self)
+            readAhead(entryAt(node.state.log, node.state.commitIndex + 1)?.bundle);
         },
         InstallSnapshotResponse: (node, { index, at, ...heard }, from) => {
           const peer = answering(node, heard, from);
           if (peer === undefined) return;
           // Of a piece that was sent twice, the second answer is no reason to send the next one twice.
-          if (index === node.state.snapshot?.index && at !== peer.at) Object.assign(peer, { at, isBusy: false });
+          if (index === node.state.snapshot?.index && at !== peer.at)
+            Object.assign(peer, { at, isBusy: false });
           progress(node, machine);
         },
         Resign: (node, _, from) => {
@@ -138,7 +178,8 @@ const raftOf = (machine: AnyStateMachine) =>
 
         // Requests.
         Ask: (node, { request, command, first }, via) => {
-          const taken = first === undefined ? { request, command, via } : { request, command, via, first };
+          const taken =
+            first === undefined ? { request, command, via } : { request, command, via, first };
           if (node.state.role !== "leader") return;
           if (isRead(machine, command)) takeRead(node, taken);
           else if (!isForCluster(machine, command)) take(node, taken);
@@ -167,7 +208,11 @@ const goBack = (peer: Peer, matchIndex: number): void => {
 };
 
 /** What the leader knows of a node that answers it in its term. */
-const answering = (node: RaftNode, { term, round }: { readonly term: number; readonly round: number }, from: string) => {
+const answering = (
+  node: RaftNode,
+  { term, round }: { readonly term: number; readonly round: number },
+  from: string,
+) => {
   const { state } = node;
   if (!isCurrent(node, term) || state.role !== "leader") return undefined;
   const peer = state.peers[from];
@@ -179,13 +224,17 @@ const answering = (node: RaftNode, { term, round }: { readonly term: number; rea
 
 type Words<Q extends Variants, A extends Variants> = Carrying<Q, A> & {
   /** What is asked of the cluster has answers of its own. Only the types are apart. */
-  readonly beside: { readonly commands: typeof clusterCommands; readonly results: typeof clusterResults };
+  readonly beside: {
+    readonly commands: typeof clusterCommands;
+    readonly results: typeof clusterResults;
+  };
 };
 
 /** Raft that carries this state machine. */
 export const raft = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Words<Q, A>, RaftState> => raftOf(machine) as unknown as Protocol<Words<Q, A>, RaftState>;
+): Protocol<Words<Q, A>, RaftState> =>
+  raftOf(machine) as unknown as Protocol<Words<Q, A>, RaftState>;
 
 // For protocols that embed a Raft group.
 export { type RaftState, wordsOf };

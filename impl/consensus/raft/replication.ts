@@ -32,7 +32,8 @@ export const replicate = (node: RaftNode, isNewRound: boolean): void => {
   let sent: Append | undefined;
   for (const id in state.peers) {
     const peer = state.peers[id];
-    if (!isNewRound && (peer.nextIndex > last || (id !== self && isWaitedFor(node, peer)))) continue;
+    if (!isNewRound && (peer.nextIndex > last || (id !== self && isWaitedFor(node, peer))))
+      continue;
     if (id === self) toItself(node, peer);
     else if (peer.nextIndex <= state.log.base.index) sendPiece(node, id, peer);
     else sent = sendEntries(node, id, peer, sent);
@@ -44,10 +45,16 @@ const PIPELINED = 3;
 const WORTH = 128;
 
 /** It does not answer; or it has not stored what it was sent, and what is new can wait for that. */
-const isWaitedFor = ({ state, config }: RaftNode, { matchIndex, sentIndex, silence, credit }: Peer): boolean => {
+const isWaitedFor = (
+  { state, config }: RaftNode,
+  { matchIndex, sentIndex, silence, credit }: Peer,
+): boolean => {
   if (silence > 1) return true;
   if (sentIndex <= matchIndex) return false;
-  return credit === 0 || sentIndex > indexBefore(state.log, lastIndex(state.log), Math.min(WORTH, config.batch));
+  return (
+    credit === 0 ||
+    sentIndex > indexBefore(state.log, lastIndex(state.log), Math.min(WORTH, config.batch))
+  );
 };
 
 export const stored = (peer: Peer, index: number): void => {
@@ -70,7 +77,15 @@ const appendAfter = ({ state }: RaftNode, prevLogIndex: number, most: number): A
   const { currentTerm: term, log, commitIndex, round } = state;
   const prevLogTerm = termAt(log, prevLogIndex);
   const entries = batchFrom(log, prevLogIndex + 1, most).map(plain);
-  const message: Append = { type: "AppendEntriesRequest", term, round, prevLogIndex, prevLogTerm, entries, commitIndex };
+  const message: Append = {
+    type: "AppendEntriesRequest",
+    term,
+    round,
+    prevLogIndex,
+    prevLogTerm,
+    entries,
+    commitIndex,
+  };
   return constant(hasBundles(entries) ? Object.assign(message, { bundles: true }) : message);
 };
 
@@ -79,7 +94,8 @@ const sendEntries = (node: RaftNode, id: string, peer: Peer, sent?: Append): App
   const prevLogIndex = peer.nextIndex - 1;
   // Without entries it still asks whether those before have arrived: a refusal says which are to be sent again.
   const most = isWaitedFor(node, peer) ? 0 : node.config.batch;
-  const message = most > 0 && sent?.prevLogIndex === prevLogIndex ? sent : appendAfter(node, prevLogIndex, most);
+  const message =
+    most > 0 && sent?.prevLogIndex === prevLogIndex ? sent : appendAfter(node, prevLogIndex, most);
   node.send(id, message, early);
   const { entries, round } = message;
   if (entries.length === 0) return sent;
@@ -120,7 +136,12 @@ export const commit = (node: RaftNode, machine: AnyStateMachine, index: number):
   if (state.kept > 2 * config.keep) shorten(node);
 };
 
-const execute = (node: RaftNode, machine: AnyStateMachine, request: RequestId, command: Tagged): void => {
+const execute = (
+  node: RaftNode,
+  machine: AnyStateMachine,
+  request: RequestId,
+  command: Tagged,
+): void => {
   const { state } = node;
   const result = applied(state, machine, request, command, itself);
   if (state.role !== "leader") return;

@@ -19,7 +19,13 @@ const forwarder = createForwarder<RaftNode, Waiting>({
   send: (node, leader, waiting) => {
     waiting.first ??= leader;
     const { request, command, first } = waiting;
-    node.send(leader, first === leader ? { type: "Ask", request, command } : { type: "Ask", request, command, first }, early);
+    node.send(
+      leader,
+      first === leader
+        ? { type: "Ask", request, command }
+        : { type: "Ask", request, command, first },
+      early,
+    );
   },
   // A request is sent again only after it has waited for a whole interval.
   shouldRetry: (waiting) => {
@@ -52,7 +58,8 @@ export const take = (node: RaftNode, { request, command, via }: Taken): void => 
   if (before !== undefined) return answer(node, via, request, before);
   // The next leader is asked as soon as it is known.
   if (state.transfer !== null) return;
-  if (put(state.underWay, request, via)) gathered(node).push({ term: state.currentTerm, request, command });
+  if (put(state.underWay, request, via))
+    gathered(node).push({ term: state.currentTerm, request, command });
 };
 
 const gathered = (node: RaftNode): Requested[] => {

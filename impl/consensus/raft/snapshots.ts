@@ -3,7 +3,14 @@ import { dictionary } from "../../kit/fields.ts";
 import { entriesFrom, indexBefore, termAt } from "../../kit/log/log.ts";
 import { likewise } from "../../kit/log/prototypes.ts";
 import { withoutRings } from "../../kit/log/sessions.ts";
-import { appendSlice, type LongJson, lengthOfLong, parseLong, sliceLong, stringifyLong } from "../../kit/long-json.ts";
+import {
+  appendSlice,
+  type LongJson,
+  lengthOfLong,
+  parseLong,
+  sliceLong,
+  stringifyLong,
+} from "../../kit/long-json.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
@@ -11,7 +18,12 @@ import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "
 /** What the state machine is now stands for all entries that it has applied. */
 const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftState): Snapshot => {
   const { members } = configurationAt(log.configurations, index);
-  return { index, term: termAt(log, index), members, ...stringifyLong([machine, withoutRings(answered)]) };
+  return {
+    index,
+    term: termAt(log, index),
+    members,
+    ...stringifyLong([machine, withoutRings(answered)]),
+  };
 };
 
 // The leader.
@@ -19,14 +31,19 @@ const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftState): 
 export const sendPiece = (node: RaftNode, id: string, peer: Peer): void => {
   const { state, config } = node;
   if (peer.isBusy) return;
-  if (state.snapshot === null || state.snapshot.index < state.log.base.index) state.snapshot = snapshotOf(state);
+  if (state.snapshot === null || state.snapshot.index < state.log.base.index)
+    state.snapshot = snapshotOf(state);
   const { index, term: lastTerm, members } = state.snapshot;
   const { currentTerm: term, round } = state;
   // Whoever does not answer is not sent the same over and over.
   const piece = peer.silence > 1 ? "" : sliceLong(state.snapshot, peer.at, config.piece);
   const isLast = peer.at + piece.length === lengthOfLong(state.snapshot);
   const about = { term, round, index, lastTerm, members };
-  node.send(id, { type: "InstallSnapshotRequest", ...about, at: peer.at, text: piece, isLast }, early);
+  node.send(
+    id,
+    { type: "InstallSnapshotRequest", ...about, at: peer.at, text: piece, isLast },
+    early,
+  );
   peer.isBusy = true;
   // Entries that were on their way do not matter any more.
   peer.sentIndex = 0;
@@ -42,7 +59,8 @@ const PATIENCE = 100;
 export const forgetSnapshot = ({ state, self, config }: RaftNode, mostBeats: number): void => {
   if (state.snapshot === null) return;
   const kept = indexBefore(state.log, state.commitIndex, config.keep);
-  const lags = ([id, peer]: [string, Peer]) => id !== self && peer.nextIndex <= kept && peer.silence < mostBeats;
+  const lags = ([id, peer]: [string, Peer]) =>
+    id !== self && peer.nextIndex <= kept && peer.silence < mostBeats;
   const isWorthIt = state.kept <= (PATIENCE + 1) * config.keep;
   if (isWorthIt && Object.entries(state.peers).some(lags)) return;
   state.snapshot = null;
@@ -59,14 +77,17 @@ interface Piece {
 }
 
 /** How many characters of this snapshot are there. */
-export const receivedOf = ({ received }: RaftState, { term, index }: Pick<Piece, "term" | "index">): number =>
-  received?.term === term && received.index === index ? lengthOfLong(received) : 0;
+export const receivedOf = (
+  { received }: RaftState,
+  { term, index }: Pick<Piece, "term" | "index">,
+): number => (received?.term === term && received.index === index ? lengthOfLong(received) : 0);
 
 /** A log may begin amid the pieces of a snapshot, if a later one is complete: they count for nothing. */
 export const receive = (state: RaftState, piece: Piece): void => {
   const { term, index, at, text } = piece;
   if (at === 0) state.received = { term, index, text };
-  else if (state.received !== null && at === receivedOf(state, piece)) appendSlice(state.received, text);
+  else if (state.received !== null && at === receivedOf(state, piece))
+    appendSlice(state.received, text);
   else state.received = null;
 };
 
@@ -78,13 +99,22 @@ export const install = (
   if (state.received === null) return;
   const [held, answered] = parseLong(state.received) as [unknown, RaftState["answered"]];
   state.received = null;
-  replace(state, { index, term, machine: likewise(machine.initial(), held), answered }, { index, members });
+  replace(
+    state,
+    { index, term, machine: likewise(machine.initial(), held), answered },
+    { index, members },
+  );
 };
 
 /** Entries after it stay, if they follow from it: this node may have told the leader that it has them. */
 export const replace = (
   state: RaftState,
-  { index, term, machine, answered }: Pick<Snapshot, "index" | "term"> & { machine: unknown; answered: RaftState["answered"] },
+  {
+    index,
+    term,
+    machine,
+    answered,
+  }: Pick<Snapshot, "index" | "term"> & { machine: unknown; answered: RaftState["answered"] },
   configuration: Configuration,
 ): void => {
   const { log } = state;
@@ -111,7 +141,9 @@ interface Installed {
 }
 
 /** Records that say the same as the state machine, and what has come of another's snapshot. */
-export function* recordsOf(state: RaftState): Iterable<(Piece & { readonly type: "Piece" }) | Installed> {
+export function* recordsOf(
+  state: RaftState,
+): Iterable<(Piece & { readonly type: "Piece" }) | Installed> {
   const snapshot = snapshotOf(state);
   const { index, term, members } = snapshot;
   yield* piecesOf({ ...snapshot, term: 0 });
@@ -119,7 +151,9 @@ export function* recordsOf(state: RaftState): Iterable<(Piece & { readonly type:
   if (state.received !== null) yield* piecesOf(state.received);
 }
 
-function* piecesOf(snapshot: Pick<Piece, "term" | "index"> & LongJson): Iterable<Piece & { readonly type: "Piece" }> {
+function* piecesOf(
+  snapshot: Pick<Piece, "term" | "index"> & LongJson,
+): Iterable<Piece & { readonly type: "Piece" }> {
   const { term, index } = snapshot;
   const length = lengthOfLong(snapshot);
   for (let at = 0; at < length; ) {

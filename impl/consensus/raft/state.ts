@@ -120,4 +120,5 @@ export type RaftNode = Node<ReturnType<typeof wordsOf>, RaftState>;
 export const early = { early: true } as const;
 
 /** @deprecated Counts the first members. `isMajority` of configuration.ts follows changes. */
-export const isMajority = ({ config }: RaftNode, count: number): boolean => count > config.nodes.length / 2;
+export const isMajority = ({ config }: RaftNode, count: number): boolean =>
+  count > config.nodes.length / 2;

@@ -12,19 +12,26 @@ export const transfer = (node: RaftNode, asked: Taken): void => {
   const { to } = asked.command as Extract<ClusterCommand, { readonly type: "transfer-leadership" }>;
   const { state, self } = node;
   // Who was asked before this one leads no more.
-  if (to === undefined ? asked.first !== undefined : to === self) return tell(node, asked, { type: "leader", id: self });
+  if (to === undefined ? asked.first !== undefined : to === self)
+    return tell(node, asked, { type: "leader", id: self });
   const next = to ?? successor(node);
-  if (next === undefined) return tell(node, asked, { type: "refused", why: "no other member with a vote answers" });
+  if (next === undefined)
+    return tell(node, asked, { type: "refused", why: "no other member with a vote answers" });
   const voters = votersOf(latest(state.log));
   if (!voters.includes(next))
-    return tell(node, asked, { type: "refused", why: `${next} has no vote; those who do are ${voters.join(", ")}` });
+    return tell(node, asked, {
+      type: "refused",
+      why: `${next} has no vote; those who do are ${voters.join(", ")}`,
+    });
   state.transfer = { to: next, asked, beats: 0 };
   handOver(node);
 };
 
 /** The other voter that answers, and has most of the log. */
 const successor = ({ state, self }: RaftNode): string | undefined => {
-  const voters = votersOf(latest(state.log)).filter((id) => id !== self && state.peers[id].silence <= 1);
+  const voters = votersOf(latest(state.log)).filter(
+    (id) => id !== self && state.peers[id].silence <= 1,
+  );
   return voters.sort((a, b) => state.peers[b].matchIndex - state.peers[a].matchIndex)[0];
 };
 
@@ -40,7 +47,8 @@ export const resign = (node: RaftNode): void => {
 /** As soon as the next leader has all that this one has. */
 export const handOver = (node: RaftNode): void => {
   const { transfer, gathered, peers, log, currentTerm: term } = node.state;
-  if (transfer === null || gathered?.length || peers[transfer.to]?.matchIndex !== lastIndex(log)) return;
+  if (transfer === null || gathered?.length || peers[transfer.to]?.matchIndex !== lastIndex(log))
+    return;
   node.send(transfer.to, { type: "TimeoutNow", term }, early);
 };
 
@@ -53,5 +61,6 @@ export const leave = (node: RaftNode): void => {
 
 /** The next one may have crashed: after an election's time this one goes on. */
 export const giveUpLate = ({ state, config }: RaftNode): void => {
-  if (state.transfer !== null && ++state.transfer.beats * config.heartbeat[0] > config.election[1]) state.transfer = null;
+  if (state.transfer !== null && ++state.transfer.beats * config.heartbeat[0] > config.election[1])
+    state.transfer = null;
 };

@@ -22,17 +22,29 @@ export const wordsOf = (machine: AnyStateMachine) => {
   const command = unionOf(commands);
   /** A leader's first entry has neither command nor members. */
   const entry = z.object({
-    ...{ term, request: request.optional(), command: command.optional(), members: members.optional() },
+    ...{
+      term,
+      request: request.optional(),
+      command: command.optional(),
+      members: members.optional(),
+    },
     ...{ bundle: bundleField(command).optional(), count: natural.min(1).optional() },
   });
   const entries = z.array(entry);
   return schema({
     config: {
-      election: interval(150, 300).describe("milliseconds without a leader after which a node stands for election"),
+      election: interval(150, 300).describe(
+        "milliseconds without a leader after which a node stands for election",
+      ),
       heartbeat: interval(40, 40).describe("milliseconds between a leader's messages"),
       batch: natural.default(1_000).describe("commands at which a message is full"),
-      keep: natural.default(10_000).describe("committed commands kept for nodes that lag; beyond that they get a snapshot"),
-      piece: natural.min(2).default(262_144).describe("characters of a snapshot in a message at most"),
+      keep: natural
+        .default(10_000)
+        .describe("committed commands kept for nodes that lag; beyond that they get a snapshot"),
+      piece: natural
+        .min(2)
+        .default(262_144)
+        .describe("characters of a snapshot in a message at most"),
     },
     messages: {
       /** Whether it would be granted a vote: a node that was cut off must not depose a leader that others hear. */
@@ -41,7 +53,14 @@ export const wordsOf = (machine: AnyStateMachine) => {
       RequestVoteRequest: { term, lastLogTerm: term, lastLogIndex: index },
       RequestVoteResponse: { term, granted: z.boolean() },
       AppendEntriesRequest: {
-        ...{ term, round: natural, prevLogIndex: index, prevLogTerm: term, entries, commitIndex: index },
+        ...{
+          term,
+          round: natural,
+          prevLogIndex: index,
+          prevLogTerm: term,
+          entries,
+          commitIndex: index,
+        },
         /** Makes a release that knows no bundles refuse the message. */
         bundles: z.literal(true).optional(),
       },
@@ -77,7 +96,9 @@ export const wordsOf = (machine: AnyStateMachine) => {
       /** The pieces are all there. */
       Installed: { index, term, members },
       /** How version 1 wrote snapshots. */
-      Snapshot: { snapshot: z.object({ index, term, machine: z.unknown(), answered: z.unknown() }) },
+      Snapshot: {
+        snapshot: z.object({ index, term, machine: z.unknown(), answered: z.unknown() }),
+      },
     },
     commands,
     results,

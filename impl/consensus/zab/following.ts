@@ -6,7 +6,15 @@ import { likewise } from "../../kit/log/prototypes.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
-import { dropUpTo, type End, endsOf, epochAt, lastOf, type Transaction, transactionsAfter } from "./history.ts";
+import {
+  dropUpTo,
+  type End,
+  endsOf,
+  epochAt,
+  lastOf,
+  type Transaction,
+  transactionsAfter,
+} from "./history.ts";
 import type { ZabNode, ZabState } from "./words.ts";
 
 /** Whether this comes from the leader that the node has promised to follow. */
@@ -34,7 +42,11 @@ interface Part {
 /** A part of the leader's history replaces what this node has in its place. */
 export const takeOver = (
   node: ZabNode,
-  { after, transactions, ...part }: Part & { readonly after: number; readonly transactions: Transaction[] },
+  {
+    after,
+    transactions,
+    ...part
+  }: Part & { readonly after: number; readonly transactions: Transaction[] },
   from: string,
 ): void => {
   const { state } = node;
@@ -42,7 +54,8 @@ export const takeOver = (
   const isNew = !isSame(state.currentEpoch, part.epoch);
   // It was overtaken by an earlier part, which comes twice.
   if (isNew && after > at) return report(node, part.epoch, from);
-  if (isNew && (after < at || transactions.length > 0)) node.append({ type: "History", after, transactions });
+  if (isNew && (after < at || transactions.length > 0))
+    node.append({ type: "History", after, transactions });
   synchronise(node, part, from);
 };
 
@@ -87,14 +100,19 @@ export const hearBroadcast = (node: ZabNode, leader: string): void => {
 export const deliver = (node: ZabNode, machine: AnyStateMachine, upTo: number): boolean => {
   const { state, config } = node;
   const { history } = state;
-  const committed = transactionsAfter(history, state.delivered, Math.max(0, upTo - state.delivered));
+  const committed = transactionsAfter(
+    history,
+    state.delivered,
+    Math.max(0, upTo - state.delivered),
+  );
   for (const { request, command } of committed) {
     state.delivered++;
     applied(state, machine, request, command);
     delete state.proposed[nameOf(request)];
     answerIfKnown(node, nameOf(request));
   }
-  if (state.delivered - history.base.at > 2 * config.keep) dropUpTo(history, state.delivered - config.keep);
+  if (state.delivered - history.base.at > 2 * config.keep)
+    dropUpTo(history, state.delivered - config.keep);
   return committed.length > 0;
 };
 

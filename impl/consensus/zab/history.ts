@@ -30,11 +30,18 @@ export const lastOf = (history: History): End => {
   return { epoch: epochAt(history, at), at };
 };
 
-export const transactionsAfter = ({ base, transactions }: History, at: number, most = transactions.length): Transaction[] =>
-  transactions.slice(at - base.at, at - base.at + most);
+export const transactionsAfter = (
+  { base, transactions }: History,
+  at: number,
+  most = transactions.length,
+): Transaction[] => transactions.slice(at - base.at, at - base.at + most);
 
 /** Whatever followed the first `after` transactions is gone. */
-export const putAfter = (history: History, after: number, transactions: readonly Transaction[]): void => {
+export const putAfter = (
+  history: History,
+  after: number,
+  transactions: readonly Transaction[],
+): void => {
   history.transactions.length = Math.max(0, after - history.base.at);
   for (const one of transactions) history.transactions.push(one);
 };
@@ -71,7 +78,8 @@ export interface Recency {
 }
 
 export const isMoreRecent = (one: Recency, other: Recency): boolean => {
-  if (!isSame(one.currentEpoch, other.currentEpoch)) return isBefore(other.currentEpoch, one.currentEpoch);
+  if (!isSame(one.currentEpoch, other.currentEpoch))
+    return isBefore(other.currentEpoch, one.currentEpoch);
   if (!isSame(one.last.epoch, other.last.epoch)) return isBefore(other.last.epoch, one.last.epoch);
   return one.last.at > other.last.at;
 };

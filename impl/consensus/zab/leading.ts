@@ -6,7 +6,15 @@ import { fitting } from "../../kit/log/batch.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, isSame } from "../ballot.ts";
 import { snapshotOf } from "./following.ts";
-import { agreement, type End, endsOf, isMoreRecent, lastOf, type Recency, transactionsAfter } from "./history.ts";
+import {
+  agreement,
+  type End,
+  endsOf,
+  isMoreRecent,
+  lastOf,
+  type Recency,
+  transactionsAfter,
+} from "./history.ts";
 import { type Follower, isMajority, type ZabNode, type ZabState } from "./words.ts";
 
 /** For what is safe to tell before this node's own log is on disk. */
@@ -15,10 +23,14 @@ const early = { early: true } as const;
 /** Heartbeats after which a node is sent again what it has not confirmed. */
 const PATIENCE = 5;
 
-export const recencyOf = ({ currentEpoch, history }: ZabState): Recency => ({ currentEpoch, last: lastOf(history) });
+export const recencyOf = ({ currentEpoch, history }: ZabState): Recency => ({
+  currentEpoch,
+  last: lastOf(history),
+});
 
 /** Whether this node has begun the epoch that it is in. */
-export const leads = ({ state, self }: ZabNode): boolean => state.phase !== "election" && state.acceptedEpoch.leader === self;
+export const leads = ({ state, self }: ZabNode): boolean =>
+  state.phase !== "election" && state.acceptedEpoch.leader === self;
 
 /** There is no leader, or another one begins. */
 export const stopLeading = (state: ZabState, phase: "election" | "discovery"): void => {
@@ -55,7 +67,11 @@ interface Promised {
 }
 
 /** A node has promised to follow, or says how much of the leader's history it has. */
-export const meet = (node: ZabNode, { epoch, currentEpoch, ends }: Promised, from: string): void => {
+export const meet = (
+  node: ZabNode,
+  { epoch, currentEpoch, ends }: Promised,
+  from: string,
+): void => {
   const { state } = node;
   if (!leads(node) || !isSame(epoch, state.acceptedEpoch)) return;
   const known = state.followers[from];
@@ -64,7 +80,14 @@ export const meet = (node: ZabNode, { epoch, currentEpoch, ends }: Promised, fro
   // More may be under way to it.
   if (known?.isSynchronised || (known?.has === has && known.idle < PATIENCE)) return;
   const isAhead = isMoreRecent({ currentEpoch, last: ends[ends.length - 1] }, recencyOf(state));
-  state.followers[from] = { isAhead, isSynchronised: false, has, sent: has, idle: 0, isHeard: true };
+  state.followers[from] = {
+    isAhead,
+    isSynchronised: false,
+    has,
+    sent: has,
+    idle: 0,
+    isHeard: true,
+  };
   if (state.phase !== "discovery") return feed(node, from);
   const behind = Object.values(state.followers).filter((one) => !one.isAhead);
   // The most recent history of a majority has all that was ever committed.
@@ -98,11 +121,15 @@ const feed = (node: ZabNode, id: string): void => {
     return node.send(id, { type: "Snapshot", epoch, start, snapshot: snapshotOf(state) });
   }
   // Transactions of this epoch follow once the node has the epoch on disk.
-  const most = follower.isSynchronised ? config.batch : Math.min(config.batch, Math.max(0, start - after));
+  const most = follower.isSynchronised
+    ? config.batch
+    : Math.min(config.batch, Math.max(0, start - after));
   const transactions = fitting(transactionsAfter(history, after, most));
   follower.sent += transactions.length;
-  if (!follower.isSynchronised) node.send(id, { type: "NewLeader", epoch, start, after, transactions });
-  else if (transactions.length > 0) node.send(id, { type: "Propose", epoch, after, transactions }, early);
+  if (!follower.isSynchronised)
+    node.send(id, { type: "NewLeader", epoch, start, after, transactions });
+  else if (transactions.length > 0)
+    node.send(id, { type: "Propose", epoch, after, transactions }, early);
 };
 
 // Broadcast.
@@ -126,7 +153,9 @@ export const beat = (node: ZabNode): void => {
 export const isFollowed = (node: ZabNode): boolean => {
   const { state, self } = node;
   if (!leads(node) || state.phase !== "broadcast") return false;
-  const heard = Object.entries(state.followers).filter(([id, { isHeard }]) => isHeard || id === self);
+  const heard = Object.entries(state.followers).filter(
+    ([id, { isHeard }]) => isHeard || id === self,
+  );
   for (const follower of Object.values(state.followers)) follower.isHeard = false;
   return isMajority(node, heard.length);
 };
@@ -165,12 +194,15 @@ export const count = (
 
 const commit = (node: ZabNode): void => {
   const { state, config } = node;
-  const synchronised = Object.entries(state.followers).filter(([, { isSynchronised }]) => isSynchronised);
+  const synchronised = Object.entries(state.followers).filter(
+    ([, { isSynchronised }]) => isSynchronised,
+  );
   const reached = synchronised.map(([, { has }]) => has).sort((a, b) => b - a);
   const upTo: number | undefined = reached[Math.floor(config.nodes.length / 2)];
   const begins = state.phase !== "broadcast";
   if (upTo === undefined || (!begins && upTo <= state.committed)) return;
   if (begins) node.expireIn({ type: "election" }, config.election);
   state.committed = Math.max(state.committed, upTo);
-  for (const [id] of synchronised) node.send(id, { type: "Commit", epoch: state.acceptedEpoch, upTo: state.committed }, early);
+  for (const [id] of synchronised)
+    node.send(id, { type: "Commit", epoch: state.acceptedEpoch, upTo: state.committed }, early);
 };

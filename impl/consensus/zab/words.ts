@@ -19,12 +19,22 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
   const snapshot = z.object({ last: end, machine: z.unknown(), answered: z.unknown() });
   return schema({
     config: {
-      election: interval(150, 300).describe("milliseconds without a leader after which a node tries to lead"),
-      synchronisation: interval(10_000, 10_000).describe("milliseconds that a new leader waits for others to take its history"),
+      election: interval(150, 300).describe(
+        "milliseconds without a leader after which a node tries to lead",
+      ),
+      synchronisation: interval(10_000, 10_000).describe(
+        "milliseconds that a new leader waits for others to take its history",
+      ),
       heartbeat: interval(40, 40).describe("milliseconds between a leader's messages"),
-      askAgain: interval(500, 1_000).describe("milliseconds after which a client's request is passed on again"),
+      askAgain: interval(500, 1_000).describe(
+        "milliseconds after which a client's request is passed on again",
+      ),
       batch: natural.min(1).default(1_000).describe("transactions in a message at most"),
-      keep: natural.default(10_000).describe("delivered transactions kept for nodes that lag; beyond that they get a snapshot"),
+      keep: natural
+        .default(10_000)
+        .describe(
+          "delivered transactions kept for nodes that lag; beyond that they get a snapshot",
+        ),
     },
     messages: {
       // Election.
@@ -120,4 +130,5 @@ export interface ZabState {
 
 export type ZabNode = Node<ReturnType<typeof wordsOf>, ZabState>;
 
-export const isMajority = ({ config }: ZabNode, count: number): boolean => count > config.nodes.length / 2;
+export const isMajority = ({ config }: ZabNode, count: number): boolean =>
+  count > config.nodes.length / 2;

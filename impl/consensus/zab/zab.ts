@@ -16,9 +16,29 @@ import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import { first, isBefore, isSame } from "../ballot.ts";
-import { deliver, follows, hearBroadcast, install, report, snapshotOf, takeOver, takeSnapshot } from "./following.ts";
+import {
+  deliver,
+  follows,
+  hearBroadcast,
+  install,
+  report,
+  snapshotOf,
+  takeOver,
+  takeSnapshot,
+} from "./following.ts";
 import { empty, isMoreRecent, lastOf, putAfter, transactionsAfter } from "./history.ts";
-import { beat, beginEpoch, count, isFollowed, leads, look, meet, propose, recencyOf, stopLeading } from "./leading.ts";
+import {
+  beat,
+  beginEpoch,
+  count,
+  isFollowed,
+  leads,
+  look,
+  meet,
+  propose,
+  recencyOf,
+  stopLeading,
+} from "./leading.ts";
 import { isMajority, wordsOf, type ZabState } from "./words.ts";
 
 const initial = (machine: AnyStateMachine): ZabState => ({
@@ -43,11 +63,16 @@ const zabOf = (machine: AnyStateMachine) =>
           state.currentEpoch = epoch;
         },
         History: ({ history }, { after, transactions }) => putAfter(history, after, transactions),
-        Delivered: (state, { snapshot, transactions }) => install(state, machine, snapshot, transactions),
+        Delivered: (state, { snapshot, transactions }) =>
+          install(state, machine, snapshot, transactions),
       },
       *checkpoint(state) {
         const { history, delivered, currentEpoch, acceptedEpoch } = state;
-        yield { type: "Delivered", snapshot: snapshotOf(state), transactions: transactionsAfter(history, delivered) };
+        yield {
+          type: "Delivered",
+          snapshot: snapshotOf(state),
+          transactions: transactionsAfter(history, delivered),
+        };
         yield { type: "CurrentEpoch", epoch: currentEpoch };
         yield { type: "AcceptedEpoch", epoch: acceptedEpoch };
       },
@@ -97,7 +122,8 @@ const zabOf = (machine: AnyStateMachine) =>
         Ask: (node, asked) => {
           const { answered, proposed, phase } = node.state;
           const { request } = asked;
-          const isKnown = answered[request.session]?.[request.seq] !== undefined || nameOf(request) in proposed;
+          const isKnown =
+            answered[request.session]?.[request.seq] !== undefined || nameOf(request) in proposed;
           if (phase === "broadcast" && leads(node) && !isKnown) propose(node, asked);
         },
         Propose: (node, { epoch, after, transactions }, from) => {
@@ -117,7 +143,8 @@ const zabOf = (machine: AnyStateMachine) =>
           hearBroadcast(node, from);
           const isNews = deliver(node, machine, upTo);
           // A heartbeat: the leader wants to know who follows it, and how far.
-          if (!isNews && from !== node.self) node.send(from, { type: "Ack", epoch, upTo: lastOf(state.history).at });
+          if (!isNews && from !== node.self)
+            node.send(from, { type: "Ack", epoch, upTo: lastOf(state.history).at });
         },
       },
 
@@ -131,7 +158,10 @@ const zabOf = (machine: AnyStateMachine) =>
       },
       isServing: ({ leader }) => leader !== null,
       standing: ({ phase, leader, acceptedEpoch, delivered, followers, history }) => {
-        const behind = Object.entries(followers).map(([id, { has }]) => [id, lastOf(history).at - has]);
+        const behind = Object.entries(followers).map(([id, { has }]) => [
+          id,
+          lastOf(history).at - has,
+        ]);
         return {
           role: phase !== "broadcast" ? phase : behind.length > 0 ? "leader" : "follower",
           ...(behind.length > 0 && { behind: Object.fromEntries(behind) }),
@@ -144,4 +174,5 @@ const zabOf = (machine: AnyStateMachine) =>
 /** Zab that carries this state machine. */
 export const zab = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Carrying<Q, A>, ZabState> => zabOf(machine) as unknown as Protocol<Carrying<Q, A>, ZabState>;
+): Protocol<Carrying<Q, A>, ZabState> =>
+  zabOf(machine) as unknown as Protocol<Carrying<Q, A>, ZabState>;

@@ -15,6 +15,8 @@ export const batchFrom = (log: Log, index: number, most: number): Entry[] => {
 /** As many of them as fit into one message, at least one if there is one. */
 export const fitting = <E extends Pick<Entry, "command" | "bundle">>(entries: E[]): E[] => {
   let size = 0;
-  const end = entries.findIndex(({ command, bundle }, i) => (size += sizeOf(bundle ?? command)) > MOST && i > 0);
+  const end = entries.findIndex(
+    ({ command, bundle }, i) => (size += sizeOf(bundle ?? command)) > MOST && i > 0,
+  );
   return end < 0 ? entries : entries.slice(0, end);
 };

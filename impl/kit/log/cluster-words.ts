@@ -29,7 +29,9 @@ export const clusterCommands = {
     address: address.describe("where the others reach the new node, as host:port"),
   },
   "transfer-leadership": {
-    to: node.optional().describe("the node that is to lead (default: the one that has most of the log)"),
+    to: node
+      .optional()
+      .describe("the node that is to lead (default: the one that has most of the log)"),
   },
 };
 
@@ -50,10 +52,17 @@ const isFree = ({ commands, results }: AnyStateMachine): boolean =>
   !Object.keys(clusterCommands).some((type) => type in commands) &&
   !Object.keys(clusterResults).some((type) => type in results);
 
-export const withCluster = (machine: AnyStateMachine): { readonly commands: Variants; readonly results: Variants } =>
+export const withCluster = (
+  machine: AnyStateMachine,
+): { readonly commands: Variants; readonly results: Variants } =>
   isFree(machine)
-    ? { commands: { ...machine.commands, ...clusterCommands }, results: { ...machine.results, ...clusterResults } }
+    ? {
+        commands: { ...machine.commands, ...clusterCommands },
+        results: { ...machine.results, ...clusterResults },
+      }
     : machine;
 
-export const isForCluster = (machine: AnyStateMachine, command: Tagged): command is ClusterCommand =>
-  !(command.type in machine.commands);
+export const isForCluster = (
+  machine: AnyStateMachine,
+  command: Tagged,
+): command is ClusterCommand => !(command.type in machine.commands);

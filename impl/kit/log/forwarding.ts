@@ -123,9 +123,13 @@ export const answerIfKnown = (node: LogNode, name: string): boolean => {
 };
 
 /** The forwarder of Multi-Paxos and Zab. */
-export const logForwarder: Forwarder<LogNode, PendingRequest> = createForwarder<LogNode, PendingRequest>({
+export const logForwarder: Forwarder<LogNode, PendingRequest> = createForwarder<
+  LogNode,
+  PendingRequest
+>({
   ...waitingByName,
-  send: (node, leader, { request, command }) => node.send(leader, { type: "Ask", request, command }, early),
+  send: (node, leader, { request, command }) =>
+    node.send(leader, { type: "Ask", request, command }, early),
   settle: (node, { request }) => answerIfKnown(node, nameOf(request)),
   retryMs: (node) => node.config.askAgain,
 });

@@ -44,14 +44,18 @@ export interface Log {
 
 export const lastIndex = ({ base, entries }: Log): number => base.index + entries.length;
 
-export const entryAt = ({ base, entries }: Log, index: number): Entry | undefined => entries[index - base.index - 1];
+export const entryAt = ({ base, entries }: Log, index: number): Entry | undefined =>
+  entries[index - base.index - 1];
 
 /** The term of an entry; -1 where there is none, or no longer. */
 export const termAt = (log: Log, index: number): number =>
   index === log.base.index ? log.base.term : (entryAt(log, index)?.term ?? -1);
 
-export const entriesFrom = ({ base, entries }: Log, index: number, most = entries.length): Entry[] =>
-  entries.slice(index - base.index - 1, index - base.index - 1 + most);
+export const entriesFrom = (
+  { base, entries }: Log,
+  index: number,
+  most = entries.length,
+): Entry[] => entries.slice(index - base.index - 1, index - base.index - 1 + most);
 
 /** Limits count a bundle as the entries that it stands for. */
 export const countAt = (log: Log, index: number): number => entryAt(log, index)?.count ?? 1;
@@ -66,11 +70,15 @@ export const indexBefore = (log: Log, end: number, count: number): number => {
 /** Puts entries after `prevLogIndex`. Whatever followed it is gone. */
 export const putAfter = (log: Log, prevLogIndex: number, entries: readonly Entry[]): void => {
   log.entries.length = Math.max(0, prevLogIndex - log.base.index);
-  while (log.configurations.length > 1 && log.configurations[log.configurations.length - 1].index > prevLogIndex)
+  while (
+    log.configurations.length > 1 &&
+    log.configurations[log.configurations.length - 1].index > prevLogIndex
+  )
     log.configurations.pop();
   for (const entry of entries) {
     log.entries.push(entry);
-    if (entry.members !== undefined) log.configurations.push({ index: lastIndex(log), members: entry.members });
+    if (entry.members !== undefined)
+      log.configurations.push({ index: lastIndex(log), members: entry.members });
   }
 };
 

@@ -8,4 +8,5 @@ export const likewise = (first: unknown, value: unknown): unknown => {
   return value;
 };
 
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null;

@@ -37,7 +37,10 @@ const periodsOf = (answered: Answered): Periods => {
 };
 
 /** Nobody knows any more whether it was done. So it is not done now, and gets no answer: to its client the outcome is unknown. */
-export const isForgotten = ({ answered }: { readonly answered: Answered }, { session, seq }: RequestId): boolean => {
+export const isForgotten = (
+  { answered }: { readonly answered: Answered },
+  { session, seq }: RequestId,
+): boolean => {
   const known: Session | undefined = answered[session];
   return known !== undefined && seq <= Math.max((known.latest ?? 0) - MOST, known.dropped ?? -1);
 };
@@ -46,7 +49,9 @@ export const answerTo = (answered: Answered, { session, seq }: RequestId): Tagge
   const own: Session | undefined = answered[session];
   if (own?.ring === undefined) return own?.[seq];
   const { ring, latest = 0 } = own;
-  return own[seq] ?? (seq <= latest && seq > latest - MOST ? (ring[seq % MOST] ?? undefined) : undefined);
+  return (
+    own[seq] ?? (seq <= latest && seq > latest - MOST ? (ring[seq % MOST] ?? undefined) : undefined)
+  );
 };
 
 /** After `makeRoom`, which frees its place in a ring. */
@@ -116,5 +121,10 @@ const endPeriod = (answered: Answered, periods: Periods): void => {
     const changes = Object.entries(answered[name]).filter(([, { type }]) => type === "begun");
     answered[name] = Object.fromEntries([...changes, ["dropped", session.latest]]);
   }
-  Object.assign(periods, { number: periods.number + 1, grown: 0, used: [], usedBefore: periods.used });
+  Object.assign(periods, {
+    number: periods.number + 1,
+    grown: 0,
+    used: [],
+    usedBefore: periods.used,
+  });
 };

@@ -8,7 +8,8 @@ import { bootState } from "./boot.ts";
 import { Turn } from "./turn.ts";
 
 /** The protocol; with other rules, another protocol, which is wrong. */
-export const quorumStore = (rules: QuorumRules = quorumRules): Core<QuorumStore> => coreWith(rules, false);
+export const quorumStore = (rules: QuorumRules = quorumRules): Core<QuorumStore> =>
+  coreWith(rules, false);
 
 /** The same, but it edits its state in place. */
 export const liveQuorumStore = (): Core<QuorumStore> => coreWith(quorumRules, true);

@@ -12,7 +12,9 @@ import { store } from "../../replication/quorum-store/store.ts";
 import type { Lsn, NodeId, Step } from "../../runtime/core.ts";
 import { byRules, FlatTurn, type Writable } from "../flat-turn.ts";
 
-export const handlersWith = byRules((rules: QuorumRules) => handlersOf({ ...store, pages: pagesOf(rules) }));
+export const handlersWith = byRules((rules: QuorumRules) =>
+  handlersOf({ ...store, pages: pagesOf(rules) }),
+);
 
 const TABLES = ["operations", "listings", "loopback"] as const;
 
@@ -72,7 +74,9 @@ export class Turn extends FlatTurn<QuorumStore, StoreState> {
   }
 
   protected override timerOf(name: string): StoreTimer {
-    return name === "catch-up" ? { type: "catchUp" } : { type: "operation", number: Number(name.split(" ")[1]) };
+    return name === "catch-up"
+      ? { type: "catchUp" }
+      : { type: "operation", number: Number(name.split(" ")[1]) };
   }
 
   protected discardAfter(first: Lsn, last: Lsn): Lsn {
@@ -92,7 +96,8 @@ export const append = (turn: Turn, records: readonly StoreRecord[]): Lsn => {
   return turn.lsn;
 };
 
-export const send = (turn: Turn, to: NodeId, message: Message, after: Lsn): void => turn.send(to, message, { after });
+export const send = (turn: Turn, to: NodeId, message: Message, after: Lsn): void =>
+  turn.send(to, message, { after });
 
 export const reply = (turn: Turn, session: string, seq: number, result: Result): void =>
   turn.reply({ session, seq }, result, EARLY);

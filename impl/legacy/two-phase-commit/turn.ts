@@ -1,7 +1,12 @@
 // One step of a site. It is a node of the kit, so the handlers of two-phase commit take it.
 
 import { commit } from "../../commit/two-phase-commit/commit.ts";
-import type { CommitRecord, Message, Result, Timer } from "../../commit/two-phase-commit/messages.ts";
+import type {
+  CommitRecord,
+  Message,
+  Result,
+  Timer,
+} from "../../commit/two-phase-commit/messages.ts";
 import type { CommitTimer } from "../../commit/two-phase-commit/node.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
 import { checkpoint } from "../../commit/two-phase-commit/records.ts";
@@ -23,7 +28,10 @@ const handlersWith = byRules((rules: CommitRules) =>
   handlersOf({ ...commit, checkpoint: (state) => checkpoint(state, rules) }),
 );
 
-const TABLES = { coordinator: ["transactions", "waiting", "inherited"], participant: ["transactions", "doubts"] };
+const TABLES = {
+  coordinator: ["transactions", "waiting", "inherited"],
+  participant: ["transactions", "doubts"],
+};
 
 export class Turn<S extends AnyState = AnyState> extends FlatTurn<TwoPhaseCommit, S> {
   readonly rules: CommitRules;
@@ -33,7 +41,8 @@ export class Turn<S extends AnyState = AnyState> extends FlatTurn<TwoPhaseCommit
     super(handlersWith(rules), before, isInPlace ? null : (TABLES[before.role] as (keyof S)[]));
     this.rules = rules;
     // These are too large to copy: see `withValue`.
-    if (!isInPlace) Object.freeze(before.role === "coordinator" ? before.remembered.young : before.accounts);
+    if (!isInPlace)
+      Object.freeze(before.role === "coordinator" ? before.remembered.young : before.accounts);
   }
 
   read<K extends keyof S>(field: K): S[K] {
@@ -73,7 +82,8 @@ export const append = (turn: AnyTurn, record: CommitRecord): Lsn => {
   return turn.lsn;
 };
 
-export const send = (turn: AnyTurn, to: NodeId, message: Message, after: Lsn): void => turn.send(to, message, { after });
+export const send = (turn: AnyTurn, to: NodeId, message: Message, after: Lsn): void =>
+  turn.send(to, message, { after });
 
 export const reply = (turn: AnyTurn, request: RequestId, result: Result, after: Lsn): void =>
   turn.reply(request, result, { after });

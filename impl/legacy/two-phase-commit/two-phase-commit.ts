@@ -9,7 +9,8 @@ import { blank, boot } from "./boot.ts";
 import { Turn } from "./turn.ts";
 
 /** The protocol; with other rules, another protocol, which is wrong. */
-export const twoPhaseCommit = (rules: CommitRules = commitRules): Core<TwoPhaseCommit> => coreWith(rules, false);
+export const twoPhaseCommit = (rules: CommitRules = commitRules): Core<TwoPhaseCommit> =>
+  coreWith(rules, false);
 
 /** The same, but it edits its state in place. */
 export const liveTwoPhaseCommit = (): Core<TwoPhaseCommit> => coreWith(commitRules, true);

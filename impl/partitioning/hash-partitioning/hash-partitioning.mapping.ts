@@ -1,5 +1,10 @@
 // The disks of the nodes, seen as specs/partitioning/hash-partitioning.ts. A key has moved once the new owner has it on disk.
-import { type Instance, ids as idsOf, type Mapping, unobserved } from "../../../specs/language/index.ts";
+import {
+  type Instance,
+  ids as idsOf,
+  type Mapping,
+  unobserved,
+} from "../../../specs/language/index.ts";
 import type { hashPartitioning as specOf } from "../../../specs/partitioning/hash-partitioning.ts";
 import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
@@ -13,7 +18,10 @@ type Types = Words<typeof words, HashPartitioningState>;
 /** The keys are of one slot, which the first node owns at first. */
 export const hashPartitioningMapping =
   (keys: readonly string[]) =>
-  ({ spec }: Instance<Spec>, nodes: readonly string[]): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  (
+    { spec }: Instance<Spec>,
+    nodes: readonly string[],
+  ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
     const ids = spec.state.node.keys.values;
     const Key = idsOf("key", keys.length);
     const statesOf = onDisks(hashPartitioning, nodes);
@@ -27,11 +35,14 @@ export const hashPartitioningMapping =
             const { owner, move, transfer } = places[i];
             const [exports, imports] = [transfer?.role === "exports", transfer?.role === "imports"];
             const hasLeft = (key: string) =>
-              transfer?.key === key && (places[nodes.indexOf(transfer.peer)].transfer?.count ?? 0) > transfer.count;
+              transfer?.key === key &&
+              (places[nodes.indexOf(transfer.peer)].transfer?.count ?? 0) > transfer.count;
             return {
               ...{ owns: owner === nodes[i], exports, imports },
               move: exports || imports ? move + 1 : unobserved,
-              holds: Key.values.filter((_, k) => rowsOf(states[i], keys[k]).length > 0 && !hasLeft(keys[k])),
+              holds: Key.values.filter(
+                (_, k) => rowsOf(states[i], keys[k]).length > 0 && !hasLeft(keys[k]),
+              ),
             };
           },
           messages: unobserved,

@@ -14,7 +14,16 @@ import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
 import { announce, moving, push } from "./moving.ts";
-import { type HashPartitioningState, placeOf, type Row, rowsOf, SLOTS, type Store, slotOf, words } from "./words.ts";
+import {
+  type HashPartitioningState,
+  placeOf,
+  type Row,
+  rowsOf,
+  SLOTS,
+  type Store,
+  slotOf,
+  words,
+} from "./words.ts";
 
 type Result = Union<(typeof words)["results"]>;
 
@@ -25,23 +34,36 @@ const MOST_UNITS = 1_000_000;
 export const hashPartitioning = protocol(
   { name: "hash-partitioning", version: 1, schema: words },
   {
-    initial: ({ nodes }): HashPartitioningState => ({ nodes: [...nodes].sort(), places: {}, keys: {}, untold: {} }),
+    initial: ({ nodes }): HashPartitioningState => ({
+      nodes: [...nodes].sort(),
+      places: {},
+      keys: {},
+      untold: {},
+    }),
     start: (node) => {
-      for (const [slot, { owner }] of Object.entries(node.state.places)) if (owner === node.self) announce(node, Number(slot));
+      for (const [slot, { owner }] of Object.entries(node.state.places))
+        if (owner === node.self) announce(node, Number(slot));
       node.expireIn({ type: "again" }, node.config.again);
     },
 
     apply: {
-      Row: (state, { key, sort, value }) => keep(state, key, withRow(rowsOf(state, key), sort, value)),
+      Row: (state, { key, sort, value }) =>
+        keep(state, key, withRow(rowsOf(state, key), sort, value)),
       Place: (state, { slot, place, partition }) => {
         state.places[slot] = place;
         if (partition !== undefined) keep(state, partition.key, partition.rows);
       },
     },
     ...inParts<HashPartitioningState, Union<(typeof words)["records"]>>({
-      first: ({ places }) => Object.entries(places).map(([slot, place]) => ({ type: "Place", slot: Number(slot), place })),
+      first: ({ places }) =>
+        Object.entries(places).map(([slot, place]) => ({
+          type: "Place",
+          slot: Number(slot),
+          place,
+        })),
       names: ({ keys }) => Object.values(keys).flatMap((some) => Object.keys(some)),
-      part: (state, key) => rowsOf(state, key).map(({ sort, value }) => ({ type: "Row", key, sort, value })),
+      part: (state, key) =>
+        rowsOf(state, key).map(({ sort, value }) => ({ type: "Row", key, sort, value })),
     }),
 
     serve: {
@@ -50,8 +72,13 @@ export const hashPartitioning = protocol(
         node.reply(request, elsewhere(node, key, redirected) ?? { type: "value", value });
       },
       list: (node, { key, from, until, most, redirected }, request) => {
-        const rows = rowsOf(node.state, key).filter(({ sort }) => from <= sort && (until === undefined || sort < until));
-        node.reply(request, elsewhere(node, key, redirected) ?? { type: "rows", rows: rows.slice(0, most) });
+        const rows = rowsOf(node.state, key).filter(
+          ({ sort }) => from <= sort && (until === undefined || sort < until),
+        );
+        node.reply(
+          request,
+          elsewhere(node, key, redirected) ?? { type: "rows", rows: rows.slice(0, most) },
+        );
       },
       put: (node, { key, sort, value, redirected }, request) =>
         node.reply(request, elsewhere(node, key, redirected) ?? write(node, key, sort, value)),
@@ -59,7 +86,10 @@ export const hashPartitioning = protocol(
         node.reply(request, elsewhere(node, key, redirected) ?? write(node, key, sort, null)),
       move: (node, { slot, to }, request) => node.reply(request, move(node, slot, to)),
       table: (node, _, request) => {
-        const owners = Array.from({ length: SLOTS }, (_each, slot) => placeOf(node.state, slot).owner);
+        const owners = Array.from(
+          { length: SLOTS },
+          (_each, slot) => placeOf(node.state, slot).owner,
+        );
         node.reply(request, { type: "table", owners, addresses: node.config.addresses ?? {} });
       },
     },
@@ -83,14 +113,20 @@ export const hashPartitioning = protocol(
 );
 
 /** Undefined if this node answers for the key. */
-const elsewhere = ({ state, self }: Store, key: string, redirected: number | undefined): Result | undefined => {
+const elsewhere = (
+  { state, self }: Store,
+  key: string,
+  redirected: number | undefined,
+): Result | undefined => {
   const { owner, move, transfer } = placeOf(state, slotOf(key));
   // A redirection of an earlier move says nothing of where the key is now.
   if (transfer?.role === "imports" && redirected === move + 1) return undefined;
   if (owner !== self) return { type: "moved", to: owner };
   if (transfer?.role !== "exports") return undefined;
   if (transfer.key === key) return { type: "moving" };
-  return rowsOf(state, key).length > 0 ? undefined : { type: "ask", to: transfer.peer, redirected: move + 1 };
+  return rowsOf(state, key).length > 0
+    ? undefined
+    : { type: "ask", to: transfer.peer, redirected: move + 1 };
 };
 
 const withRow = (rows: readonly Row[], sort: string, value: string | null): Row[] => [
@@ -108,8 +144,14 @@ const keep = ({ keys }: HashPartitioningState, key: string, rows: Row[]): void =
 
 const write = (node: Store, key: string, sort: string, value: string | null): Result => {
   const rows = withRow(rowsOf(node.state, key), sort, value);
-  if (rows.length > MOST_ROWS || rows.reduce((sum, row) => sum + row.sort.length + row.value.length, 0) > MOST_UNITS)
-    return { type: "refused", why: `key: it is full; a key has up to ${MOST_ROWS} rows, of ${MOST_UNITS} UTF-16 units in all` };
+  if (
+    rows.length > MOST_ROWS ||
+    rows.reduce((sum, row) => sum + row.sort.length + row.value.length, 0) > MOST_UNITS
+  )
+    return {
+      type: "refused",
+      why: `key: it is full; a key has up to ${MOST_ROWS} rows, of ${MOST_UNITS} UTF-16 units in all`,
+    };
   node.append({ type: "Row", key, sort, value });
   return { type: "written" };
 };
@@ -117,12 +159,19 @@ const write = (node: Store, key: string, sort: string, value: string | null): Re
 const move = (node: Store, slot: number, to: string): Result => {
   const { state, self } = node;
   if (!state.nodes.includes(to))
-    return { type: "refused", why: `to: ${JSON.stringify(to)} is none of the nodes: ${state.nodes.join(", ")}` };
+    return {
+      type: "refused",
+      why: `to: ${JSON.stringify(to)} is none of the nodes: ${state.nodes.join(", ")}`,
+    };
   const place = placeOf(state, slot);
   if (place.owner !== self) return { type: "moved", to: place.owner };
   if (place.transfer !== null) return { type: "moving" };
   if (to === self) return { type: "arrived" };
-  node.append({ type: "Place", slot, place: { ...place, transfer: { role: "offers", peer: to, count: 0, key: null } } });
+  node.append({
+    type: "Place",
+    slot,
+    place: { ...place, transfer: { role: "offers", peer: to, count: 0, key: null } },
+  });
   push(node, slot);
   return { type: "moving" };
 };

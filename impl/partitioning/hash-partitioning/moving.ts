@@ -34,12 +34,17 @@ export const moving: Handlers<typeof words, HashPartitioningState>["receive"] = 
     const place = placeOf(node.state, slot);
     if (place.move >= move) return;
     if (place.transfer === null)
-      node.append({ type: "Place", slot, place: { ...place, transfer: { role: "imports", peer: from, count: 0, key: null } } });
+      node.append({
+        type: "Place",
+        slot,
+        place: { ...place, transfer: { role: "imports", peer: from, count: 0, key: null } },
+      });
     node.send(from, { type: "Imported", slot, move, count: 0 });
   },
   Key: (node, { slot, move, count, partition }, from) => {
     const { owner, move: last, transfer } = placeOf(node.state, slot);
-    if (transfer === null || move !== last + 1) return node.send(from, { type: "Owner", slot, move: last, owner });
+    if (transfer === null || move !== last + 1)
+      return node.send(from, { type: "Owner", slot, move: last, owner });
     if (partition === null) {
       learn(node, slot, node.self, move);
       return announce(node, slot);
@@ -59,10 +64,21 @@ export const moving: Handlers<typeof words, HashPartitioningState>["receive"] = 
   Imported: (node, { slot, move, count }) => {
     const place = placeOf(node.state, slot);
     const { transfer } = place;
-    if (transfer === null || move !== place.move + 1 || (transfer.role === "exports" && count <= transfer.count)) return;
-    const key = Object.keys(node.state.keys[slot] ?? {}).find((one) => one !== transfer.key) ?? null;
+    if (
+      transfer === null ||
+      move !== place.move + 1 ||
+      (transfer.role === "exports" && count <= transfer.count)
+    )
+      return;
+    const key =
+      Object.keys(node.state.keys[slot] ?? {}).find((one) => one !== transfer.key) ?? null;
     const gone = transfer.key !== null && { partition: { key: transfer.key, rows: [] } };
-    node.append({ type: "Place", slot, place: { ...place, transfer: { ...transfer, role: "exports", count, key } }, ...gone });
+    node.append({
+      type: "Place",
+      slot,
+      place: { ...place, transfer: { ...transfer, role: "exports", count, key } },
+      ...gone,
+    });
     push(node, slot);
   },
 

@@ -52,17 +52,24 @@ export const connectRouter = (options: ClientOptions): Router => {
   const connectionTo = ({ addresses }: Table, id: string): Connection => {
     // A node that is alone need not know its own port.
     if (isClosed || Object.keys(addresses).length === 1) return seed;
-    if (!connections.has(id)) connections.set(id, connect(hashPartitioning, { ...options, at: addresses[id] }));
+    if (!connections.has(id))
+      connections.set(id, connect(hashPartitioning, { ...options, at: addresses[id] }));
     return connections.get(id) as Connection;
   };
 
-  const route = async (slot: number, type: keyof typeof rowCommands | "move", fields: object): Promise<Result> => {
+  const route = async (
+    slot: number,
+    type: keyof typeof rowCommands | "move",
+    fields: object,
+  ): Promise<Result> => {
     const known = (table ??= (await seed.table()) as Table);
     const deadline = performance.now() + (options.timeoutMs ?? 10_000);
     let last: Result | undefined;
     for (let turn = 0; performance.now() < deadline; turn++) {
       const [to, more]: [string, object] =
-        last?.type === "ask" ? [last.to, { redirected: last.redirected }] : [known.owners[slot], {}];
+        last?.type === "ask"
+          ? [last.to, { redirected: last.redirected }]
+          : [known.owners[slot], {}];
       try {
         last = await connectionTo(known, to)[type]({ ...fields, ...more } as never);
       } catch (error) {
@@ -74,7 +81,11 @@ export const connectRouter = (options: ClientOptions): Router => {
       else if (last.type === "moving") await sleep(Math.min(2 ** turn, 100));
       else if (last.type !== "ask") return last;
     }
-    throw new RequestFailed(0, type === "move" ? "unknown" : "refused", `slot ${slot} is still moving`);
+    throw new RequestFailed(
+      0,
+      type === "move" ? "unknown" : "refused",
+      `slot ${slot} is still moving`,
+    );
   };
 
   // The node refuses a key that is no text.
@@ -83,12 +94,16 @@ export const connectRouter = (options: ClientOptions): Router => {
 
   return {
     ...{ get: byKey("get"), put: byKey("put"), delete: byKey("delete"), list: byKey("list") },
-    slots: async () => ({ type: "slots", ranges: rangesOf(((await seed.table()) as Table).owners) }),
+    slots: async () => ({
+      type: "slots",
+      ranges: rangesOf(((await seed.table()) as Table).owners),
+    }),
     move: async (fields) => {
       const { data, error } = z.strictObject(routerCommands.move).safeParse(fields);
       if (error !== undefined) return { type: "refused", why: faultsIn(error) };
       const { first, last = first, to } = data;
-      if (last < first) return { type: "refused", why: `last: ${last} is before the first slot, ${first}` };
+      if (last < first)
+        return { type: "refused", why: `last: ${last} is before the first slot, ${first}` };
       for (let slot = first; slot <= last; slot++) {
         const answer = await route(slot, "move", { slot, to });
         if (answer.type === "refused") return answer;
@@ -104,5 +119,9 @@ export const connectRouter = (options: ClientOptions): Router => {
 
 const rangesOf = (owners: readonly string[]): SlotRange[] => {
   const firsts = [...owners.keys()].filter((slot) => owners[slot] !== owners[slot - 1]);
-  return firsts.map((first, i) => ({ first, last: (firsts[i + 1] ?? owners.length) - 1, owner: owners[first] }));
+  return firsts.map((first, i) => ({
+    first,
+    last: (firsts[i + 1] ?? owners.length) - 1,
+    owner: owners[first],
+  }));
 };

@@ -22,7 +22,12 @@ const place = z.object({
   move,
   /** The next move, if this node takes part in it. `count` keys have arrived, and `key` is on its way. */
   transfer: z
-    .object({ role: z.enum(["offers", "exports", "imports"]), peer: nodeName, count: natural, key: key.nullable() })
+    .object({
+      role: z.enum(["offers", "exports", "imports"]),
+      peer: nodeName,
+      count: natural,
+      key: key.nullable(),
+    })
     .nullable(),
 });
 
@@ -42,7 +47,9 @@ export const rowCommands = {
 const redirected = move.optional();
 
 export const words = schema({
-  config: { again: interval(500, 1_000).describe("milliseconds after which a message is sent again") },
+  config: {
+    again: interval(500, 1_000).describe("milliseconds after which a message is sent again"),
+  },
   messages: {
     Import: { slot, move },
     /** The next key after `count` others. Null when all have arrived. */
@@ -99,6 +106,11 @@ export type Store = Node<typeof words, HashPartitioningState>;
 
 /** At first each node has an equal range of the slots. */
 export const placeOf = ({ places, nodes }: HashPartitioningState, slot: number): Place =>
-  places[slot] ?? { owner: nodes[Math.floor((slot * nodes.length) / SLOTS)], move: 0, transfer: null };
+  places[slot] ?? {
+    owner: nodes[Math.floor((slot * nodes.length) / SLOTS)],
+    move: 0,
+    transfer: null,
+  };
 
-export const rowsOf = ({ keys }: HashPartitioningState, key: string): Row[] => keys[slotOf(key)]?.[key] ?? [];
+export const rowsOf = ({ keys }: HashPartitioningState, key: string): Row[] =>
+  keys[slotOf(key)]?.[key] ?? [];

@@ -26,5 +26,7 @@ export const joined = <V>(
 /** @throws TypeError where a replica has no name: two of them would take each other's updates for their own. */
 export const checkReplica = (replica: string): void => {
   if (typeof replica !== "string" || replica === "")
-    throw new TypeError(`the name of the replica is ${JSON.stringify(replica)}. Give each replica a text of its own.`);
+    throw new TypeError(
+      `the name of the replica is ${JSON.stringify(replica)}. Give each replica a text of its own.`,
+    );
 };

@@ -50,22 +50,38 @@ const execute = <S, C>(
   early: early.filter((one) => one !== operation),
 });
 
-export const update = <S, C>(replica: Replica<S, C>, change: C, effect: Effect<S, C>): Updated<S, C> => {
+export const update = <S, C>(
+  replica: Replica<S, C>,
+  change: C,
+  effect: Effect<S, C>,
+): Updated<S, C> => {
   const operation = { by: replica.name, after: replica.executed, change };
   return [execute(replica, operation, effect), operation];
 };
 
 const nextOf = <S, C>({ early, executed }: Replica<S, C>): Operation<C> | undefined =>
-  early.find(({ after }) => Object.entries(after).every(([name, count]) => count <= (at(executed, name) ?? 0)));
+  early.find(({ after }) =>
+    Object.entries(after).every(([name, count]) => count <= (at(executed, name) ?? 0)),
+  );
 
-export const receive = <S, C>(replica: Replica<S, C>, operation: Operation<C>, effect: Effect<S, C>): Replica<S, C> => {
+export const receive = <S, C>(
+  replica: Replica<S, C>,
+  operation: Operation<C>,
+  effect: Effect<S, C>,
+): Replica<S, C> => {
   const { by, after, change } = operation ?? {};
   if (typeof by !== "string" || typeof after !== "object" || after === null || change === undefined)
-    throw new TypeError("this is no operation. Give the second of the two values that an update returns.");
+    throw new TypeError(
+      "this is no operation. Give the second of the two values that an update returns.",
+    );
   const number = numberOf(operation);
-  if (number <= (at(replica.executed, by) ?? 0) || replica.early.some((one) => one.by === by && numberOf(one) === number))
+  if (
+    number <= (at(replica.executed, by) ?? 0) ||
+    replica.early.some((one) => one.by === by && numberOf(one) === number)
+  )
     return replica;
   let current: Replica<S, C> = { ...replica, early: [...replica.early, operation] };
-  for (let next = nextOf(current); next !== undefined; next = nextOf(current)) current = execute(current, next, effect);
+  for (let next = nextOf(current); next !== undefined; next = nextOf(current))
+    current = execute(current, next, effect);
   return current;
 };

@@ -27,7 +27,8 @@ const create = <V>(value: V): LwwRegister<V> => ({ value, time: 0, by: "" });
  */
 const set = <V>(register: LwwRegister<V>, replica: string, value: V, now = 0): LwwRegister<V> => {
   checkReplica(replica);
-  if (value === undefined) throw new TypeError("the value is undefined, which JSON cannot hold. Give null for no value.");
+  if (value === undefined)
+    throw new TypeError("the value is undefined, which JSON cannot hold. Give null for no value.");
   if (!(now >= 0 && now <= Number.MAX_SAFE_INTEGER))
     throw new RangeError(`the time is ${now}. Give milliseconds, as Date.now() does.`);
   return { value, time: Math.max(register.time + 1, Math.floor(now)), by: replica };
@@ -42,6 +43,7 @@ const isLater = <V>(one: LwwRegister<V>, other: LwwRegister<V>): boolean => {
   return JSON.stringify(one.value) > JSON.stringify(other.value);
 };
 
-const merge = <V>(one: LwwRegister<V>, other: LwwRegister<V>): LwwRegister<V> => (isLater(other, one) ? other : one);
+const merge = <V>(one: LwwRegister<V>, other: LwwRegister<V>): LwwRegister<V> =>
+  isLater(other, one) ? other : one;
 
 export const lwwRegister = { create, set, value, merge } as const;

@@ -1,26 +1,37 @@
 // The counter, the register, the set and the sequence, for replicas that send operations: see `by-operations.ts`.
 import { at, type ByName, byName } from "./by-name.ts";
-import { numberOf, type Operation, type Replica, receive, replicaOf, update } from "./by-operations.ts";
+import {
+  numberOf,
+  type Operation,
+  type Replica,
+  receive,
+  replicaOf,
+  update,
+} from "./by-operations.ts";
 import { type LwwRegister, lwwRegister } from "./lww-register.ts";
 import { type Sequence, sequence } from "./sequence.ts";
 
 /** The sum is in decimal digits: one that was rounded would depend on the order of the operations. */
 export type OpCounter = Replica<string, number>;
-const count = (sum: string, { change }: Operation<number>): string => String(BigInt(sum) + BigInt(change));
+const count = (sum: string, { change }: Operation<number>): string =>
+  String(BigInt(sum) + BigInt(change));
 
 export const opCounter = {
   create: (name: string): OpCounter => replicaOf(name, "0"),
   /** The amount may be negative. */
   add: (counter: OpCounter, amount = 1) => {
-    if (!Number.isSafeInteger(amount)) throw new RangeError(`the amount is ${amount}. Give a whole number.`);
+    if (!Number.isSafeInteger(amount))
+      throw new RangeError(`the amount is ${amount}. Give a whole number.`);
     return update(counter, amount, count);
   },
-  receive: (counter: OpCounter, operation: Operation<number>): OpCounter => receive(counter, operation, count),
+  receive: (counter: OpCounter, operation: Operation<number>): OpCounter =>
+    receive(counter, operation, count),
   value: ({ state }: OpCounter): number => Number(state),
 } as const;
 
 export type OpRegister<V> = Replica<LwwRegister<V>, LwwRegister<V>>;
-const write = <V>(state: LwwRegister<V>, { change }: Operation<LwwRegister<V>>) => lwwRegister.merge(state, change);
+const write = <V>(state: LwwRegister<V>, { change }: Operation<LwwRegister<V>>) =>
+  lwwRegister.merge(state, change);
 
 export const opRegister = {
   create: <V>(name: string, value: V): OpRegister<V> => replicaOf(name, lwwRegister.create(value)),
@@ -39,7 +50,9 @@ export type OpSet = Replica<Additions, SetChange>;
 const alter = (state: Additions, operation: Operation<SetChange>): Additions => {
   const [does, element] = operation.change;
   if (typeof element !== "string")
-    throw new TypeError(`an element is ${JSON.stringify(element)}. Give texts, such as the ids of things.`);
+    throw new TypeError(
+      `an element is ${JSON.stringify(element)}. Give texts, such as the ids of things.`,
+    );
   const before = at(state, element) ?? {};
   // A removal takes away the additions that its replica had seen.
   const additions =
@@ -53,7 +66,8 @@ const alter = (state: Additions, operation: Operation<SetChange>): Additions => 
 export const opSet = {
   create: (name: string): OpSet => replicaOf(name, {}),
   add: (set: OpSet, element: string) => update<Additions, SetChange>(set, ["add", element], alter),
-  remove: (set: OpSet, element: string) => update<Additions, SetChange>(set, ["remove", element], alter),
+  remove: (set: OpSet, element: string) =>
+    update<Additions, SetChange>(set, ["remove", element], alter),
   receive: (set: OpSet, operation: Operation<SetChange>): OpSet => receive(set, operation, alter),
   has: ({ state }: OpSet, element: string): boolean => Object.hasOwn(state, element),
   value: ({ state }: OpSet): string[] => Object.keys(state),
@@ -61,7 +75,8 @@ export const opSet = {
 
 /** An operation holds the items that were inserted or removed. */
 export type OpSequence<V> = Replica<Sequence<V>, Sequence<V>>;
-const weave = <V>(state: Sequence<V>, { change }: Operation<Sequence<V>>) => sequence.merge(state, change);
+const weave = <V>(state: Sequence<V>, { change }: Operation<Sequence<V>>) =>
+  sequence.merge(state, change);
 
 const edit = <V>(list: OpSequence<V>, edited: Sequence<V>) => {
   const before = new Set(list.state);
@@ -76,7 +91,9 @@ export const opSequence = {
   create: <V = string>(name: string): OpSequence<V> => replicaOf(name, []),
   insert: <V>(list: OpSequence<V>, index: number, values: Iterable<V>) =>
     edit(list, sequence.insert(list.state, list.name, index, values)),
-  remove: <V>(list: OpSequence<V>, index: number, count = 1) => edit(list, sequence.remove(list.state, index, count)),
-  receive: <V>(list: OpSequence<V>, operation: Operation<Sequence<V>>): OpSequence<V> => receive(list, operation, weave),
+  remove: <V>(list: OpSequence<V>, index: number, count = 1) =>
+    edit(list, sequence.remove(list.state, index, count)),
+  receive: <V>(list: OpSequence<V>, operation: Operation<Sequence<V>>): OpSequence<V> =>
+    receive(list, operation, weave),
   value: <V>({ state }: OpSequence<V>): V[] => sequence.value(state),
 } as const;

@@ -24,7 +24,9 @@ const empty: OrSet = { seen: {}, elements: {} };
 const checkElements = (elements: readonly string[]): void => {
   const wrong = elements.find((element) => typeof element !== "string");
   if (wrong !== undefined)
-    throw new TypeError(`an element is ${JSON.stringify(wrong)}. Give texts, such as the ids of things.`);
+    throw new TypeError(
+      `an element is ${JSON.stringify(wrong)}. Give texts, such as the ids of things.`,
+    );
 };
 
 /** Adds elements. To add many, pass them together: each call copies the set. */
@@ -36,7 +38,10 @@ const add = ({ seen, elements }: OrSet, replica: string, ...added: readonly stri
   return {
     seen: byName(Object.entries({ ...seen, [replica]: number })),
     elements: byName(
-      new Map([...Object.entries(elements), ...added.map((element) => [element, { [replica]: number }] as const)]),
+      new Map([
+        ...Object.entries(elements),
+        ...added.map((element) => [element, { [replica]: number }] as const),
+      ]),
     ),
   };
 };
@@ -45,7 +50,10 @@ const add = ({ seen, elements }: OrSet, replica: string, ...added: readonly stri
 const remove = ({ seen, elements }: OrSet, ...removed: readonly string[]): OrSet => {
   checkElements(removed);
   const gone = new Set(removed);
-  return { seen, elements: byName(Object.entries(elements).filter(([element]) => !gone.has(element))) };
+  return {
+    seen,
+    elements: byName(Object.entries(elements).filter(([element]) => !gone.has(element))),
+  };
 };
 
 const has = ({ elements }: OrSet, element: string): boolean => Object.hasOwn(elements, element);
@@ -55,7 +63,11 @@ const value = ({ elements }: OrSet): string[] => Object.keys(elements);
 
 const merge = (one: OrSet, other: OrSet): OrSet => {
   /** An addition that one side lacks is new to it, or was removed there. */
-  const kept = (a: number | undefined, b: number | undefined, replica: string): number | undefined => {
+  const kept = (
+    a: number | undefined,
+    b: number | undefined,
+    replica: string,
+  ): number | undefined => {
     if (a === b) return a;
     if (a !== undefined && a > (at(other.seen, replica) ?? 0)) return a;
     return b !== undefined && b > (at(one.seen, replica) ?? 0) ? b : undefined;

@@ -28,7 +28,8 @@ const decrement = ({ added, removed }: PnCounter, replica: string, by = 1): PnCo
   removed: gCounter.increment(removed, replica, by),
 });
 
-const value = ({ added, removed }: PnCounter): number => gCounter.value(added) - gCounter.value(removed);
+const value = ({ added, removed }: PnCounter): number =>
+  gCounter.value(added) - gCounter.value(removed);
 
 const merge = (one: PnCounter, other: PnCounter): PnCounter => ({
   added: gCounter.merge(one.added, other.added),

@@ -27,12 +27,14 @@ export type Sequence<V> = readonly Item<V>[];
 
 const empty: Sequence<never> = [];
 
-const isThere = <V>(item: Item<V>): item is Item<V> & { readonly value: V } => Object.hasOwn(item, "value");
+const isThere = <V>(item: Item<V>): item is Item<V> & { readonly value: V } =>
+  Object.hasOwn(item, "value");
 
 const value = <V>(sequence: Sequence<V>): V[] => sequence.filter(isThere).map((item) => item.value);
 
 /** The places of the items that are there. */
-const places = <V>(sequence: Sequence<V>): number[] => sequence.flatMap((item, place) => (isThere(item) ? [place] : []));
+const places = <V>(sequence: Sequence<V>): number[] =>
+  sequence.flatMap((item, place) => (isThere(item) ? [place] : []));
 
 const checkWhole = (what: string, number: number, most: number): void => {
   if (!Number.isInteger(number) || number < 0 || number > most)
@@ -43,7 +45,12 @@ const checkWhole = (what: string, number: number, most: number): void => {
  * Inserts values so that the first one has the given index. A text is inserted character by character.
  * @throws RangeError where the index is beyond the end.
  */
-const insert = <V>(sequence: Sequence<V>, replica: string, index: number, values: Iterable<V>): Sequence<V> => {
+const insert = <V>(
+  sequence: Sequence<V>,
+  replica: string,
+  index: number,
+  values: Iterable<V>,
+): Sequence<V> => {
   checkReplica(replica);
   const there = places(sequence);
   checkWhole("index", index, there.length);
@@ -52,7 +59,8 @@ const insert = <V>(sequence: Sequence<V>, replica: string, index: number, values
   let after = index === 0 ? null : sequence[place - 1].id;
   const items: Item<V>[] = [];
   for (const value of values) {
-    if (value === undefined) throw new TypeError("a value is undefined, which JSON cannot hold. Give null for no value.");
+    if (value === undefined)
+      throw new TypeError("a value is undefined, which JSON cannot hold. Give null for no value.");
     const id: ItemId = [++time, replica];
     items.push({ id, after, value });
     after = id;
@@ -70,7 +78,9 @@ const remove = <V>(sequence: Sequence<V>, index: number, count = 1): Sequence<V>
   checkWhole("index", index, there.length);
   checkWhole("count", count, there.length - index);
   const removed = new Set(there.slice(index, index + count));
-  return sequence.map((item, place) => (removed.has(place) ? { id: item.id, after: item.after } : item));
+  return sequence.map((item, place) =>
+    removed.has(place) ? { id: item.id, after: item.after } : item,
+  );
 };
 
 const nameOf = (id: ItemId | null): string => (id === null ? "" : `${id[0]} ${id[1]}`);
@@ -95,7 +105,8 @@ const inOrder = <V>(items: ReadonlyMap<string, Item<V>>): Sequence<V> => {
     else same.push(item);
   }
   // The last one is taken first.
-  for (const same of following.values()) same.sort((a, b) => a.id[0] - b.id[0] || (a.id[1] < b.id[1] ? -1 : 1));
+  for (const same of following.values())
+    same.sort((a, b) => a.id[0] - b.id[0] || (a.id[1] < b.id[1] ? -1 : 1));
   const ordered: Item<V>[] = [];
   const left = [...(following.get("") ?? [])];
   for (let item = left.pop(); item !== undefined; item = left.pop()) {
@@ -103,7 +114,9 @@ const inOrder = <V>(items: ReadonlyMap<string, Item<V>>): Sequence<V> => {
     for (const next of following.get(nameOf(item.id)) ?? []) left.push(next);
   }
   if (ordered.length < items.size)
-    throw new RangeError("a sequence has an item after one that it lacks. Merge whole states only.");
+    throw new RangeError(
+      "a sequence has an item after one that it lacks. Merge whole states only.",
+    );
   return ordered;
 };
 

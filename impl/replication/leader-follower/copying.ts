@@ -1,7 +1,15 @@
 // The leader's log on all nodes: the leader sends what a follower lacks, and the follower drops what the leader does not have.
 
 import { applied, nameOf } from "../../kit/log/answers.ts";
-import { beforeConflict, dropUpTo, type Entry, entriesFrom, entryAt, lastIndex, termAt } from "../../kit/log/log.ts";
+import {
+  beforeConflict,
+  dropUpTo,
+  type Entry,
+  entriesFrom,
+  entryAt,
+  lastIndex,
+  termAt,
+} from "../../kit/log/log.ts";
 import { type LongJson, stringifyLong } from "../../kit/long-json.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
@@ -20,7 +28,10 @@ const PATIENCE = 20;
 // The leader.
 
 /** Writes an entry. That of a new leader has no command: what earlier leaders wrote is acknowledged with it. */
-export const write = (node: Replica, asked?: { readonly request: RequestId; readonly command: Tagged }): void => {
+export const write = (
+  node: Replica,
+  asked?: { readonly request: RequestId; readonly command: Tagged },
+): void => {
   const { state, self } = node;
   const after = lastIndex(state.log);
   node.append({ type: "Entries", after, entries: [{ term: state.epoch, ...asked }] });
@@ -68,7 +79,12 @@ export const beat = (node: Replica): void => {
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
 };
 
-export const stored = (node: Replica, machine: AnyStateMachine, index: number, from: string): void => {
+export const stored = (
+  node: Replica,
+  machine: AnyStateMachine,
+  index: number,
+  from: string,
+): void => {
   const { state, self } = node;
   const peer = state.peers[from];
   peer.stored = Math.max(peer.stored, index);
@@ -96,7 +112,12 @@ interface Appended {
   readonly committed: number;
 }
 
-export const follow = (node: Replica, machine: AnyStateMachine, message: Appended, from: string): void => {
+export const follow = (
+  node: Replica,
+  machine: AnyStateMachine,
+  message: Appended,
+  from: string,
+): void => {
   const { epoch, previous, entries, committed } = message;
   if (!hear(node, epoch, from)) return;
   const { state } = node;
@@ -114,7 +135,8 @@ export const follow = (node: Replica, machine: AnyStateMachine, message: Appende
 const agree = (node: Replica, previous: Place, entries: readonly Entry[]): number | undefined => {
   const { log, committed } = node.state;
   const { index } = previous;
-  if (termAt(log, index) !== previous.epoch) return index <= committed ? -1 : Math.max(committed, beforeConflict(log, index));
+  if (termAt(log, index) !== previous.epoch)
+    return index <= committed ? -1 : Math.max(committed, beforeConflict(log, index));
   const same = entries.findIndex(({ term }, i) => termAt(log, index + 1 + i) !== term);
   if (same === -1) return undefined;
   // What is applied cannot be taken back. Only an asynchronous leader can have lost it.
@@ -123,13 +145,18 @@ const agree = (node: Replica, previous: Place, entries: readonly Entry[]): numbe
   return undefined;
 };
 
-export const install = (node: Replica, message: { epoch: number; at: Place } & LongJson, from: string): void => {
+export const install = (
+  node: Replica,
+  message: { epoch: number; at: Place } & LongJson,
+  from: string,
+): void => {
   const { epoch, at, text, more } = message;
   if (!hear(node, epoch, from)) return;
   const { state } = node;
   const { base } = state.log;
   // It may come late, when the log is further already.
-  const isNew = at.index <= base.index ? at.epoch > base.term : at.epoch !== termAt(state.log, at.index);
+  const isNew =
+    at.index <= base.index ? at.epoch > base.term : at.epoch !== termAt(state.log, at.index);
   if (!isNew) return node.send(from, { type: "Differs", epoch, index: state.committed });
   node.append({ type: "Installed", at, text, ...(more && { more }) });
   state.agreed = at.index;
@@ -151,5 +178,6 @@ const apply = (node: Replica, machine: AnyStateMachine, upTo: number): void => {
     delete state.waiting[name];
     if (result !== undefined) node.reply(request, result as never);
   }
-  if (state.committed - state.log.base.index > 2 * config.keep) dropUpTo(state.log, state.committed - config.keep);
+  if (state.committed - state.log.base.index > 2 * config.keep)
+    dropUpTo(state.log, state.committed - config.keep);
 };

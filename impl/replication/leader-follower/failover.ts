@@ -37,7 +37,12 @@ export const onClaim = (node: Replica, epoch: number, from: string): void => {
   node.send(from, { type: "Claimed", epoch, last: { index, epoch: termAt(state.log, index) } });
 };
 
-export const onClaimed = (node: Replica, epoch: number, last: { index: number; epoch: number }, from: string): void => {
+export const onClaimed = (
+  node: Replica,
+  epoch: number,
+  last: { index: number; epoch: number },
+  from: string,
+): void => {
   const { claim } = node.state;
   if (claim === null || claim.epoch !== epoch || claim.appointed !== null) return;
   claim.positions[from] = last;
@@ -57,7 +62,11 @@ const appoint = (node: Replica): void => {
   const answered = Object.keys(claim.positions);
   if (answered.length < needed(node)) {
     for (const request of claim.waiting)
-      node.reply(request, { type: "too-few", answered: answered.length, needed: needed(node) } as never);
+      node.reply(request, {
+        type: "too-few",
+        answered: answered.length,
+        needed: needed(node),
+      } as never);
     state.claim = null;
   } else {
     const position = (id: string) => claim.positions[id];

@@ -42,7 +42,12 @@ import {
 
 const leaderFollowerOf = (machine: AnyStateMachine) =>
   protocol(
-    { name: `leader-follower-${machine.name}`, version: 1, schema: wordsOf(machine), repeatable: true },
+    {
+      name: `leader-follower-${machine.name}`,
+      version: 1,
+      schema: wordsOf(machine),
+      repeatable: true,
+    },
     {
       initial: ({ mode, nodes }, self): LeaderFollowerState => ({
         copies: copiesOf(mode, nodes.length),
@@ -78,11 +83,16 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
         const { epoch, leads, log, committed } = state;
         yield { type: "Epoch", epoch, leads };
         yield { type: "Installed", ...stateOf(state) };
-        yield { type: "Entries", after: committed, entries: log.entries.slice(committed - log.base.index) as never };
+        yield {
+          type: "Entries",
+          after: committed,
+          entries: log.entries.slice(committed - log.base.index) as never,
+        };
       },
 
       serve: (node, command, request) => {
-        if (command.type === "promote") claim(node, [...(node.state.claim?.waiting ?? []), request]);
+        if (command.type === "promote")
+          claim(node, [...(node.state.claim?.waiting ?? []), request]);
         else if (takesConcern(machine, command.type)) read(node, machine, command, request);
         else ask(node, request, command);
       },
@@ -105,7 +115,8 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
           if (epoch !== state.epoch || state.role === "leader") return;
           node.append({ type: "Epoch", epoch, leads: true });
           state.role = "leader";
-          for (const id of config.nodes) state.peers[id] = { stored: 0, sent: lastIndex(state.log), busy: 0 };
+          for (const id of config.nodes)
+            state.peers[id] = { stored: 0, sent: lastIndex(state.log), busy: 0 };
           write(node);
           known(node, self);
           beat(node);
@@ -131,19 +142,27 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
       standing: ({ role, leader, epoch, committed, log, peers }) => ({
         role,
         ...(role === "leader" && {
-          behind: Object.fromEntries(Object.entries(peers).map(([id, one]) => [id, lastIndex(log) - one.stored])),
+          behind: Object.fromEntries(
+            Object.entries(peers).map(([id, one]) => [id, lastIndex(log) - one.stored]),
+          ),
         }),
         also: { leader: leader ?? "none", epoch, committed },
       }),
     },
   );
 
-const isLeading = ({ state }: Replica, epoch: number): boolean => state.role === "leader" && state.epoch === epoch;
+const isLeading = ({ state }: Replica, epoch: number): boolean =>
+  state.role === "leader" && state.epoch === epoch;
 
-type Words<Q extends Variants, A extends Variants> = Omit<Schema, "config" | "commands" | "results"> & {
+type Words<Q extends Variants, A extends Variants> = Omit<
+  Schema,
+  "config" | "commands" | "results"
+> & {
   readonly config: ReturnType<typeof wordsOf>["config"];
   /** Only reads take a concern; which commands they are is not in the types. */
-  readonly commands: { readonly [T in keyof Q]: Q[T] & Omit<typeof concern, keyof Q[T]> } & typeof ownCommands;
+  readonly commands: {
+    readonly [T in keyof Q]: Q[T] & Omit<typeof concern, keyof Q[T]>;
+  } & typeof ownCommands;
   readonly results: A & typeof ownResults;
 };
 

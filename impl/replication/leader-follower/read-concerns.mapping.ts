@@ -18,7 +18,10 @@ type Types = Words<typeof store.schema, LeaderFollowerState>;
 
 export const readConcernsMapping = (
   { spec }: Instance<Spec>,
-  { nodes, requests }: { readonly nodes: readonly string[]; readonly requests: readonly RequestId[] },
+  {
+    nodes,
+    requests,
+  }: { readonly nodes: readonly string[]; readonly requests: readonly RequestId[] },
 ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
   const ids = spec.state.member.keys.values;
   const requestOf = (op: Id<"operation">) => requests[spec.state.operation.keys.values.indexOf(op)];
@@ -26,12 +29,21 @@ export const readConcernsMapping = (
   return {
     view: (cluster) => {
       const states = statesOf(cluster);
-      const isFirstEpoch = ![...cluster.requests, ...cluster.replies].some(({ command }) => command.type === "promote");
+      const isFirstEpoch = ![...cluster.requests, ...cluster.replies].some(
+        ({ command }) => command.type === "promote",
+      );
       return {
         member: (id) => {
           const { log, answered } = states[ids.indexOf(id)];
-          const has = requests[0].session in answered || log.entries.some(({ command }) => command?.type === "put");
-          return { value: has ? "new" : "old", epoch: isFirstEpoch ? 1 : unobserved, leads: unobserved, committed: unobserved };
+          const has =
+            requests[0].session in answered ||
+            log.entries.some(({ command }) => command?.type === "put");
+          return {
+            value: has ? "new" : "old",
+            epoch: isFirstEpoch ? 1 : unobserved,
+            leads: unobserved,
+            committed: unobserved,
+          };
         },
         ...clientsView(cluster, requestOf),
       };
@@ -42,7 +54,13 @@ export const readConcernsMapping = (
       request: ({ command }) => (command.type === "get" ? ["clientReads", "stutter"] : "stutter"),
       sync: () => ["clientWrites", "stutter"],
     },
-    hidden: ["clientIsAcknowledged", "clientReads", "memberFollows", "leaderCommits", "memberIsElected"],
+    hidden: [
+      "clientIsAcknowledged",
+      "clientReads",
+      "memberFollows",
+      "leaderCommits",
+      "memberIsElected",
+    ],
     maxHidden: 5,
   };
 };

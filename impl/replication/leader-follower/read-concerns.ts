@@ -35,7 +35,9 @@ export const read = (
 /** The state after all entries of the log. Those that are not acknowledged may be dropped yet, so they are done on a draft. */
 const latest = (state: LeaderFollowerState, machine: AnyStateMachine): unknown => {
   const writes = entriesFrom(state.log, state.committed + 1).flatMap(({ request, command }) =>
-    request === undefined || command === undefined || machine.reads.includes(command.type) ? [] : [{ request, command }],
+    request === undefined || command === undefined || machine.reads.includes(command.type)
+      ? []
+      : [{ request, command }],
   );
   if (writes.length === 0) return state.machine;
   const draft = createDraft({ machine: state.machine, answered: state.answered });

@@ -6,7 +6,8 @@ import type { Replica } from "./words.ts";
 
 const forwarder = createForwarder<Replica, PendingRequest>({
   ...waitingByName,
-  send: (node, leader, { request, command }) => node.send(leader, { type: "Ask", request, command }),
+  send: (node, leader, { request, command }) =>
+    node.send(leader, { type: "Ask", request, command }),
 });
 
 /** Takes a request from one of this node's clients. */

@@ -25,7 +25,9 @@ export const concern = {
   readConcern: z
     .enum(["local", "majority", "linearizable"])
     .optional()
-    .describe("local (all that this node has), majority (what it knows to be on most nodes), or linearizable"),
+    .describe(
+      "local (all that this node has), majority (what it knows to be on most nodes), or linearizable",
+    ),
 };
 
 /** A state machine that has a field of that name keeps it. */
@@ -35,11 +37,15 @@ export const takesConcern = ({ reads, commands }: AnyStateMachine, type: string)
 export const wordsOf = (machine: AnyStateMachine) => {
   for (const name of [...Object.keys(ownCommands), ...Object.keys(ownResults)])
     if (name in machine.commands || name in machine.results)
-      throw new RangeError(`${machine.name}: ${name} is a word of leader-follower replication itself. Choose another name`);
+      throw new RangeError(
+        `${machine.name}: ${name} is a word of leader-follower replication itself. Choose another name`,
+      );
   const commands: Variants = { ...machine.commands, ...ownCommands };
   const results: Variants = { ...machine.results, ...ownResults };
   const command = unionOf(commands);
-  const entries = z.array(z.object({ term: epoch, request: request.optional(), command: command.optional() }));
+  const entries = z.array(
+    z.object({ term: epoch, request: request.optional(), command: command.optional() }),
+  );
   return schema({
     config: {
       mode: z
@@ -49,11 +55,15 @@ export const wordsOf = (machine: AnyStateMachine) => {
           "who has stored a write before it is acknowledged: sync (all nodes), majority, semi-sync (two), async (the leader)",
         ),
       heartbeat: interval(100, 100).describe("milliseconds between a leader's messages"),
-      patience: interval(1_000, 1_500).describe("milliseconds after which a node that does not answer counts as down"),
+      patience: interval(1_000, 1_500).describe(
+        "milliseconds after which a node that does not answer counts as down",
+      ),
       batch: natural.min(1).default(1_000).describe("entries in a message at most"),
       keep: natural
         .default(10_000)
-        .describe("acknowledged entries kept for followers that lag; beyond that they get the state"),
+        .describe(
+          "acknowledged entries kept for followers that lag; beyond that they get the state",
+        ),
     },
     messages: {
       // The leader's log.
@@ -93,8 +103,13 @@ export const wordsOf = (machine: AnyStateMachine) => {
 };
 
 /** So many nodes store a write before it is acknowledged. */
-export const copiesOf = (mode: "sync" | "majority" | "semi-sync" | "async", nodes: number): number =>
-  ({ sync: nodes, majority: Math.floor(nodes / 2) + 1, "semi-sync": Math.min(2, nodes), async: 1 })[mode];
+export const copiesOf = (
+  mode: "sync" | "majority" | "semi-sync" | "async",
+  nodes: number,
+): number =>
+  ({ sync: nodes, majority: Math.floor(nodes / 2) + 1, "semi-sync": Math.min(2, nodes), async: 1 })[
+    mode
+  ];
 
 /** What a leader knows of a node, itself among them. */
 export interface Peer {

@@ -21,7 +21,9 @@ export const beginCatchUp = (node: StoreNode): void => {
 };
 
 const askAll = (node: StoreNode, after: string | null): void => {
-  node.state.catchUp = node.config.nodes.filter((peer) => peer !== node.self).map((peer) => ({ ...fromStart(peer), after }));
+  node.state.catchUp = node.config.nodes
+    .filter((peer) => peer !== node.self)
+    .map((peer) => ({ ...fromStart(peer), after }));
   askAgain(node);
 };
 
@@ -47,7 +49,11 @@ export const askAgain = (node: StoreNode): void => {
 
 const ask = (node: StoreNode, { node: peer, after, wanted }: CatchUp): void => {
   const joining = isJoining(node) && { joining: true as const };
-  node.send(peer, wanted.length > 0 ? { type: "Pull", keys: wanted } : { type: "List", after, ...joining }, EARLY);
+  node.send(
+    peer,
+    wanted.length > 0 ? { type: "Pull", keys: wanted } : { type: "List", after, ...joining },
+    EARLY,
+  );
 };
 
 // The node that is asked remembers nothing of it.
@@ -60,9 +66,15 @@ export const onList = (node: StoreNode, from: NodeId, list: Of<"List">): void =>
   const { copies } = node.state;
   const most = config.limits.chunk.keys;
   const keys = keysAfter(copies, after, most + 1);
-  const versions = keys.slice(0, most).map((key) => ({ key, version: heldOf(copies, key)!.copy.version }));
+  const versions = keys
+    .slice(0, most)
+    .map((key) => ({ key, version: heldOf(copies, key)!.copy.version }));
   const joining = isJoining(node) ? { joining: true as const } : {};
-  node.send(from, { type: "Versions", after, versions, more: keys.length > most, ...joining }, EARLY);
+  node.send(
+    from,
+    { type: "Versions", after, versions, more: keys.length > most, ...joining },
+    EARLY,
+  );
 };
 
 /** A copy that is not durable may be this node's own write, which no other may see yet. */
@@ -89,7 +101,8 @@ export const onVersions = (node: StoreNode, from: NodeId, message: Of<"Versions"
   const progress = node.state.catchUp.find(({ node }) => node === from);
   if (!progress || progress.wanted.length > 0 || progress.after !== after) return;
   if (after === FENCE) return onFenced(node, from);
-  const isBehind = ({ key, version }: KeyVersion) => version.counter > 0 && isNewer({ version, value: "" }, copyOf(node, key));
+  const isBehind = ({ key, version }: KeyVersion) =>
+    version.counter > 0 && isNewer({ version, value: "" }, copyOf(node, key));
   const next = more ? (versions.at(-1)?.key ?? null) : null;
   const wanted = versions.filter(isBehind).map(({ key }) => key);
   goOn(node, { ...progress, next, wanted, ...(joining && { joining }) });
@@ -110,7 +123,10 @@ export const onCopies = (node: StoreNode, from: NodeId, { copies }: Of<"Copies">
     if (copy === null || rules.bars(held?.promised, copy.version)) continue;
     if (rules.keepsPulled(held?.copy ?? null, copy, rules.newer)) keep(node, key, copy, held);
   }
-  goOn(node, { ...progress, wanted: progress.wanted.filter((key) => !pulled.some((one) => one.key === key)) });
+  goOn(node, {
+    ...progress,
+    wanted: progress.wanted.filter((key) => !pulled.some((one) => one.key === key)),
+  });
 };
 
 const goOn = (node: StoreNode, progress: CatchUp): void => {

@@ -11,8 +11,12 @@ export const complaintOf = (command: unknown, config: QuorumStoreConfig): string
   return (
     ofText("key", command.key, limits.key) ??
     (command.key === "" ? "key: it is empty; give one unit at least" : null) ??
-    (command.type === "cas" && command.expected !== null ? ofText("expected", command.expected, limits.value) : null) ??
-    ("value" in command && command.value !== null ? ofText("value", command.value, limits.value) : null) ??
+    (command.type === "cas" && command.expected !== null
+      ? ofText("expected", command.expected, limits.value)
+      : null) ??
+    ("value" in command && command.value !== null
+      ? ofText("value", command.value, limits.value)
+      : null) ??
     ofQuorum("r", command.r, nodes.length) ??
     ofQuorum("w", command.w, nodes.length)
   );
@@ -24,12 +28,17 @@ const MOST = 10_000;
 const ofList = ({ prefix = "", after = "", most = 1 }: List, longest: number): string | null =>
   ofText("prefix", prefix, longest) ??
   ofText("after", after, longest) ??
-  (Number.isInteger(most) && most >= 1 && most <= MOST ? null : `most: ${most} is no number of keys; 1 to ${MOST} is allowed`);
+  (Number.isInteger(most) && most >= 1 && most <= MOST
+    ? null
+    : `most: ${most} is no number of keys; 1 to ${MOST} is allowed`);
 
 /** A surrogate without its partner has no UTF-8: on its way it would become another text. */
 const ofText = (name: string, text: string, most: number): string | null => {
-  if (text.length > most) return `${name}: ${text.length} UTF-16 units are too many; at most ${most} are allowed`;
-  return /\p{Surrogate}/u.test(text) ? `${name}: it is no well-formed Unicode, half a surrogate pair stands alone` : null;
+  if (text.length > most)
+    return `${name}: ${text.length} UTF-16 units are too many; at most ${most} are allowed`;
+  return /\p{Surrogate}/u.test(text)
+    ? `${name}: it is no well-formed Unicode, half a surrogate pair stands alone`
+    : null;
 };
 
 const ofQuorum = (name: "r" | "w", given: number | undefined, most: number): string | null => {

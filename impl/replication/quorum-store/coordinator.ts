@@ -6,9 +6,27 @@ import { heldOf } from "./copies.ts";
 import { digestOf } from "./digest.ts";
 import type { Delete, Keyed, Message, Put, Result } from "./messages.ts";
 import { rulesOf, type StoreNode } from "./node.ts";
-import { edited, finish, forget, keep, operationOf, startPhase, store, timerOf, tryPhase } from "./operations.ts";
+import {
+  edited,
+  finish,
+  forget,
+  keep,
+  operationOf,
+  startPhase,
+  store,
+  timerOf,
+  tryPhase,
+} from "./operations.ts";
 import type { Answer, Operation } from "./state.ts";
-import { type Copy, compareVersions, copyWith, isNewer, latestOf, type Version, valueIn } from "./version.ts";
+import {
+  type Copy,
+  compareVersions,
+  copyWith,
+  isNewer,
+  latestOf,
+  type Version,
+  valueIn,
+} from "./version.ts";
 import { recall, type Write, withWrite, writeOf } from "./writes.ts";
 
 export { begin } from "./operations.ts";
@@ -16,13 +34,21 @@ export { begin } from "./operations.ts";
 type Reply = Extract<Message, { type: "Answer" | "Stored" }>;
 
 /** A write that was begun before, and is not known to be stored: it goes on with the version that it has. */
-export const goOnWith = (node: StoreNode, request: Keyed, command: Put | Delete, { version, lsn }: Write): void => {
+export const goOnWith = (
+  node: StoreNode,
+  request: Keyed,
+  command: Put | Delete,
+  { version, lsn }: Write,
+): void => {
   const copy = copyWith(version, writtenBy(command));
   if (ownBar(node, command.key, copy)) node.reply(request, OUTBID, EARLY);
   else store(node, operationOf(node, request), copy, [], rulesOf(node).storeAfter(lsn));
 };
 
-const OUTBID: Result = { type: "unknown", why: "the key was changed through another node at the same time" };
+const OUTBID: Result = {
+  type: "unknown",
+  why: "the key was changed through another node at the same time",
+};
 
 /**
  * The promise that keeps this node from holding the copy. Then it sends the copy to nobody: a replica that lost its disk learns from
@@ -30,16 +56,24 @@ const OUTBID: Result = { type: "unknown", why: "the key was changed through anot
  */
 const ownBar = (node: StoreNode, key: string, copy: Copy): Version | undefined => {
   const held = heldOf(node.state.copies, key);
-  return held && rulesOf(node).bars(held.promised, copy.version) && isNewer(copy, held.copy) ? held.promised : undefined;
+  return held && rulesOf(node).bars(held.promised, copy.version) && isNewer(copy, held.copy)
+    ? held.promised
+    : undefined;
 };
 
-const storeUnlessBarred = (node: StoreNode, operation: Operation, copy: Copy, holders: readonly NodeId[]): void => {
+const storeUnlessBarred = (
+  node: StoreNode,
+  operation: Operation,
+  copy: Copy,
+  holders: readonly NodeId[],
+): void => {
   const bar = ownBar(node, operation.command.key, copy);
   if (bar === undefined) store(node, operation, copy, holders, 0);
   else backOff(node, { ...operation, outbid: { by: [node.self], counter: bar.counter } });
 };
 
-const writtenBy = (command: Put | Delete): string | null => (command.type === "put" ? command.value : null);
+const writtenBy = (command: Put | Delete): string | null =>
+  command.type === "put" ? command.value : null;
 
 /** Replies that nobody waits for any more are ignored: of a phase that has ended, of an earlier life, or heard before. */
 export const onReply = (node: StoreNode, from: NodeId, message: Reply): void => {
@@ -67,12 +101,18 @@ const onAnswer = (node: StoreNode, before: Operation, answer: Answer): void => {
   const newest = rules.newest(operation.answers, rules.newer);
   const { command, claim } = operation;
   if (claim) change(node, operation, newest, claim);
-  else if (command.type === "put" || command.type === "delete") write(node, operation, newest, command);
+  else if (command.type === "put" || command.type === "delete")
+    write(node, operation, newest, command);
   else read(node, operation, newest);
 };
 
 /** The version is chosen once: whoever asks for the same write again, be it after a restart, gets the same one. */
-const write = (node: StoreNode, operation: Operation, newest: Copy | null, command: Put | Delete): void => {
+const write = (
+  node: StoreNode,
+  operation: Operation,
+  newest: Copy | null,
+  command: Put | Delete,
+): void => {
   const { state, self } = node;
   const rules = rulesOf(node);
   const { session, seq, number } = operation;
@@ -85,11 +125,21 @@ const write = (node: StoreNode, operation: Operation, newest: Copy | null, comma
 };
 
 /** A value that stays is written too: a minority may hold it alone, and nobody may be told what could still be lost. */
-const change = (node: StoreNode, operation: Operation, newest: Copy | null, claim: Version): void => {
+const change = (
+  node: StoreNode,
+  operation: Operation,
+  newest: Copy | null,
+  claim: Version,
+): void => {
   const { command } = operation;
   const current = valueIn(newest);
   const changes = command.type === "cas" && current === command.expected;
-  storeUnlessBarred(node, { ...operation, changes }, copyWith(claim, changes ? command.value : current), []);
+  storeUnlessBarred(
+    node,
+    { ...operation, changes },
+    copyWith(claim, changes ? command.value : current),
+    [],
+  );
 };
 
 const read = (node: StoreNode, operation: Operation, newest: Copy | null): void => {
@@ -98,7 +148,10 @@ const read = (node: StoreNode, operation: Operation, newest: Copy | null): void 
   const { command } = operation;
   if (command.type !== "get") return;
   const holders = operation.answers
-    .filter(({ copy }) => copy !== null && newest !== null && compareVersions(copy.version, newest.version) === 0)
+    .filter(
+      ({ copy }) =>
+        copy !== null && newest !== null && compareVersions(copy.version, newest.version) === 0,
+    )
     .map(({ from }) => from);
   const writesBack = command.writeBack ?? config.writeBack;
   if (newest !== null && writesBack && rules.writeBackNeeded(holders, operation.w)) {
@@ -107,7 +160,8 @@ const read = (node: StoreNode, operation: Operation, newest: Copy | null): void 
   finish(node, operation, valueOf(newest));
   if (newest === null || !(command.readRepair ?? config.readRepair)) return;
   const others = config.nodes.filter((node) => !holders.includes(node));
-  for (const peer of others) node.send(peer, { type: "Repair", key: command.key, copy: newest }, EARLY);
+  for (const peer of others)
+    node.send(peer, { type: "Repair", key: command.key, copy: newest }, EARLY);
 };
 
 const valueOf = (copy: Copy | null): Result =>
@@ -122,11 +176,18 @@ const onStored = (node: StoreNode, before: Operation, from: NodeId): void => {
   operation.stored = [...before.stored, from];
   if (!rules.writeQuorum(operation.stored, operation.w)) return keep(node, operation);
   const { copy } = operation;
-  if (operation.command.type === "get" || copy === null) return finish(node, operation, valueOf(copy));
-  if (operation.changes === false) return finish(node, operation, { type: "different", value: valueIn(copy) });
+  if (operation.command.type === "get" || copy === null)
+    return finish(node, operation, valueOf(copy));
+  if (operation.changes === false)
+    return finish(node, operation, { type: "different", value: valueIn(copy) });
   const known = recall(node.state.writes, operation);
   if (known)
-    node.state.writes = withWrite(node.state.writes, writeOf(known, known.lsn, true), node.config.limits.writes, withValue);
+    node.state.writes = withWrite(
+      node.state.writes,
+      writeOf(known, known.lsn, true),
+      node.config.limits.writes,
+      withValue,
+    );
   finish(node, operation, { type: "written", version: copy.version });
 };
 
@@ -137,7 +198,8 @@ export const onTimeout = (node: StoreNode, number: number): void => {
   if (operation.beginsAnew) return beginAnew(node, operation);
   if (operation.tries > 0) return tryPhase(node, { ...operation, tries: operation.tries - 1 });
   const { phase, answers, stored, command, r, w } = operation;
-  const [had, needed, did] = phase === "asking" ? [answers.length, r, "answered"] : [stored.length, w, "stored the copy"];
+  const [had, needed, did] =
+    phase === "asking" ? [answers.length, r, "answered"] : [stored.length, w, "stored the copy"];
   const why = `${had} of the ${needed} replicas that are needed ${did} in time`;
   finish(node, operation, { type: rulesOf(node).givenUp(command.type, phase), why });
 };
@@ -153,17 +215,25 @@ const onOutbid = (
   const isAsking = before.phase === "asking";
   if (outbid !== (isAsking ? "claim" : "store")) return;
   const by = [...new Set([...(before.outbid?.by ?? []), from])];
-  const operation = { ...before, outbid: { by, counter: Math.max(before.outbid?.counter ?? 0, promised?.counter ?? 0) } };
-  if (config.nodes.length - by.length >= (isAsking ? operation.r : operation.w)) return keep(node, operation);
+  const operation = {
+    ...before,
+    outbid: { by, counter: Math.max(before.outbid?.counter ?? 0, promised?.counter ?? 0) },
+  };
+  if (config.nodes.length - by.length >= (isAsking ? operation.r : operation.w))
+    return keep(node, operation);
   // The value may have been read where it was stored, and changed again since. To write it once more could undo that.
-  if (!isAsking && operation.command.type !== "get" && operation.changes !== false) return finish(node, operation, OUTBID);
+  if (!isAsking && operation.command.type !== "get" && operation.changes !== false)
+    return finish(node, operation, OUTBID);
   backOff(node, operation);
 };
 
 const backOff = (node: StoreNode, operation: Operation): void => {
   const { attempts = 0 } = operation;
   if (attempts === ATTEMPTS)
-    return finish(node, operation, { type: "unavailable", why: "the key is being changed through other nodes all the time" });
+    return finish(node, operation, {
+      type: "unavailable",
+      why: "the key is being changed through other nodes all the time",
+    });
   keep(node, { ...operation, beginsAnew: true });
   const least = 5 * 2 ** attempts;
   node.expireIn(timerOf(operation), [least, 4 * least]);
@@ -183,7 +253,11 @@ const beginAnew = (node: StoreNode, operation: Operation): void => {
   const { attempts = 0, command, outbid } = operation;
   forget(node, operation);
   const isPatient = command.type === "get" && attempts < PATIENT;
-  startPhase(node, { ...operationOf(node, operation), attempts: attempts + 1 }, isPatient ? 0 : outbid?.counter);
+  startPhase(
+    node,
+    { ...operationOf(node, operation), attempts: attempts + 1 },
+    isPatient ? 0 : outbid?.counter,
+  );
 };
 
 /** A replica that lost its disk has forgotten what it held and promised: its answers and acknowledgments count no more. */

@@ -1,5 +1,12 @@
 // The copies of a replica, by key.
-import { type Buckets, bucketsOf, entries, find, having, namesAfter } from "../../runtime/buckets.ts";
+import {
+  type Buckets,
+  bucketsOf,
+  entries,
+  find,
+  having,
+  namesAfter,
+} from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import type { Copy, Version } from "./version.ts";
 
@@ -15,13 +22,20 @@ export type Copies = Buckets<Held>;
 
 export const heldOf = (copies: Copies, key: string): Held | undefined => find(copies, key);
 
-export const copiesOf = (held: Iterable<readonly [key: string, held: Held]>): Copies => bucketsOf(held);
+export const copiesOf = (held: Iterable<readonly [key: string, held: Held]>): Copies =>
+  bucketsOf(held);
 
 /** Those, and this one. */
-export const withHeld = (copies: Copies, key: string, held: Held): Copies => having(copies, key, held);
+export const withHeld = (copies: Copies, key: string, held: Held): Copies =>
+  having(copies, key, held);
 
-export const keysAfter = (copies: Copies, after: string | null, most: number): string[] => namesAfter(copies, after, most);
+export const keysAfter = (copies: Copies, after: string | null, most: number): string[] =>
+  namesAfter(copies, after, most);
 
 /** All that is held. */
 export const entriesOf = (copies: Copies): ({ readonly key: string } & Omit<Held, "lsn">)[] =>
-  entries(copies).map(([key, { copy, promised }]) => ({ key, copy, ...(promised && { promised }) }));
+  entries(copies).map(([key, { copy, promised }]) => ({
+    key,
+    copy,
+    ...(promised && { promised }),
+  }));

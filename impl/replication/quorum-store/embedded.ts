@@ -12,7 +12,9 @@ import { store } from "./store.ts";
 import { wire } from "./wire.ts";
 
 type Asked<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
-type Answer<T extends Result["type"]> = Promise<Extract<Result, { type: T | "unavailable" | "refused" }>>;
+type Answer<T extends Result["type"]> = Promise<
+  Extract<Result, { type: T | "unavailable" | "refused" }>
+>;
 
 /** Each rejects with `RequestFailed` when there is no answer; its `outcome` says whether the change may have happened. */
 export interface Store {
@@ -39,7 +41,10 @@ export interface StartedStore extends Store {
 /** A node of this program, which is asked without a connection. Rejects with a `LogError`, or the system's error, when it cannot start. */
 export const startStore = async (options: StoreOptions): Promise<StartedStore> => {
   const { node } = await start(store, options as Standing);
-  return { ...storeOf((command) => node.request(command, options.timeoutMs), node.stop), node: shown(node, flat) };
+  return {
+    ...storeOf((command) => node.request(command, options.timeoutMs), node.stop),
+    node: shown(node, flat),
+  };
 };
 
 /** A client of a running store. */
@@ -48,8 +53,11 @@ export const connectStore = (options: ClientOptions): Store => {
   return storeOf((command) => client[command.type](command as never), client.close);
 };
 
-const storeOf = (request: (command: Command) => Promise<Result>, close: () => Promise<void>): Store =>
-  ({ ...wire.calls(request), close }) as Store;
+const storeOf = (
+  request: (command: Command) => Promise<Result>,
+  close: () => Promise<void>,
+): Store => ({ ...wire.calls(request), close }) as Store;
 
 /** So that the longest values fit into a request: a change that depends on the value names two. */
-export const limitsFor = ({ limits }: QuorumStoreConfig): Partial<Limits> => roomFor(2 * limits.value);
+export const limitsFor = ({ limits }: QuorumStoreConfig): Partial<Limits> =>
+  roomFor(2 * limits.value);

@@ -12,7 +12,8 @@ export const fromStart = (node: NodeId): CatchUp => ({ node, after: null, next: 
 /** The first round asks for the keys after this, which is no key. Answers repeat it, so none passes for one of the second round. */
 export const FENCE = "";
 
-export const isFencing = ({ catchUp }: Pick<Replica, "catchUp">): boolean => catchUp.some(({ after }) => after === FENCE);
+export const isFencing = ({ catchUp }: Pick<Replica, "catchUp">): boolean =>
+  catchUp.some(({ after }) => after === FENCE);
 
 /** All that the peer holds is here. `isWhole` is whether it is not joining itself. */
 export const heardAll = (node: StoreNode, peer: NodeId, isWhole: boolean): void => {
@@ -26,6 +27,8 @@ export const heardAll = (node: StoreNode, peer: NodeId, isWhole: boolean): void 
     node.append({ type: "Joined" });
   } else {
     // When it is time to ask again, the others may have joined.
-    node.state.catchUp = nodes.filter((one) => one !== node.self && !heard.includes(one)).map(fromStart);
+    node.state.catchUp = nodes
+      .filter((one) => one !== node.self && !heard.includes(one))
+      .map(fromStart);
   }
 };

@@ -16,7 +16,8 @@ type Asked = Pick<Request<QuorumStore>, "session" | "seq"> & { readonly command:
 /** Keys that a client is told at a time, unless it says how many. */
 const MOST = 100;
 
-export const isListing = ({ state }: StoreNode, number: number): boolean => state.listings[number] !== undefined;
+export const isListing = ({ state }: StoreNode, number: number): boolean =>
+  state.listings[number] !== undefined;
 
 /** One that is asked for again while it is under way is not begun again. */
 export const beginListing = (node: StoreNode, { session, seq, command }: Asked): void => {
@@ -29,7 +30,17 @@ export const beginListing = (node: StoreNode, { session, seq, command }: Asked):
   }
   const { prefix = "", after = "", most = MOST } = command;
   const tries = config.retry.times;
-  ask(node, { number: nextNumber(node), session, seq, prefix, after, most, found: [], answers: [], tries });
+  ask(node, {
+    number: nextNumber(node),
+    session,
+    seq,
+    prefix,
+    after,
+    most,
+    found: [],
+    answers: [],
+    tries,
+  });
 };
 
 /** Of those that have not answered. */
@@ -45,7 +56,12 @@ const ask = (node: StoreNode, listing: Listing): void => {
 
 type Range = NonNullable<Extract<Message, { type: "List" }>["range"]>;
 
-export const answerRange = (node: StoreNode, to: NodeId, { op, prefix }: Range, after: string): void => {
+export const answerRange = (
+  node: StoreNode,
+  to: NodeId,
+  { op, prefix }: Range,
+  after: string,
+): void => {
   if (node.state.joining !== null) return;
   const most = node.config.limits.chunk.keys;
   const held = entriesOf(node.state.copies).filter(
@@ -53,7 +69,11 @@ export const answerRange = (node: StoreNode, to: NodeId, { op, prefix }: Range, 
   );
   const first = held.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, most);
   const versions = first.map(
-    ({ key, copy }): KeyVersion => ({ key, version: copy.version, ...(copy.deleted && { deleted: true }) }),
+    ({ key, copy }): KeyVersion => ({
+      key,
+      version: copy.version,
+      ...(copy.deleted && { deleted: true }),
+    }),
   );
   node.send(to, { type: "Versions", after, versions, more: held.length > most, op }, EARLY);
 };
@@ -80,18 +100,22 @@ export const onRange = (
 };
 
 /** Meets the replicas of every write. */
-const quorumOf = ({ nodes, read, write }: QuorumStoreConfig): number => Math.max(read, nodes.length - write + 1);
+const quorumOf = ({ nodes, read, write }: QuorumStoreConfig): number =>
+  Math.max(read, nodes.length - write + 1);
 
 /** Up to where all of them have said what they hold; undefined where that is all. */
 const horizonOf = (answers: readonly RangeAnswer[]): string | undefined =>
-  answers.flatMap(({ versions, more }) => (more ? versions.slice(-1).map(({ key }) => key) : [])).sort()[0];
+  answers
+    .flatMap(({ versions, more }) => (more ? versions.slice(-1).map(({ key }) => key) : []))
+    .sort()[0];
 
 const keysIn = (answers: readonly RangeAnswer[], upTo: string | undefined): string[] => {
   const newest = new Map<string, KeyVersion>();
   for (const one of answers.flatMap(({ versions }) => versions)) {
     const known = newest.get(one.key);
     const isWanted = upTo === undefined || one.key <= upTo;
-    if (isWanted && (known === undefined || compareVersions(one.version, known.version) > 0)) newest.set(one.key, one);
+    if (isWanted && (known === undefined || compareVersions(one.version, known.version) > 0))
+      newest.set(one.key, one);
   }
   return [...newest.values()].flatMap(({ key, deleted }) => (deleted ? [] : [key])).sort();
 };

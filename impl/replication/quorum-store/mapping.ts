@@ -10,7 +10,12 @@
  * In the spec a writer has chosen its version once and for all; in the store it has when its coordinator's log says so durably,
  * and before that it may be asked again, and choose another one.
  */
-import { type Instance, type Mapping, unobserved, type View } from "../../../specs/language/index.ts";
+import {
+  type Instance,
+  type Mapping,
+  unobserved,
+  type View,
+} from "../../../specs/language/index.ts";
 import { byNode } from "../../runtime/by-node.ts";
 import type { Event } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -51,8 +56,16 @@ export const quorumStoreMapping =
   };
 
 /** What coordinators have heard from `lost` they may forget, so the spec need not have counted it. */
-export const viewOf = (names: Planned, key: string, store: Store, lost?: NodeId): View<Register["state"]> => ({
-  replica: (r) => ({ up: true, copy: { ...names.copy(durableCopy(store, names.node(r), key)), writer: unobserved } }),
+export const viewOf = (
+  names: Planned,
+  key: string,
+  store: Store,
+  lost?: NodeId,
+): View<Register["state"]> => ({
+  replica: (r) => ({
+    up: true,
+    copy: { ...names.copy(durableCopy(store, names.node(r), key)), writer: unobserved },
+  }),
   operation: (op) => operationOf(names, store, names.requestOf(op), lost),
   messages: unobserved,
   history: {
@@ -67,24 +80,36 @@ export const viewOf = (names: Planned, key: string, store: Store, lost?: NodeId)
 });
 
 /** What is seen of one operation of the spec. */
-export type OperationView = ReturnType<Extract<View<Register["state"]>["operation"], (op: never) => unknown>>;
+export type OperationView = ReturnType<
+  Extract<View<Register["state"]>["operation"], (op: never) => unknown>
+>;
 
 /**
  * What a coordinator has forgotten, because it stopped or gave up, is where it was when last seen, and goes nowhere. A write that
  * is said to have written nothing must not have begun to store.
  */
-const operationOf = (names: Planned, store: Store, request: Plan[number], lost?: NodeId): OperationView => {
+const operationOf = (
+  names: Planned,
+  store: Store,
+  request: Plan[number],
+  lost?: NodeId,
+): OperationView => {
   const settled = { answered: [], copy: { ...names.copy(null), writer: null } };
   if (success(store, request)) return { phase: "done" as const, ...settled };
-  const coordinator = Object.keys(store.nodes).find((node) => coordinated(store, node).some((one) => isSame(one, request)));
-  const operation = coordinator && coordinated(store, coordinator).find((one) => isSame(one, request));
+  const coordinator = Object.keys(store.nodes).find((node) =>
+    coordinated(store, node).some((one) => isSame(one, request)),
+  );
+  const operation =
+    coordinator && coordinated(store, coordinator).find((one) => isSame(one, request));
   if (operation) {
     const { answers, stored, copy } = operation;
     const phase = phaseOf(store, coordinator, operation);
     const heard = phase === "asking" ? answers.map(({ from }) => from) : stored;
     return {
       phase,
-      answered: { has: new Set(heard.filter((node) => node !== lost).map((node) => names.replica(node))) },
+      answered: {
+        has: new Set(heard.filter((node) => node !== lost).map((node) => names.replica(node))),
+      },
       copy: phase === "asking" ? unobserved : { ...names.copy(copy), writer: unobserved },
     };
   }
@@ -99,5 +124,8 @@ const operationOf = (names: Planned, store: Store, request: Plan[number], lost?:
 const resultOf = (names: Planned, result: Result | undefined) => {
   if (result?.type === "written") return { type: "Written" as const };
   if (result?.type !== "value") return { type: "None" as const };
-  return { type: "Value" as const, value: result.value === null ? null : names.writer(result.value) };
+  return {
+    type: "Value" as const,
+    value: result.value === null ? null : names.writer(result.value),
+  };
 };

@@ -8,7 +8,8 @@ import type { words } from "./words.ts";
 
 export type StoreTimer = Union<typeof words.timers>;
 
-export interface StoreNode extends NodeOf<Omit<QuorumStore, "timer"> & { readonly timer: StoreTimer }, Replica> {
+export interface StoreNode
+  extends NodeOf<Omit<QuorumStore, "timer"> & { readonly timer: StoreTimer }, Replica> {
   /** Only `quorumStore(rules)` gives them. */
   readonly rules?: QuorumRules;
 }

@@ -11,7 +11,10 @@ import type { Operation } from "./state.ts";
 import { underWayIn } from "./under-way.ts";
 import type { Copy, Version } from "./version.ts";
 
-export const timerOf = ({ number }: Pick<Operation, "number">): StoreTimer => ({ type: "operation", number });
+export const timerOf = ({ number }: Pick<Operation, "number">): StoreTimer => ({
+  type: "operation",
+  number,
+});
 
 /** A request that makes sense and is not known. */
 export const begin = (node: StoreNode, request: Keyed): void => {
@@ -38,7 +41,11 @@ const meetingAll = ({ nodes, read, write }: QuorumStoreConfig, { r, w }: Operati
   return Math.max(Math.floor(all / 2) + 1, all - read + 1, all - write + 1, r, w);
 };
 
-const claimOf = ({ state, self }: StoreNode, { command, number }: Operation, counter: number): Version => {
+const claimOf = (
+  { state, self }: StoreNode,
+  { command, number }: Operation,
+  counter: number,
+): Version => {
   const held = heldOf(state.copies, command.key);
   const known = Math.max(counter, held?.copy.version.counter ?? 0, held?.promised?.counter ?? 0);
   return { counter: known + 1, node: self, start: state.start, operation: number };
@@ -56,7 +63,8 @@ const isKept = (node: StoreNode, { number, command }: Operation): boolean =>
       (command.type === "cas" || other.command.type === "cas"),
   );
 
-const operationsOn = ({ state }: StoreNode, key: string): readonly Operation[] => underWayIn(state).on(key);
+const operationsOn = ({ state }: StoreNode, key: string): readonly Operation[] =>
+  underWayIn(state).on(key);
 
 export const operationOf = (node: StoreNode, { session, seq, command }: Keyed): Operation => {
   const { config } = node;
@@ -77,9 +85,13 @@ export const operationOf = (node: StoreNode, { session, seq, command }: Keyed): 
 };
 
 /** A copy, to be changed and kept. Spreads of spreads have ever new hidden classes, so a plain operation is copied field by field. */
-export const edited = (operation: Operation): { -readonly [K in keyof Operation]: Operation[K] } => {
-  if (operation.claim || operation.outbid || operation.attempts || operation.waits) return { ...operation };
-  const { number, session, seq, command, r, w, phase, answers, copy, after, stored, tries } = operation;
+export const edited = (
+  operation: Operation,
+): { -readonly [K in keyof Operation]: Operation[K] } => {
+  if (operation.claim || operation.outbid || operation.attempts || operation.waits)
+    return { ...operation };
+  const { number, session, seq, command, r, w, phase, answers, copy, after, stored, tries } =
+    operation;
   return { number, session, seq, command, r, w, phase, answers, copy, after, stored, tries };
 };
 
@@ -95,7 +107,8 @@ const claimStart = (node: StoreNode): void => {
   state.startedAt ??= node.append({ type: "Started", start: rulesOf(node).nextStart(state.start) });
 };
 
-export const keep = ({ state }: StoreNode, operation: Operation): void => underWayIn(state).keep(operation);
+export const keep = ({ state }: StoreNode, operation: Operation): void =>
+  underWayIn(state).keep(operation);
 
 /** Asks those that have not answered, or has those store that have not said that they did. Each may be asked any number of times. */
 export const tryPhase = (node: StoreNode, operation: Operation): void => {
@@ -108,7 +121,11 @@ export const tryPhase = (node: StoreNode, operation: Operation): void => {
   // In its own log the copy may follow at once; the node says that it has stored it when the others may hear of it.
   const held = copy === null || heard.includes(self) ? undefined : onRepair(node, { key, copy });
   // A replica that has lost its disk asks this one too, and must not miss what was decided by what it told before.
-  const after = Math.max(startedAt ?? 0, operation.after, claim === undefined ? 0 : (held?.lsn ?? 0));
+  const after = Math.max(
+    startedAt ?? 0,
+    operation.after,
+    claim === undefined ? 0 : (held?.lsn ?? 0),
+  );
   const question: Message = claim ? { type: "Ask", op, key, claim } : { type: "Ask", op, key };
   for (const peer of config.nodes.filter((name) => !heard.includes(name))) {
     node.send(peer, copy === null ? question : { type: "Store", op, key, copy }, { after });
@@ -116,7 +133,13 @@ export const tryPhase = (node: StoreNode, operation: Operation): void => {
   node.expireIn(timerOf(operation), config.retry.milliseconds);
 };
 
-export const store = (node: StoreNode, operation: Operation, copy: Copy, holders: readonly NodeId[], after: Lsn): void => {
+export const store = (
+  node: StoreNode,
+  operation: Operation,
+  copy: Copy,
+  holders: readonly NodeId[],
+  after: Lsn,
+): void => {
   const storing = edited(operation);
   if (storing.outbid) delete storing.outbid;
   storing.phase = "storing";
@@ -138,4 +161,5 @@ export const finish = (node: StoreNode, operation: Operation, result: Result): v
   for (const { waits: _, ...next } of waiting) if (!isKept(node, next)) startPhase(node, next);
 };
 
-export const forget = ({ state }: StoreNode, operation: Operation): void => underWayIn(state).forget(operation);
+export const forget = ({ state }: StoreNode, operation: Operation): void =>
+  underWayIn(state).forget(operation);

@@ -35,14 +35,29 @@ export const registerConstants = (config: QuorumStoreConfig, plan: Plan): Consta
       `r, w and writeBack must be as configured, ${read}, ${write} and ${writeBack}: ${JSON.stringify(command)}`,
     );
   }
-  const clients = plan.map(({ command }) => [command.type === "put" ? ("write" as const) : ("read" as const)]);
-  return { replicas: config.nodes.length, write, read, writeBack, readFirst: true, late: true, forgets: true, clients };
+  const clients = plan.map(({ command }) => [
+    command.type === "put" ? ("write" as const) : ("read" as const),
+  ]);
+  return {
+    replicas: config.nodes.length,
+    write,
+    read,
+    writeBack,
+    readFirst: true,
+    late: true,
+    forgets: true,
+    clients,
+  };
 };
 
 export type Planned = ReturnType<typeof planned>;
 
 /** The spec's names. */
-export const planned = ({ spec, constants }: Instance<Register>, nodes: readonly NodeId[], plan: Plan) => {
+export const planned = (
+  { spec, constants }: Instance<Register>,
+  nodes: readonly NodeId[],
+  plan: Plan,
+) => {
   const operations = spec.state.operation.keys.values;
   const replicas = spec.state.replica.keys.values;
   const { write, writeBack = false } = constants as Constants;
@@ -67,7 +82,8 @@ export const planned = ({ spec, constants }: Instance<Register>, nodes: readonly
   };
 };
 
-export const isSame = (one: Asked, other: Asked): boolean => one.session === other.session && one.seq === other.seq;
+export const isSame = (one: Asked, other: Asked): boolean =>
+  one.session === other.session && one.seq === other.seq;
 
 /** The operations that a node coordinates; none when it is down. */
 export const coordinated = ({ nodes }: Store, node: NodeId): readonly Operation[] => {
@@ -76,7 +92,11 @@ export const coordinated = ({ nodes }: Store, node: NodeId): readonly Operation[
 };
 
 /** The operation that a reply is to, if its coordinator still waits for replies to it. */
-export const awaited = ({ nodes }: Store, node: NodeId, { start, number }: OperationId): Operation | undefined => {
+export const awaited = (
+  { nodes }: Store,
+  node: NodeId,
+  { start, number }: OperationId,
+): Operation | undefined => {
   const { core } = nodes[node];
   return core?.start === start ? core.operations[number] : undefined;
 };
@@ -87,11 +107,16 @@ export const isChosen = ({ nodes }: Store, node: NodeId, asked: Asked): boolean 
 
 /** To the spec a writer goes on asking until its version is chosen for good. */
 export const phaseOf = (store: Store, node: NodeId, operation: Operation): Phase =>
-  operation.command.type === "put" && !isChosen(store, node, operation) ? "asking" : operation.phase;
+  operation.command.type === "put" && !isChosen(store, node, operation)
+    ? "asking"
+    : operation.phase;
 
 /** What the client was told of a request that succeeded. */
 export const success = ({ replies }: Store, asked: Asked): Result | undefined =>
-  replies.find((reply) => isSame(reply, asked) && (reply.result.type === "written" || reply.result.type === "value"))?.result;
+  replies.find(
+    (reply) =>
+      isSame(reply, asked) && (reply.result.type === "written" || reply.result.type === "value"),
+  )?.result;
 
 /** The copy of the key that the node holds, if it is durable; otherwise, and of a node that is down, the newest that is. */
 export const durableCopy = ({ nodes }: Store, node: NodeId, key: string): Copy | null => {
@@ -100,7 +125,8 @@ export const durableCopy = ({ nodes }: Store, node: NodeId, key: string): Copy |
   if (core && (held?.lsn ?? 0) <= disk.lsn) return held?.copy ?? null;
   let newest: Copy | null = null;
   for (const record of disk.records) {
-    if (record.type === "Copy" && record.key === key && isNewer(record.copy, newest)) newest = record.copy;
+    if (record.type === "Copy" && record.key === key && isNewer(record.copy, newest))
+      newest = record.copy;
   }
   return newest;
 };

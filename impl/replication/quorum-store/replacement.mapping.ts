@@ -21,7 +21,8 @@ export const replacementMapping = (
 ): Replacement => {
   const names = planned(register, nodes, plan);
   const { key } = plan[0].command;
-  const has = (store: Store, type: "Joining" | "Joined") => store.nodes[lost].disk.records.some((one) => one.type === type);
+  const has = (store: Store, type: "Joining" | "Joined") =>
+    store.nodes[lost].disk.records.some((one) => one.type === type);
   const fences = ({ nodes: { [lost]: host } }: Store) => host.up && isFencing(host.core);
   return {
     view: (store) => ({
@@ -32,14 +33,21 @@ export const replacementMapping = (
         ...({ held: unobserved, copy: unobserved, told: unobserved } as const),
       },
     }),
-    actions: byNode<QuorumStore, ReturnType<Replacement["actions"]["sync"]>>((node, before, after, step) => {
-      if (has(after, "Joining") && !has(before, "Joining")) return "replicaLosesDisk";
-      // A node that restarts goes through both rounds again, which is nothing new to the spec.
-      if (step.action === "deliver" && fences(before) && !fences(after)) return ["clientsForget", "stutter"];
-      if (step.action === "deliver" && step.args.message.type === "List" && step.args.message.after === null)
-        return [{ action: "replicaTells", args: { r: names.replica(node) } }, "stutter"];
-      return waysOf({ planned: names, key, isHeard: () => true, node, before, after, step });
-    }),
+    actions: byNode<QuorumStore, ReturnType<Replacement["actions"]["sync"]>>(
+      (node, before, after, step) => {
+        if (has(after, "Joining") && !has(before, "Joining")) return "replicaLosesDisk";
+        // A node that restarts goes through both rounds again, which is nothing new to the spec.
+        if (step.action === "deliver" && fences(before) && !fences(after))
+          return ["clientsForget", "stutter"];
+        if (
+          step.action === "deliver" &&
+          step.args.message.type === "List" &&
+          step.args.message.after === null
+        )
+          return [{ action: "replicaTells", args: { r: names.replica(node) } }, "stutter"];
+        return waysOf({ planned: names, key, isHeard: () => true, node, before, after, step });
+      },
+    ),
     // The node answers once its copies are on disk, which may be before the record that it has joined.
     hidden: ["replicaJoins"],
     maxHidden: 1,

@@ -11,15 +11,21 @@ import { ABSENT, type Copy, compareVersions, type Version } from "./version.ts";
 type Of<T extends Message["type"]> = Extract<Message, { type: T }>;
 
 /** Null too where the key has nothing but a promise. */
-export const copyOf = ({ state: { copies } }: StoreNode, key: string): Copy | null => written(heldOf(copies, key)?.copy);
+export const copyOf = ({ state: { copies } }: StoreNode, key: string): Copy | null =>
+  written(heldOf(copies, key)?.copy);
 
-const written = (copy: Copy | undefined): Copy | null => (copy === undefined || copy.version.counter === 0 ? null : copy);
+const written = (copy: Copy | undefined): Copy | null =>
+  copy === undefined || copy.version.counter === 0 ? null : copy;
 
 /** What is held now, in place of what was before. */
 export const keep = (node: StoreNode, key: string, copy: Copy, before: Held | undefined): Held => {
   // It may have promised this version before its disk was lost, and must not acknowledge an older one.
   if (isJoining(node))
-    return { copy, lsn: node.append({ type: "Copy", key, copy, promised: copy.version }), promised: copy.version };
+    return {
+      copy,
+      lsn: node.append({ type: "Copy", key, copy, promised: copy.version }),
+      promised: copy.version,
+    };
   const lsn = node.append({ type: "Copy", key, copy });
   return before?.promised ? { copy, lsn, promised: before.promised } : { copy, lsn };
 };
@@ -35,18 +41,34 @@ export const onAsk = (node: StoreNode, from: NodeId, { op, key, claim }: Of<"Ask
   if (isJoining(node)) return;
   const held = heldOf(node.state.copies, key);
   const later = claim && laterThan(node, held, claim);
-  if (later) return node.send(from, { type: "Answer", op, copy: null, promised: later, outbid: "claim" }, EARLY);
-  const isNews = claim && (held?.promised === undefined || compareVersions(held.promised, claim) !== 0);
+  if (later)
+    return node.send(
+      from,
+      { type: "Answer", op, copy: null, promised: later, outbid: "claim" },
+      EARLY,
+    );
+  const isNews =
+    claim && (held?.promised === undefined || compareVersions(held.promised, claim) !== 0);
   answer(node, from, op, isNews ? promise(node, key, claim) : held);
 };
 
 /** What keeps the replica from promising to take nothing older than this version. */
-const laterThan = (node: StoreNode, held: Held | undefined, version: Version): Version | undefined => {
-  if (held !== undefined && compareVersions(held.copy.version, version) >= 0) return held.copy.version;
+const laterThan = (
+  node: StoreNode,
+  held: Held | undefined,
+  version: Version,
+): Version | undefined => {
+  if (held !== undefined && compareVersions(held.copy.version, version) >= 0)
+    return held.copy.version;
   return rulesOf(node).bars(held?.promised, version) ? held?.promised : undefined;
 };
 
-const answer = (node: StoreNode, to: NodeId, op: Of<"Answer">["op"], held: Held | undefined): void => {
+const answer = (
+  node: StoreNode,
+  to: NodeId,
+  op: Of<"Answer">["op"],
+  held: Held | undefined,
+): void => {
   const copy = written(held?.copy);
   const message: Message = held?.promised
     ? { type: "Answer", op, copy, promised: held.promised }
@@ -59,14 +81,26 @@ export const onStore = (node: StoreNode, from: NodeId, { op, key, copy }: Of<"St
   const held = onRepair(node, { key, copy });
   if (isJoining(node)) return;
   if (held?.promised !== undefined && rulesOf(node).bars(held.promised, copy.version))
-    return node.send(from, { type: "Answer", op, copy: null, promised: held.promised, outbid: "store" }, EARLY);
-  node.send(from, { type: "Stored", op }, { after: held ? rulesOf(node).acknowledgeAfter(held) : 0 });
+    return node.send(
+      from,
+      { type: "Answer", op, copy: null, promised: held.promised, outbid: "store" },
+      EARLY,
+    );
+  node.send(
+    from,
+    { type: "Stored", op },
+    { after: held ? rulesOf(node).acknowledgeAfter(held) : 0 },
+  );
 };
 
 /** What is held then. */
-export const onRepair = (node: StoreNode, { key, copy }: { readonly key: string; readonly copy: Copy }): Held | undefined => {
+export const onRepair = (
+  node: StoreNode,
+  { key, copy }: { readonly key: string; readonly copy: Copy },
+): Held | undefined => {
   const rules = rulesOf(node);
   const held = heldOf(node.state.copies, key);
-  const isTaken = !rules.bars(held?.promised, copy.version) && rules.keeps(held?.copy ?? null, copy, rules.newer);
+  const isTaken =
+    !rules.bars(held?.promised, copy.version) && rules.keeps(held?.copy ?? null, copy, rules.newer);
   return isTaken ? keep(node, key, copy, held) : held;
 };

@@ -52,7 +52,8 @@ const onAsked = (node: StoreNode, request: Keyed, answer: (result: Result) => vo
     const why = `this node has ${operations} operations under way, and takes no more`;
     return answer({ type: write ? "unknown" : "unavailable", why });
   }
-  if (write && (command.type === "put" || command.type === "delete")) goOnWith(node, request, command, write);
+  if (write && (command.type === "put" || command.type === "delete"))
+    goOnWith(node, request, command, write);
   else begin(node, request);
 };
 

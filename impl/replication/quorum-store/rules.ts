@@ -40,7 +40,10 @@ export interface QuorumRules {
   /** Whether a client that asks again for a write that is known can be told at once that it is done. */
   isDone(write: Write): boolean;
   /** What a client is told of an operation that was given up. */
-  givenUp(command: Command["type"], phase: Phase): (Result & { type: "unknown" | "unavailable" })["type"];
+  givenUp(
+    command: Command["type"],
+    phase: Phase,
+  ): (Result & { type: "unknown" | "unavailable" })["type"];
 
   // The replica.
   /** Whether what it has promised keeps it from taking a copy of this version. */
@@ -70,7 +73,8 @@ export const quorumRules: QuorumRules = {
   awaits: (phase, reply) => (phase === "asking" ? reply === "Answer" : reply === "Stored"),
   isNew: (from, heard) => !heard.includes(from),
   readQuorum: (answers, r) => answers.length >= r,
-  newest: (answers, newer) => answers.reduce<Copy | null>((newest, { copy }) => (newer(copy, newest) ? copy : newest), null),
+  newest: (answers, newer) =>
+    answers.reduce<Copy | null>((newest, { copy }) => (newer(copy, newest) ? copy : newest), null),
   nextVersion: (read, writer) => ({ counter: (read?.version.counter ?? 0) + 1, ...writer }),
   /** Answers are durable: a copy that W replicas have answered with is stored by W, as far as a write-back would make it so. */
   writeBackNeeded: (holders, w) => holders.length < w,
@@ -79,7 +83,8 @@ export const quorumRules: QuorumRules = {
   storeAfter: (write) => write,
   isDone: ({ isStored }) => isStored,
   /** A writer that only asked has shown its value to nobody. A reader's copy is another's write, which it may help on at most. */
-  givenUp: (command, phase) => (command !== "get" && phase === "storing" ? "unknown" : "unavailable"),
+  givenUp: (command, phase) =>
+    command !== "get" && phase === "storing" ? "unknown" : "unavailable",
 
   bars: (promised, version) => promised !== undefined && compareVersions(promised, version) > 0,
   keeps: (held, sent, newer) => newer(sent, held),

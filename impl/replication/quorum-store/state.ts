@@ -135,7 +135,15 @@ export interface StoreState extends Readonly<Replica> {
   readonly loopback: readonly { readonly message: Message; readonly after: Lsn }[];
 }
 
-export const flat = ({ state, self, lsn, durable, discarded, rewriting, toItself }: Memory<Replica>): StoreState => ({
+export const flat = ({
+  state,
+  self,
+  lsn,
+  durable,
+  discarded,
+  rewriting,
+  toItself,
+}: Memory<Replica>): StoreState => ({
   ...state,
   self,
   lsn,

@@ -15,7 +15,15 @@ import { withValue } from "../../kit/keyed.ts";
 import { inPages, protocol } from "../../kit/protocol.ts";
 import { frozenSchema } from "../../kit/schema.ts";
 import type { Lsn } from "../../runtime/core.ts";
-import { askAgain, beginCatchUp, onCopies, onList, onMissed, onPull, onVersions } from "./catch-up.ts";
+import {
+  askAgain,
+  beginCatchUp,
+  onCopies,
+  onList,
+  onMissed,
+  onPull,
+  onVersions,
+} from "./catch-up.ts";
 import { quorumStoreConfig } from "./config.ts";
 import { onReply, onTimeout } from "./coordinator.ts";
 import { heldOf } from "./copies.ts";
@@ -53,7 +61,9 @@ export const store = protocol(
   {
     initial: (config, self): Replica => {
       if (!config.nodes.includes(self))
-        throw new RangeError(`${JSON.stringify(self)} is none of the nodes ${config.nodes.join(", ")}`);
+        throw new RangeError(
+          `${JSON.stringify(self)} is none of the nodes ${config.nodes.join(", ")}`,
+        );
       return {
         config,
         copies: {},
@@ -78,7 +88,12 @@ export const store = protocol(
       Copy: (state, { key, copy, promised }, at = 0) => hold(state, key, copy, promised, at),
       Promised: (state, { key, version }, at = 0) => hold(state, key, null, version, at),
       Write: (state, record, at = 0) => {
-        state.writes = withWrite(state.writes, writeOf(record, at), state.config.limits.writes, withValue);
+        state.writes = withWrite(
+          state.writes,
+          writeOf(record, at),
+          state.config.limits.writes,
+          withValue,
+        );
       },
       Joining: (state, { start }) => {
         state.start = Math.max(state.start, start);
@@ -112,7 +127,8 @@ export const store = protocol(
     },
 
     expire: {
-      operation: (node, { number }) => (isListing(node, number) ? onListingTimeout(node, number) : onTimeout(node, number)),
+      operation: (node, { number }) =>
+        isListing(node, number) ? onListingTimeout(node, number) : onTimeout(node, number),
       catchUp: askAgain,
     },
 
@@ -123,13 +139,23 @@ export const store = protocol(
     longestCommand: ({ limits }) => 2 * limits.value,
     standing: ({ joining, keys, catchUp, operations }) => ({
       role: joining === null ? "replica" : "joining",
-      also: { keys, "catching up with": catchUp.length, operations: Object.keys(operations).length },
+      also: {
+        keys,
+        "catching up with": catchUp.length,
+        operations: Object.keys(operations).length,
+      },
     }),
   },
 );
 
 /** Of the copies on disk the newest counts. One that is being appended the replica has compared already. */
-const hold = (state: Replica, key: string, given: Copy | null, promise: Version | undefined, lsn: Lsn): void => {
+const hold = (
+  state: Replica,
+  key: string,
+  given: Copy | null,
+  promise: Version | undefined,
+  lsn: Lsn,
+): void => {
   const before = heldOf(state.copies, key);
   if (before === undefined) state.keys++;
   const held = before?.copy ?? ABSENT;

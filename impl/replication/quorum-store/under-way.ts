@@ -56,7 +56,11 @@ export class UnderWay {
   }
 }
 
-const remove = (index: Map<string, Map<number, number> | Set<number>>, name: string, number: number): void => {
+const remove = (
+  index: Map<string, Map<number, number> | Set<number>>,
+  name: string,
+  number: number,
+): void => {
   const numbers = index.get(name);
   if (numbers?.delete(number) && numbers.size === 0) index.delete(name);
 };

@@ -37,10 +37,9 @@ interface Sight {
 }
 
 export const waysOf = (sight: Sight): Hints => {
-  const ways = [...writerSlots(sight), ...replicaSlots(sight), ...coordinatorSlots(sight)].reduce<readonly Way[]>(
-    (begun, slot) => begun.flatMap((way) => slot.map((more) => [...way, ...more])),
-    [[]],
-  );
+  const ways = [...writerSlots(sight), ...replicaSlots(sight), ...coordinatorSlots(sight)].reduce<
+    readonly Way[]
+  >((begun, slot) => begun.flatMap((way) => slot.map((more) => [...way, ...more])), [[]]);
   return ways.map((inOrder) => (inOrder.length === 0 ? "stutter" : { inOrder }));
 };
 
@@ -53,7 +52,9 @@ const writerSlots = (sight: Sight): readonly Slot[] => {
   const chosen = becomingDurable(sight).flatMap((record) =>
     record.type === "Write" && !isChosen(before, node, record) ? [planned.operation(record)] : [],
   );
-  return [...new Set(chosen)].flatMap((op) => (op === undefined ? [] : [[[{ action: "clientWritesNext", args: { op } }]]]));
+  return [...new Set(chosen)].flatMap((op) =>
+    op === undefined ? [] : [[[{ action: "clientWritesNext", args: { op } }]]],
+  );
 };
 
 // The replica: copies become durable one by one, and each reply that leaves tells of the newest by then.
@@ -77,12 +78,21 @@ const replicaSlots = (sight: Sight): readonly Slot[] => {
   for (const copy of copies) {
     if (!isNewer(copy, newest)) continue;
     newest = copy;
-    const late = { action: "replicaStoresLate", args: { r, m: { ...planned.copy(copy), writer: unobserved } } } as const;
+    const late = {
+      action: "replicaStoresLate",
+      args: { r, m: { ...planned.copy(copy), writer: unobserved } },
+    } as const;
     const stores = acknowledged.filter((reply) => reply.copy?.value === copy.value);
-    slots.push([[late], ...stores.map(({ op }): Way => [{ action: "replicaStores", args: { op, r } }])]);
+    slots.push([
+      [late],
+      ...stores.map(({ op }): Way => [{ action: "replicaStores", args: { op, r } }]),
+    ]);
     slots.push(...answersWith((told) => told?.value === copy.value));
   }
-  return [...slots, ...acknowledged.map(({ op }) => maybe([{ action: "replicaStores", args: { op, r } }]))];
+  return [
+    ...slots,
+    ...acknowledged.map(({ op }) => maybe([{ action: "replicaStores", args: { op, r } }])),
+  ];
 };
 
 /** The records that a sync, or a crash that keeps them, makes durable. */
@@ -104,18 +114,25 @@ const repliesThatLeave = (sight: Sight): readonly Leaving[] => {
   const { core, disk, held } = before.nodes[node];
   if (step.action === "crash") return [];
   const isFree = ({ after: lsn }: { readonly after: number }) => lsn <= after.nodes[node].disk.lsn;
-  const sends = [...held, ...step.effects].flatMap((effect) => (effect.kind === "send" && isFree(effect) ? [effect] : []));
+  const sends = [...held, ...step.effects].flatMap((effect) =>
+    effect.kind === "send" && isFree(effect) ? [effect] : [],
+  );
   const own = (core?.loopback ?? []).filter((one) => isFree(one) && one.after > disk.lsn);
-  return [...sends, ...own.map(({ message }) => ({ to: node, message }))].flatMap(({ to, message }) =>
-    leaving(sight, to, message),
+  return [...sends, ...own.map(({ message }) => ({ to: node, message }))].flatMap(
+    ({ to, message }) => leaving(sight, to, message),
   );
 };
 
-const leaving = ({ planned, before, node, isHeard }: Sight, to: NodeId, message: Message): readonly Leaving[] => {
+const leaving = (
+  { planned, before, node, isHeard }: Sight,
+  to: NodeId,
+  message: Message,
+): readonly Leaving[] => {
   if (message.type !== "Answer" && message.type !== "Stored") return [];
   const operation = awaited(before, to, message.op);
   const op = operation && planned.operation(operation);
-  if (operation === undefined || op === undefined || !isHeard(operation, node, message.type)) return [];
+  if (operation === undefined || op === undefined || !isHeard(operation, node, message.type))
+    return [];
   const isAnswer = message.type === "Answer";
   return [{ isAnswer, op, copy: isAnswer ? message.copy : operation.copy }];
 };
@@ -140,17 +157,20 @@ const operationSlots = (sight: Sight, asked: Keyed): readonly Slot[] => {
   const op = planned.operation(asked);
   const was = coordinated(before, node).find((one) => isSame(one, asked));
   const is = coordinated(after, node).find((one) => isSame(one, asked));
-  const isDone = is === undefined && success(before, asked) === undefined && success(after, asked) !== undefined;
+  const isDone =
+    is === undefined && success(before, asked) === undefined && success(after, asked) !== undefined;
   if (op === undefined || (was === is && !isDone)) return [];
 
   const r = planned.replica(node);
   const slots: Slot[] = [];
   const isChosenBefore = isChosen(before, node, asked);
-  if (was === undefined && !isChosenBefore) slots.push([[{ action: askedBefore(sight, asked), args: { op } }]]);
+  if (was === undefined && !isChosenBefore)
+    slots.push([[{ action: askedBefore(sight, asked), args: { op } }]]);
   if (was?.phase !== "storing" && !isChosenBefore) {
     slots.push(maybe([{ action: "replicaAnswers", args: { op, r } }]));
     if (isDone) slots.push([returnWay(planned, op, asked)]);
-    else if (is?.phase === "storing" && asked.command.type === "get") slots.push([storeWay(planned, op, is)]);
+    else if (is?.phase === "storing" && asked.command.type === "get")
+      slots.push([storeWay(planned, op, is)]);
   } else {
     slots.push(maybe([{ action: "replicaStores", args: { op, r } }]));
     if (isDone) slots.push([[{ action: "clientIsAcknowledged", args: { op } }]]);
@@ -162,21 +182,30 @@ type Op = NonNullable<ReturnType<Planned["operation"]>>;
 
 /** A client that has asked before has lost what it was answered. */
 const askedBefore = ({ before }: Sight, asked: Keyed) =>
-  before.requests.some((one) => isSame(one, asked)) ? ("clientAsksAgain" as const) : ("clientAsks" as const);
+  before.requests.some((one) => isSame(one, asked))
+    ? ("clientAsksAgain" as const)
+    : ("clientAsks" as const);
 
 /** Of a reader that stores, those that answered with the copy hold it, and have nothing to do. */
 const storeWay = (planned: Planned, op: Op, { stored }: Operation): Way => [
   { action: "clientWritesBack", args: { op } },
-  ...stored.map((node) => ({ action: "replicaStores", args: { op, r: planned.replica(node) } }) as const),
+  ...stored.map(
+    (node) => ({ action: "replicaStores", args: { op, r: planned.replica(node) } }) as const,
+  ),
 ];
 
 /** Done without a message to be stored: W replicas hold what a reader returns, as some of their answers say. */
 const returnWay = (planned: Planned, op: Op, { command }: Keyed): Way => {
-  if (command.type === "get" && !planned.writesBack) return [{ action: "clientReturns", args: { op } }];
+  if (command.type === "get" && !planned.writesBack)
+    return [{ action: "clientReturns", args: { op } }];
   const stores = Array.from(
     { length: planned.write },
     () => ({ action: "replicaStores", args: { op, r: unobserved } }) as const,
   );
   const first = command.type === "put" ? "clientWritesNext" : "clientWritesBack";
-  return [{ action: first, args: { op } }, ...stores, { action: "clientIsAcknowledged", args: { op } }];
+  return [
+    { action: first, args: { op } },
+    ...stores,
+    { action: "clientIsAcknowledged", args: { op } },
+  ];
 };

@@ -10,7 +10,12 @@ const mark = z.literal(true).optional();
 /** An operation of a coordinator. `start` tells it from those with the same number before the coordinator restarted. */
 const op = z.object({ start: natural, number: natural });
 /** The counter orders writes that follow each other. The rest names the write, so that no two have the same version. */
-export const version = z.object({ counter: natural, node: text, start: natural, operation: natural });
+export const version = z.object({
+  counter: natural,
+  node: text,
+  start: natural,
+  operation: natural,
+});
 /** The value of a deleted key is empty. Earlier releases take it for an empty text. */
 export const copy = z.object({ version, value: text, deleted: mark });
 /** The replica takes no copy older than this. */
@@ -22,9 +27,17 @@ const joining = mark;
 
 const quorum = natural.min(1).optional();
 const r = quorum.describe("number of replicas to read from (default: as configured at the node)");
-const w = quorum.describe("number of replicas that must store the value (default: as configured at the node)");
-const writeBack = z.boolean().optional().describe("whether w replicas store the value before it is returned");
-const readRepair = z.boolean().optional().describe("whether replicas that lack the value are sent it");
+const w = quorum.describe(
+  "number of replicas that must store the value (default: as configured at the node)",
+);
+const writeBack = z
+  .boolean()
+  .optional()
+  .describe("whether w replicas store the value before it is returned");
+const readRepair = z
+  .boolean()
+  .optional()
+  .describe("whether replicas that lack the value are sent it");
 
 const retry = z.object({
   /** How long an answer is waited for. */
@@ -58,8 +71,13 @@ export const words = {
     readRepair: readRepair
       .default(true)
       .describe("whether a get updates, without waiting, the replicas that have an older value"),
-    catchUp: z.boolean().default(true).describe("whether a node that starts asks the others for what it has missed"),
-    retry: retry.prefault({}).describe("how long to wait for replicas and how often to retry, as JSON"),
+    catchUp: z
+      .boolean()
+      .default(true)
+      .describe("whether a node that starts asks the others for what it has missed"),
+    retry: retry
+      .prefault({})
+      .describe("how long to wait for replicas and how often to retry, as JSON"),
     limits: limits.prefault({}).describe("limits on sizes and counts, as JSON"),
   },
   messages: {

@@ -33,7 +33,8 @@ export type WriteRecord = Extract<StoreRecord, { type: "Write" }>;
 const STRETCH = 16;
 const nameOf = ({ session, seq }: Asked): string => `${Math.floor(seq / STRETCH)} ${session}`;
 
-const isSame = (one: Asked, other: Asked): boolean => one.seq === other.seq && one.session === other.session;
+const isSame = (one: Asked, other: Asked): boolean =>
+  one.seq === other.seq && one.session === other.session;
 
 export const recall = ({ young, old }: Writes, asked: Asked): Write | undefined => {
   const name = nameOf(asked);
@@ -42,13 +43,23 @@ export const recall = ({ young, old }: Writes, asked: Asked): Write | undefined 
 };
 
 /** Those, and this one: a new one, or more of one that is known. */
-export const withWrite = ({ young, old, sizes }: Writes, write: Write, most: number, set = having): Writes => {
+export const withWrite = (
+  { young, old, sizes }: Writes,
+  write: Write,
+  most: number,
+  set = having,
+): Writes => {
   const name = nameOf(write);
   const stretch = find(young, name) ?? [];
   const at = stretch.findIndex((one) => isSame(one, write));
   if (at >= 0) return { young: set(young, name, stretch.with(at, write)), old, sizes };
-  if (sizes.young >= most) return { young: having({}, name, [write]), old: young, sizes: { young: 1, old: sizes.young } };
-  return { young: set(young, name, [...stretch, write]), old, sizes: { young: sizes.young + 1, old: sizes.old } };
+  if (sizes.young >= most)
+    return { young: having({}, name, [write]), old: young, sizes: { young: 1, old: sizes.young } };
+  return {
+    young: set(young, name, [...stretch, write]),
+    old,
+    sizes: { young: sizes.young + 1, old: sizes.old },
+  };
 };
 
 /** What a log says of them. */
@@ -58,7 +69,11 @@ export const writesOf = (records: Iterable<WriteRecord>, most: number): Writes =
   return writes;
 };
 
-export const writeOf = ({ session, seq, version, digest }: Omit<WriteRecord, "type">, lsn: Lsn, isStored = false): Write => ({
+export const writeOf = (
+  { session, seq, version, digest }: Omit<WriteRecord, "type">,
+  lsn: Lsn,
+  isStored = false,
+): Write => ({
   session,
   seq,
   version,
@@ -71,7 +86,12 @@ export const writeOf = ({ session, seq, version, digest }: Omit<WriteRecord, "ty
 export const allWrites = ({ young, old }: Writes): readonly Write[] =>
   [...entries(old), ...entries(young)].flatMap(([, stretch]) => stretch);
 
-export const recordOf = ({ session, seq, version, digest }: Omit<Write, "lsn" | "isStored">): WriteRecord => ({
+export const recordOf = ({
+  session,
+  seq,
+  version,
+  digest,
+}: Omit<Write, "lsn" | "isStored">): WriteRecord => ({
   type: "Write",
   session,
   seq,

@@ -14,20 +14,29 @@ type Types = Words<typeof words, SloppyQuorumState>;
 
 export const consistencyLevelsMapping = (
   { spec }: Instance<Spec>,
-  { nodes, requests }: { readonly nodes: readonly string[]; readonly requests: readonly RequestId[] },
+  {
+    nodes,
+    requests,
+  }: { readonly nodes: readonly string[]; readonly requests: readonly RequestId[] },
 ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
   const ids = spec.state.replica.keys.values;
   const requestOf = (op: Id<"operation">) => requests[spec.state.operation.keys.values.indexOf(op)];
   const statesOf = onDisks(sloppyQuorum, nodes);
   return {
     view: (cluster) => {
-      const values = statesOf(cluster).map(({ copies }) => (Object.keys(copies).length === 0 ? "old" : "new"));
-      return { replica: (id) => ({ value: values[ids.indexOf(id)] }), ...clientsView(cluster, requestOf) };
+      const values = statesOf(cluster).map(({ copies }) =>
+        Object.keys(copies).length === 0 ? "old" : "new",
+      );
+      return {
+        replica: (id) => ({ value: values[ids.indexOf(id)] }),
+        ...clientsView(cluster, requestOf),
+      };
     },
     actions: {
       ...diskSteps,
       // Copies only become newer: a read that finds the old value would have found it when it was asked for.
-      request: ({ command }) => (command.type === "put" ? "clientWrites" : ["clientReads", "stutter"]),
+      request: ({ command }) =>
+        command.type === "put" ? "clientWrites" : ["clientReads", "stutter"],
       sync: () => ["replicaStores", "stutter"],
     },
     hidden: ["clientIsAcknowledged", "clientReads"],

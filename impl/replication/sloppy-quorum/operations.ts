@@ -19,10 +19,14 @@ export const begin = (node: Store, asked: Asked, request: RequestId): void => {
 
 const isEnough = ({ config, self }: Store, { key, level, answered }: Operation): boolean => {
   const { replicasOf, centreOf } = placementOf(config);
-  const isCounted = (replica: string) => level !== "local-quorum" || centreOf(replica) === centreOf(self);
+  const isCounted = (replica: string) =>
+    level !== "local-quorum" || centreOf(replica) === centreOf(self);
   const all = replicasOf(key).filter(isCounted).length;
   const majority = Math.floor(all / 2) + 1;
-  return answered.filter(isCounted).length >= { one: 1, quorum: majority, all, "local-quorum": majority }[level];
+  return (
+    answered.filter(isCounted).length >=
+    { one: 1, quorum: majority, all, "local-quorum": majority }[level]
+  );
 };
 
 export const onFound = (node: Store, id: string, copy: Copy, from: string): void => {
@@ -40,9 +44,15 @@ export const onFound = (node: Store, id: string, copy: Copy, from: string): void
 /** A read writes, too, unless all that it has asked agree: then no later read finds less. */
 const write = (node: Store, id: string, one: Operation): void => {
   const { config } = node;
-  if (one.write !== null) one.copy = { value: one.write.value, time: Math.max(one.write.now, one.copy.time + 1), by: id };
+  if (one.write !== null)
+    one.copy = { value: one.write.value, time: Math.max(one.write.now, one.copy.time + 1), by: id };
   Object.assign(one, { phase: "write", answered: [] });
-  node.sendAll(placementOf(config).replicasOf(one.key), { type: "Store", id, key: one.key, copy: one.copy });
+  node.sendAll(placementOf(config).replicasOf(one.key), {
+    type: "Store",
+    id,
+    key: one.key,
+    copy: one.copy,
+  });
   node.expireIn({ type: "patience", id }, config.patience);
 };
 
@@ -52,7 +62,10 @@ export const onStored = (node: Store, id: string, replica: string): void => {
   one.answered.push(replica);
   if (!one.isDone && isEnough(node, one)) {
     one.isDone = true;
-    node.reply(one.request, one.write === null ? { type: "value", value: one.copy.value } : { type: "written" });
+    node.reply(
+      one.request,
+      one.write === null ? { type: "value", value: one.copy.value } : { type: "written" },
+    );
   }
   if (one.answered.length === placementOf(node.config).replicasOf(one.key).length) end(node, id);
 };
@@ -74,7 +87,9 @@ const isLeft = (node: Store, id: string, { key, copy, answered, asked }: Operati
   const missing = replicasOf(key).filter((replica) => !answered.includes(replica));
   const before = asked.length;
   for (const replica of missing) {
-    const standIn = config.sloppy ? standInsFor(key, replica).find((other) => !asked.includes(other)) : undefined;
+    const standIn = config.sloppy
+      ? standInsFor(key, replica).find((other) => !asked.includes(other))
+      : undefined;
     if (standIn === undefined) continue;
     asked.push(standIn);
     node.send(standIn, { type: "StandIn", id, key, copy, replica });
@@ -88,7 +103,8 @@ const isLeft = (node: Store, id: string, { key, copy, answered, asked }: Operati
 };
 
 export const hint = (node: Store, replica: string, key: string, copy: Copy): void => {
-  if (isLater(copy, node.state.hints[replica]?.[key] ?? nothing)) node.append({ type: "Hinted", replica, key, copy });
+  if (isLater(copy, node.state.hints[replica]?.[key] ?? nothing))
+    node.append({ type: "Hinted", replica, key, copy });
 };
 
 const end = (node: Store, id: string): void => {

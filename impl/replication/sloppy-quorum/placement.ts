@@ -19,12 +19,16 @@ const placed = ({ nodes, copies, centres }: Config): Placement => {
   const named = new Map(centres.split(",").map((one) => one.split("=") as [string, string]));
   const centreOf = (node: string): string => named.get(node) ?? "";
   const rings = new Map<string, HashRing>(
-    [...new Set(nodes.map(centreOf))].map((centre) => [centre, hashRing(nodes.filter((node) => centreOf(node) === centre))]),
+    [...new Set(nodes.map(centreOf))].map((centre) => [
+      centre,
+      hashRing(nodes.filter((node) => centreOf(node) === centre)),
+    ]),
   );
   return {
     centreOf,
     replicasOf: (key) => [...rings.values()].flatMap((ring) => ring.replicasOf(key, copies)),
-    standInsFor: (key, replica) => rings.get(centreOf(replica))?.replicasOf(key, nodes.length).slice(copies) ?? [],
+    standInsFor: (key, replica) =>
+      rings.get(centreOf(replica))?.replicasOf(key, nodes.length).slice(copies) ?? [],
   };
 };
 

@@ -27,7 +27,12 @@ export const sloppyQuorumMapping = (
         replica: (id) => ({ up: unobserved, copy: copies[ids.indexOf(id)] }),
         fallback: (id) => {
           const { hints } = states[ids.length + spec.state.fallback.keys.values.indexOf(id)];
-          return { hints: (r) => (copies[ids.indexOf(r)] > 0 ? 0 : Object.keys(hints[nodes[ids.indexOf(r)]] ?? {}).length) };
+          return {
+            hints: (r) =>
+              copies[ids.indexOf(r)] > 0
+                ? 0
+                : Object.keys(hints[nodes[ids.indexOf(r)]] ?? {}).length,
+          };
         },
         client: { written: unobserved, stored: unobserved, acknowledged, returned: 0 },
       };

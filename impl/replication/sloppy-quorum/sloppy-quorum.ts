@@ -23,7 +23,11 @@ const MOST = 100;
 export const sloppyQuorum = protocol(
   { name: "sloppy-quorum", version: 1, schema: words },
   {
-    initial: (): SloppyQuorumState => ({ copies: dictionary(), hints: dictionary(), operations: dictionary() }),
+    initial: (): SloppyQuorumState => ({
+      copies: dictionary(),
+      hints: dictionary(),
+      operations: dictionary(),
+    }),
     start: (node) => node.expireIn({ type: "handoff" }, node.config.handoff),
 
     apply: {
@@ -41,18 +45,22 @@ export const sloppyQuorum = protocol(
     *checkpoint({ copies, hints }) {
       for (const [key, copy] of Object.entries(copies)) yield { type: "Stored", key, copy };
       for (const [replica, some] of Object.entries(hints))
-        for (const [key, copy] of Object.entries(some)) yield { type: "Hinted", replica, key, copy };
+        for (const [key, copy] of Object.entries(some))
+          yield { type: "Hinted", replica, key, copy };
     },
 
     serve: {
       get: (node, { key, level }, request) => begin(node, { key, level, write: null }, request),
-      put: (node, { key, level, value, now = 0 }, request) => begin(node, { key, level, write: { value, now } }, request),
-      delete: (node, { key, level, now = 0 }, request) => begin(node, { key, level, write: { value: null, now } }, request),
+      put: (node, { key, level, value, now = 0 }, request) =>
+        begin(node, { key, level, write: { value, now } }, request),
+      delete: (node, { key, level, now = 0 }, request) =>
+        begin(node, { key, level, write: { value: null, now } }, request),
     },
 
     receive: {
       // A replica.
-      Read: (node, { id, key }, from) => node.send(from, { type: "Found", id, copy: node.state.copies[key] ?? nothing }),
+      Read: (node, { id, key }, from) =>
+        node.send(from, { type: "Found", id, copy: node.state.copies[key] ?? nothing }),
       Store: (node, { id, key, copy }, from) => {
         keep(node, key, copy);
         node.send(from, { type: "Stored", id, replica: node.self });
@@ -68,7 +76,8 @@ export const sloppyQuorum = protocol(
         node.send(from, { type: "Stored", id, replica });
       },
       HandedOff: (node, { key, by }, from) => {
-        if (node.state.hints[from]?.[key]?.by === by) node.append({ type: "HandedOff", replica: from, key });
+        if (node.state.hints[from]?.[key]?.by === by)
+          node.append({ type: "HandedOff", replica: from, key });
       },
 
       // The node that the client has asked.
@@ -80,13 +89,17 @@ export const sloppyQuorum = protocol(
       patience: (node, { id }) => onPatience(node, id),
       handoff: (node) => {
         for (const [replica, some] of Object.entries(node.state.hints))
-          for (const [key, copy] of Object.entries(some).slice(0, MOST)) node.send(replica, { type: "HandOff", key, copy });
+          for (const [key, copy] of Object.entries(some).slice(0, MOST))
+            node.send(replica, { type: "HandOff", key, copy });
         node.expireIn({ type: "handoff" }, node.config.handoff);
       },
     },
     standing: ({ copies, hints }) => {
       const kept = Object.values(hints).reduce((sum, some) => sum + Object.keys(some).length, 0);
-      return { role: "replica", also: { keys: Object.keys(copies).length, "kept for others": kept } };
+      return {
+        role: "replica",
+        also: { keys: Object.keys(copies).length, "kept for others": kept },
+      };
     },
   },
 );

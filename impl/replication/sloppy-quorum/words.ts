@@ -12,7 +12,9 @@ const id = z.string();
 const level = z
   .enum(["one", "quorum", "all", "local-quorum"])
   .default("quorum")
-  .describe("replicas that must answer: one, quorum (a majority), all, or local-quorum (a majority in the node's data centre)");
+  .describe(
+    "replicas that must answer: one, quorum (a majority), all, or local-quorum (a majority in the node's data centre)",
+  );
 
 export const words = schema({
   config: {
@@ -22,7 +24,10 @@ export const words = schema({
       .regex(/^([^=,]+=[^=,]+(,[^=,]+=[^=,]+)*)?$/, "expected node=centre,node=centre")
       .default("")
       .describe("the data centre of each node, as a=east,b=east,c=west; left out, there is one"),
-    sloppy: z.boolean().default(true).describe("whether other nodes stand in for replicas that do not answer"),
+    sloppy: z
+      .boolean()
+      .default(true)
+      .describe("whether other nodes stand in for replicas that do not answer"),
     patience: interval(500, 500).describe("milliseconds in which a replica can answer"),
     handoff: interval(1_000, 2_000).describe(
       "milliseconds after which a node tries again to hand off what it keeps for others",

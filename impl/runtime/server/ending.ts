@@ -12,7 +12,11 @@ export interface Ends {
   drain(): Promise<void>;
   /** Closes everything; it may reject. */
   close(): Promise<void>;
-  event(event: { readonly kind: "stopping" | "stopped" } | { readonly kind: "failed"; readonly error: Error }): void;
+  event(
+    event:
+      | { readonly kind: "stopping" | "stopped" }
+      | { readonly kind: "failed"; readonly error: Error },
+  ): void;
 }
 
 export const ending = ({ drain, close, event }: Ends): Ending => {

@@ -94,7 +94,11 @@ export const engine = <P extends Protocol>(
       const { choice } = host;
       if (!choice) break;
       host.choice = undefined;
-      step = driver.step(self, state, { kind: "choice", label: choice.label, index: randomInt(choice.of) });
+      step = driver.step(self, state, {
+        kind: "choice",
+        label: choice.label,
+        index: randomInt(choice.of),
+      });
     }
     if (host.pending > 0) syncing ??= syncAll();
   };
@@ -103,7 +107,10 @@ export const engine = <P extends Protocol>(
     if (effect.kind === "reply") around.reply(effect.session, effect.seq, effect.result);
     else if (effect.to !== self) around.send(effect.to, effect.message);
     // A node hears itself as it hears others: later, not in the middle of a step.
-    else setImmediate(() => guarded(() => hand({ kind: "message", from: self, message: effect.message })));
+    else
+      setImmediate(() =>
+        guarded(() => hand({ kind: "message", from: self, message: effect.message })),
+      );
   };
 
   const hand = (input: Extract<Input<P>, { kind: "message" | "request" | "timer" }>): void =>
@@ -156,7 +163,10 @@ export const engine = <P extends Protocol>(
 };
 
 /** A driver whose every step is told, as it was taken. */
-const traced = <P extends Protocol>(driver: Driver<P>, tell: NonNullable<Surroundings<P>["stepped"]>): Driver<P> => ({
+const traced = <P extends Protocol>(
+  driver: Driver<P>,
+  tell: NonNullable<Surroundings<P>["stepped"]>,
+): Driver<P> => ({
   ...driver,
   boot: (node, disk) => {
     const step = driver.boot(node, disk);

@@ -17,11 +17,18 @@ export interface Inside<P extends Protocol> {
 
 interface Asking<P extends Protocol> {
   isCommand(value: unknown): value is P["command"];
-  take(request: { readonly session: string; readonly seq: number; readonly command: P["command"] }, bytes: number): void;
+  take(
+    request: { readonly session: string; readonly seq: number; readonly command: P["command"] },
+    bytes: number,
+  ): void;
   readonly requestBytes: number;
 }
 
-export const inside = <P extends Protocol>({ isCommand, take, requestBytes }: Asking<P>): Inside<P> => {
+export const inside = <P extends Protocol>({
+  isCommand,
+  take,
+  requestBytes,
+}: Asking<P>): Inside<P> => {
   const own = newSession();
   const pending = new Outstanding<{ answer(result: P["result"]): void; fail(why: string): void }>();
   let last = 0;
@@ -33,11 +40,19 @@ export const inside = <P extends Protocol>({ isCommand, take, requestBytes }: As
         if (ended !== undefined) throw new RequestFailed(seq, "not-sent", ended);
         const bytes = packed(asked, DEPTH.request);
         if (bytes.length > requestBytes)
-          throw new RequestFailed(seq, "refused", `the request has ${bytes.length} bytes; the most is ${requestBytes}`);
+          throw new RequestFailed(
+            seq,
+            "refused",
+            `the request has ${bytes.length} bytes; the most is ${requestBytes}`,
+          );
         // A copy, as if it had been sent: the caller may change what it gave.
         const command = unpacked(bytes, DEPTH.request);
         if (!isCommand(command))
-          throw new RequestFailed(seq, "refused", `not a command: ${JSON.stringify(asked).slice(0, 100)}`);
+          throw new RequestFailed(
+            seq,
+            "refused",
+            `not a command: ${JSON.stringify(asked).slice(0, 100)}`,
+          );
         const limit = Math.min(timeoutMs, LONGEST_WAIT);
         const settle = (): void => {
           clearTimeout(timer);

@@ -50,7 +50,13 @@ export class LiveHost<P extends Protocol> {
   }
 
   #check(effects: readonly Effect<P>[]): void {
-    const standing = { core: this.#core, self: this.#self, nodes: this.#nodes, last: this.#last, choice: this.choice };
+    const standing = {
+      core: this.#core,
+      self: this.#self,
+      nodes: this.#nodes,
+      last: this.#last,
+      choice: this.choice,
+    };
     for (const effect of effects) {
       requireSense(effect, standing);
       if (effect.kind === "append") standing.last += effect.records.length;

@@ -35,13 +35,18 @@ export const membership = <P extends Protocol>(
   const consider = (): void => {
     const isMember = members?.some(({ id }) => id === self) ?? true;
     if (!isMember || isRefused) transport.turnAway(strange(self));
-    else if (idle >= PATIENCE) transport.turnAway({ code: "late", why: `node ${JSON.stringify(self)} hears no leader` });
+    else if (idle >= PATIENCE)
+      transport.turnAway({ code: "late", why: `node ${JSON.stringify(self)} hears no leader` });
     else transport.turnAway();
   };
   return {
     heard: (event) => {
       const isUnknown = event.kind === "unreachable" && event.refusal?.code === "unknown-node";
-      if (!core.members || (event.kind !== "connected" && !(isUnknown && transport.connected().length === 0))) return;
+      if (
+        !core.members ||
+        (event.kind !== "connected" && !(isUnknown && transport.connected().length === 0))
+      )
+        return;
       isRefused = isUnknown;
       consider();
     },
@@ -55,8 +60,10 @@ export const membership = <P extends Protocol>(
       const before = members;
       members = now;
       // Between two steps a node may have left and come back, on another disk.
-      const isAnew = ({ id, since }: Member) => before?.every((one) => one.id !== id || one.since !== since);
-      for (const member of members) if (isAnew(member) && transport.isPeer(member.id)) letGo(member.id);
+      const isAnew = ({ id, since }: Member) =>
+        before?.every((one) => one.id !== id || one.since !== since);
+      for (const member of members)
+        if (isAnew(member) && transport.isPeer(member.id)) letGo(member.id);
       for (const { id, address } of members) {
         if (!nodes.includes(id)) nodes.push(id);
         if (id !== self && address !== null) transport.joined(id, addressOf(address));

@@ -12,10 +12,14 @@ export interface Metrics {
 const IDLE_TIMEOUT_MS = 60_000;
 
 /** Port 0 lets the system choose. Rejects when it cannot listen. */
-export const serveMetrics = async (node: { status(): Promise<NodeStatus> }, port: number): Promise<Metrics> => {
+export const serveMetrics = async (
+  node: { status(): Promise<NodeStatus> },
+  port: number,
+): Promise<Metrics> => {
   const { registry, update } = gauges();
   const server = createServer((request, response) => {
-    if (request.url !== "/metrics") return void response.writeHead(404).end("the metrics are at /metrics\n");
+    if (request.url !== "/metrics")
+      return void response.writeHead(404).end("the metrics are at /metrics\n");
     node
       .status()
       .then((status) => {
@@ -24,7 +28,10 @@ export const serveMetrics = async (node: { status(): Promise<NodeStatus> }, port
       })
       .then(
         (text) => response.writeHead(200, { "content-type": registry.contentType }).end(text),
-        (error: unknown) => response.writeHead(500).end(`${error instanceof Error ? error.message : String(error)}\n`),
+        (error: unknown) =>
+          response
+            .writeHead(500)
+            .end(`${error instanceof Error ? error.message : String(error)}\n`),
       );
   });
   server.setTimeout(IDLE_TIMEOUT_MS);
@@ -47,7 +54,12 @@ const gauges = () => {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, prefix: "quorate_" });
   const gauge = (name: string, help: string, labelNames: readonly string[] = []) =>
-    new Gauge({ name: `quorate_${name}`, help, labelNames: [...labelNames], registers: [registry] });
+    new Gauge({
+      name: `quorate_${name}`,
+      help,
+      labelNames: [...labelNames],
+      registers: [registry],
+    });
   const info = gauge("info", "Always 1; the labels say which node this is.", [
     "node",
     "cluster",
@@ -69,7 +81,11 @@ const gauges = () => {
     connected: gauge("peer_connected", "Whether this node can send to the peer.", ["peer"]),
     waiting: gauge("peer_waiting", "Messages that wait for the peer.", ["peer"]),
     dropped: gauge("peer_dropped", "Messages for the peer that gave way to newer ones.", ["peer"]),
-    behind: gauge("peer_behind", "By how many entries the peer is behind, as far as this node knows.", ["peer"]),
+    behind: gauge(
+      "peer_behind",
+      "By how many entries the peer is behind, as far as this node knows.",
+      ["peer"],
+    ),
     silent: gauge("peer_silent_seconds", "Since the peer's last heartbeat.", ["peer"]),
   };
   const state = gauge("state", "Other numbers of the protocol.", ["name"]);
@@ -87,14 +103,17 @@ const gauges = () => {
     numbers.clients.set(requests.clients);
     numbers.rejected.set(status.rejected);
     peers.behind.reset();
-    for (const [peer, { connected, waiting, dropped, behind, silentSeconds = 0 }] of Object.entries(status.peers)) {
+    for (const [peer, { connected, waiting, dropped, behind, silentSeconds = 0 }] of Object.entries(
+      status.peers,
+    )) {
       peers.connected.set({ peer }, connected ? 1 : 0);
       peers.waiting.set({ peer }, waiting);
       peers.dropped.set({ peer }, dropped);
       peers.silent.set({ peer }, silentSeconds);
       if (behind !== undefined) peers.behind.set({ peer }, behind);
     }
-    for (const [name, value] of Object.entries(status.also ?? {})) if (typeof value === "number") state.set({ name }, value);
+    for (const [name, value] of Object.entries(status.also ?? {}))
+      if (typeof value === "number") state.set({ name }, value);
   };
   return { registry, update };
 };

@@ -34,12 +34,20 @@ export type NodeEvent<P extends Protocol> =
 export const eventText = <P extends Protocol>(event: NodeEvent<P>): string | undefined =>
   event.kind === "step" ? undefined : textOf(event);
 
-const textOf = <P extends Protocol>(event: Exclude<NodeEvent<P>, { readonly kind: "step" }>): string | undefined =>
+const textOf = <P extends Protocol>(
+  event: Exclude<NodeEvent<P>, { readonly kind: "step" }>,
+): string | undefined =>
   match<typeof event, string | undefined>(event)
     .with({ kind: "opened" }, ({ incarnation, lsn, records, isNew }) =>
-      isNew ? `new, as incarnation ${incarnation}` : `incarnation ${incarnation}, log up to ${lsn}, ${records} records`,
+      isNew
+        ? `new, as incarnation ${incarnation}`
+        : `incarnation ${incarnation}, log up to ${lsn}, ${records} records`,
     )
-    .with({ kind: "repaired" }, ({ torn }) => `cut ${torn.bytes} bytes off ${torn.file}, from byte ${torn.offset}: ${torn.why}`)
+    .with(
+      { kind: "repaired" },
+      ({ torn }) =>
+        `cut ${torn.bytes} bytes off ${torn.file}, from byte ${torn.offset}: ${torn.why}`,
+    )
     .with(
       { kind: "set-aside" },
       ({ folder }) =>
@@ -55,18 +63,25 @@ const textOf = <P extends Protocol>(event: Exclude<NodeEvent<P>, { readonly kind
     .with({ kind: "connected" }, ({ peer, address }) => `connected to ${peer} at ${address}`)
     .with({ kind: "disconnected" }, ({ peer, why }) => `lost the connection to ${peer}: ${why}`)
     .with({ kind: "unreachable" }, ({ peer, address, why, attempt }) =>
-      isPowerOfTwo(attempt) ? `cannot reach ${peer} at ${address}: ${why} (attempt ${attempt})` : undefined,
+      isPowerOfTwo(attempt)
+        ? `cannot reach ${peer} at ${address}: ${why} (attempt ${attempt})`
+        : undefined,
     )
     .with(
       { kind: "dropping" },
-      ({ peer, waiting, dropped }) => `${peer} lags: ${waiting} messages wait, ${dropped} dropped so far`,
+      ({ peer, waiting, dropped }) =>
+        `${peer} lags: ${waiting} messages wait, ${dropped} dropped so far`,
     )
     .with({ kind: "missed" }, ({ from }) => `${from} has dropped messages for this node`)
     .with({ kind: "unsendable" }, ({ to, why }) => `cannot send to ${to}: ${why}`)
-    .with({ kind: "accepted" }, ({ role, from, remote }) => `${role} ${from} connected from ${remote}`)
+    .with(
+      { kind: "accepted" },
+      ({ role, from, remote }) => `${role} ${from} connected from ${remote}`,
+    )
     .with(
       { kind: "closed" },
-      ({ from, remote, why }) => `closed the connection of ${from ? `${from} at ` : ""}${remote}: ${why}`,
+      ({ from, remote, why }) =>
+        `closed the connection of ${from ? `${from} at ` : ""}${remote}: ${why}`,
     )
     .with({ kind: "stopping" }, () => "stopping")
     .with({ kind: "stopped" }, () => "stopped")

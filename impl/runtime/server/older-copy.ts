@@ -10,8 +10,10 @@ import type { NodeOptions, RunningNode } from "./running-node.ts";
 class OlderCopy extends Error {}
 
 /** Of a node that another one refuses for what it has forgotten. */
-export const failureOf = ({ why, isOlder }: Refusal, { ifLost }: Pick<Core<Protocol>, "ifLost">): Error =>
-  new (isOlder ? OlderCopy : Error)(ifLost === undefined ? why : `${why}. ${ifLost}`);
+export const failureOf = (
+  { why, isOlder }: Refusal,
+  { ifLost }: Pick<Core<Protocol>, "ifLost">,
+): Error => new (isOlder ? OlderCopy : Error)(ifLost === undefined ? why : `${why}. ${ifLost}`);
 
 export const canCatchUp = <P extends Protocol>({ core, config }: NodeOptions<P>): boolean =>
   core.replacing !== undefined && (core.isRedundant?.(config) ?? true);
@@ -22,7 +24,13 @@ export const catchingUp = async <P extends Protocol>(
   ground: Ground = realGround,
 ): Promise<RunningNode<P>> => {
   const { core, cluster, self, data } = options;
-  const owner = { cluster, node: self, protocol: core.name, version: core.version, opens: core.opens };
+  const owner = {
+    cluster,
+    node: self,
+    protocol: core.name,
+    version: core.version,
+    opens: core.opens,
+  };
   const peers = { ...options.peers };
   let isOlder = false;
   let isStopped = false;
@@ -33,12 +41,18 @@ export const catchingUp = async <P extends Protocol>(
   const anew = async (place: Pick<NodeOptions<P>, "listen">): Promise<RunningNode<P>> => {
     onEvent({ kind: "set-aside", folder: await setAside(data, owner, ground) });
     const before = { ...peers };
-    const next = await start({ ...options, ...place, peers: before, initialise: false, replace: false }, ground);
-    for (const [peer, address] of Object.entries(peers)) if (address !== before[peer]) next.moved(peer, address);
+    const next = await start(
+      { ...options, ...place, peers: before, initialise: false, replace: false },
+      ground,
+    );
+    for (const [peer, address] of Object.entries(peers))
+      if (address !== before[peer]) next.moved(peer, address);
     return next;
   };
 
-  let node = (await isHalfAside(data, ground)) ? await anew({}) : await start({ ...options, onEvent }, ground);
+  let node = (await isHalfAside(data, ground))
+    ? await anew({})
+    : await start({ ...options, onEvent }, ground);
   const renewed = node.ended.then(async () => {
     if (isOlder && !isStopped) node = await anew({ listen: node.address });
   });

@@ -16,7 +16,11 @@ const BYTES = 64 * 2 ** 20;
 // biome-ignore lint/suspicious/noExplicitAny: it does not matter what the transport carries.
 type Tap = Pick<Transport<any>, "pause" | "resume">;
 
-export const pressure = (tap: Tap, mostRecords: number = RECORDS, mostBytes: number = BYTES): Pressure => {
+export const pressure = (
+  tap: Tap,
+  mostRecords: number = RECORDS,
+  mostBytes: number = BYTES,
+): Pressure => {
   // Bytes of inputs whose records the running sync is about to write, and of those that came since it began.
   let [written, since] = [0, 0];
   let [paused, held] = [false, false];

@@ -57,7 +57,9 @@ export const reachedIn = (data: string): Reached => {
 const read = (file: string): Known => {
   try {
     const said: unknown = JSON.parse(readFileSync(file, "utf8"));
-    return typeof said === "object" && said !== null && Object.values(said).every(isEntry) ? (said as Known) : {};
+    return typeof said === "object" && said !== null && Object.values(said).every(isEntry)
+      ? (said as Known)
+      : {};
   } catch {
     return {};
   }

@@ -10,6 +10,8 @@ export const rollCall = (nodes: readonly NodeId[]): RollCall => {
   const waiting = new Map<NodeId, () => void>();
   return {
     heard: (node) => waiting.get(node)?.(),
-    done: Promise.all(nodes.map((node) => new Promise<void>((resolve) => waiting.set(node, resolve)))),
+    done: Promise.all(
+      nodes.map((node) => new Promise<void>((resolve) => waiting.set(node, resolve))),
+    ),
   };
 };

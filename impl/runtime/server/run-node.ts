@@ -26,12 +26,14 @@ export const runNode = async <P extends Protocol>(
   started: (node: RunningNode<P>) => void = () => undefined,
   ground?: Ground,
 ): Promise<number> => {
-  const say = (text: string) => void process.stderr.write(`${new Date().toISOString()} ${options.self} ${text}\n`);
+  const say = (text: string) =>
+    void process.stderr.write(`${new Date().toISOString()} ${options.self} ${text}\n`);
   const limit = lineLimit(LINES_PER_SECOND);
   const onEvent: NodeOptions<P>["onEvent"] = (event) => {
     const text = eventText(event);
     const leftOut = text === undefined ? undefined : limit(event.kind);
-    if (leftOut !== undefined) say(leftOut === 0 ? `${text}` : `${text} (and ${leftOut} lines of this kind before it)`);
+    if (leftOut !== undefined)
+      say(leftOut === 0 ? `${text}` : `${text} (and ${leftOut} lines of this kind before it)`);
     options.onEvent?.(event);
   };
   let node: RunningNode<P>;
@@ -53,4 +55,5 @@ export const runNode = async <P extends Protocol>(
   return failure ? STATUS.failed : STATUS.stopped;
 };
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const messageOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);

@@ -28,7 +28,9 @@ export interface NodeOptions<P extends Protocol> {
   /** For peers and clients alike. Without it nothing is encrypted or signed. */
   readonly security?: Security | undefined;
   /** Stands between the network and the core: what other nodes say is handed on as it is, changed, later or never. */
-  between?(hand: (from: NodeId, message: P["message"]) => void): (from: NodeId, message: P["message"]) => void;
+  between?(
+    hand: (from: NodeId, message: P["message"]) => void,
+  ): (from: NodeId, message: P["message"]) => void;
   /** Hears of everything, each step of the core included. It must not throw. */
   onEvent?(event: NodeEvent<P>): void;
 }

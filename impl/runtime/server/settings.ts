@@ -5,7 +5,9 @@ import { isMatching, P } from "ts-pattern";
 import type { NodeId } from "../core.ts";
 
 /** By the name of the option, its text and what would come of another. */
-export type Settings = Readonly<Record<`--${string}`, { readonly value: string; readonly why: string }>>;
+export type Settings = Readonly<
+  Record<`--${string}`, { readonly value: string; readonly why: string }>
+>;
 
 /** Where a majority of the nodes decides. */
 export const sameNodes = (nodes: readonly NodeId[]): Settings => ({
@@ -47,7 +49,9 @@ export const requireSame = (data: string, settings: Settings): void => {
 export const keep = (data: string, settings: Settings): void => {
   const file = join(data, FILE);
   if (read(file) !== undefined) return;
-  const values = Object.fromEntries(Object.entries(settings).map(([option, { value }]) => [option, value]));
+  const values = Object.fromEntries(
+    Object.entries(settings).map(([option, { value }]) => [option, value]),
+  );
   writeFileSync(`${file}.new`, `${JSON.stringify(values, null, 2)}\n`, { flush: true });
   renameSync(`${file}.new`, file);
 };

@@ -25,10 +25,16 @@ export type { Counts, NodeOptions, RunningNode } from "./running-node.ts";
  * Starts a node: its log, its core, its transport. Rejects when it cannot, with everything closed: with a `LogError`, with the
  * system's error when it cannot listen, or with what the core's boot threw. Tests exchange the ground that the log stands on.
  */
-export const startNode = async <P extends Protocol>(options: NodeOptions<P>, ground?: Ground): Promise<RunningNode<P>> =>
+export const startNode = async <P extends Protocol>(
+  options: NodeOptions<P>,
+  ground?: Ground,
+): Promise<RunningNode<P>> =>
   canCatchUp(options) ? catchingUp(options, startOnce, ground) : startOnce(options, ground);
 
-const startOnce = async <P extends Protocol>(options: NodeOptions<P>, ground?: Ground): Promise<RunningNode<P>> => {
+const startOnce = async <P extends Protocol>(
+  options: NodeOptions<P>,
+  ground?: Ground,
+): Promise<RunningNode<P>> => {
   const {
     core,
     cluster,
@@ -39,17 +45,36 @@ const startOnce = async <P extends Protocol>(options: NodeOptions<P>, ground?: G
     listen = options.peers[self],
     onEvent = () => undefined,
   } = options;
-  if (!listen) throw new Error(`node ${JSON.stringify(self)} needs an address to listen at, in \`listen\` or among the peers`);
-  const owner = { cluster, node: self, protocol: core.name, version: core.version, opens: core.opens };
+  if (!listen)
+    throw new Error(
+      `node ${JSON.stringify(self)} needs an address to listen at, in \`listen\` or among the peers`,
+    );
+  const owner = {
+    cluster,
+    node: self,
+    protocol: core.name,
+    version: core.version,
+    opens: core.opens,
+  };
   if (replace) requireReplaceable(core);
   const reached = reachedIn(data);
-  const found = await openLog<P>(data, { ...owner, initialise, replace, reached: reached.of, aheadBytes: 2 ** 20 }, ground);
+  const found = await openLog<P>(
+    data,
+    { ...owner, initialise, replace, reached: reached.of, aheadBytes: 2 ** 20 },
+    ground,
+  );
   const { log, torn } = found;
   try {
     const opened = await withReplacement(found, core);
     const { durable } = opened;
     const { incarnation } = log.identity;
-    onEvent({ kind: "opened", incarnation, lsn: durable.lsn, records: durable.records.length, isNew: initialise });
+    onEvent({
+      kind: "opened",
+      incarnation,
+      lsn: durable.lsn,
+      records: durable.records.length,
+      isNew: initialise,
+    });
     if (torn) onEvent({ kind: "repaired", torn });
     return await runOn(opened, reached, { ...options, listen, onEvent });
   } catch (error) {
@@ -59,7 +84,8 @@ const startOnce = async <P extends Protocol>(options: NodeOptions<P>, ground?: G
   }
 };
 
-type Ready<P extends Protocol> = NodeOptions<P> & Required<Pick<NodeOptions<P>, "listen" | "onEvent">>;
+type Ready<P extends Protocol> = NodeOptions<P> &
+  Required<Pick<NodeOptions<P>, "listen" | "onEvent">>;
 
 const runOn = async <P extends Protocol>(
   opened: OpenedLog<P>,
@@ -74,16 +100,29 @@ const runOn = async <P extends Protocol>(
   const startedAt = performance.now();
   const status = (): Promise<NodeStatus> => {
     const { core, data } = options;
-    return statusOf<P>({ core, state: node?.state, log, transport, data, startedAt, taken, answered, rejected });
+    return statusOf<P>({
+      core,
+      state: node?.state,
+      log,
+      transport,
+      data,
+      startedAt,
+      taken,
+      answered,
+      rejected,
+    });
   };
 
   // Whoever connects again has given up a connection, and what was on its way.
   const met = new Set<NodeId>();
   const isJoining = (): boolean =>
-    node !== undefined && options.core.members?.(node.state).every(({ id }) => id !== options.self) === true;
+    node !== undefined &&
+    options.core.members?.(node.state).every(({ id }) => id !== options.self) === true;
   // Only the others can tell that the folder is an older copy, so each has its say before the node reads anything.
   const isDoubted = options.core.replacing !== undefined && !options.initialise;
-  const others = rollCall(isDoubted ? Object.keys(options.peers).filter((peer) => peer !== options.self) : []);
+  const others = rollCall(
+    isDoubted ? Object.keys(options.peers).filter((peer) => peer !== options.self) : [],
+  );
   const noticed: typeof onEvent = (event) => {
     onEvent(event);
     // With another node that knows no better, it would answer for what it has forgotten. A node that has still to join counts nowhere:
@@ -209,16 +248,28 @@ const transportOf = async <P extends Protocol>(
   reached: Reached,
   { take, failed, status }: Incoming<P>,
 ): Promise<Transport<P>> => {
-  const { core, cluster, self, peers, listen, isMessage, isCommand, limits, security, onEvent } = options;
+  const { core, cluster, self, peers, listen, isMessage, isCommand, limits, security, onEvent } =
+    options;
   const between = options.between?.((from, message) => take({ kind: "message", from, message }, 0));
   return openTransport<P>({
-    ...{ cluster, protocol: core.name, version: core.version, self, incarnation: log.identity.incarnation },
+    ...{
+      cluster,
+      protocol: core.name,
+      version: core.version,
+      self,
+      incarnation: log.identity.incarnation,
+    },
     ...{ peers, listen, isMessage, isCommand, security },
     message: between ?? ((from, message, bytes) => take({ kind: "message", from, message }, bytes)),
-    request: (session, seq, command, bytes) => take({ kind: "request", session, seq, command }, bytes),
+    request: (session, seq, command, bytes) =>
+      take({ kind: "request", session, seq, command }, bytes),
     event: onEvent,
     status,
-    progress: { own: () => log.durableLsn, starts: await noteStart(options.data, log.durableLsn), ...reached },
+    progress: {
+      own: () => log.durableLsn,
+      starts: await noteStart(options.data, log.durableLsn),
+      ...reached,
+    },
     met: log.peers,
     // A peer that is another than before is refused; a disk that cannot keep who was met ends the node.
     meets: (peer, incarnation) =>
@@ -230,7 +281,8 @@ const transportOf = async <P extends Protocol>(
   });
 };
 
-interface Reports<P extends Protocol> extends Pick<Surroundings<P>, "rejected" | "synced" | "failed"> {
+interface Reports<P extends Protocol>
+  extends Pick<Surroundings<P>, "rejected" | "synced" | "failed"> {
   changed(state: P["state"]): void;
 }
 

@@ -27,11 +27,24 @@ export const statusOf = async <P extends Protocol>(measured: Measured<P>): Promi
     return [peer, peer in behind ? { ...status, behind: behind[peer] } : status];
   });
   return {
-    ...{ schema: 1, node, protocol, version, cluster, incarnation, address: addressText(transport.address) },
+    ...{
+      schema: 1,
+      node,
+      protocol,
+      version,
+      cluster,
+      incarnation,
+      address: addressText(transport.address),
+    },
     ...standing,
     seconds: Math.round((performance.now() - startedAt) / 1000),
     peers: Object.fromEntries(peers),
-    log: { last: log.lsn, durable: log.durableLsn, syncs: log.syncs, bytes: await folderBytes(data) },
+    log: {
+      last: log.lsn,
+      durable: log.durableLsn,
+      syncs: log.syncs,
+      bytes: await folderBytes(data),
+    },
     requests: { taken, answered, clients: transport.clients },
     rejected,
   };

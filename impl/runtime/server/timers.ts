@@ -22,7 +22,10 @@ interface Running {
  * A timer fires after everything that sockets have delivered by then: a process that stood still for a while would otherwise take its
  * leader for dead, though the leader's messages are there. One that is put off again and again costs no timeout of Node each time.
  */
-export const timers = <Name extends string>(fire: (name: Name) => void, random: () => number = Math.random): Timers<Name> => {
+export const timers = <Name extends string>(
+  fire: (name: Name) => void,
+  random: () => number = Math.random,
+): Timers<Name> => {
   const all = new Map<Name, Running>();
   const soon = new Set<Name>();
   const endTurn = (): void => {

@@ -25,7 +25,11 @@ export class Clients<P extends Protocol> {
   private readonly bySession = new Map<string, Client<P>>();
   private isHealed = false;
 
-  constructor(world: World<P>, workload: Workload<P>, machines: Readonly<Record<NodeId, Machine<P>>>) {
+  constructor(
+    world: World<P>,
+    workload: Workload<P>,
+    machines: Readonly<Record<NodeId, Machine<P>>>,
+  ) {
     this.world = world;
     this.workload = workload;
     this.machines = machines;
@@ -62,13 +66,23 @@ export class Clients<P extends Protocol> {
 
   private newcomer(number: number): Client<P> {
     const left = this.world.tape.choose(this.workload.requests + 1);
-    const client: Client<P> = { number, session: `c${number}`, given: 0, seq: 0, left, current: undefined, waiting: undefined };
+    const client: Client<P> = {
+      number,
+      session: `c${number}`,
+      given: 0,
+      seq: 0,
+      left,
+      current: undefined,
+      waiting: undefined,
+    };
     this.bySession.set(client.session, client);
     return client;
   }
 
   private later(client: Client<P>): void {
-    this.wait(client, 1 + this.world.tape.choose(this.workload.think ?? 20), () => this.askNext(client));
+    this.wait(client, 1 + this.world.tape.choose(this.workload.think ?? 20), () =>
+      this.askNext(client),
+    );
   }
 
   private wait(client: Client<P>, milliseconds: number, run: () => void): void {
@@ -91,7 +105,8 @@ export class Clients<P extends Protocol> {
     const { current } = client;
     if (current === undefined) return;
     const machine = this.machines[current.to];
-    if (machine.isUp && machine.pause > 0) return this.wait(client, machine.pause, () => this.ask(client));
+    if (machine.isUp && machine.pause > 0)
+      return this.wait(client, machine.pause, () => this.ask(client));
     this.wait(client, this.workload.patience, () => this.outOfPatience(client));
     if (!machine.isUp) return;
     current.isAsked = true;
@@ -104,8 +119,10 @@ export class Clients<P extends Protocol> {
     const { current } = client;
     if (current === undefined) return;
     if (current.isAsked && this.workload.impatient === "gives up") return this.giveUp(client);
-    current.to = this.workload.elsewhere?.(this.world.tape, client.number, current.to) ?? current.to;
-    if (this.machines[current.to] === undefined) throw stranger("elsewhere", current.to, this.world.driver.nodes);
+    current.to =
+      this.workload.elsewhere?.(this.world.tape, client.number, current.to) ?? current.to;
+    if (this.machines[current.to] === undefined)
+      throw stranger("elsewhere", current.to, this.world.driver.nodes);
     this.ask(client);
   }
 

@@ -58,7 +58,8 @@ export const drawRates = (draw: Draw, worst: Faults): Faults => {
   const rates: { -readonly [kind in keyof Faults]: number } = { ...worst };
   for (const kind of Object.keys(noFaults) as (keyof Faults)[]) {
     const none = noFaults[kind];
-    if (worst[kind] > none) rates[kind] = none + levels[draw.choose(levels.length)] * (worst[kind] - none);
+    if (worst[kind] > none)
+      rates[kind] = none + levels[draw.choose(levels.length)] * (worst[kind] - none);
   }
   rates.latency = Math.floor(rates.latency);
   return rates;
@@ -69,14 +70,22 @@ export const faultsOf = (given: Partial<Faults> = {}): Faults => {
   const faults = { ...usualFaults, ...given };
   for (const [kind, rate] of Object.entries(faults)) {
     const known = Object.hasOwn(noFaults, kind);
-    if (!known) throw new RangeError(`There is no fault "${kind}"; there are ${Object.keys(noFaults).join(", ")}.`);
-    const [least, most] = /^(latency|skew)$/.test(kind) ? [1, Number.MAX_VALUE] : [0, isProbability(kind) ? 1 : 1_000];
+    if (!known)
+      throw new RangeError(
+        `There is no fault "${kind}"; there are ${Object.keys(noFaults).join(", ")}.`,
+      );
+    const [least, most] = /^(latency|skew)$/.test(kind)
+      ? [1, Number.MAX_VALUE]
+      : [0, isProbability(kind) ? 1 : 1_000];
     if (!(rate >= least && rate <= most))
       throw new RangeError(`The fault "${kind}" is ${rate}; it must be from ${least} to ${most}.`);
   }
   if (faults.loss + faults.duplication + faults.delay > 1)
-    throw new RangeError("`loss`, `duplication` and `delay` exclude one another: together they must be 1 at most.");
+    throw new RangeError(
+      "`loss`, `duplication` and `delay` exclude one another: together they must be 1 at most.",
+    );
   return faults;
 };
 
-const isProbability = (kind: string): boolean => /^(loss|duplication|delay|crashesOnAppend|syncErrors)$/.test(kind);
+const isProbability = (kind: string): boolean =>
+  /^(loss|duplication|delay|crashesOnAppend|syncErrors)$/.test(kind);

@@ -45,7 +45,11 @@ export class Machine<P extends Protocol> {
     const moved = handle(world.driver, node, world.nodes[node] as UpHost<P>, input);
     switch (input.kind) {
       case "message":
-        world.moved({ action: "deliver", args: { from: input.from, to: node, message: input.message } }, node, moved);
+        world.moved(
+          { action: "deliver", args: { from: input.from, to: node, message: input.message } },
+          node,
+          moved,
+        );
         break;
       case "timer":
         world.moved({ action: "timer", args: { node, timer: input.timer } }, node, moved);
@@ -102,11 +106,20 @@ export class Machine<P extends Protocol> {
         else if (effect.kind === "cancelTimer") this.timers.delete(effect.timer);
         else if (effect.kind === "append") appends = true;
       }
-      if (appends && world.rates.crashesOnAppend > 0 && world.tape.chance(world.rates.crashesOnAppend)) return this.crash();
+      if (
+        appends &&
+        world.rates.crashesOnAppend > 0 &&
+        world.tape.chance(world.rates.crashesOnAppend)
+      )
+        return this.crash();
       const { choice } = moved.host;
       if (choice === undefined) break;
       const index = world.tape.choose(choice.of);
-      moved = handle(world.driver, node, moved.host, { kind: "choice", label: choice.label, index });
+      moved = handle(world.driver, node, moved.host, {
+        kind: "choice",
+        label: choice.label,
+        index,
+      });
       world.moved({ action: "choice", args: { node, label: choice.label, index } }, node, moved);
     }
     this.write();
@@ -115,7 +128,9 @@ export class Machine<P extends Protocol> {
   private arm(timer: P["timer"], [least, most]: readonly [number, number]): void {
     const token = {};
     this.timers.set(timer, token);
-    this.world.agenda.after(this.world.tape.between(least, most) * this.drift, () => this.fire(timer, token));
+    this.world.agenda.after(this.world.tape.between(least, most) * this.drift, () =>
+      this.fire(timer, token),
+    );
   }
 
   private fire(timer: P["timer"], token: object): void {

@@ -53,7 +53,9 @@ export class Nemesis<P extends Protocol> {
 
   private strike(): void {
     const { crashes, pauses, partitions, fullDisks } = this.world.rates;
-    const each = [crashes * 0.9, crashes * 0.1, pauses, partitions, fullDisks].map((rate) => (rate * interval) / 1_000);
+    const each = [crashes * 0.9, crashes * 0.1, pauses, partitions, fullDisks].map(
+      (rate) => (rate * interval) / 1_000,
+    );
     const any = each.reduce((sum, rate) => sum + rate, 0);
     if (any === 0) return;
     switch (this.world.tape.pick([Math.max(0, 1 - any), ...each])) {
@@ -98,7 +100,10 @@ export class Nemesis<P extends Protocol> {
     const others = driver.nodes.filter((node) => !side.includes(node));
     const ways = tape.choose(3);
     const cut: (readonly [NodeId, NodeId])[] = side.flatMap((a) =>
-      others.flatMap((b) => [...(ways !== 1 ? [[a, b] as const] : []), ...(ways !== 0 ? [[b, a] as const] : [])]),
+      others.flatMap((b) => [
+        ...(ways !== 1 ? [[a, b] as const] : []),
+        ...(ways !== 0 ? [[b, a] as const] : []),
+      ]),
     );
     for (const [from, to] of cut) this.post.block(from, to);
     this.afterAWhile(() => {

@@ -48,14 +48,18 @@ export class Post<P extends Protocol> {
     const { faults } = world.statistics;
     const { loss, duplication, delay } = world.rates;
     const fate =
-      loss + duplication + delay > 0 ? world.tape.pick([1 - loss - duplication - delay, loss, duplication, delay]) : 0;
+      loss + duplication + delay > 0
+        ? world.tape.pick([1 - loss - duplication - delay, loss, duplication, delay])
+        : 0;
     if (fate === 1) {
       faults.loss++;
       return this.lose(flight);
     }
     if (fate === 3) {
       faults.delay++;
-      return world.agenda.after(world.rates.latency * (1 + world.tape.choose(50)), () => this.arrive(flight));
+      return world.agenda.after(world.rates.latency * (1 + world.tape.choose(50)), () =>
+        this.arrive(flight),
+      );
     }
     if (fate === 2) this.duplicate(flight);
     if ((this.blocked.get(from)?.get(to) ?? 0) > 0) {

@@ -30,7 +30,11 @@ class Search {
   left: number;
   private readonly stillFails: (tape: readonly number[]) => boolean;
 
-  constructor(tape: readonly number[], stillFails: (tape: readonly number[]) => boolean, attempts: number) {
+  constructor(
+    tape: readonly number[],
+    stillFails: (tape: readonly number[]) => boolean,
+    attempts: number,
+  ) {
     this.best = tape;
     this.stillFails = stillFails;
     this.left = attempts;
@@ -61,7 +65,11 @@ class Search {
   lower(): void {
     for (let i = this.best.length - 1; i >= 0; i--) {
       while (this.best[i] > 1 && this.left > 0) {
-        if (!this.tryOut(this.best.with(i, this.best[i] >> 1)) && !this.tryOut(this.best.with(i, this.best[i] - 1))) break;
+        if (
+          !this.tryOut(this.best.with(i, this.best[i] >> 1)) &&
+          !this.tryOut(this.best.with(i, this.best[i] - 1))
+        )
+          break;
       }
     }
   }

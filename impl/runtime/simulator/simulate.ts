@@ -17,7 +17,10 @@ import { World } from "./world.ts";
  * Runs a cluster in virtual time, first with faults, then healed, when it has to make progress. The same source gives the same
  * run, as does the tape that the outcome holds.
  */
-export const simulate = <P extends Protocol>(simulation: Simulation<P>, source: Source): Outcome => {
+export const simulate = <P extends Protocol>(
+  simulation: Simulation<P>,
+  source: Source,
+): Outcome => {
   const tape = new Tape(source);
   const statistics = noStatistics();
   const run = new Run(simulation, tape, statistics);
@@ -35,12 +38,15 @@ class Run<P extends Protocol> {
   constructor(simulation: Simulation<P>, tape: Tape, statistics: Statistics) {
     const { core, nodes, checked, events = 1_000_000, observe } = simulation;
     const driver = guardedDriver((checked ? checkedDriver : plainDriver)(core, nodes));
-    if (driver.nodes.length === 0) throw new RangeError("A simulation needs at least one node: `nodes` is empty.");
+    if (driver.nodes.length === 0)
+      throw new RangeError("A simulation needs at least one node: `nodes` is empty.");
     const rates = drawRates(tape, faultsOf(simulation.faults));
     const world = new World(driver, tape, rates, statistics, events, observe?.());
     this.simulation = simulation;
     this.world = world;
-    this.machines = Object.fromEntries(driver.nodes.map((node) => [node, new Machine(world, node)]));
+    this.machines = Object.fromEntries(
+      driver.nodes.map((node) => [node, new Machine(world, node)]),
+    );
     this.post = new Post(world, this.machines);
   }
 
@@ -80,7 +86,8 @@ class Run<P extends Protocol> {
     const { world } = this;
     const { healing = 60_000, unsettled } = this.simulation;
     const until = this.now + healing;
-    const missing = () => (clients.areDone ? unsettled?.(world.cluster) : "clients wait for answers");
+    const missing = () =>
+      clients.areDone ? unsettled?.(world.cluster) : "clients wait for answers";
     for (let what = missing(); what !== undefined; what = missing()) {
       if (world.agenda.advance(until)) continue;
       const stuck = clients.areDone ? [what] : clients.waiting;

@@ -34,7 +34,17 @@ export type FaultKind =
 export const noStatistics = (): Statistics => ({
   events: 0,
   milliseconds: 0,
-  steps: { request: 0, deliver: 0, lose: 0, duplicate: 0, timer: 0, choice: 0, sync: 0, crash: 0, restart: 0 },
+  steps: {
+    request: 0,
+    deliver: 0,
+    lose: 0,
+    duplicate: 0,
+    timer: 0,
+    choice: 0,
+    sync: 0,
+    crash: 0,
+    restart: 0,
+  },
   faults: {
     loss: 0,
     duplication: 0,

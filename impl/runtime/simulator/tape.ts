@@ -31,7 +31,8 @@ export class Tape implements Draw {
   }
 
   choose(n: number): number {
-    if (!(n >= 1)) throw new RangeError(`A choice among ${n} possibilities is none; at least one is needed.`);
+    if (!(n >= 1))
+      throw new RangeError(`A choice among ${n} possibilities is none; at least one is needed.`);
     if (n === 1) return 0;
     if (this.recorded !== undefined) return this.replayed(n);
     return this.record(Math.floor((this.random() / 0x1_0000_0000) * n));

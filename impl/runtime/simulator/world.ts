@@ -79,7 +79,10 @@ export class World<P extends Protocol> {
     const { statistics, observer } = this;
     statistics.steps[happening.action]++;
     if (++statistics.events > this.eventsAtMost)
-      throw new Stop("endless", `${this.eventsAtMost} steps in ${this.agenda.now} virtual milliseconds, and no end.`);
+      throw new Stop(
+        "endless",
+        `${this.eventsAtMost} steps in ${this.agenda.now} virtual milliseconds, and no end.`,
+      );
     if (observer === undefined) return;
     const before = this.seen;
     const after = (this.seen = this.snapshot());
@@ -88,7 +91,8 @@ export class World<P extends Protocol> {
 
   private leave(node: NodeId, leaving: readonly Leaving<P>[]): void {
     for (const effect of leaving) {
-      if (effect.kind === "send") this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
+      if (effect.kind === "send")
+        this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
       else {
         this.ledger.answered(this.driver.name, node, effect);
         this.onReply(effect.session, effect.seq);
@@ -103,7 +107,10 @@ export class World<P extends Protocol> {
       nodes: { ...this.nodes },
       network: same(network, seen.network),
       requests: same(requests, seen.requests),
-      replies: replies.length === seen.replies.length && seen !== this.cluster ? seen.replies : replies.slice(),
+      replies:
+        replies.length === seen.replies.length && seen !== this.cluster
+          ? seen.replies
+          : replies.slice(),
     };
   }
 

@@ -82,21 +82,32 @@ export const acceptor = async (
         all.delete(connection);
         strangers.delete(connection);
         if (who?.role === "node" && nodes.get(who.node) === connection) nodes.delete(who.node);
-        if (who?.role === "client" && clients.get(who.session) === connection) clients.delete(who.session);
-        if (!isOperator) accepting.event({ kind: "closed", ...(who && { from: nameOf(who) }), remote: connection.remote, why });
+        if (who?.role === "client" && clients.get(who.session) === connection)
+          clients.delete(who.session);
+        if (!isOperator)
+          accepting.event({
+            kind: "closed",
+            ...(who && { from: nameOf(who) }),
+            remote: connection.remote,
+            why,
+          });
       },
     });
     all.add(connection);
     strangers.add(connection);
     const [longest] = strangers;
-    if (strangers.size > limits.strangers) dismiss(longest, { code: "busy", why: "too many connections without a hello" });
+    if (strangers.size > limits.strangers)
+      dismiss(longest, { code: "busy", why: "too many connections without a hello" });
   };
 
   const tell = async (connection: Connection): Promise<void> => {
     try {
       connection.write(frameOf("reply", packed(await accepting.status())));
     } catch (error) {
-      failed(connection.remote, `the status could not be sent: ${error instanceof Error ? error.message : String(error)}`);
+      failed(
+        connection.remote,
+        `the status could not be sent: ${error instanceof Error ? error.message : String(error)}`,
+      );
     }
     connection.close("told how the node is");
   };
@@ -121,7 +132,12 @@ export const acceptor = async (
     connection.write(frameOf("hello", helloPayload(accepting.hello)));
     connection.greeted(hello.role === "node" ? limits.frameBytes : limits.requestBytes);
     if (paused) connection.pause();
-    accepting.event({ kind: "accepted", from: nameOf(hello), role: hello.role, remote: connection.remote });
+    accepting.event({
+      kind: "accepted",
+      from: nameOf(hello),
+      role: hello.role,
+      remote: connection.remote,
+    });
     return hello;
   };
 
@@ -163,7 +179,9 @@ export const acceptor = async (
     });
   });
   // Running out of file descriptors, for one, concerns a connection that was not accepted, and not those that are there.
-  server.on("error", (error) => accepting.event({ kind: "closed", remote: "?", why: error.message }));
+  server.on("error", (error) =>
+    accepting.event({ kind: "closed", remote: "?", why: error.message }),
+  );
   const bound = server.address() as { readonly port: number };
   const address = { host: listen.host, port: bound.port };
   accepting.event({ kind: "listening", address: addressText(address) });

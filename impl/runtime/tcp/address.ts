@@ -10,19 +10,23 @@ export interface Address {
 export const addressOf = (text: string): Address => {
   const found = /^(?:(?:\[(?<six>[^\]]+)\]|(?<name>[^:]*)):)?(?<port>\d{1,5})$/.exec(text);
   const port = Number(found?.groups?.port);
-  if (!found || port > 65535) throw new Error(`${quoteAddress(text)} is no address; one is host:port, as 127.0.0.1:7001`);
+  if (!found || port > 65535)
+    throw new Error(`${quoteAddress(text)} is no address; one is host:port, as 127.0.0.1:7001`);
   return { host: found.groups?.six || found.groups?.name || "127.0.0.1", port };
 };
 
 /** For error messages. A URL is not shown at all: a list is split at commas, which may cut its password off from the `@`. */
-export const quoteAddress = (text: string): string => (text.includes("://") ? "a URL" : JSON.stringify(redactSecrets(text)));
+export const quoteAddress = (text: string): string =>
+  text.includes("://") ? "a URL" : JSON.stringify(redactSecrets(text));
 
-export const addressText = ({ host, port }: Address): string => (host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`);
+export const addressText = ({ host, port }: Address): string =>
+  host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 
 /** An address as programs may give it. */
 export type Place = string | Address;
 
-export const placeOf = (place: Place): Address => (typeof place === "string" ? addressOf(place.trim()) : place);
+export const placeOf = (place: Place): Address =>
+  typeof place === "string" ? addressOf(place.trim()) : place;
 
 /** Of `host:port,host:port`, or a list. */
 export const placesOf = (places: string | readonly Place[]): Address[] =>

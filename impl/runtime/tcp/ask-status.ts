@@ -10,7 +10,11 @@ import { refusalIn } from "./refusal.ts";
 import { type Security, socketTo } from "./security.ts";
 
 /** Rejects with the reason when there is no answer. */
-export const askStatus = (address: Address, timeoutMs = 10_000, security?: Security): Promise<NodeStatus> =>
+export const askStatus = (
+  address: Address,
+  timeoutMs = 10_000,
+  security?: Security,
+): Promise<NodeStatus> =>
   new Promise((resolve, reject) => {
     let failure: string | undefined;
     const socket = socketTo(address, security);
@@ -21,7 +25,8 @@ export const askStatus = (address: Address, timeoutMs = 10_000, security?: Secur
     const connection = connectionOver(socket, LIMITS, {
       frame: ({ type, payload }) => {
         if (type === "reply") resolve(unpacked(payload) as NodeStatus);
-        else if (type === "refusal") failure = `it refuses to tell: ${refusalIn(payload).why}; earlier releases have no status`;
+        else if (type === "refusal")
+          failure = `it refuses to tell: ${refusalIn(payload).why}; earlier releases have no status`;
         connection.close("done");
       },
       closed: (why) => {

@@ -63,8 +63,16 @@ const SEAL = sealOf("request");
 
 /** A client of a running cluster. It connects at once, and keeps the process alive until it is closed. */
 export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P> => {
-  if (options.addresses.length === 0) throw new Error("a client needs the address of at least one node");
-  const { cluster, protocol, version, addresses, session = newSession(), timeoutMs = 10_000 } = options;
+  if (options.addresses.length === 0)
+    throw new Error("a client needs the address of at least one node");
+  const {
+    cluster,
+    protocol,
+    version,
+    addresses,
+    session = newSession(),
+    timeoutMs = 10_000,
+  } = options;
   const limits = { ...LIMITS, ...options.limits };
   const pending = new Outstanding<PendingRequest<P["result"]>>();
   const clock = deadlines(() => pending.values());
@@ -94,8 +102,10 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     if (request.isBound) {
       const first = asked.get(request.seq) ?? met;
       // What is new is not asked here while something has to be asked elsewhere: this node might never be done.
-      if (first.node !== met.node || (apart.size > 0 && !asked.has(request.seq))) return void apart.add(request);
-      if (first.incarnation !== met.incarnation) return request.fail(`${first.node} has lost its memory since it was asked`);
+      if (first.node !== met.node || (apart.size > 0 && !asked.has(request.seq)))
+        return void apart.add(request);
+      if (first.incarnation !== met.incarnation)
+        return request.fail(`${first.node} has lost its memory since it was asked`);
       asked.set(request.seq, first);
     }
     if (isCareful && asking > 0) return;
@@ -107,7 +117,9 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
 
   /** The node could make nothing of a request. Which one shows when they are asked one by one. */
   const refused = ({ why }: Refusal): void => {
-    const [suspect, ...others] = [...pending.values()].filter(({ sentOn }) => sentOn === connections);
+    const [suspect, ...others] = [...pending.values()].filter(
+      ({ sentOn }) => sentOn === connections,
+    );
     isCareful = others.length > 0;
     if (suspect && !isCareful) suspect.fail(`refused: ${why}`, "refused");
   };
@@ -125,7 +137,8 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     if (!up || apart.size === 0) return;
     const all = owed();
     const others = all.filter(({ node }) => node !== met?.node);
-    const isLeft = others.length < all.length || [...pending.values()].some(({ once, sent }) => once && sent);
+    const isLeft =
+      others.length < all.length || [...pending.values()].some(({ once, sent }) => once && sent);
     if (others.length > 0 && isLeft) return;
     const waiting = [...apart];
     apart.clear();
@@ -178,7 +191,8 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
         [up, trouble] = [undefined, why];
         if (refusal?.code === "malformed") refused(refusal);
         for (const request of [...pending.values()])
-          if (request.once && request.sent) request.fail("the connection was lost before the answer");
+          if (request.once && request.sent)
+            request.fail("the connection was lost before the answer");
       },
       failed,
     },
@@ -207,12 +221,14 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       if (typeof command !== "object" || command === null)
         throw new Error(`a command is an object with a type, not ${JSON.stringify(command)}`);
       const isBound = options.isBound?.(command) ?? false;
-      if (closed) throw new RequestFailed(seq, wasAsked ? "unknown" : "not-sent", "the client was closed");
+      if (closed)
+        throw new RequestFailed(seq, wasAsked ? "unknown" : "not-sent", "the client was closed");
       if (pending.get(seq)) throw new Error(`request ${seq} of this session is under way already`);
       lastSeq = Math.max(lastSeq, seq);
       const frame = packed([seq, command], DEPTH.request, HEADER, SEAL);
       const bytes = frame.length - HEADER;
-      if (bytes > limits.requestBytes) throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
+      if (bytes > limits.requestBytes)
+        throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
       const limit = Math.min(wanted.timeoutMs ?? timeoutMs, LONGEST_WAIT);
       const once = wanted.once ?? false;
       const entry = new PendingRequest(

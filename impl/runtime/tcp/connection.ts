@@ -44,7 +44,11 @@ const GATHERED = 2 ** 14;
 const LONG = 2 ** 12;
 
 /** The hello counts from now. */
-export const connectionOver = (socket: Socket, limits: Limits, events: ConnectionEvents): Connection => {
+export const connectionOver = (
+  socket: Socket,
+  limits: Limits,
+  events: ConnectionEvents,
+): Connection => {
   const decoder = frameDecoder(limits.helloBytes);
   const remote = `${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`;
   let phase: "hello" | "open" | "closing" = "hello";
@@ -133,7 +137,9 @@ export const connectionOver = (socket: Socket, limits: Limits, events: Connectio
   socket.on("data", receive);
   socket.on("drain", () => events.drained?.());
   socket.on("end", () => {
-    reason ??= decoder.partial ? "closed by the other side in the middle of a frame" : "closed by the other side";
+    reason ??= decoder.partial
+      ? "closed by the other side in the middle of a frame"
+      : "closed by the other side";
   });
   socket.on("error", (error: NodeJS.ErrnoException) => {
     reason ??= socketTrouble(error);

@@ -57,7 +57,10 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
     let said = false;
     let openedAt: number | undefined;
     let refusal: Refusal | undefined;
-    const family = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: attemptTimeout(failures, limits) };
+    const family = {
+      autoSelectFamily: true,
+      autoSelectFamilyAttemptTimeout: attemptTimeout(failures, limits),
+    };
 
     const greet = (answer: NodeHello): void => {
       const checked = dialling.check(answer);
@@ -78,30 +81,37 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
       dialling.opened(connection, address);
     };
 
-    const connection = connectionOver(socketTo({ ...address, ...family }, dialling.security), limits, {
-      frame: (frame) => {
-        if (frame.type === "refusal") {
-          refusal = refusalIn(frame.payload);
-          connection.close(`refused: ${refusal.why}`);
-        } else if (frame.type === "hello") {
-          if (said) throw new Malformed("a second hello");
-          said = true;
-          greet(nodeHelloIn(frame.payload));
-        } else if (openedAt === undefined) throw new Malformed(`a ${frame.type} before the hello`);
-        else dialling.frame(frame);
+    const connection = connectionOver(
+      socketTo({ ...address, ...family }, dialling.security),
+      limits,
+      {
+        frame: (frame) => {
+          if (frame.type === "refusal") {
+            refusal = refusalIn(frame.payload);
+            connection.close(`refused: ${refusal.why}`);
+          } else if (frame.type === "hello") {
+            if (said) throw new Malformed("a second hello");
+            said = true;
+            greet(nodeHelloIn(frame.payload));
+          } else if (openedAt === undefined)
+            throw new Malformed(`a ${frame.type} before the hello`);
+          else dialling.frame(frame);
+        },
+        drained: () => dialling.drained?.(),
+        closed: (why) => {
+          current = undefined;
+          // A connection that lasted shows that all is well again; one that did not may be refused at once every time.
+          if (openedAt !== undefined && performance.now() - openedAt > limits.backoffMs[1])
+            failures = 0;
+          failures++;
+          if (openedAt !== undefined) dialling.lost(why, refusal);
+          // An attempt that this side gave up says nothing about the other.
+          else if (!stopped)
+            dialling.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
+          next(addresses.length, refusal !== undefined && refusal.code !== "late");
+        },
       },
-      drained: () => dialling.drained?.(),
-      closed: (why) => {
-        current = undefined;
-        // A connection that lasted shows that all is well again; one that did not may be refused at once every time.
-        if (openedAt !== undefined && performance.now() - openedAt > limits.backoffMs[1]) failures = 0;
-        failures++;
-        if (openedAt !== undefined) dialling.lost(why, refusal);
-        // An attempt that this side gave up says nothing about the other.
-        else if (!stopped) dialling.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
-        next(addresses.length, refusal !== undefined && refusal.code !== "late");
-      },
-    });
+    );
     current = connection;
     connection.write(frameOf("hello", helloPayload(dialling.hello)));
   };

@@ -46,7 +46,10 @@ export const frameDecoder = (payloadBytes: number): FrameDecoder => {
     if (held() < 4) return undefined;
     const length = view.getUint32(start);
     if (length < TAG) throw new Malformed(`a frame has length ${length}; the least is ${TAG}`);
-    if (length - TAG > most) throw new Malformed(`a frame has a payload of ${length - TAG} bytes; here the most is ${most}`);
+    if (length - TAG > most)
+      throw new Malformed(
+        `a frame has a payload of ${length - TAG} bytes; here the most is ${most}`,
+      );
     if (held() > PREFIX) refuseVersion(view.getUint8(start + PREFIX));
     if (held() < PREFIX + length) return undefined;
     const first = start;
@@ -67,5 +70,6 @@ export const frameDecoder = (payloadBytes: number): FrameDecoder => {
 };
 
 const refuseVersion = (version: number): void => {
-  if (version !== FRAME_VERSION) throw new Malformed(`a frame has version ${version}; this side knows ${FRAME_VERSION}`);
+  if (version !== FRAME_VERSION)
+    throw new Malformed(`a frame has version ${version}; this side knows ${FRAME_VERSION}`);
 };

@@ -6,11 +6,21 @@ import { Malformed } from "./malformed.ts";
 /** Of the framing, not of a protocol's messages. */
 export const FRAME_VERSION = 1;
 
-const numbers = { hello: 1, refusal: 2, message: 3, request: 4, reply: 5, beat: 6, part: 7 } as const;
+const numbers = {
+  hello: 1,
+  refusal: 2,
+  message: 3,
+  request: 4,
+  reply: 5,
+  beat: 6,
+  part: 7,
+} as const;
 
 export type FrameType = keyof typeof numbers;
 
-const types = new Map<number, FrameType>(Object.entries(numbers).map(([type, number]) => [number, type as FrameType]));
+const types = new Map<number, FrameType>(
+  Object.entries(numbers).map(([type, number]) => [number, type as FrameType]),
+);
 
 export interface Frame {
   readonly type: FrameType;
@@ -46,14 +56,21 @@ export const sealed = (type: FrameType, frame: Buffer): Buffer => {
 };
 
 /** The frame that these bytes are, from its length to its end. The payload is a view of them. */
-export const frameIn = (bytes: Buffer, start = 0, end: number = bytes.length, view: DataView = viewOf(bytes)): Frame => {
+export const frameIn = (
+  bytes: Buffer,
+  start = 0,
+  end: number = bytes.length,
+  view: DataView = viewOf(bytes),
+): Frame => {
   const said = view.getInt32(start + 4);
   const payload = bytes.subarray(start + HEADER, end);
   const found = crc32c(view, start + PREFIX, end);
-  if (said !== found) throw new Malformed(`a frame's checksum is ${hex(said)}, that of its bytes ${hex(found)}`);
+  if (said !== found)
+    throw new Malformed(`a frame's checksum is ${hex(said)}, that of its bytes ${hex(found)}`);
   const number = bytes[start + PREFIX + 1];
   const type = types.get(number);
-  if (!type) throw new Malformed(`a frame has type ${number}; there are ${[...types.keys()].join(", ")}`);
+  if (!type)
+    throw new Malformed(`a frame has type ${number}; there are ${[...types.keys()].join(", ")}`);
   return { type, payload };
 };
 

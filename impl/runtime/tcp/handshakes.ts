@@ -8,7 +8,11 @@ export interface Handshakes {
 }
 
 /** Gives each handshake as long as a hello has. `failed` is told why a socket was closed here. */
-export const limitHandshakes = (server: Server, limits: Limits, failed: (remote: string, why: string) => void): Handshakes => {
+export const limitHandshakes = (
+  server: Server,
+  limits: Limits,
+  failed: (remote: string, why: string) => void,
+): Handshakes => {
   /** Oldest first. */
   const pending = new Map<string, { readonly socket: Socket; readonly deadline: NodeJS.Timeout }>();
   // A handshake takes several round trips, so all clients may be in one at the same time.
@@ -30,7 +34,10 @@ export const limitHandshakes = (server: Server, limits: Limits, failed: (remote:
     const key = endpointsOf(socket);
     // An earlier connection between the same endpoints has ended, though it may not have been reported yet.
     abort(key);
-    pending.set(key, { socket, deadline: setTimeout(() => abort(key, `no TLS handshake within ${timeoutMs} ms`), timeoutMs) });
+    pending.set(key, {
+      socket,
+      deadline: setTimeout(() => abort(key, `no TLS handshake within ${timeoutMs} ms`), timeoutMs),
+    });
     socket.on("close", () => {
       if (pending.get(key)?.socket === socket) forget(key);
     });

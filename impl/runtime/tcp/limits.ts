@@ -61,5 +61,8 @@ const BYTES_PER_UNIT = 3;
 
 /** So that a request can hold so many UTF-16 units of text. */
 export const roomFor = (units: number): Pick<Limits, "requestBytes"> => ({
-  requestBytes: Math.min(LIMITS.frameBytes, Math.max(LIMITS.requestBytes, BYTES_PER_UNIT * units + LIMITS.helloBytes)),
+  requestBytes: Math.min(
+    LIMITS.frameBytes,
+    Math.max(LIMITS.requestBytes, BYTES_PER_UNIT * units + LIMITS.helloBytes),
+  ),
 });

@@ -8,7 +8,8 @@ export class LongMessages {
   readonly #last = new Map<NodeId, { readonly type: string; readonly until: number }>();
 
   encoded(to: NodeId, type: string, bytes: number): void {
-    if (bytes > BYTES_A_SECOND) this.#last.set(to, { type, until: performance.now() + (1_000 * bytes) / BYTES_A_SECOND });
+    if (bytes > BYTES_A_SECOND)
+      this.#last.set(to, { type, until: performance.now() + (1_000 * bytes) / BYTES_A_SECOND });
   }
 
   isUnderWay(to: NodeId, type: string): boolean {

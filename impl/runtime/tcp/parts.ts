@@ -6,7 +6,12 @@ import { Malformed } from "./malformed.ts";
 export const inParts = (payload: Uint8Array, frameBytes: number): Buffer => {
   const frames: Buffer[] = [];
   for (let at = 0; at < payload.length; at += frameBytes)
-    frames.push(frameOf(at + frameBytes < payload.length ? "part" : "message", payload.subarray(at, at + frameBytes)));
+    frames.push(
+      frameOf(
+        at + frameBytes < payload.length ? "part" : "message",
+        payload.subarray(at, at + frameBytes),
+      ),
+    );
   return Buffer.concat(frames);
 };
 
@@ -22,8 +27,10 @@ export class Parts {
 
   add(part: Uint8Array): void {
     const bytes = this.#bytes + part.length;
-    if (bytes > this.#most) throw new Malformed(`a message has ${bytes} bytes or more; here the most is ${this.#most}`);
-    if (bytes > this.#room.length) this.#room = Buffer.concat([this.#room], Math.min(2 * bytes, this.#most));
+    if (bytes > this.#most)
+      throw new Malformed(`a message has ${bytes} bytes or more; here the most is ${this.#most}`);
+    if (bytes > this.#room.length)
+      this.#room = Buffer.concat([this.#room], Math.min(2 * bytes, this.#most));
     this.#room.set(part, this.#bytes);
     this.#bytes = bytes;
   }

@@ -12,11 +12,18 @@ export const DEPTH = { request: 16, message: 48 } as const;
  * A value of plain JSON as MessagePack, after `spare` bytes; a field that is undefined is left out. Throws for what the other side would
  * refuse.
  */
-export const packed = (value: unknown, depth: number = DEPTH.message, spare = 0, seal?: Seal): Buffer => {
+export const packed = (
+  value: unknown,
+  depth: number = DEPTH.message,
+  spare = 0,
+  seal?: Seal,
+): Buffer => {
   try {
     return pack(value, depth, spare, seal);
   } catch (error) {
-    throw error instanceof NotPlain ? new Malformed(`the payload${error.where} ${error.message}`) : error;
+    throw error instanceof NotPlain
+      ? new Malformed(`the payload${error.where} ${error.message}`)
+      : error;
   }
 };
 

@@ -83,7 +83,14 @@ export const peerLink = (
       },
       failed: (failure) => {
         const { why, refusal, attempt } = failure;
-        event({ kind: "unreachable", peer, address: addressText(failure.address), why, attempt, ...(refusal && { refusal }) });
+        event({
+          kind: "unreachable",
+          peer,
+          address: addressText(failure.address),
+          why,
+          attempt,
+          ...(refusal && { refusal }),
+        });
       },
     },
     limits,

@@ -50,7 +50,12 @@ export class PendingRequest<Result> implements Pending<Result> {
   declare private readonly resolved: (result: Result) => void;
   declare private readonly rejected: (error: Error) => void;
 
-  constructor(asked: Asked, ends: Ends<Result>, resolve: (result: Result) => void, reject: (error: Error) => void) {
+  constructor(
+    asked: Asked,
+    ends: Ends<Result>,
+    resolve: (result: Result) => void,
+    reject: (error: Error) => void,
+  ) {
     this.seq = asked.seq;
     this.frame = asked.frame;
     this.once = asked.once;
@@ -74,10 +79,21 @@ export class PendingRequest<Result> implements Pending<Result> {
     this.resolved(result);
   }
 
-  fail(why: string, outcome: "unknown" | "not-sent" | "refused" = this.sent || this.wasAsked ? "unknown" : "not-sent"): void {
+  fail(
+    why: string,
+    outcome: "unknown" | "not-sent" | "refused" = this.sent || this.wasAsked
+      ? "unknown"
+      : "not-sent",
+  ): void {
     this.ends.settled(this, false);
     const trouble = this.ends.trouble();
-    this.rejected(new RequestFailed(this.seq, outcome, trouble && outcome !== "refused" ? `${why} (${trouble})` : why));
+    this.rejected(
+      new RequestFailed(
+        this.seq,
+        outcome,
+        trouble && outcome !== "refused" ? `${why} (${trouble})` : why,
+      ),
+    );
   }
 }
 

@@ -33,7 +33,12 @@ export interface Refusal {
   readonly isOlder?: true;
 }
 
-const isRefusal = isMatching({ code: P.union(...codes), why: P.string, forgot: P.optional(true), isOlder: P.optional(true) });
+const isRefusal = isMatching({
+  code: P.union(...codes),
+  why: P.string,
+  forgot: P.optional(true),
+  isOlder: P.optional(true),
+});
 
 export const refusalPayload = (refusal: Refusal): Uint8Array => packed(refusal);
 
@@ -58,16 +63,29 @@ export interface Expected extends Common {
 export const refusalOf = (hello: Hello, expected: Expected): Refusal | undefined =>
   disagreement(hello, expected) ?? (hello.role === "node" ? impostor(hello, expected) : undefined);
 
-const disagreement = (hello: Hello, { cluster, protocol, version }: Common): Refusal | undefined => {
-  if (hello.cluster !== cluster) return refusal("cluster", `cluster ${quoted(hello.cluster)} met cluster ${quoted(cluster)}`);
+const disagreement = (
+  hello: Hello,
+  { cluster, protocol, version }: Common,
+): Refusal | undefined => {
+  if (hello.cluster !== cluster)
+    return refusal("cluster", `cluster ${quoted(hello.cluster)} met cluster ${quoted(cluster)}`);
   if (hello.protocol !== protocol)
-    return refusal("protocol", `protocol ${quoted(hello.protocol)} met protocol ${quoted(protocol)}`);
+    return refusal(
+      "protocol",
+      `protocol ${quoted(hello.protocol)} met protocol ${quoted(protocol)}`,
+    );
   if (hello.version !== version)
-    return refusal("version", `version ${hello.version} of ${protocol} met version ${version}: run one version everywhere`);
+    return refusal(
+      "version",
+      `version ${hello.version} of ${protocol} met version ${version}: run one version everywhere`,
+    );
   return undefined;
 };
 
-const impostor = ({ node, incarnation }: NodeHello, { self, isMember, incarnationOf }: Expected): Refusal | undefined => {
+const impostor = (
+  { node, incarnation }: NodeHello,
+  { self, isMember, incarnationOf }: Expected,
+): Refusal | undefined => {
   if (node === self?.node)
     return refusal(
       "self",
@@ -85,14 +103,21 @@ const impostor = ({ node, incarnation }: NodeHello, { self, isMember, incarnatio
   return undefined;
 };
 
-export const strange = (node: NodeId): Refusal => refusal("unknown-node", `node ${quoted(node)} is no member of the cluster`);
+export const strange = (node: NodeId): Refusal =>
+  refusal("unknown-node", `node ${quoted(node)} is no member of the cluster`);
 
 /** A disk that was restored from a copy, or whose log was cut, has forgotten what the node did since. */
-export const behind = ({ node, lsn = 0, starts }: NodeHello, known: Lsn, writer?: string): Refusal | undefined => {
+export const behind = (
+  { node, lsn = 0, starts }: NodeHello,
+  known: Lsn,
+  writer?: string,
+): Refusal | undefined => {
   const isOther = writer !== undefined && (writerOf(starts, known) ?? writer) !== writer;
   if (lsn >= known && !isOther) return undefined;
   const sign =
-    lsn < known ? `has a log up to record ${lsn}, and had one up to ${known}` : `has another record ${known} than it had`;
+    lsn < known
+      ? `has a log up to record ${lsn}, and had one up to ${known}`
+      : `has another record ${known} than it had`;
   return forgetful(
     `node ${quoted(node)} ${sign}: its folder is an older copy, or was cut; bring the newest one back, or start it on an empty ` +
       "folder with --replace, if its protocol can catch up",

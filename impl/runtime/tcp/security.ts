@@ -1,7 +1,17 @@
 // Mutual TLS: each side shows a certificate of an authority that all nodes and clients of a cluster share.
 import { readFileSync } from "node:fs";
-import { createServer, connect as plainly, type Server, type Socket, type TcpNetConnectOpts } from "node:net";
-import { createSecureContext, createServer as createSecureServer, connect as securely } from "node:tls";
+import {
+  createServer,
+  connect as plainly,
+  type Server,
+  type Socket,
+  type TcpNetConnectOpts,
+} from "node:net";
+import {
+  createSecureContext,
+  createServer as createSecureServer,
+  connect as securely,
+} from "node:tls";
 
 /** Names of PEM files, or what is in them. */
 export interface TlsOptions {
@@ -40,18 +50,25 @@ export const securityOf = (
       );
     }
   };
-  const describe = (part: keyof TlsOptions): string => (isPem(given[part]) ? "(PEM text)" : given[part]);
+  const describe = (part: keyof TlsOptions): string =>
+    isPem(given[part]) ? "(PEM text)" : given[part];
   const security = { cert: read("cert"), key: read("key"), ca: read("ca") };
   requireUsable(`${names.ca}: ${describe("ca")} has no certificate in PEM`, { ca: security.ca });
-  requireUsable(`${names.cert}: ${describe("cert")} has no certificate in PEM`, { cert: security.cert });
-  requireUsable(`${names.key}: ${describe("key")} is not the key of the certificate ${describe("cert")}`, security);
+  requireUsable(`${names.cert}: ${describe("cert")} has no certificate in PEM`, {
+    cert: security.cert,
+  });
+  requireUsable(
+    `${names.key}: ${describe("key")} is not the key of the certificate ${describe("cert")}`,
+    security,
+  );
   return security;
 };
 
 const isPem = (text: string): boolean => text.includes("-----BEGIN");
 
 /** One line that ends in a file extension, which base64, hexadecimal and JSON never do. */
-const looksLikePath = (text: string): boolean => typeof text === "string" && /^.{0,255}\.\w{1,5}$/.test(text);
+const looksLikePath = (text: string): boolean =>
+  typeof text === "string" && /^.{0,255}\.\w{1,5}$/.test(text);
 
 const requireUsable = (what: string, parts: Partial<Security>): void => {
   try {
@@ -73,14 +90,20 @@ export interface Accepts {
   failed(remote: string, why: string): void;
 }
 
-export const serverFor = ({ accept, distrust, failed }: Accepts, security: Security | undefined): Server => {
+export const serverFor = (
+  { accept, distrust, failed }: Accepts,
+  security: Security | undefined,
+): Server => {
   if (security === undefined) return createServer(accept);
   // Whoever is turned away by TLS itself is not told why.
-  const server = createSecureServer({ ...security, requestCert: true, rejectUnauthorized: false }, (socket) => {
-    // Of a session that is taken up again Node.js may say so though there never was a certificate.
-    if (socket.authorized && !socket.isSessionReused()) accept(socket);
-    else distrust(socket, distrustText(socket.authorizationError));
-  });
+  const server = createSecureServer(
+    { ...security, requestCert: true, rejectUnauthorized: false },
+    (socket) => {
+      // Of a session that is taken up again Node.js may say so though there never was a certificate.
+      if (socket.authorized && !socket.isSessionReused()) accept(socket);
+      else distrust(socket, distrustText(socket.authorizationError));
+    },
+  );
   server.on("tlsClientError", (error, socket) => {
     failed(`${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`, socketTrouble(error));
     socket.destroy();
@@ -92,7 +115,8 @@ export const serverFor = ({ accept, distrust, failed }: Accepts, security: Secur
 const distrustText = (error: unknown): string => {
   if (!error) return "a session cannot be taken up again; connect anew";
   const code = error instanceof Error ? error.message : String(error);
-  const why = code === "UNABLE_TO_GET_ISSUER_CERT" ? "it has none" : code.toLowerCase().replaceAll("_", " ");
+  const why =
+    code === "UNABLE_TO_GET_ISSUER_CERT" ? "it has none" : code.toLowerCase().replaceAll("_", " ");
   return `the certificate of who connected is not trusted: ${why}`;
 };
 

@@ -18,12 +18,27 @@ export type TransportEvent =
       readonly refusal?: Refusal;
     }
   /** Too much waits for a peer; said once until it has caught up. */
-  | { readonly kind: "dropping"; readonly peer: NodeId; readonly waiting: number; readonly dropped: number }
+  | {
+      readonly kind: "dropping";
+      readonly peer: NodeId;
+      readonly waiting: number;
+      readonly dropped: number;
+    }
   /** A peer has dropped messages for this node. */
   | { readonly kind: "missed"; readonly from: NodeId }
   /** A message or a result that cannot be put into a frame. */
   | { readonly kind: "unsendable"; readonly to: string; readonly why: string }
   /** Who connected: a node's name, or a client's session. */
-  | { readonly kind: "accepted"; readonly from: string; readonly role: "node" | "client"; readonly remote: string }
+  | {
+      readonly kind: "accepted";
+      readonly from: string;
+      readonly role: "node" | "client";
+      readonly remote: string;
+    }
   /** A connection from elsewhere ended; `from` is missing if it never said an acceptable hello. */
-  | { readonly kind: "closed"; readonly from?: string; readonly remote: string; readonly why: string };
+  | {
+      readonly kind: "closed";
+      readonly from?: string;
+      readonly remote: string;
+      readonly why: string;
+    };

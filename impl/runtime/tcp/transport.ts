@@ -87,7 +87,9 @@ export interface Transport<P extends Protocol> {
 const SEALS = { message: sealOf("message"), reply: sealOf("reply") };
 
 /** Rejects when the address cannot be listened at. */
-export const openTransport = async <P extends Protocol>(options: TransportOptions<P>): Promise<Transport<P>> => {
+export const openTransport = async <P extends Protocol>(
+  options: TransportOptions<P>,
+): Promise<Transport<P>> => {
   const limits = { ...LIMITS, ...options.limits };
   const { self, incarnation, cluster, protocol, version, progress } = options;
   const event = options.event ?? (() => undefined);
@@ -142,11 +144,16 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
   const checkCaller = async (other: Hello): Promise<Refusal | undefined> => {
     if (other.role === "client" && turnedAway) return turnedAway;
     if (other.role !== "node" || other.lsn === undefined) return check(other);
-    const older = behind(other, progress?.of(other.incarnation) ?? 0, progress?.writer?.(other.incarnation));
+    const older = behind(
+      other,
+      progress?.of(other.incarnation) ?? 0,
+      progress?.writer?.(other.incarnation),
+    );
     // A copy that is started beside its original must not take the original's place.
     if (older) return accepted.isConnected(other.node) ? older : { ...older, isOlder: true };
     const refusal = await check(other);
-    if (!refusal) progress?.note(other.node, other.incarnation, other.lsn, writerOf(other.starts, other.lsn));
+    if (!refusal)
+      progress?.note(other.node, other.incarnation, other.lsn, writerOf(other.starts, other.lsn));
     return refusal;
   };
 
@@ -155,7 +162,10 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
     async (other: NodeHello): Promise<Refusal | undefined> =>
       other.node === peer || other.node === self
         ? check(other)
-        : { code: "wrong-node", why: `node ${JSON.stringify(other.node)} answers at the address of ${JSON.stringify(peer)}` };
+        : {
+            code: "wrong-node",
+            why: `node ${JSON.stringify(other.node)} answers at the address of ${JSON.stringify(peer)}`,
+          };
 
   const links = new Map<NodeId, PeerLink>();
   const accepted = await acceptor(
@@ -165,23 +175,27 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
       check: checkCaller,
       beat: ({ node, incarnation, starts }, payload) => {
         const said = unpacked(payload);
-        if (typeof said === "number") progress?.note(node, incarnation, said, writerOf(starts, said));
+        if (typeof said === "number")
+          progress?.note(node, incarnation, said, writerOf(starts, said));
         else if (said === GIVEN_UP) event({ kind: "missed", from: node });
       },
       status: async () => options.status?.() ?? hello,
       event: (happened) => {
         event(happened);
         // Whoever was down for long has to be answered now, not at the end of a long wait.
-        if (happened.kind === "accepted" && happened.role === "node") links.get(happened.from)?.heard();
+        if (happened.kind === "accepted" && happened.role === "node")
+          links.get(happened.from)?.heard();
       },
       message: (from, payload) => {
         const message = unpacked(payload);
-        if (!options.isMessage(message)) throw new Malformed(`no message of ${protocol}: ${shown(message)}`);
+        if (!options.isMessage(message))
+          throw new Malformed(`no message of ${protocol}: ${shown(message)}`);
         options.message(from, message, payload.length);
       },
       request: (session, payload) => {
         const { seq, value } = numbered(unpacked(payload, DEPTH.request));
-        if (!options.isCommand(value)) throw new Malformed(`no command of ${protocol}: ${shown(value)}`);
+        if (!options.isCommand(value))
+          throw new Malformed(`no command of ${protocol}: ${shown(value)}`);
         options.request(session, seq, value, payload.length);
       },
     },
@@ -200,7 +214,10 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
       }
       event(what);
     };
-    links.set(peer, peerLink(peer, address, own, checkPeer(peer), limits, happened, options.security));
+    links.set(
+      peer,
+      peerLink(peer, address, own, checkPeer(peer), limits, happened, options.security),
+    );
   };
   for (const [peer, address] of peers) link(peer, address);
 
@@ -217,7 +234,11 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
       if (bytes <= most) return inParts(frame.subarray(HEADER), limits.frameBytes);
       event({ kind: "unsendable", to, why: `a payload of ${bytes} bytes; the most is ${most}` });
     } catch (error) {
-      event({ kind: "unsendable", to, why: error instanceof Error ? error.message : String(error) });
+      event({
+        kind: "unsendable",
+        to,
+        why: error instanceof Error ? error.message : String(error),
+      });
     }
     return undefined;
   };
@@ -227,7 +248,10 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
 
   const linkTo = (peer: NodeId): PeerLink => {
     const link = links.get(peer);
-    if (!link) throw new Error(`there is no peer ${JSON.stringify(peer)}; there are ${[...links.keys()].join(", ") || "none"}`);
+    if (!link)
+      throw new Error(
+        `there is no peer ${JSON.stringify(peer)}; there are ${[...links.keys()].join(", ") || "none"}`,
+      );
     return link;
   };
 
@@ -276,7 +300,13 @@ export const openTransport = async <P extends Protocol>(options: TransportOption
       Object.fromEntries(
         [...links].map(([peer, { address, isUp, waiting, dropped, silentMs }]) => [
           peer,
-          { address: addressText(address), connected: isUp, waiting, dropped, silentSeconds: Math.floor(silentMs / 1_000) },
+          {
+            address: addressText(address),
+            connected: isUp,
+            waiting,
+            dropped,
+            silentSeconds: Math.floor(silentMs / 1_000),
+          },
         ]),
       ),
     connected: () => [...links].filter(([, link]) => link.isUp).map(([peer]) => peer),

@@ -22,7 +22,11 @@ export const batchesAfter = (durable: Lsn): Batches => {
     },
     take: (bytes) => {
       let count = 0;
-      for (let taken = 0; count < waiting.length && (count === 0 || taken + waiting[count].length <= bytes); count++)
+      for (
+        let taken = 0;
+        count < waiting.length && (count === 0 || taken + waiting[count].length <= bytes);
+        count++
+      )
         taken += waiting[count].length;
       const batch = waiting.slice(0, count);
       waiting = waiting.slice(count);

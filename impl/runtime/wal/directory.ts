@@ -20,7 +20,10 @@ export interface Listing {
 }
 
 /** Nothing if there is no such directory. What starts with a dot, and a file system's lost+found, belongs to others and is let be. */
-export const listDirectory = async (files: Files, directory: string): Promise<Listing | undefined> => {
+export const listDirectory = async (
+  files: Files,
+  directory: string,
+): Promise<Listing | undefined> => {
   const names = await files.list(directory);
   if (!names) return undefined;
   const segments: Segment[] = [];
@@ -49,7 +52,8 @@ export const requireOurs = (directory: string, { foreign }: Listing): void => {
 
 const NAMED = [IDENTITY_FILE, PEERS_FILE, DISCARDED_FILE];
 
-const isKnown = (name: string): boolean => [...NAMED, LOCK_FOLDER, "lost+found"].includes(name) || name.startsWith(".");
+const isKnown = (name: string): boolean =>
+  [...NAMED, LOCK_FOLDER, "lost+found"].includes(name) || name.startsWith(".");
 
 const isUnfinished = (name: string): boolean => {
   if (!name.endsWith(UNFINISHED)) return false;

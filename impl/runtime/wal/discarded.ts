@@ -40,9 +40,17 @@ export const readDiscarded = async (files: Files, directory: string): Promise<Ls
 const parsed = (bytes: Uint8Array): Lsn | undefined => {
   try {
     const said: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
-    if (typeof said !== "object" || said === null || !("format" in said) || !("upTo" in said) || !("checksum" in said))
+    if (
+      typeof said !== "object" ||
+      said === null ||
+      !("format" in said) ||
+      !("upTo" in said) ||
+      !("checksum" in said)
+    )
       return undefined;
-    return said.format === FORMAT && said.checksum === sumOf(said.upTo) ? (said.upTo as Lsn) : undefined;
+    return said.format === FORMAT && said.checksum === sumOf(said.upTo)
+      ? (said.upTo as Lsn)
+      : undefined;
   } catch {
     return undefined;
   }

@@ -50,11 +50,23 @@ export const frameHeaderAt = (bytes: Buffer, at: number, salt: number): FrameHea
   const sum = bytes.readUInt32BE(at + 24);
   if (sum !== checksum(bytes.subarray(at, at + 24), salt)) return undefined;
   const firstLsn = Number(bytes.readBigUInt64BE(at + 8));
-  return { length, count, firstLsn, previous: bytes.readUInt32BE(at + 16), recordsSum: bytes.readUInt32BE(at + 20), sum };
+  return {
+    length,
+    count,
+    firstLsn,
+    previous: bytes.readUInt32BE(at + 16),
+    recordsSum: bytes.readUInt32BE(at + 20),
+    sum,
+  };
 };
 
 /** The bytes of its records; nothing if they are not whole. */
-export const recordsAfter = (bytes: Buffer, at: number, header: FrameHeader, salt: number): Buffer | undefined => {
+export const recordsAfter = (
+  bytes: Buffer,
+  at: number,
+  header: FrameHeader,
+  salt: number,
+): Buffer | undefined => {
   const start = at + FRAME_HEADER;
   if (start + header.length > bytes.length) return undefined;
   const records = bytes.subarray(start, start + header.length);

@@ -27,7 +27,10 @@ export interface Identity extends Owner {
 export const IDENTITY_FILE = "identity.json";
 const FORMAT = 1;
 
-export const newIdentity = ({ cluster, node, protocol, version }: Owner, replaces: boolean): Identity => ({
+export const newIdentity = (
+  { cluster, node, protocol, version }: Owner,
+  replaces: boolean,
+): Identity => ({
   cluster,
   node,
   protocol,
@@ -36,10 +39,18 @@ export const newIdentity = ({ cluster, node, protocol, version }: Owner, replace
 });
 
 export const writeIdentity = (files: Files, directory: string, identity: Identity): Promise<void> =>
-  replaceFile(files, directory, IDENTITY_FILE, Buffer.from(`${JSON.stringify({ format: FORMAT, ...identity }, null, 2)}\n`));
+  replaceFile(
+    files,
+    directory,
+    IDENTITY_FILE,
+    Buffer.from(`${JSON.stringify({ format: FORMAT, ...identity }, null, 2)}\n`),
+  );
 
 /** Nothing if the directory was never made a log's, or not to the end. */
-export const readIdentity = async (files: Files, directory: string): Promise<Identity | undefined> => {
+export const readIdentity = async (
+  files: Files,
+  directory: string,
+): Promise<Identity | undefined> => {
   const file = join(directory, IDENTITY_FILE);
   const bytes = await files.read(file);
   if (!bytes) return undefined;
@@ -58,7 +69,10 @@ export const readIdentity = async (files: Files, directory: string): Promise<Ide
 /** Refuses a log that is not the one asked for. */
 export const requireOwner = (directory: string, identity: Identity, owner: Owner): void => {
   for (const field of ["cluster", "node", "protocol", "version"] as const)
-    if (identity[field] !== owner[field] && !(field === "version" && owner.opens?.includes(identity.version)))
+    if (
+      identity[field] !== owner[field] &&
+      !(field === "version" && owner.opens?.includes(identity.version))
+    )
       throw new LogError(
         "other-identity",
         `${directory} holds the log of another ${field}: ${JSON.stringify(identity[field])}, not ${JSON.stringify(owner[field])}. ` +

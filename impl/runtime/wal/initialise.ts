@@ -1,7 +1,13 @@
 import { join } from "node:path";
 import type { Listing } from "./directory.ts";
 import type { Files } from "./files.ts";
-import { IDENTITY_FILE, type Identity, newIdentity, type Owner, writeIdentity } from "./identity.ts";
+import {
+  IDENTITY_FILE,
+  type Identity,
+  newIdentity,
+  type Owner,
+  writeIdentity,
+} from "./identity.ts";
 import { LogError } from "./log-error.ts";
 import { writePeers } from "./peers.ts";
 import { createSegment } from "./segment.ts";
@@ -30,7 +36,13 @@ export const initialise = async (
 const requireEmpty = async (files: Files, directory: string, path: string): Promise<void> => {
   const bytes = Buffer.from((await files.read(path)) ?? []);
   const header = segmentHeaderIn(bytes);
-  if (typeof header !== "string" && "salt" in header && header.firstLsn === 1 && header.size === bytes.length) return;
+  if (
+    typeof header !== "string" &&
+    "salt" in header &&
+    header.firstLsn === 1 &&
+    header.size === bytes.length
+  )
+    return;
   throw new LogError(
     "corrupt",
     `${directory} cannot be initialised: ${path} holds records of a log whose ${IDENTITY_FILE} is gone. Bring ` +

@@ -45,7 +45,8 @@ export const isListening = (path: string): Promise<boolean> =>
     });
     socket.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") resolve(false);
-      else if (error.code === "ECONNREFUSED") resolve(process.platform !== "linux" && ownerMayRun(path));
+      else if (error.code === "ECONNREFUSED")
+        resolve(process.platform !== "linux" && ownerMayRun(path));
       // Too many connect at once.
       else if (error.code === "EAGAIN") resolve(true);
       else reject(error);

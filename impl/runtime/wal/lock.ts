@@ -36,11 +36,16 @@ export const lockDirectory = async (directory: string): Promise<Lock> => {
   return { release: listener.close };
 };
 
-const takeOver = async (directory: string, folder: string, { name, reach }: Listener): Promise<void> => {
+const takeOver = async (
+  directory: string,
+  folder: string,
+  { name, reach }: Listener,
+): Promise<void> => {
   for (;;) {
     const links = await linksIn(folder);
     const newest = links.at(-1);
-    if (newest && (await isListening(join(reach, newest.socket)))) throw held(directory, newest.socket);
+    if (newest && (await isListening(join(reach, newest.socket))))
+      throw held(directory, newest.socket);
     const number = (newest?.number ?? 0) + 1;
     if (!(await madeLink(name, join(folder, String(number))))) continue;
     const after = await linksIn(folder);

@@ -50,7 +50,11 @@ export class LogError extends Error {
 export const asLogError = (error: unknown, doing: string, advice: string): LogError => {
   if (error instanceof LogError) return error;
   const said = error instanceof Error ? error.message : String(error);
-  const isFull = ["ENOSPC", "EDQUOT"].includes((error as NodeJS.ErrnoException | undefined)?.code ?? "");
-  const what = isFull ? `${doing}: the disk is full (${said}). Free some space.` : `${doing}: ${said}.`;
+  const isFull = ["ENOSPC", "EDQUOT"].includes(
+    (error as NodeJS.ErrnoException | undefined)?.code ?? "",
+  );
+  const what = isFull
+    ? `${doing}: the disk is full (${said}). Free some space.`
+    : `${doing}: ${said}.`;
   return new LogError(isFull ? "disk-full" : "input-output", `${what} ${advice}`, { cause: error });
 };

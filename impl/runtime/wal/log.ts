@@ -49,7 +49,13 @@ interface Job {
 
 const RECORD_BYTES = 1 << 28;
 
-export const logAt = <P extends Protocol>(place: Place, writer: Writer, durable: Lsn, known: Peers, lock: Lock): Log<P> => {
+export const logAt = <P extends Protocol>(
+  place: Place,
+  writer: Writer,
+  durable: Lsn,
+  known: Peers,
+  lock: Lock,
+): Log<P> => {
   const { files, directory, identity, segmentBytes } = place;
   const batches = batchesAfter(durable);
   let durableLsn = durable;
@@ -65,7 +71,10 @@ export const logAt = <P extends Protocol>(place: Place, writer: Writer, durable:
   const requireUsable = (): void => {
     if (failure) throw failure;
     if (closing !== undefined)
-      throw new LogError("closed", `The log in ${directory} is closed: nothing can be done with it any more.`);
+      throw new LogError(
+        "closed",
+        `The log in ${directory} is closed: nothing can be done with it any more.`,
+      );
   };
 
   const fail = (error: unknown): void => {
@@ -184,12 +193,18 @@ const MUST_STOP =
 const encodedWithinLimit = (record: unknown): Uint8Array => {
   const bytes = encodeRecord(record);
   if (bytes.length <= RECORD_BYTES) return bytes;
-  throw new LogError("misuse", `A record has ${bytes.length} bytes; ${RECORD_BYTES} are allowed. Split it.`);
+  throw new LogError(
+    "misuse",
+    `A record has ${bytes.length} bytes; ${RECORD_BYTES} are allowed. Split it.`,
+  );
 };
 
 const requireAppended = (upTo: Lsn, last: Lsn): void => {
   if (Number.isSafeInteger(upTo) && upTo <= last) return;
-  throw new LogError("misuse", `A discard names record ${upTo}, but the last one is ${last}. Append what replaces them first.`);
+  throw new LogError(
+    "misuse",
+    `A discard names record ${upTo}, but the last one is ${last}. Append what replaces them first.`,
+  );
 };
 
 const attempt = (change: () => Peers): Peers | LogError => {

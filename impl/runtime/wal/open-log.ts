@@ -57,7 +57,11 @@ export const openLog = async <P extends Protocol>(
   try {
     return await open(directory, options, ground);
   } catch (error) {
-    throw asLogError(error, `The log in ${directory} cannot be opened`, "See to the disk and to the rights on the directory.");
+    throw asLogError(
+      error,
+      `The log in ${directory} cannot be opened`,
+      "See to the disk and to the rights on the directory.",
+    );
   }
 };
 
@@ -88,7 +92,9 @@ const openLocked = async <P extends Protocol>(
   const before = await examine(files, directory, options);
   for (const path of before.listing.unfinished) await files.remove(path);
   const identity = before.identity ?? (await initialise(files, directory, options, before.listing));
-  const { listing } = before.identity ? before : await examine(files, directory, { ...options, initialise: false });
+  const { listing } = before.identity
+    ? before
+    : await examine(files, directory, { ...options, initialise: false });
   const peers = await readPeers(files, directory);
   const { records, sealed, tail, torn, endsInZeros } = await recover(
     files,
@@ -121,7 +127,11 @@ interface Examined {
 }
 
 const examine = async (files: Files, directory: string, options: LogOptions): Promise<Examined> => {
-  const listing = (await listDirectory(files, directory)) ?? { segments: [], unfinished: [], foreign: [] };
+  const listing = (await listDirectory(files, directory)) ?? {
+    segments: [],
+    unfinished: [],
+    foreign: [],
+  };
   const identity = await readIdentity(files, directory);
   if (identity) {
     requireOwner(directory, identity, options);
@@ -131,7 +141,10 @@ const examine = async (files: Files, directory: string, options: LogOptions): Pr
   return identity ? { listing, identity } : { listing };
 };
 
-const alreadyInitialised = (directory: string, { node, cluster, incarnation }: Identity): LogError =>
+const alreadyInitialised = (
+  directory: string,
+  { node, cluster, incarnation }: Identity,
+): LogError =>
   new LogError(
     "already-initialised",
     `${directory} already is that of node ${node} of cluster ${cluster}, incarnation ${incarnation}. Open it without asking for it ` +
@@ -139,7 +152,11 @@ const alreadyInitialised = (directory: string, { node, cluster, incarnation }: I
     { file: directory },
   );
 
-const notInitialised = (directory: string, { node, cluster }: LogOptions, { segments }: Listing): LogError =>
+const notInitialised = (
+  directory: string,
+  { node, cluster }: LogOptions,
+  { segments }: Listing,
+): LogError =>
   new LogError(
     "not-initialised",
     segments.length === 0
@@ -161,10 +178,17 @@ const requireSensible = ({
   aheadBytes = 0,
 }: LogOptions): void => {
   if (!cluster || !node || !protocol)
-    throw new LogError("misuse", "A log needs the names of its cluster, its node and its protocol.");
-  if (!Number.isSafeInteger(version)) throw new LogError("misuse", `A protocol's version is a whole number, not ${version}.`);
+    throw new LogError(
+      "misuse",
+      "A log needs the names of its cluster, its node and its protocol.",
+    );
+  if (!Number.isSafeInteger(version))
+    throw new LogError("misuse", `A protocol's version is a whole number, not ${version}.`);
   if (!Number.isSafeInteger(segmentBytes) || segmentBytes < 1)
-    throw new LogError("misuse", `The bytes of a segment are a whole number from 1, not ${segmentBytes}.`);
+    throw new LogError(
+      "misuse",
+      `The bytes of a segment are a whole number from 1, not ${segmentBytes}.`,
+    );
   if (!Number.isSafeInteger(aheadBytes) || aheadBytes < 0)
     throw new LogError("misuse", `aheadBytes is ${aheadBytes}; expected a whole number from 0.`);
 };

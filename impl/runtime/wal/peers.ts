@@ -9,13 +9,18 @@ import { replaceFile } from "./replace-file.ts";
 export const PEERS_FILE = "peers.json";
 const FORMAT = 1;
 
-const sumOf = (peers: readonly unknown[]): string => hexOf(checksum(Buffer.from(JSON.stringify(peers))));
+const sumOf = (peers: readonly unknown[]): string =>
+  hexOf(checksum(Buffer.from(JSON.stringify(peers))));
 
 /** Which incarnation of each peer this node has met. */
 export type Peers = ReadonlyMap<NodeId, string>;
 
 export const writePeers = (files: Files, directory: string, peers: Peers): Promise<void> => {
-  const text = JSON.stringify({ format: FORMAT, peers: [...peers], checksum: sumOf([...peers]) }, null, 2);
+  const text = JSON.stringify(
+    { format: FORMAT, peers: [...peers], checksum: sumOf([...peers]) },
+    null,
+    2,
+  );
   return replaceFile(files, directory, PEERS_FILE, Buffer.from(`${text}\n`));
 };
 
@@ -35,10 +40,16 @@ export const readPeers = async (files: Files, directory: string): Promise<Peers>
 };
 
 /** The peers with this one; the same ones if it was known. Refuses one that is known as another. */
-export const withPeer = (directory: string, peers: Peers, node: NodeId, incarnation: string): Peers => {
+export const withPeer = (
+  directory: string,
+  peers: Peers,
+  node: NodeId,
+  incarnation: string,
+): Peers => {
   const known = peers.get(node);
   if (known === incarnation) return peers;
-  if (known === undefined || takesPlaceOf(incarnation, known)) return new Map(peers).set(node, incarnation);
+  if (known === undefined || takesPlaceOf(incarnation, known))
+    return new Map(peers).set(node, incarnation);
   throw new LogError(
     "peer-replaced",
     `Node ${node} says that it is incarnation ${incarnation}; it was ${known} when it was met first. So its disk was wiped or ` +
@@ -58,8 +69,10 @@ export const withoutPeer = (peers: Peers, node: NodeId): Peers => {
 const parsed = (bytes: Uint8Array): Peers | undefined => {
   try {
     const said: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
-    if (typeof said !== "object" || said === null || !("format" in said) || !("peers" in said)) return undefined;
-    if (said.format !== FORMAT || !Array.isArray(said.peers) || !said.peers.every(isEntry)) return undefined;
+    if (typeof said !== "object" || said === null || !("format" in said) || !("peers" in said))
+      return undefined;
+    if (said.format !== FORMAT || !Array.isArray(said.peers) || !said.peers.every(isEntry))
+      return undefined;
     // Whoever writes it by hand leaves the checksum out.
     if ("checksum" in said && said.checksum !== sumOf(said.peers)) return undefined;
     return new Map(said.peers);

@@ -11,9 +11,13 @@ const CLOCK_TOLERANCE_MS = 5_000;
 export const mayStillRun = async (pid: number, timeMs: number): Promise<boolean> => {
   if (!exists(pid)) return false;
   try {
-    const { stdout } = await promisify(execFile)("/bin/ps", ["-o", "stat=", "-o", "lstart=", "-p", String(pid)], {
-      env: { LC_ALL: "C", TZ: "UTC" },
-    });
+    const { stdout } = await promisify(execFile)(
+      "/bin/ps",
+      ["-o", "stat=", "-o", "lstart=", "-p", String(pid)],
+      {
+        env: { LC_ALL: "C", TZ: "UTC" },
+      },
+    );
     const [state, ...started] = stdout.trim().split(/\s+/);
     const isZombie = state.startsWith("Z");
     const startedLater = Date.parse(`${started.join(" ")} UTC`) > timeMs + CLOCK_TOLERANCE_MS;

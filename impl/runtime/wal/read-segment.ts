@@ -36,7 +36,10 @@ export type Ending =
   | { readonly kind: "corrupt"; readonly why: string };
 
 /** Reads the frames of a segment up to the first that is not as it must be. */
-export const readSegment = (bytes: Buffer, { firstLsn, previous, salt, size }: SegmentHeader): SegmentContents => {
+export const readSegment = (
+  bytes: Buffer,
+  { firstLsn, previous, salt, size }: SegmentHeader,
+): SegmentContents => {
   const records: unknown[] = [];
   let sum = previous;
   let end = size;
@@ -60,26 +63,47 @@ export const readSegment = (bytes: Buffer, { firstLsn, previous, salt, size }: S
   return contents({ kind: "whole" });
 };
 
-type Found = { readonly kind: "frame"; readonly records: unknown[]; readonly sum: number; readonly end: number } | Ending;
+type Found =
+  | {
+      readonly kind: "frame";
+      readonly records: unknown[];
+      readonly sum: number;
+      readonly end: number;
+    }
+  | Ending;
 
 const frameAt = (bytes: Buffer, at: number, salt: number, lsn: Lsn, previous: number): Found => {
   const header = frameHeaderAt(bytes, at, salt);
   if (!header) return tornUnlessMore(bytes, at, salt, "no valid header of a frame");
   // A valid frame in the wrong place was never left there by a crash.
-  if (header.firstLsn !== lsn) return { kind: "corrupt", why: `a frame that starts with record ${header.firstLsn}` };
+  if (header.firstLsn !== lsn)
+    return { kind: "corrupt", why: `a frame that starts with record ${header.firstLsn}` };
   if (header.previous !== previous)
-    return { kind: "corrupt", why: `a frame that followed one with checksum ${hexOf(header.previous)}` };
+    return {
+      kind: "corrupt",
+      why: `a frame that followed one with checksum ${hexOf(header.previous)}`,
+    };
   const payload = recordsAfter(bytes, at, header, salt);
-  if (!payload) return tornUnlessMore(bytes, at, salt, "records whose checksum is wrong, or that the file ends within");
+  if (!payload)
+    return tornUnlessMore(
+      bytes,
+      at,
+      salt,
+      "records whose checksum is wrong, or that the file ends within",
+    );
   const records = decoded(payload);
-  if (records?.length !== header.count) return { kind: "corrupt", why: "a right checksum over bytes that are not its records" };
+  if (records?.length !== header.count)
+    return { kind: "corrupt", why: "a right checksum over bytes that are not its records" };
   return { kind: "frame", records, sum: header.sum, end: at + FRAME_HEADER + header.length };
 };
 
 const tornUnlessMore = (bytes: Buffer, at: number, salt: number, why: string): Ending => {
   for (let later = at + 1; later + FRAME_HEADER <= bytes.length; later++)
     if (frameHeaderAt(bytes, later, salt))
-      return { kind: "corrupt", why: `${why}, though a later frame at byte ${later} proves that it was on disk` };
+      return {
+        kind: "corrupt",
+        why: `${why}, though a later frame at byte ${later} proves that it was on disk`,
+      };
   return { kind: "torn", why };
 };
 

@@ -57,11 +57,23 @@ export const readWhole = async (path: string, mostBytes = 2 ** 30): Promise<Uint
 };
 
 /** One call may write only a part, for example when the disk is nearly full. Then the next call reports why. */
-export const writeFully = async (handle: FileHandle, bytes: Uint8Array, offset: number): Promise<void> => {
+export const writeFully = async (
+  handle: FileHandle,
+  bytes: Uint8Array,
+  offset: number,
+): Promise<void> => {
   for (let done = 0; done < bytes.length; ) {
-    const { bytesWritten } = await writeAt(handle.fd, bytes, done, bytes.length - done, offset + done);
+    const { bytesWritten } = await writeAt(
+      handle.fd,
+      bytes,
+      done,
+      bytes.length - done,
+      offset + done,
+    );
     if (bytesWritten === 0)
-      throw new Error(`nothing of ${bytes.length - done} bytes could be written at byte ${offset + done}`);
+      throw new Error(
+        `nothing of ${bytes.length - done} bytes could be written at byte ${offset + done}`,
+      );
     done += bytesWritten;
   }
 };

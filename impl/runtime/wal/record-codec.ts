@@ -10,11 +10,14 @@ export const encodeRecord = (record: unknown): Uint8Array => {
   try {
     return pack(record, DEPTH);
   } catch (error) {
-    throw error instanceof NotPlain ? new LogError("misuse", `the record${error.where} ${error.message}. ${PLAIN}`) : error;
+    throw error instanceof NotPlain
+      ? new LogError("misuse", `the record${error.where} ${error.message}. ${PLAIN}`)
+      : error;
   }
 };
 
 /** The records of a frame. Throws if the bytes are none, which a right checksum makes impossible but for a mistake in here. */
 export const decodeRecords = (bytes: Uint8Array): unknown[] => unpackAll(bytes, DEPTH);
 
-const PLAIN = "A record is plain JSON: null, booleans, finite numbers, text, lists and objects of these.";
+const PLAIN =
+  "A record is plain JSON: null, booleans, finite numbers, text, lists and objects of these.";

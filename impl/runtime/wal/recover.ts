@@ -42,7 +42,11 @@ export const recover = async (
   const sealed = [...listing.segments];
   const last = sealed.pop();
   if (!last)
-    throw new LogError("corrupt", `${directory} holds no segment of the log it says it holds. ${REPLACE}`, { file: directory });
+    throw new LogError(
+      "corrupt",
+      `${directory} holds no segment of the log it says it holds. ${REPLACE}`,
+      { file: directory },
+    );
   const next = (await readDiscarded(files, directory)) + 1;
   const [{ path, firstLsn }] = listing.segments;
   if (firstLsn > next) throw missing(path, next, firstLsn - 1);
@@ -68,8 +72,19 @@ export const recover = async (
   for (const record of contents.records) records.push(record);
   const tail = await openTail(files, last, header, contents, bytes);
   if (contents.ending.kind === "whole") return { records, sealed, tail };
-  const torn = { file: last.path, offset: contents.end, bytes: bytes.length - contents.end, why: contents.ending.why };
-  return { records, sealed, tail, torn, endsInZeros: bytes.subarray(contents.end).every((byte) => byte === 0) };
+  const torn = {
+    file: last.path,
+    offset: contents.end,
+    bytes: bytes.length - contents.end,
+    why: contents.ending.why,
+  };
+  return {
+    records,
+    sealed,
+    tail,
+    torn,
+    endsInZeros: bytes.subarray(contents.end).every((byte) => byte === 0),
+  };
 };
 
 interface Read {
@@ -85,18 +100,30 @@ const readOne = async (
   before: SegmentContents | undefined,
 ): Promise<Read> => {
   const found = await files.read(segment.path);
-  if (!found) throw new LogError("corrupt", `${segment.path} vanished while it was read. ${REPLACE}`, { file: segment.path });
+  if (!found)
+    throw new LogError("corrupt", `${segment.path} vanished while it was read. ${REPLACE}`, {
+      file: segment.path,
+    });
   const bytes = Buffer.from(found.buffer, found.byteOffset, found.length);
   const header = segmentHeaderIn(bytes);
   if (typeof header === "string")
-    throw corrupt(segment.path, 0, `the header of the segment that starts with record ${segment.firstLsn}`, header);
+    throw corrupt(
+      segment.path,
+      0,
+      `the header of the segment that starts with record ${segment.firstLsn}`,
+      header,
+    );
   if ("format" in header) throw otherFormat(segment, header.format);
   requireSame(segment, header, identity);
   requireNext(segment, header, before);
   return { bytes, header, contents: readSegment(bytes, header) };
 };
 
-const requireSame = ({ path, firstLsn }: Segment, header: SegmentHeader, identity: Identity): void => {
+const requireSame = (
+  { path, firstLsn }: Segment,
+  header: SegmentHeader,
+  identity: Identity,
+): void => {
   for (const field of ["cluster", "node", "protocol", "version", "incarnation"] as const) {
     const said = header.identity[field];
     if (said !== identity[field])
@@ -108,14 +135,29 @@ const requireSame = ({ path, firstLsn }: Segment, header: SegmentHeader, identit
       );
   }
   if (header.firstLsn !== firstLsn)
-    throw corrupt(path, 0, `a header that says record ${firstLsn}, as the file's name does`, `record ${header.firstLsn}`);
+    throw corrupt(
+      path,
+      0,
+      `a header that says record ${firstLsn}, as the file's name does`,
+      `record ${header.firstLsn}`,
+    );
 };
 
-const requireNext = ({ path }: Segment, header: SegmentHeader, before: SegmentContents | undefined): void => {
+const requireNext = (
+  { path }: Segment,
+  header: SegmentHeader,
+  before: SegmentContents | undefined,
+): void => {
   if (!before) return;
   const next = before.lastLsn + 1;
   if (header.firstLsn > next) throw missing(path, next, header.firstLsn - 1);
-  if (header.firstLsn < next) throw corrupt(path, 0, `a segment that starts with record ${next}`, `record ${header.firstLsn}`);
+  if (header.firstLsn < next)
+    throw corrupt(
+      path,
+      0,
+      `a segment that starts with record ${next}`,
+      `record ${header.firstLsn}`,
+    );
   if (header.previous !== before.sum)
     throw corrupt(
       path,
@@ -146,7 +188,16 @@ const openTail = async (
     await file.close().catch(() => {});
     throw error;
   }
-  return { path, firstLsn, file, salt, size: end, used: lastFrame !== undefined, lsn: lastLsn, sum };
+  return {
+    path,
+    firstLsn,
+    file,
+    salt,
+    size: end,
+    used: lastFrame !== undefined,
+    lsn: lastLsn,
+    sum,
+  };
 };
 
 const REPLACE =
@@ -154,14 +205,27 @@ const REPLACE =
   "directory as it is to look into it, and start the node on an empty one with --replace, if its protocol can catch up. Do not put an older copy in " +
   "its place: that has forgotten what the node did since.";
 
-const damaged = ({ path }: Segment, { lastLsn, sum, end }: SegmentContents, found: string): LogError =>
-  corrupt(path, end, `the frame that starts with record ${lastLsn + 1}, after the checksum ${hexOf(sum)}`, found);
+const damaged = (
+  { path }: Segment,
+  { lastLsn, sum, end }: SegmentContents,
+  found: string,
+): LogError =>
+  corrupt(
+    path,
+    end,
+    `the frame that starts with record ${lastLsn + 1}, after the checksum ${hexOf(sum)}`,
+    found,
+  );
 
 const corrupt = (file: string, offset: number, expected: string, found: string): LogError =>
-  new LogError("corrupt", `${file} is damaged at byte ${offset}: expected ${expected}; found ${found}. ${REPLACE}`, {
-    file,
-    offset,
-  });
+  new LogError(
+    "corrupt",
+    `${file} is damaged at byte ${offset}: expected ${expected}; found ${found}. ${REPLACE}`,
+    {
+      file,
+      offset,
+    },
+  );
 
 const otherFormat = ({ path }: Segment, format: number): LogError =>
   new LogError(

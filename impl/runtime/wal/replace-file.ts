@@ -5,7 +5,12 @@ import type { Files } from "./files.ts";
 export const UNFINISHED = ".unfinished";
 
 /** The file has these bytes when done, on disk. Whenever it is interrupted, it has either its old bytes or all of these. */
-export const replaceFile = async (files: Files, directory: string, name: string, bytes: Uint8Array): Promise<void> => {
+export const replaceFile = async (
+  files: Files,
+  directory: string,
+  name: string,
+  bytes: Uint8Array,
+): Promise<void> => {
   const unfinished = join(directory, name + UNFINISHED);
   const file = await files.open(unfinished, "new");
   try {

@@ -23,7 +23,11 @@ export interface SegmentHeader {
   readonly size: number;
 }
 
-export const segmentHeader = (identity: Identity, firstLsn: Lsn, previous: number): [header: SegmentHeader, bytes: Buffer] => {
+export const segmentHeader = (
+  identity: Identity,
+  firstLsn: Lsn,
+  previous: number,
+): [header: SegmentHeader, bytes: Buffer] => {
   const name = pack(identity, MAX_IDENTITY_DEPTH);
   const salt = randomBytes(4).readUInt32BE();
   const bytes = Buffer.alloc(FIXED + name.length + 4);
@@ -51,7 +55,8 @@ export const segmentHeaderIn = (bytes: Buffer): SegmentHeader | OtherFormat | st
   if (end + 4 > bytes.length) return "a header that the file ends within";
   const said = bytes.readUInt32BE(end);
   const found = checksum(bytes.subarray(0, end));
-  if (said !== found) return `a header with checksum ${hexOf(said)}, whose bytes have ${hexOf(found)}`;
+  if (said !== found)
+    return `a header with checksum ${hexOf(said)}, whose bytes have ${hexOf(found)}`;
   const format = bytes.readUInt32BE(8);
   if (format !== FORMAT) return { format };
   return {

@@ -17,12 +17,20 @@ export const isHalfAside = async (directory: string, { files }: Ground): Promise
   (await files.list(directory).catch(() => undefined))?.includes(MOVING) ?? false;
 
 /** Gives the folder that holds the old log. Throws `LogError`. */
-export const setAside = async (directory: string, owner: Owner, { files, lock }: Ground): Promise<string> => {
+export const setAside = async (
+  directory: string,
+  owner: Owner,
+  { files, lock }: Ground,
+): Promise<string> => {
   try {
     const held = await lock(directory);
     return await exchange(files, directory, owner).finally(() => held.release());
   } catch (error) {
-    throw asLogError(error, `The log in ${directory} cannot be set aside`, "See to the disk, and start the node again.");
+    throw asLogError(
+      error,
+      `The log in ${directory} cannot be set aside`,
+      "See to the disk, and start the node again.",
+    );
   }
 };
 
@@ -38,14 +46,24 @@ const exchange = async (files: Files, directory: string, owner: Owner): Promise<
 
   const moved = await readIdentity(files, moving);
   const old = moved ?? (await readIdentity(files, directory));
-  if (!old) throw new LogError("corrupt", `Neither ${directory} nor ${moving} holds ${IDENTITY_FILE}. Bring it back.`);
+  if (!old)
+    throw new LogError(
+      "corrupt",
+      `Neither ${directory} nor ${moving} holds ${IDENTITY_FILE}. Bring it back.`,
+    );
   requireOwner(directory, old, owner);
   await files.makeFolder(moving);
   // The identity goes last: once it has gone, what the directory holds belongs to the new log.
-  if (!moved) await move([PEERS_FILE, DISCARDED_FILE, ...(await listed()).segments.map(({ path }) => basename(path))]);
+  if (!moved)
+    await move([
+      PEERS_FILE,
+      DISCARDED_FILE,
+      ...(await listed()).segments.map(({ path }) => basename(path)),
+    ]);
   await move(moved ? [] : [IDENTITY_FILE]);
   const next =
-    (await readIdentity(files, directory)) ?? (await initialise(files, directory, { ...owner, replace: true }, await listed()));
+    (await readIdentity(files, directory)) ??
+    (await initialise(files, directory, { ...owner, replace: true }, await listed()));
   const folder = join(directory, `.old-before-${next.incarnation}`);
   await files.rename(moving, folder);
   await files.syncFolder(directory);

@@ -39,7 +39,11 @@ export const writerAt = (place: Place, sealed: readonly Segment[], last: Tail): 
   const withZeros = (frame: Buffer): Buffer => {
     zeros -= frame.length;
     if (zeros >= 0) return frame;
-    zeros = Math.min(MOST_AHEAD * frame.length, aheadBytes, segmentBytes - tail.size - frame.length);
+    zeros = Math.min(
+      MOST_AHEAD * frame.length,
+      aheadBytes,
+      segmentBytes - tail.size - frame.length,
+    );
     if (zeros < LEAST_AHEAD * frame.length) zeros = 0;
     return zeros === 0 ? frame : Buffer.concat([frame], frame.length + zeros);
   };
@@ -68,7 +72,16 @@ export const writerAt = (place: Place, sealed: readonly Segment[], last: Tail): 
       await tail.file.write(withZeros(bytes), tail.size);
       await tail.file.sync();
       const { path, firstLsn, file, salt, size, lsn } = tail;
-      tail = { path, firstLsn, file, salt, size: size + length, used: true, lsn: lsn + records.length, sum };
+      tail = {
+        path,
+        firstLsn,
+        file,
+        salt,
+        size: size + length,
+        used: true,
+        lsn: lsn + records.length,
+        sum,
+      };
       return tail.lsn;
     },
     discard: async (upTo) => {

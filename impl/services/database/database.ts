@@ -37,11 +37,20 @@ const config = {
   isolation: z
     .enum(["serializable", "snapshot"])
     .default("serializable")
-    .describe("what transactions may see of each other; decided when the database is first started"),
-  shards: z.int().min(1).max(26).default(3).describe("number of shards; the same for every node, and for ever"),
+    .describe(
+      "what transactions may see of each other; decided when the database is first started",
+    ),
+  shards: z
+    .int()
+    .min(1)
+    .max(26)
+    .default(3)
+    .describe("number of shards; the same for every node, and for ever"),
   ...wordsOf(shard).config,
   // Longer than where a node has one group only.
-  election: interval(600, 1_200).describe("milliseconds without a leader after which a node stands for election"),
+  election: interval(600, 1_200).describe(
+    "milliseconds without a leader after which a node stands for election",
+  ),
   heartbeat: interval(150, 150).describe("milliseconds between a leader's messages"),
 };
 
@@ -52,7 +61,11 @@ export const databaseOf = (machines: Machines) =>
     kinds: { directory: raft(machines.directory), shard: raft(machines.shard) },
     count: ({ shards }) => ({ directory: 1, shard: shards }),
     asks: ({ isolation, shards }) => [
-      { type: "directory", of: 0, command: { type: "found", isolation, shards } as { type: string } },
+      {
+        type: "directory",
+        of: 0,
+        command: { type: "found", isolation, shards } as { type: string },
+      },
     ],
   });
 

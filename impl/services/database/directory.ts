@@ -69,7 +69,8 @@ export const directory = replicated({
   initial: (): Directory => ({ isolation: "serializable", shards: 0, ranges: [], time: 0 }),
   apply: {
     found: (directory, { isolation, shards }) => {
-      if (directory.ranges.length === 0) Object.assign(directory, { isolation, shards, ranges: firstRanges(shards) });
+      if (directory.ranges.length === 0)
+        Object.assign(directory, { isolation, shards, ranges: firstRanges(shards) });
       return tableOf(directory);
     },
     table: tableOf,
@@ -88,14 +89,17 @@ export const directory = replicated({
       const [left, right] = [ranges[place - 1], ranges[place]];
       if (left.source !== null || right.source !== null) return underWay(key);
       if (left.owner !== right.owner)
-        return impossible(`the ranges before and after ${JSON.stringify(key)} are in different shards`);
+        return impossible(
+          `the ranges before and after ${JSON.stringify(key)} are in different shards`,
+        );
       directory.ranges = rangeTable.merge(ranges, key);
       return tableOf(directory);
     },
     move: (directory, { key, to }) => {
       const { ranges, shards } = directory;
       const found = ranges.find(({ from }) => from === key);
-      if (found === undefined) return impossible(`no range starts at ${JSON.stringify(key)}; split there first`);
+      if (found === undefined)
+        return impossible(`no range starts at ${JSON.stringify(key)}; split there first`);
       if (to >= shards) return impossible(`there is no shard ${to}; the last one is ${shards - 1}`);
       if (found.owner === to) return tableOf(directory);
       if (found.source !== null) return underWay(key);
@@ -113,5 +117,8 @@ export const directory = replicated({
   },
 });
 
-const impossible = (why: string): { type: "impossible"; why: string } => ({ type: "impossible", why });
+const impossible = (why: string): { type: "impossible"; why: string } => ({
+  type: "impossible",
+  why,
+});
 const underWay = (key: string) => impossible(`the range of ${JSON.stringify(key)} is being moved`);

@@ -24,10 +24,17 @@ export interface Ranges {
 export type RangeStep =
   | { readonly action: "split" | "merge"; readonly args: { readonly key: number } }
   | { readonly action: "move"; readonly args: { readonly key: number; readonly to: number } }
-  | { readonly action: "write" | "close"; readonly args: { readonly at: number; readonly key: number } }
-  | { readonly action: "take" | "copy" | "settled" | "drop"; readonly args: { readonly key: number } };
+  | {
+      readonly action: "write" | "close";
+      readonly args: { readonly at: number; readonly key: number };
+    }
+  | {
+      readonly action: "take" | "copy" | "settled" | "drop";
+      readonly args: { readonly key: number };
+    };
 
-const isServed = ({ ranges }: Shard, key: number): boolean => ownedRanges.stateOf(ranges, onKey(String(key))) === "served";
+const isServed = ({ ranges }: Shard, key: number): boolean =>
+  ownedRanges.stateOf(ranges, onKey(String(key))) === "served";
 
 export const rangesMapping = ({ spec }: Instance<Spec>): Mapping<Spec, Ranges, RangeStep> => {
   const nodes = spec.state.node.keys.values;
@@ -37,10 +44,16 @@ export const rangesMapping = ({ spec }: Instance<Spec>): Mapping<Spec, Ranges, R
     before.shards.every((shard, i) => served(shard).join() === served(after.shards[i]).join());
   return {
     view: ({ directory, shards }) => ({
-      table: directory.ranges.map(({ from, owner, epoch }) => ({ from: Number(from), owner: nodes[owner], epoch })),
+      table: directory.ranges.map(({ from, owner, epoch }) => ({
+        from: Number(from),
+        owner: nodes[owner],
+        epoch,
+      })),
       node: (node) => {
         const shard = shards[nodes.indexOf(node)];
-        const stored = served(shard).filter((key) => versionedStore.read(shard.rows, String(key)) !== null);
+        const stored = served(shard).filter(
+          (key) => versionedStore.read(shard.rows, String(key)) !== null,
+        );
         return { serves: served(shard), stored, epoch: unobserved };
       },
       messages: unobserved,

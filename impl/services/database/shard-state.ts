@@ -42,7 +42,11 @@ export const waits = (locks: LockTable, name: string): { type: "waits"; for: str
 });
 
 /** Whether the transaction can lock this here: where a range is about to leave, only those who have a lock there go on. */
-export const refusal = ({ ranges, locks }: Shard, name: string, wanted: Span): typeof elsewhere | typeof moving | undefined => {
+export const refusal = (
+  { ranges, locks }: Shard,
+  name: string,
+  wanted: Span,
+): typeof elsewhere | typeof moving | undefined => {
   const state = ownedRanges.stateOf(ranges, wanted);
   if (state === "served") return undefined;
   if (state === "away") return elsewhere;
@@ -63,7 +67,8 @@ export const found = (
     const value = versionedStore.read(rows, key, snapshot);
     if (value === null) continue;
     length += key.length + value.length;
-    if (found.length === most.rows || length > most.length) return { type: "found", rows: found, until: key };
+    if (found.length === most.rows || length > most.length)
+      return { type: "found", rows: found, until: key };
     found.push({ key, value });
   }
   return { type: "found", rows: found, until: wanted.until };
@@ -87,7 +92,8 @@ export const prepare = (shard: Shard, name: string, { begins, writes, snapshot }
   }
   if (snapshot !== null && snapshot < shard.oldest) return { type: "old" } as const;
   const granted = writes.filter(({ key }) => lockManager.acquire(locks, name, onKey(key), true));
-  const isLate = snapshot !== null && writes.some(({ key }) => versionedStore.isChanged(rows, key, snapshot));
+  const isLate =
+    snapshot !== null && writes.some(({ key }) => versionedStore.isChanged(rows, key, snapshot));
   const answer = granted.length < writes.length ? waits(locks, name) : undefined;
   // Nobody stands in line with a snapshot: it could be out of date by then.
   if (isLate || (snapshot !== null && answer !== undefined)) lockManager.release(locks, name);
@@ -96,7 +102,10 @@ export const prepare = (shard: Shard, name: string, { begins, writes, snapshot }
   if (answer !== undefined) return answer;
   // A long list comes in parts, and a part can come again.
   const keys = new Set(writes.map(({ key }) => key));
-  shard.prepared[name] = [...(shard.prepared[name] ?? []).filter(({ key }) => !keys.has(key)), ...writes];
+  shard.prepared[name] = [
+    ...(shard.prepared[name] ?? []).filter(({ key }) => !keys.has(key)),
+    ...writes,
+  ];
   return { type: "prepared" } as const;
 };
 

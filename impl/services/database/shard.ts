@@ -28,7 +28,10 @@ import { epoch, row, span, transaction } from "./words.ts";
 
 const names = z.array(transaction);
 const versions = z.array(
-  z.object({ key: row.shape.key, versions: z.array(z.object({ at: natural, value: row.shape.value })) }),
+  z.object({
+    key: row.shape.key,
+    versions: z.array(z.object({ at: natural, value: row.shape.value })),
+  }),
 );
 const commit = { at: natural, shards: z.array(natural) };
 
@@ -104,8 +107,11 @@ export const shard = replicated({
       if (ownedRanges.stateOf(state.ranges, wanted) === "away") return elsewhere;
       if (snapshot !== null && snapshot < state.oldest) return { type: "old" };
       // What is being committed may belong to it.
-      const writers = state.locks.filter((lock) => lock.isExclusive && lock.isGranted && overlap(lock, wanted));
-      if (writers.length > 0) return { type: "waits", for: [...new Set(writers.map((lock) => lock.transaction))] };
+      const writers = state.locks.filter(
+        (lock) => lock.isExclusive && lock.isGranted && overlap(lock, wanted),
+      );
+      if (writers.length > 0)
+        return { type: "waits", for: [...new Set(writers.map((lock) => lock.transaction))] };
       return found(state, wanted, { rows: most, length: LONG }, snapshot ?? undefined);
     },
     lock: (state, { transaction: name, begins, most, ...wanted }) => {
@@ -156,7 +162,12 @@ export const shard = replicated({
       let [count, length] = [0, 0];
       // At least one row, however long it is.
       while (count < all.length && length < LONG) length += JSON.stringify(all[count++]).length;
-      return { type: "page", rows: all.slice(0, count), until: all[count]?.key ?? wanted.until, oldest };
+      return {
+        type: "page",
+        rows: all.slice(0, count),
+        until: all[count]?.key ?? wanted.until,
+        oldest,
+      };
     },
     receive: ({ ranges, rows }, { epoch, rows: given, ...wanted }) => {
       if (!ownedRanges.isNews(ranges, wanted, epoch)) return done;
@@ -171,7 +182,8 @@ export const shard = replicated({
       return done;
     },
     take: (state, { epoch, oldest, ...wanted }) => {
-      if (ownedRanges.isNews(state.ranges, wanted, epoch)) state.oldest = Math.max(state.oldest, oldest);
+      if (ownedRanges.isNews(state.ranges, wanted, epoch))
+        state.oldest = Math.max(state.oldest, oldest);
       ownedRanges.take(state.ranges, wanted, epoch);
       return done;
     },

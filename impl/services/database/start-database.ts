@@ -15,7 +15,9 @@ export interface RunningDatabase extends Database {
 /** Starts a node of the database in this program. Rejects as `start` does. */
 export const startDatabase = async (options: DatabaseOptions): Promise<RunningDatabase> => {
   const fields = Object.keys(database.schema.config) as (keyof typeof options)[];
-  const config = Object.fromEntries(fields.flatMap((field) => (options[field] === undefined ? [] : [[field, options[field]]])));
+  const config = Object.fromEntries(
+    fields.flatMap((field) => (options[field] === undefined ? [] : [[field, options[field]]])),
+  );
   const { node, close } = await start(database, { ...options, config });
   const ask = askingOf((command) => node.request(command as never, options.timeoutMs));
   const { host, port } = node.address;

@@ -4,7 +4,12 @@ import type { Reply } from "./reply.ts";
 import type { Store } from "./store.ts";
 
 /** `args` are those after the name. Throws a `CallError` before it changes anything. */
-export type Run = (store: Store, args: readonly string[], now: number, parseTime?: TimeParser) => Reply;
+export type Run = (
+  store: Store,
+  args: readonly string[],
+  now: number,
+  parseTime?: TimeParser,
+) => Reply;
 
 export interface Call {
   /** How many words it has, its name included; at least so many if negative. */

@@ -6,7 +6,12 @@ import { CallError } from "./reply.ts";
 export type ExpiryTime = number | string;
 
 /** Reads a time that counts from `sinceMs`, in seconds (unit 1000) or milliseconds (unit 1). */
-export type TimeParser = (text: string, unit: 1 | 1000, sinceMs: number, command: string) => ExpiryTime;
+export type TimeParser = (
+  text: string,
+  unit: 1 | 1000,
+  sinceMs: number,
+  command: string,
+) => ExpiryTime;
 
 /**
  * Rejects times beyond 2^53 ms. It applies to log entries without `wideTimes`: earlier releases rejected such times, and a
@@ -32,5 +37,6 @@ export const hasWideTime = (words: readonly string[]): boolean =>
       word.length >= 13 &&
       index >= 2 &&
       Math.abs(Number(word)) >= MIN_WIDE_TIME &&
-      (/^[EP]X(AT)?$/i.test(words[index - 1]) || (index === 2 && /^P?(SETEX|EXPIRE|EXPIREAT)$/i.test(words[0]))),
+      (/^[EP]X(AT)?$/i.test(words[index - 1]) ||
+        (index === 2 && /^P?(SETEX|EXPIRE|EXPIREAT)$/i.test(words[0]))),
   );

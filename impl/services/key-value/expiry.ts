@@ -31,7 +31,10 @@ const expire =
     requireSense(words);
     const expires = parseTime(time, unit, since === "now" ? now : 0, command);
     const held = find(store, key);
-    if (held === undefined || !words.every((word) => conditions[word](BigInt(held.expires ?? NEVER), BigInt(expires))))
+    if (
+      held === undefined ||
+      !words.every((word) => conditions[word](BigInt(held.expires ?? NEVER), BigInt(expires)))
+    )
       return 0;
     if (Number(expires) <= now) remove(store, key);
     else write(store, key, held.value, expires);

@@ -22,7 +22,10 @@ const classAt = (pattern: string, start: number): Part => {
     const last = pattern.charCodeAt(at);
     ranges.push([Math.min(first, last), Math.max(first, last)]);
   }
-  return { fits: (byte) => ranges.some(([least, most]) => byte >= least && byte <= most) !== isNot, next: at + 1 };
+  return {
+    fits: (byte) => ranges.some(([least, most]) => byte >= least && byte <= most) !== isNot,
+    next: at + 1,
+  };
 };
 
 const partAt = (pattern: string, at: number): Part => {

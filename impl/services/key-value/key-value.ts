@@ -6,7 +6,18 @@ import { parseNarrowTime, parseWideTime } from "./expiry-time.ts";
 import { inOrder } from "./orders.ts";
 import { keysIn, perform } from "./perform.ts";
 import { reply } from "./reply.ts";
-import { advance, emptyStore, find, hasExpired, remove, type Store, timeOf, versionOf, watch, write } from "./store.ts";
+import {
+  advance,
+  emptyStore,
+  find,
+  hasExpired,
+  remove,
+  type Store,
+  timeOf,
+  versionOf,
+  watch,
+  write,
+} from "./store.ts";
 import { nameOf } from "./texts.ts";
 import { LONGEST } from "./values.ts";
 
@@ -22,7 +33,9 @@ const calls = z.array(z.array(z.string()).min(1)).min(1);
 const whole = z.boolean().default(false);
 
 /** Keys that get a version first, even if they do not exist. */
-const watching = z.array(z.string().refine((name) => name === nameOf(name), "this key is reserved")).optional();
+const watching = z
+  .array(z.string().refine((name) => name === nameOf(name), "this key is reserved"))
+  .optional();
 
 /** Allows expiry times beyond 2^53 ms. Without it they are rejected, as they were when earlier releases wrote their logs. */
 const wideTimes = z.literal(true).optional();
@@ -60,9 +73,21 @@ export const keyValue = replicated({
     /** Changes the value only if it is `expected`; null stands for no value. */
     cas: { key, expected: value.nullable(), value: value.nullable(), ttl, now },
     /** Keys that begin with `prefix`, in order, after `after`. */
-    list: { prefix: z.string().default(""), after: z.string().default(""), most: natural.max(1_000).default(100), now },
+    list: {
+      prefix: z.string().default(""),
+      after: z.string().default(""),
+      most: natural.max(1_000).default(100),
+      now,
+    },
     /** What Redis does, with nothing in between. `watched` are keys with the versions that they must still have. */
-    run: { calls, whole, watched: z.array(z.tuple([z.string(), version])).default([]), watching, wideTimes, now },
+    run: {
+      calls,
+      whole,
+      watched: z.array(z.tuple([z.string(), version])).default([]),
+      watching,
+      wideTimes,
+      now,
+    },
     /** The same for calls that only read. */
     read: { calls, whole, now },
   },
@@ -93,7 +118,9 @@ export const keyValue = replicated({
     cas: (store, { key, expected, value, ttl, now }) => {
       advance(store, now);
       const before = current(store, key);
-      return before.value === expected ? change(store, key, value, ttl) : { ...before, type: "different" };
+      return before.value === expected
+        ? change(store, key, value, ttl)
+        : { ...before, type: "different" };
     },
     list: (store, { prefix, after, most, now }) => {
       const keys: string[] = [];
@@ -106,14 +133,21 @@ export const keyValue = replicated({
     run: (store, { calls, whole, watched, watching = [], wideTimes, now }) => {
       advance(store, now);
       for (const name of watching) watch(store, name);
-      if (watched.some(([name, version]) => versionOf(store, name) !== version)) return { type: "changed" };
+      if (watched.some(([name, version]) => versionOf(store, name) !== version))
+        return { type: "changed" };
       const parseTime = wideTimes ? parseWideTime : parseNarrowTime;
-      return { type: "replies", replies: perform(store, calls, timeOf(store), { isWhole: whole, parseTime }) };
+      return {
+        type: "replies",
+        replies: perform(store, calls, timeOf(store), { isWhole: whole, parseTime }),
+      };
     },
     read: (store, { calls, whole, now }) => {
       const time = timeOf(store, now);
       if (hasExpired(store, time, keysIn(calls))) return { type: "expired" };
-      return { type: "replies", replies: perform(store, calls, time, { isWhole: whole, isRead: true }) };
+      return {
+        type: "replies",
+        replies: perform(store, calls, time, { isWhole: whole, isRead: true }),
+      };
     },
   },
 });

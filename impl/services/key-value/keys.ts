@@ -6,7 +6,8 @@ import { countOf, hashOf, hashText, inOrder } from "./orders.ts";
 import { CallError, OK, type Reply, syntaxError } from "./reply.ts";
 import { emptyStore, find, remove, type Store, versionOf, write } from "./store.ts";
 
-const count = (keys: readonly string[], isCounted: (key: string) => boolean): number => keys.filter(isCounted).length;
+const count = (keys: readonly string[], isCounted: (key: string) => boolean): number =>
+  keys.filter(isCounted).length;
 
 const del: Run = (store, keys) => count(keys, (key) => remove(store, key));
 const exists: Run = (store, keys) => count(keys, (key) => find(store, key) !== undefined);
@@ -17,7 +18,8 @@ const deleteIf = (store: Store, key: string, expected: string): Reply =>
 
 const delex: Run = (store, [key, condition, expected, ...rest]) => {
   if (condition === undefined) return del(store, [key], 0);
-  if (condition.toUpperCase() !== "IFEQ" || expected === undefined || rest.length > 0) throw syntaxError();
+  if (condition.toUpperCase() !== "IFEQ" || expected === undefined || rest.length > 0)
+    throw syntaxError();
   return deleteIf(store, key, expected);
 };
 
@@ -31,7 +33,8 @@ const rename = (store: Store, from: string, to: string): void => {
 };
 
 const clear: Run = (store, words) => {
-  if (words.length > 1 || words.some((word) => !["ASYNC", "SYNC"].includes(word.toUpperCase()))) throw syntaxError();
+  if (words.length > 1 || words.some((word) => !["ASYNC", "SYNC"].includes(word.toUpperCase())))
+    throw syntaxError();
   store.held = emptyStore().held;
   store.version++;
   return OK;
@@ -58,7 +61,8 @@ const scan = (store: Store, [cursor, ...options]: readonly string[]): Reply => {
   let seen = 0;
   for (const [, name] of inOrder(store.held, "hash", hashText(Number(cursor)))) {
     // Keys with the same hash belong to the same page.
-    if (seen >= most && last !== undefined && hashOf(name) !== hashOf(last)) return [String(hashOf(name)), found];
+    if (seen >= most && last !== undefined && hashOf(name) !== hashOf(last))
+      return [String(hashOf(name)), found];
     last = name;
     seen++;
     if (type === "string" && matches(name)) found.push(name);
@@ -88,12 +92,26 @@ export const keys: Calls = {
   },
   EXISTS: { arity: -2, isRead: true, keys: ALL, run: exists },
   TOUCH: { arity: -2, isRead: true, keys: ALL, run: exists },
-  TYPE: { arity: 2, isRead: true, keys: ONE, run: (store, [key]) => ({ status: find(store, key) ? "string" : "none" }) },
+  TYPE: {
+    arity: 2,
+    isRead: true,
+    keys: ONE,
+    run: (store, [key]) => ({ status: find(store, key) ? "string" : "none" }),
+  },
   DBSIZE: { arity: 1, isRead: true, run: ({ held }) => countOf(held) },
-  KEYS: { arity: 2, isRead: true, run: ({ held }, [pattern]) => Object.keys(held).filter(globOf(pattern)) },
+  KEYS: {
+    arity: 2,
+    isRead: true,
+    run: ({ held }, [pattern]) => Object.keys(held).filter(globOf(pattern)),
+  },
   SCAN: { arity: -2, isRead: true, run: scan },
   FLUSHDB: { arity: -1, run: clear },
   FLUSHALL: { arity: -1, run: clear },
   /** The versions of keys: a transaction can ask that they are still the same. */
-  WATCH: { arity: -2, isRead: true, keys: ALL, run: (store, names) => names.map((name) => versionOf(store, name)) },
+  WATCH: {
+    arity: -2,
+    isRead: true,
+    keys: ALL,
+    run: (store, names) => names.map((name) => versionOf(store, name)),
+  },
 };

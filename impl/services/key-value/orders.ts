@@ -37,8 +37,11 @@ export type Order = keyof typeof sortedBy;
 const known = new WeakMap<Held, Partial<Record<Order, Sorted>>>();
 
 /** By what the keys are sorted, with their names, from `first` on. */
-export const inOrder = (held: Held, order: Order, first?: string): IterableIterator<[key: string, name: string]> =>
-  sortedIn(held, order).entries(first);
+export const inOrder = (
+  held: Held,
+  order: Order,
+  first?: string,
+): IterableIterator<[key: string, name: string]> => sortedIn(held, order).entries(first);
 
 export const countOf = (held: Held, order: Order = "name"): number => sortedIn(held, order).size;
 
@@ -60,7 +63,12 @@ const add = (sorted: Sorted, order: Order, name: string, keyed: Keyed): void => 
 };
 
 /** To be told of each change to the keys: what the key was before, and what it is now. */
-export const reordered = (held: Held, name: string, before: Keyed | undefined, now: Keyed | undefined): void => {
+export const reordered = (
+  held: Held,
+  name: string,
+  before: Keyed | undefined,
+  now: Keyed | undefined,
+): void => {
   if (before !== undefined && now !== undefined && before.expires === now.expires) return;
   const orders = known.get(held);
   if (orders === undefined) return;

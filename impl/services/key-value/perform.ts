@@ -47,16 +47,25 @@ export const perform = (
   for (const words of asked) {
     if (room <= 0 && !isWhole) break;
     const isRefused = isRead && callOf(words[0])?.isRead === undefined;
-    const reply = isRefused ? { error: `ERR '${words[0]}' does not only read` } : replyTo(store, words, now, parseTime);
+    const reply = isRefused
+      ? { error: `ERR '${words[0]}' does not only read` }
+      : replyTo(store, words, now, parseTime);
     const size = sizeOf(reply);
     const fits = size <= room || (!isWhole && size <= ROOM);
-    replies.push(fits ? reply : { error: `ERR the reply is too long: the limit is ${ROOM} characters` });
+    replies.push(
+      fits ? reply : { error: `ERR the reply is too long: the limit is ${ROOM} characters` },
+    );
     if (fits) room -= size;
   }
   return replies;
 };
 
-const replyTo = (store: Store, words: readonly string[], now: number, parseTime: TimeParser): Reply => {
+const replyTo = (
+  store: Store,
+  words: readonly string[],
+  now: number,
+  parseTime: TimeParser,
+): Reply => {
   const [name, ...args] = words;
   const call = callOf(name);
   if (call === undefined) return { error: `ERR unknown command '${name}'` };
@@ -72,7 +81,8 @@ const replyTo = (store: Store, words: readonly string[], now: number, parseTime:
 };
 
 /** Whether an argument is longer than a value may be. A character has three bytes at most. */
-export const isTooLong = (word: string): boolean => 3 * word.length > LONGEST && lengthOf(word) > LONGEST;
+export const isTooLong = (word: string): boolean =>
+  3 * word.length > LONGEST && lengthOf(word) > LONGEST;
 
 const sizeOf = (reply: Reply): number => {
   if (typeof reply === "string") return reply.length + 8;

@@ -25,7 +25,9 @@ interface Scene {
 /** The view server, as the member of its group that has come furthest knows it. */
 export const viewServerOf = ({ nodes }: Cluster<Types>): Views => {
   const states = Object.values(nodes).flatMap((host) => (host.up ? [host.core.state] : []));
-  return viewsOf(states.reduce((one, other) => (other.views.commitIndex > one.views.commitIndex ? other : one)));
+  return viewsOf(
+    states.reduce((one, other) => (other.views.commitIndex > one.views.commitIndex ? other : one)),
+  );
 };
 
 export const primaryBackupMapping = (
@@ -38,12 +40,18 @@ export const primaryBackupMapping = (
   const idOf = (node: string | null) => (node === null ? null : ids[nodes.indexOf(node)]);
   const viewOf = ({ number, primary, backup }: View) =>
     ({ type: "View", number, primary: idOf(primary), backup: idOf(backup) }) as const;
-  const opOf = ({ session, seq }: RequestId) => ops[requests.findIndex((one) => one.session === session && one.seq === seq)];
+  const opOf = ({ session, seq }: RequestId) =>
+    ops[requests.findIndex((one) => one.session === session && one.seq === seq)];
   const writeOf = (value: string | null) =>
-    value === null ? null : ops[requests.findIndex(({ command }) => command.type === "put" && command.value === value)];
+    value === null
+      ? null
+      : ops[requests.findIndex(({ command }) => command.type === "put" && command.value === value)];
   const resultOf = ({ command, result }: Cluster<Types>["replies"][number]) => {
-    if (result.type !== "value") throw new Error(`a client was told ${result.type}, which the spec does not have`);
-    return command.type === "put" ? ({ type: "Written" } as const) : ({ type: "Value", value: writeOf(result.value) } as const);
+    if (result.type !== "value")
+      throw new Error(`a client was told ${result.type}, which the spec does not have`);
+    return command.type === "put"
+      ? ({ type: "Written" } as const)
+      : ({ type: "Value", value: writeOf(result.value) } as const);
   };
 
   return {
@@ -54,14 +62,18 @@ export const primaryBackupMapping = (
       return {
         viewServer: {
           replicasUp: 1,
-          view: viewOf(latest.number === 0 ? { number: 1, primary: nodes[0], backup: nodes[1] } : latest),
+          view: viewOf(
+            latest.number === 0 ? { number: 1, primary: nodes[0], backup: nodes[1] } : latest,
+          ),
           isAcknowledged: isAcknowledged || latest.number <= 1,
         },
         server: (id) => {
           const { self, view, answered } = states[ids.indexOf(id)];
           // A spare can learn of a view that is over, and late messages still reach the servers of such a view.
           const hasRole = view.primary === self || view.backup === self;
-          const log = requests.filter(({ session, seq }) => answered[session]?.[seq] !== undefined).map(opOf);
+          const log = requests
+            .filter(({ session, seq }) => answered[session]?.[seq] !== undefined)
+            .map(opOf);
           return {
             up: true,
             view: hasRole ? viewOf(view) : unobserved,

@@ -17,7 +17,11 @@ const isReply = (value: unknown): boolean => {
   if (Array.isArray(value)) return value.every(isReply);
   if (typeof value !== "object") return false;
   const entries = Object.entries(value);
-  return entries.length === 1 && ["status", "error", "integer"].includes(entries[0][0]) && typeof entries[0][1] === "string";
+  return (
+    entries.length === 1 &&
+    ["status", "error", "integer"].includes(entries[0][0]) &&
+    typeof entries[0][1] === "string"
+  );
 };
 
 export const reply: z.ZodType<Reply> = z.custom<Reply>(isReply, "expected a reply");

@@ -37,15 +37,18 @@ export const setOptionsOf = (
   };
   for (let at = 0; at < words.length; at++) {
     const word = words[at].toUpperCase();
-    const isTiming = word === "KEEPTTL" || (word === "PERSIST" && command === "getex") || isTime(word);
+    const isTiming =
+      word === "KEEPTTL" || (word === "PERSIST" && command === "getex") || isTime(word);
     if (isTiming && (timing ?? word) !== word) throw syntaxError();
     if (isTiming) timing = word;
     if (isTime(word) && at + 1 < words.length) given = words[++at];
-    else if (isTiming && !isTime(word)) more(word === "KEEPTTL" ? { keepsTime: true } : { isPersistent: true });
+    else if (isTiming && !isTime(word))
+      more(word === "KEEPTTL" ? { keepsTime: true } : { isPersistent: true });
     else if (word === "GET") more({ isGet: true });
     else if (word === "IFEQ" && options.only === undefined && at + 1 < words.length)
       more({ only: word, expected: words[++at] });
-    else if ((word === "NX" || word === "XX") && (options.only ?? word) === word) more({ only: word });
+    else if ((word === "NX" || word === "XX") && (options.only ?? word) === word)
+      more({ only: word });
     else throw syntaxError();
   }
   if (timing === undefined || !isTime(timing)) return options;

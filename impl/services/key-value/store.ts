@@ -27,12 +27,17 @@ export const emptyStore = (): Store => ({ held: dictionary(), version: 0 });
 /** The time now, for a command that was asked at this time by the clock of some node. */
 export const timeOf = (store: Store, asked = 0): number => Math.max(store.now ?? 0, asked);
 
-export const find = ({ held }: Store, name: string): Held | undefined => (Object.hasOwn(held, name) ? held[name] : undefined);
+export const find = ({ held }: Store, name: string): Held | undefined =>
+  Object.hasOwn(held, name) ? held[name] : undefined;
 
 /** 0 for a key that neither exists nor is watched. */
 export const versionOf = (store: Store, name: string): number => {
   const { newer = {}, older = {} } = store.absent ?? {};
-  return find(store, name)?.version ?? [newer, older].find((some) => Object.hasOwn(some, name))?.[name] ?? 0;
+  return (
+    find(store, name)?.version ??
+    [newer, older].find((some) => Object.hasOwn(some, name))?.[name] ??
+    0
+  );
 };
 
 /** Nobody tells when a watch ends, so at least this many are kept. A transaction whose key is forgotten fails as if it had changed. */

@@ -33,7 +33,8 @@ export const isText = (text: string): boolean => !text.startsWith(MARK);
 export const bytesOf = (text: string): Buffer =>
   isText(text) ? Buffer.from(text) : Buffer.from(text.slice(MARK.length), "base64");
 
-export const lengthOf = (text: string): number => (isText(text) ? Buffer.byteLength(text) : bytesOf(text).length);
+export const lengthOf = (text: string): number =>
+  isText(text) ? Buffer.byteLength(text) : bytesOf(text).length;
 
 /** Under which name a key is kept, if it was given as text. */
 export const nameOf = (key: string): string => (key === RESERVED ? marked(Buffer.from(key)) : key);

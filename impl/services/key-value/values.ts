@@ -26,7 +26,8 @@ const writeAll = (store: Store, pairs: readonly string[]): void => {
 };
 
 const requirePairs = (args: readonly string[], command: string): void => {
-  if (args.length % 2 !== 0) throw new CallError(`ERR wrong number of arguments for '${command}' command`);
+  if (args.length % 2 !== 0)
+    throw new CallError(`ERR wrong number of arguments for '${command}' command`);
 };
 
 const setFor =
@@ -34,7 +35,8 @@ const setFor =
   (store, args, now, parseTime = parseWideTime) => {
     const [key, time, value] = args;
     const expires = parseTime(time, unit, now, command);
-    if (Number(expires) <= now) throw new CallError(`ERR invalid expire time in '${command}' command`);
+    if (Number(expires) <= now)
+      throw new CallError(`ERR invalid expire time in '${command}' command`);
     write(store, key, value, expires);
     return OK;
   };
@@ -54,8 +56,18 @@ const part = (value: string, from: string, to: string): string => {
 
 export const values: Calls = {
   GET: { arity: 2, isRead: true, keys: ONE, run: (store, [key]) => valueOf(store, key) },
-  MGET: { arity: -2, isRead: true, keys: ALL, run: (store, keys) => keys.map((key) => valueOf(store, key)) },
-  STRLEN: { arity: 2, isRead: true, keys: ONE, run: (store, [key]) => lengthOf(valueOf(store, key) ?? "") },
+  MGET: {
+    arity: -2,
+    isRead: true,
+    keys: ALL,
+    run: (store, keys) => keys.map((key) => valueOf(store, key)),
+  },
+  STRLEN: {
+    arity: 2,
+    isRead: true,
+    keys: ONE,
+    run: (store, [key]) => lengthOf(valueOf(store, key) ?? ""),
+  },
   GETRANGE: {
     ...{ arity: 4, isRead: true, keys: ONE },
     run: (store, [key, from, to]) => part(valueOf(store, key) ?? "", from, to),
@@ -103,12 +115,18 @@ export const values: Calls = {
   GETEX: {
     ...{ arity: -2, keys: ONE },
     run: (store, [key, ...rest], now, parseTime) => {
-      const { only, isGet, keepsTime, isPersistent, expires } = setOptionsOf(rest, now, "getex", parseTime);
+      const { only, isGet, keepsTime, isPersistent, expires } = setOptionsOf(
+        rest,
+        now,
+        "getex",
+        parseTime,
+      );
       if (only !== undefined || isGet || keepsTime) throw syntaxError();
       const held = find(store, key);
       if (held === undefined) return null;
       if (expires !== undefined && Number(expires) <= now) remove(store, key);
-      else if (expires !== undefined || (isPersistent && held.expires !== undefined)) write(store, key, held.value, expires);
+      else if (expires !== undefined || (isPersistent && held.expires !== undefined))
+        write(store, key, held.value, expires);
       return held.value;
     },
   },

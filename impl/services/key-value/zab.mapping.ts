@@ -15,7 +15,10 @@ const store = zab(keyValue);
 type Spec = ReturnType<typeof specOf>;
 type Types = Words<typeof store.schema, ZabState>;
 
-export const zabMapping = ({ spec }: Instance<Spec>, nodes: readonly string[]): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+export const zabMapping = (
+  { spec }: Instance<Spec>,
+  nodes: readonly string[],
+): Mapping<Spec, Cluster<Types>, Event<Types>> => {
   const ids = spec.state.server.keys.values;
   const statesOf = onDisks(store, nodes);
   return {

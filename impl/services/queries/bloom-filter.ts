@@ -11,7 +11,10 @@ export const PASSES: number = (1 - Math.exp(-HASHES / BITS)) ** HASHES;
 
 /** The bits of a value, as expressions in SQL. */
 export const bitsOf = (value: string, bits: number): readonly string[] =>
-  Array.from({ length: HASHES }, (_, seed) => `(hashtextextended(${value}::text, ${seed}) & 9223372036854775807) % ${bits}`);
+  Array.from(
+    { length: HASHES },
+    (_, seed) => `(hashtextextended(${value}::text, ${seed}) & 9223372036854775807) % ${bits}`,
+  );
 
 /** With the bits that `get_bit` counts from the lowest of each byte. */
 export const filterWith = (positions: Iterable<number>, bits: number): Uint8Array => {
@@ -37,4 +40,5 @@ const FAMILIES = [
 
 /** Values are hashed as text. So equal values need the same text, which 1.0 and 1.00 do not have. */
 export const isHashable = (types: readonly string[], others: readonly string[]): boolean =>
-  types.length === 1 && FAMILIES.some((family) => [...types, ...others].every((type) => family.test(type.toLowerCase())));
+  types.length === 1 &&
+  FAMILIES.some((family) => [...types, ...others].every((type) => family.test(type.toLowerCase())));

@@ -51,4 +51,9 @@ export function* parseCsv(text: string, file: string): Generator<CsvRecord> {
 export const formatCopyRow = (fields: readonly Field[]): string =>
   `${fields.map((field) => field?.replace(/[\\\t\n\r]/g, (character) => ESCAPES[character]) ?? "\\N").join("\t")}\n`;
 
-const ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  "\\": "\\\\",
+  "\t": "\\t",
+  "\n": "\\n",
+  "\r": "\\r",
+};

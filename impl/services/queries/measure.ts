@@ -24,10 +24,16 @@ export interface Measured {
   readonly distinct: ReadonlyMap<string, Distinct>;
 }
 
-const sitesOf = ({ fragments }: Relation): readonly string[] => [...new Set(fragments.map(({ site }) => site))];
+const sitesOf = ({ fragments }: Relation): readonly string[] => [
+  ...new Set(fragments.map(({ site }) => site)),
+];
 
 /** `asked` are the columns of which the different values matter. */
-export const measure = async (sql: Sql, relation: Relation, asked: readonly (readonly string[])[]): Promise<Measured> => {
+export const measure = async (
+  sql: Sql,
+  relation: Relation,
+  asked: readonly (readonly string[])[],
+): Promise<Measured> => {
   const { reference, columns, selections } = relation;
   if (reference.table.size !== undefined) return estimated(relation, asked);
   const column = (name: string) => `${quoted(reference.alias)}.${quoted(name)}`;
@@ -59,7 +65,11 @@ export const measure = async (sql: Sql, relation: Relation, asked: readonly (rea
       distinct.bytes = Math.max(distinct.bytes, rows[0][`bytes${i}`]);
     });
   }
-  return { relation, portions, distinct: new Map(asked.map((names, i) => [names.join(), found[i]])) };
+  return {
+    relation,
+    portions,
+    distinct: new Map(asked.map((names, i) => [names.join(), found[i]])),
+  };
 };
 
 const BYTES = 8;
@@ -67,7 +77,8 @@ const BYTES = 8;
 const estimated = (relation: Relation, asked: readonly (readonly string[])[]): Measured => {
   const { table } = relation.reference;
   const { rows, bytes = {}, distinct = {} } = table.size!;
-  const width = (names: readonly string[]) => names.reduce((sum, name) => sum + (bytes[name] ?? BYTES), 0);
+  const width = (names: readonly string[]) =>
+    names.reduce((sum, name) => sum + (bytes[name] ?? BYTES), 0);
   const valuesOf = (names: readonly string[]) =>
     Math.min(
       rows,
@@ -75,9 +86,14 @@ const estimated = (relation: Relation, asked: readonly (readonly string[])[]): M
         ? rows
         : names.reduce((product, name) => product * (distinct[name] ?? rows), 1),
     );
-  const fraction = relation.selections.reduce((product, each) => product * fractionOf(each, (name) => valuesOf([name])), 1);
+  const fraction = relation.selections.reduce(
+    (product, each) => product * fractionOf(each, (name) => valuesOf([name])),
+    1,
+  );
   const portions = sitesOf(relation).map((site) => {
-    const share = relation.fragments.filter((each) => each.site === site).reduce((sum, each) => sum + each.share, 0);
+    const share = relation.fragments
+      .filter((each) => each.site === site)
+      .reduce((sum, each) => sum + each.share, 0);
     const count = Math.round(rows * share * fraction);
     return { site, rows: count, bytes: count * width(relation.columns) };
   });
@@ -95,9 +111,13 @@ const estimated = (relation: Relation, asked: readonly (readonly string[])[]): M
 };
 
 /** The textbook's guess: a value of a column selects its share of the rows, and any other condition a third. */
-const fractionOf = ({ condition, columns }: Selection, valuesOf: (column: string) => number): number => {
+const fractionOf = (
+  { condition, columns }: Selection,
+  valuesOf: (column: string) => number,
+): number => {
   const isValue = (node: Node | undefined) => node !== undefined && "A_Const" in node;
-  if (!("A_Expr" in condition) || condition.A_Expr.kind !== "AEXPR_OP" || columns.length !== 1) return 1 / 3;
+  if (!("A_Expr" in condition) || condition.A_Expr.kind !== "AEXPR_OP" || columns.length !== 1)
+    return 1 / 3;
   const { name = [], lexpr, rexpr } = condition.A_Expr;
   const isEqual = name.length === 1 && "String" in name[0] && name[0].String.sval === "=";
   return isEqual && (isValue(lexpr) || isValue(rexpr)) ? 1 / valuesOf(columns[0]) : 1 / 3;

@@ -58,13 +58,19 @@ export interface OpenOptions {
   readonly database?: PGlite;
 }
 
-export const openTables = async (declared: TablesFile, options: OpenOptions = {}): Promise<OpenTables> => {
+export const openTables = async (
+  declared: TablesFile,
+  options: OpenOptions = {},
+): Promise<OpenTables> => {
   const tables = tablesOf(readTablesFile(declared));
   const database = options.database ?? (await openDatabase());
-  const sites = [...new Set([...tables.values()].flatMap(({ fragments }) => fragments.map(({ site }) => site)))];
+  const sites = [
+    ...new Set([...tables.values()].flatMap(({ fragments }) => fragments.map(({ site }) => site))),
+  ];
   const close = async () => {
     if (options.database === undefined) return database.close();
-    for (const schema of [WHOLE, ...sites.map(schemaOf)]) await database.exec(`drop schema if exists "${schema}" cascade`);
+    for (const schema of [WHOLE, ...sites.map(schemaOf)])
+      await database.exec(`drop schema if exists "${schema}" cascade`);
   };
   try {
     await database.transaction((sql) => storeTables(sql, tables.values(), options.folder ?? "."));
@@ -79,22 +85,29 @@ export const openTables = async (declared: TablesFile, options: OpenOptions = {}
     database.transaction(async (sql) => {
       const result = await run(sql).catch((cause) => {
         // Errors of PostgreSQL have a severity. Some show only when there are rows, such as a division by zero.
-        throw cause?.severity === undefined ? cause : new QueryError(`the query failed: ${cause.message}`, { cause });
+        throw cause?.severity === undefined
+          ? cause
+          : new QueryError(`the query failed: ${cause.message}`, { cause });
       });
       await sql.rollback();
       return result;
     });
 
   const planned = async (sql: Sql, text: string, { at = sites[0], strategy }: QueryOptions) => {
-    if (!sites.includes(at)) throw new QueryError(`there is no site ${at}; sites: ${sites.join(", ")}`);
+    if (!sites.includes(at))
+      throw new QueryError(`there is no site ${at}; sites: ${sites.join(", ")}`);
     const parsed = await parsedOf(text);
     const describe = describeWith(sql);
     const fields = await describe(parsed);
     const plans = await plansOf(sql, parsed, { tables, functions, describe, at });
-    const possible = plans.filter(({ plan }) => strategy === undefined || plan.strategy === strategy);
+    const possible = plans.filter(
+      ({ plan }) => strategy === undefined || plan.strategy === strategy,
+    );
     const chosen = cheapest(possible);
     if (chosen === undefined)
-      throw new QueryError(`the query cannot run as ${strategy}; possible: ${namesOf(plans).join(", ")}`);
+      throw new QueryError(
+        `the query cannot run as ${strategy}; possible: ${namesOf(plans).join(", ")}`,
+      );
     const { moves, bytes } = chosen.plan;
     const strategies = namesOf(plans).map((name) => ({
       strategy: name,
@@ -111,9 +124,12 @@ export const openTables = async (declared: TablesFile, options: OpenOptions = {}
     query: (text, given = {}) =>
       inside(async (sql) => {
         const { chosen, plan, columns } = await planned(sql, text, given);
-        const empty = chosen.query.references.find(({ table }) => table.size !== undefined)?.table.name;
+        const empty = chosen.query.references.find(({ table }) => table.size !== undefined)?.table
+          .name;
         if (empty !== undefined)
-          throw new QueryError(`${empty} has no rows, only a size: the query can be planned, but not run`);
+          throw new QueryError(
+            `${empty} has no rows, only a size: the query can be planned, but not run`,
+          );
         const { rows, steps } = await runPlan(sql, chosen, plan.at);
         const bytes = steps.reduce((sum, step) => sum + ("bytes" in step ? step.bytes : 0), 0);
         return { columns, rows, plan, steps, bytes };
@@ -150,7 +166,9 @@ const describeWith =
     const text = textOf({ SelectStmt: select });
     try {
       for (const name of names.filter((each) => each.includes("#")))
-        await sql.exec(`create table if not exists ${quoted(name)} (like ${quoted(name.split("#")[0])} including all)`);
+        await sql.exec(
+          `create table if not exists ${quoted(name)} (like ${quoted(name.split("#")[0])} including all)`,
+        );
       return (await sql.query(`select * from (${text}) as answer limit 0`)).fields;
     } catch (cause) {
       throw new QueryError(`the query is not correct: ${(cause as Error).message}`, { cause });
@@ -177,16 +195,24 @@ const plansOf = async (
     nodesOf(parsed, "SelectStmt")
       .concat(parsed)
       .some(({ groupClause }) => groupClause);
-  const relations = query.references.flatMap((reference) => relationsOf(query, reference, needsKeys));
+  const relations = query.references.flatMap((reference) =>
+    relationsOf(query, reference, needsKeys),
+  );
   const edges = edgesOf(query, relations);
-  const groups = split?.groups?.map((node) => ("ColumnRef" in node ? query.resolve(node.ColumnRef) : undefined));
+  const groups = split?.groups?.map((node) =>
+    "ColumnRef" in node ? query.resolve(node.ColumnRef) : undefined,
+  );
   const measured: Measured[] = [];
   for (const relation of relations) {
     const asked = [
       ...edges.flatMap(({ between, columns }) => columns.filter((_, i) => between[i] === relation)),
-      ...(groups ?? []).flatMap((column) => (column !== undefined && isIn(relation, column) ? [[column.name]] : [])),
+      ...(groups ?? []).flatMap((column) =>
+        column !== undefined && isIn(relation, column) ? [[column.name]] : [],
+      ),
     ];
-    measured.push(await measure(sql, relation, [...new Map(asked.map((each) => [each.join(), each])).values()]));
+    measured.push(
+      await measure(sql, relation, [...new Map(asked.map((each) => [each.join(), each])).values()]),
+    );
   }
   const common = { query, split, relations: measured, needsKeys };
   const plans: Planned[] = [
@@ -209,7 +235,8 @@ const plansOf = async (
     groups: groups?.reduce((product, column) => product * valuesOf(column), 1),
     columns: split.atSites.targetList?.length ?? 1,
   };
-  for (const driving of measured) plans.push({ ...common, plan: joinAtSites(driving, measured, edges, at, returned) });
+  for (const driving of measured)
+    plans.push({ ...common, plan: joinAtSites(driving, measured, edges, at, returned) });
   return plans;
 };
 
@@ -217,16 +244,30 @@ const isIn = ({ reference, columns }: Relation, column: Column): boolean =>
   reference === column.reference && columns.includes(column.name);
 
 /** All columns of all rows, for comparison. */
-const shipWhole = async (sql: Sql, query: Query, at: string, needsKeys: boolean): Promise<Planned> => {
+const shipWhole = async (
+  sql: Sql,
+  query: Query,
+  at: string,
+  needsKeys: boolean,
+): Promise<Planned> => {
   const relations: Measured[] = [];
   for (const reference of query.references)
-    for (const relation of relationsOf(query, reference, true, true)) relations.push(await measure(sql, relation, []));
-  return { query, split: undefined, relations, needsKeys, plan: gather("ship-whole", relations, [], at) };
+    for (const relation of relationsOf(query, reference, true, true))
+      relations.push(await measure(sql, relation, []));
+  return {
+    query,
+    split: undefined,
+    relations,
+    needsKeys,
+    plan: gather("ship-whole", relations, [], at),
+  };
 };
 
 const functionsOf = async (database: PGlite): Promise<Functions> => {
   const named = async (condition: string) => {
-    const { rows } = await database.query<{ proname: string }>(`select distinct proname from pg_proc where ${condition}`);
+    const { rows } = await database.query<{ proname: string }>(
+      `select distinct proname from pg_proc where ${condition}`,
+    );
     return new Set(rows.map(({ proname }) => proname));
   };
   return { volatile: await named("provolatile = 'v'"), aggregates: await named("prokind = 'a'") };

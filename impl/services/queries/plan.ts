@@ -31,23 +31,39 @@ export interface Plan {
   readonly bytes: number;
 }
 
-const planOf = (plan: Omit<Plan, "bytes">): Plan => ({ ...plan, bytes: plan.moves.reduce((sum, { bytes }) => sum + bytes, 0) });
-const sizeOf = ({ portions }: Measured): number => portions.reduce((sum, { bytes }) => sum + bytes, 0);
-const rowsOf = ({ portions }: Measured): number => portions.reduce((sum, { rows }) => sum + rows, 0);
+const planOf = (plan: Omit<Plan, "bytes">): Plan => ({
+  ...plan,
+  bytes: plan.moves.reduce((sum, { bytes }) => sum + bytes, 0),
+});
+const sizeOf = ({ portions }: Measured): number =>
+  portions.reduce((sum, { bytes }) => sum + bytes, 0);
+const rowsOf = ({ portions }: Measured): number =>
+  portions.reduce((sum, { rows }) => sum + rows, 0);
 
 /** What is left of relation `b`, if only rows that match the selected ones of `a` are kept. */
 const matching = (a: Measured, b: Measured, [left, right]: Edge["columns"], kept = 1) => {
   const [values, others] = [a.distinct.get(left.join())!, b.distinct.get(right.join())!];
   const selected = values.selected * kept;
-  return { values: selected, bytes: values.bytes, fraction: Math.min(1, selected / Math.max(1, values.all, others.all)) };
+  return {
+    values: selected,
+    bytes: values.bytes,
+    fraction: Math.min(1, selected / Math.max(1, values.all, others.all)),
+  };
 };
 
-const edgeFrom = (edges: readonly Edge[], a: Relation, b: Relation): Edge["columns"] | undefined => {
+const edgeFrom = (
+  edges: readonly Edge[],
+  a: Relation,
+  b: Relation,
+): Edge["columns"] | undefined => {
   const edge = edges.find(({ between }) => a !== b && between.includes(a) && between.includes(b));
-  return edge === undefined || edge.between[0] === a ? edge?.columns : [edge.columns[1], edge.columns[0]];
+  return edge === undefined || edge.between[0] === a
+    ? edge?.columns
+    : [edge.columns[1], edge.columns[0]];
 };
 
-const typesOf = ({ reference }: Relation, columns: readonly string[]) => columns.map((name) => reference.table.typeOf[name]);
+const typesOf = ({ reference }: Relation, columns: readonly string[]) =>
+  columns.map((name) => reference.table.typeOf[name]);
 
 /** All rows that may matter go to the site that needs the answer. Small relations first tell larger ones what they have. */
 export const gather = (
@@ -67,7 +83,8 @@ export const gather = (
       const columns = edgeFrom(edges, a.relation, b.relation);
       if (
         columns === undefined ||
-        (by === "filter" && !isHashable(typesOf(a.relation, columns[0]), typesOf(b.relation, columns[1])))
+        (by === "filter" &&
+          !isHashable(typesOf(a.relation, columns[0]), typesOf(b.relation, columns[1])))
       )
         return [];
       return [{ a, columns, ...matching(a, b, columns, kept.get(a.relation)) }];
@@ -86,7 +103,12 @@ export const gather = (
       kept.set(b.relation, by === "ids" ? fraction : fraction + (1 - fraction) * PASSES);
     }
     for (const { site, bytes } of away)
-      moves.push({ from: site, to: at, what: b.relation.name, bytes: bytes * (kept.get(b.relation) ?? 1) });
+      moves.push({
+        from: site,
+        to: at,
+        what: b.relation.name,
+        bytes: bytes * (kept.get(b.relation) ?? 1),
+      });
     done.push(b);
   }
   return planOf({ strategy, reducers, moves });
@@ -111,7 +133,8 @@ export const joinAtSites = (
   for (let size = 0; size < near.size; ) {
     size = near.size;
     for (const { between, columns } of edges)
-      if (between.some((each) => near.has(each)) && isTogether(between, columns)) for (const each of between) near.add(each);
+      if (between.some((each) => near.has(each)) && isTogether(between, columns))
+        for (const each of between) near.add(each);
   }
   const sent = all.filter(({ relation }) => !near.has(relation));
   const moves: Move[] = sent.flatMap(({ relation, portions }) =>
@@ -131,7 +154,8 @@ export const joinAtSites = (
       : Math.min(returned.groups, Math.max(1, joined)) * returned.columns * 8;
   };
   for (const portion of driving.portions)
-    if (portion.site !== at) moves.push({ from: portion.site, to: at, what: "answers", bytes: answer(portion) });
+    if (portion.site !== at)
+      moves.push({ from: portion.site, to: at, what: "answers", bytes: answer(portion) });
   return planOf({
     strategy: moves.some(({ what }) => what !== "answers") ? "broadcast" : "collocated",
     reducers: [],

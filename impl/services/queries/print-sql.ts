@@ -18,7 +18,9 @@ export const printSql = (node: Node): string => {
     text = new Printer(node, { pretty: false }).deparseQuery();
     if (isDeepStrictEqual(normalize(parseBack(text, node)), normalize(node))) return text;
   } catch (cause) {
-    throw new QueryError(`${UNSUPPORTED} (${(cause as Error).message}). Write it in another way.`, { cause });
+    throw new QueryError(`${UNSUPPORTED} (${(cause as Error).message}). Write it in another way.`, {
+      cause,
+    });
   }
   throw new QueryError(`${UNSUPPORTED}. Write it in another way. The sites would get: ${text}`);
 };
@@ -29,7 +31,9 @@ const parseBack = (text: string, original: Node): Node | undefined => {
   const isStatement = "SelectStmt" in original;
   const { stmts = [] } = parseSync(isStatement ? text : `select where (${text})`);
   const statement = stmts.length === 1 ? stmts[0].stmt : undefined;
-  return isStatement || statement === undefined || !("SelectStmt" in statement) ? statement : statement.SelectStmt.whereClause;
+  return isStatement || statement === undefined || !("SelectStmt" in statement)
+    ? statement
+    : statement.SelectStmt.whereClause;
 };
 
 /** Removes the differences that have no meaning: positions, empty lists, the spelling of a call, and `(a and b) and c`. */
@@ -47,12 +51,23 @@ const flatten = ({ boolop, args = [] }: Pg.BoolExpr): Pg.BoolExpr => {
   const isSameOperator = (arg: Pg.BoolExpr) => arg.boolop === boolop && boolop !== "NOT_EXPR";
   return {
     boolop: boolop!,
-    args: args.flatMap((arg) => ("BoolExpr" in arg && isSameOperator(arg.BoolExpr) ? flatten(arg.BoolExpr).args! : [arg])),
+    args: args.flatMap((arg) =>
+      "BoolExpr" in arg && isSameOperator(arg.BoolExpr) ? flatten(arg.BoolExpr).args! : [arg],
+    ),
   };
 };
 
 /** Kinds of nodes that bind tighter than any operator. */
-const ATOMS = new Set(["A_Const", "ColumnRef", "FuncCall", "TypeCast", "RowExpr", "A_ArrayExpr", "CoalesceExpr", "MinMaxExpr"]);
+const ATOMS = new Set([
+  "A_Const",
+  "ColumnRef",
+  "FuncCall",
+  "TypeCast",
+  "RowExpr",
+  "A_ArrayExpr",
+  "CoalesceExpr",
+  "MinMaxExpr",
+]);
 
 /** A node that is printed as this text. */
 const verbatim = (text: string): Node => ({ Verbatim: { text } }) as unknown as Node;
@@ -62,7 +77,9 @@ const quote = (name: string): string => QuoteUtils.quoteIdentifier(name);
 /** Copies a node with the names in these fields quoted. */
 const quoteFields = <T extends object>(node: T, ...fields: readonly (keyof T)[]): T => ({
   ...node,
-  ...Object.fromEntries(fields.filter((field) => node[field]).map((field) => [field, quote(node[field] as string)])),
+  ...Object.fromEntries(
+    fields.filter((field) => node[field]).map((field) => [field, quote(node[field] as string)]),
+  ),
 });
 
 /** The library calls the method that is named after the kind of a node. */
@@ -77,7 +94,8 @@ class Printer extends Deparser {
 
   /** Every operand that has an operator of its own gets parentheses, so that precedence never matters. */
   #operand(node: Node): Node {
-    if ("List" in node) return { List: { items: (node.List.items ?? []).map((item) => this.#operand(item)) } };
+    if ("List" in node)
+      return { List: { items: (node.List.items ?? []).map((item) => this.#operand(item)) } };
     return ATOMS.has(Object.keys(node)[0]) ? node : this.#parenthesize(node);
   }
 
@@ -88,7 +106,9 @@ class Printer extends Deparser {
     if (node.kind === "AEXPR_SIMILAR" && node.rexpr && "FuncCall" in node.rexpr) {
       // The parser wraps the pattern and its escape character in a call, which the library unwraps.
       const call = node.rexpr.FuncCall;
-      operands.rexpr = { FuncCall: { ...call, args: (call.args ?? []).map((arg) => this.#operand(arg)) } };
+      operands.rexpr = {
+        FuncCall: { ...call, args: (call.args ?? []).map((arg) => this.#operand(arg)) },
+      };
     }
     return super.A_Expr(operands, context);
   }
@@ -114,7 +134,10 @@ class Printer extends Deparser {
   }
 
   override SubLink(node: Pg.SubLink, context: Context): string {
-    return super.SubLink(node.testexpr ? { ...node, testexpr: this.#operand(node.testexpr) } : node, context);
+    return super.SubLink(
+      node.testexpr ? { ...node, testexpr: this.#operand(node.testexpr) } : node,
+      context,
+    );
   }
 
   /** The library's `::` form drops the schema of some types. */
@@ -144,7 +167,8 @@ class Printer extends Deparser {
   override JoinExpr(node: Pg.JoinExpr, context: Context): string {
     const join = { ...node };
     if (node.alias) join.alias = quoteFields(node.alias, "aliasname");
-    if (node.join_using_alias) join.join_using_alias = quoteFields(node.join_using_alias, "aliasname");
+    if (node.join_using_alias)
+      join.join_using_alias = quoteFields(node.join_using_alias, "aliasname");
     return super.JoinExpr(join, context);
   }
 

@@ -2,7 +2,17 @@
 import { loadModule, type Node, parseSync, type SelectStmt } from "libpg-query";
 import { QueryError } from "./query-error.ts";
 import { type Column, type Reference, type Resolve, scopeOf } from "./scope.ts";
-import { allOf, conditionsOf, functionName, isSame, namesIn, nodesOf, replaced, TRUE, withoutPlaces } from "./syntax.ts";
+import {
+  allOf,
+  conditionsOf,
+  functionName,
+  isSame,
+  namesIn,
+  nodesOf,
+  replaced,
+  TRUE,
+  withoutPlaces,
+} from "./syntax.ts";
 import { fragmentsWith, type Table } from "./table.ts";
 
 /** Names of functions that need care. The database knows them. */
@@ -39,7 +49,8 @@ export const parseQuery = async (sql: string): Promise<SelectStmt> => {
   const select = withoutPlaces(statement.SelectStmt);
   if (nodesOf(select, "SelectStmt").some(({ intoClause }) => intoClause) || select.intoClause)
     throw new QueryError("SELECT INTO is not supported: a query changes nothing");
-  if (select.lockingClause !== undefined) throw new QueryError("FOR UPDATE is not supported: a query changes nothing");
+  if (select.lockingClause !== undefined)
+    throw new QueryError("FOR UPDATE is not supported: a query changes nothing");
   return select;
 };
 
@@ -51,7 +62,8 @@ export const readQuery = (
   pushes: boolean,
 ): Query => {
   const hidden = nodesOf(parsed, "CommonTableExpr").find(({ ctename = "" }) => tables.has(ctename));
-  if (hidden !== undefined) throw new QueryError(`WITH ${hidden.ctename} has the name of a table: choose another one`);
+  if (hidden !== undefined)
+    throw new QueryError(`WITH ${hidden.ctename} has the name of a table: choose another one`);
   const references: Reference[] = [];
   const select = replaced(parsed, (node) => {
     if (!("RangeVar" in node)) return undefined;
@@ -59,21 +71,30 @@ export const readQuery = (
     const table = tables.get(relname);
     if (table === undefined) return undefined;
     const uses = references.filter((each) => each.table === table).length;
-    const reference = { name: uses === 0 ? relname : `${relname}#${uses + 1}`, alias: alias?.aliasname ?? relname, table };
+    const reference = {
+      name: uses === 0 ? relname : `${relname}#${uses + 1}`,
+      alias: alias?.aliasname ?? relname,
+      table,
+    };
     references.push(reference);
     const renamed = { ...node.RangeVar, relname: reference.name };
     const isNamed = alias !== undefined || reference.name !== reference.alias;
-    return { RangeVar: isNamed ? { ...renamed, alias: { ...alias, aliasname: reference.alias } } : renamed };
+    return {
+      RangeVar: isNamed ? { ...renamed, alias: { ...alias, aliasname: reference.alias } } : renamed,
+    };
   });
   const { top, certain, conditions, isFlat } = fromOf(select.fromClause ?? []);
   const named = (names: readonly string[]) => references.filter(({ name }) => names.includes(name));
   const resolve = scopeOf(named(top));
   const all = [...conditions, ...conditionsOf(select.whereClause)];
-  const isVolatile = (tree: unknown) => nodesOf(tree, "FuncCall").some((call) => functions.volatile.has(functionName(call)));
+  const isVolatile = (tree: unknown) =>
+    nodesOf(tree, "FuncCall").some((call) => functions.volatile.has(functionName(call)));
   const selections = pushes
     ? all.flatMap((condition) => {
         const selection = isVolatile(condition) ? undefined : selectionOf(condition, resolve);
-        return selection !== undefined && certain.includes(selection.reference.name) ? [selection] : [];
+        return selection !== undefined && certain.includes(selection.reference.name)
+          ? [selection]
+          : [];
       })
     : [];
   const pushed = new Set(selections.map(({ condition }) => condition));
@@ -127,7 +148,8 @@ const selectionOf = (condition: Node, resolve: Resolve): Selection | undefined =
   if (nodesOf(condition, "SubLink").length > 0) return undefined;
   const columns = nodesOf(condition, "ColumnRef").map(resolve);
   const reference = columns[0]?.reference;
-  if (reference === undefined || columns.some((column) => column?.reference !== reference)) return undefined;
+  if (reference === undefined || columns.some((column) => column?.reference !== reference))
+    return undefined;
   const names = [...new Set(columns.map((column) => column!.name))];
   const others = names.filter((name) => !reference.table.key.includes(name));
   const isTogether = others.every((name) =>
@@ -146,13 +168,21 @@ const equalIn = (condition: Node, resolve: Resolve): readonly [Column, Column] |
 };
 
 const without = (select: SelectStmt, pushed: ReadonlySet<Node>): SelectStmt => {
-  const rest = (node: Node) => allOf(conditionsOf(node).filter((condition) => !pushed.has(condition)));
+  const rest = (node: Node) =>
+    allOf(conditionsOf(node).filter((condition) => !pushed.has(condition)));
   const { whereClause, fromClause, ...others } = select;
   const where = whereClause === undefined ? TRUE : rest(whereClause);
   const joins = (node: Node): Node => {
     if (!("JoinExpr" in node)) return node;
     const { larg, rarg, quals } = node.JoinExpr;
-    return { JoinExpr: { ...node.JoinExpr, larg: joins(larg!), rarg: joins(rarg!), ...(quals ? { quals: rest(quals) } : {}) } };
+    return {
+      JoinExpr: {
+        ...node.JoinExpr,
+        larg: joins(larg!),
+        rarg: joins(rarg!),
+        ...(quals ? { quals: rest(quals) } : {}),
+      },
+    };
   };
   return {
     ...others,

@@ -32,15 +32,26 @@ export interface Planned {
   readonly needsKeys: boolean;
 }
 
-export const runPlan = async (sql: Sql, { plan, query, split, relations, needsKeys }: Planned, at: string): Promise<Run> => {
+export const runPlan = async (
+  sql: Sql,
+  { plan, query, split, relations, needsKeys }: Planned,
+  at: string,
+): Promise<Run> => {
   const steps: Step[] = [];
   const ran = async (site: string, text: string, run: () => Promise<number>) => {
     await enter(sql, schemaOf(site));
     steps.push({ site, sql: text, rows: await run() });
   };
   const count = async (table: string): Promise<number> =>
-    (await sql.query<{ rows: number }>(`select count(*)::int as rows from ${quoted(table)}`)).rows[0].rows;
-  const send = async (what: string, select: string, from: readonly string[], to: readonly string[], table: string) => {
+    (await sql.query<{ rows: number }>(`select count(*)::int as rows from ${quoted(table)}`))
+      .rows[0].rows;
+  const send = async (
+    what: string,
+    select: string,
+    from: readonly string[],
+    to: readonly string[],
+    table: string,
+  ) => {
     const parts: { readonly site: string; readonly blob: Blob }[] = [];
     for (const site of from) {
       await enter(sql, schemaOf(site));
@@ -68,11 +79,16 @@ export const runPlan = async (sql: Sql, { plan, query, split, relations, needsKe
     }
     for (const site of targets.filter((each) => !sources.includes(each))) {
       await enter(sql, schemaOf(site));
-      await sql.exec(`create table ${quoted(relation.name)} (${typed(relation, relation.columns)})`);
+      await sql.exec(
+        `create table ${quoted(relation.name)} (${typed(relation, relation.columns)})`,
+      );
     }
   }
 
-  const reduce = async ({ from, to, columns: [left, right], by, values }: Reducer, number: number) => {
+  const reduce = async (
+    { from, to, columns: [left, right], by, values }: Reducer,
+    number: number,
+  ) => {
     const known = `values${number}`;
     const away = sitesWith(to).filter((site) => site !== at);
     const isKnown = left.map((column) => `${quoted(column)} is not null`).join(" and ");
@@ -83,7 +99,10 @@ export const runPlan = async (sql: Sql, { plan, query, split, relations, needsKe
         site,
         `keep the rows of ${to.name} whose ${right} ${by === "ids" ? "is among the values" : "passes the filter"}`,
         async () => {
-          await sql.query(`delete from ${quoted(to.name)} where (${condition}) is not true`, parameters);
+          await sql.query(
+            `delete from ${quoted(to.name)} where (${condition}) is not true`,
+            parameters,
+          );
           return count(to.name);
         },
       );
@@ -94,7 +113,8 @@ export const runPlan = async (sql: Sql, { plan, query, split, relations, needsKe
         if (sitesWith(from).includes(site)) await sql.exec(`insert into ${known} ${select}`);
       }
       await send(what, select, sitesWith(from), away, known);
-      for (const site of away) await keep(site, `(${list(right)}) in (select ${list(left)} from ${known})`, []);
+      for (const site of away)
+        await keep(site, `(${list(right)}) in (select ${list(left)} from ${known})`, []);
       return;
     }
     const bits = bitsFor(values);
@@ -130,29 +150,50 @@ export const runPlan = async (sql: Sql, { plan, query, split, relations, needsKe
   const assemble = async (site: string) => {
     await enter(sql, schemaOf(site));
     for (const reference of query.references) {
-      const parts = relations.flatMap(({ relation }) => (relation.reference === reference ? [relation] : []));
-      if (parts.length > 1) await sql.exec(`create table ${quoted(reference.name)} as ${joined(reference, parts)}`);
-      if (needsKeys) await sql.exec(`alter table ${quoted(reference.name)} add primary key (${list(reference.table.key)})`);
+      const parts = relations.flatMap(({ relation }) =>
+        relation.reference === reference ? [relation] : [],
+      );
+      if (parts.length > 1)
+        await sql.exec(`create table ${quoted(reference.name)} as ${joined(reference, parts)}`);
+      if (needsKeys)
+        await sql.exec(
+          `alter table ${quoted(reference.name)} add primary key (${list(reference.table.key)})`,
+        );
     }
   };
   const answer = async (select: SelectStmt): Promise<Run> => {
     await enter(sql, schemaOf(at));
     const text = textOf({ SelectStmt: select });
-    const { rows } = await sql.query<unknown[]>(text, [], { rowMode: "array", parsers: AS_WRITTEN });
+    const { rows } = await sql.query<unknown[]>(text, [], {
+      rowMode: "array",
+      parsers: AS_WRITTEN,
+    });
     return { rows, steps: [...steps, { site: at, sql: text, rows: rows.length }] };
   };
 
   if (plan.local === undefined || split === undefined) {
     for (const { relation } of relations) {
       const away = sitesWith(relation).filter((site) => site !== at);
-      await send(relation.name, `select * from ${quoted(relation.name)}`, away, [at], relation.name);
+      await send(
+        relation.name,
+        `select * from ${quoted(relation.name)}`,
+        away,
+        [at],
+        relation.name,
+      );
     }
     await assemble(at);
     return answer(query.select);
   }
   const { sites, sent } = plan.local;
   for (const relation of sent)
-    await send(relation.name, `select * from ${quoted(relation.name)}`, sitesWith(relation), sites, relation.name);
+    await send(
+      relation.name,
+      `select * from ${quoted(relation.name)}`,
+      sitesWith(relation),
+      sites,
+      relation.name,
+    );
   const text = textOf({ SelectStmt: split.atSites });
   for (const site of targets) {
     await assemble(site);
@@ -178,7 +219,9 @@ const typed = ({ reference }: Relation, columns: readonly string[]): string =>
 
 /** The rows of a table that is divided by columns. */
 const joined = ({ table }: Reference, parts: readonly Relation[]): string => {
-  const columns = table.columns.filter((column) => parts.some((part) => part.columns.includes(column)));
+  const columns = table.columns.filter((column) =>
+    parts.some((part) => part.columns.includes(column)),
+  );
   const [first, ...others] = parts.map(({ name }) => quoted(name));
   return `select ${list(columns)} from ${[first, ...others.map((other) => `${other} using (${list(table.key)})`)].join(" join ")}`;
 };

@@ -26,7 +26,8 @@ export const scopeOf =
     const name = names.at(-1) ?? "";
     if (names.length > 2) return undefined;
     const found = references.filter(
-      ({ alias, table }) => (names.length === 1 || alias === names[0]) && table.columns.includes(name),
+      ({ alias, table }) =>
+        (names.length === 1 || alias === names[0]) && table.columns.includes(name),
     );
     return found.length === 1 ? { reference: found[0], name } : undefined;
   };

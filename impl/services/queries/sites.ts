@@ -9,9 +9,12 @@ export type Sql = Pick<Transaction, "query" | "exec">;
 /** The package is not installed with this one: it is large, and only queries need it. */
 export const openDatabase = async (): Promise<PGlite> => {
   const { PGlite } = await import("@electric-sql/pglite").catch((cause) => {
-    throw new QueryError("queries need an embedded database, which is not installed: npm install @electric-sql/pglite", {
-      cause,
-    });
+    throw new QueryError(
+      "queries need an embedded database, which is not installed: npm install @electric-sql/pglite",
+      {
+        cause,
+      },
+    );
   });
   return PGlite.create();
 };

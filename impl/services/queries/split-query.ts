@@ -1,7 +1,16 @@
 // Splits a query into one for each site and one for their answers: sites join their own rows, and count and add up what they can.
 import { type Node, parseSync, type SelectStmt } from "libpg-query";
 import type { Functions, Query } from "./read-query.ts";
-import { columnNamed, functionName, isSame, type NodeOf, namesIn, nodesOf, replaced, withoutPlaces } from "./syntax.ts";
+import {
+  columnNamed,
+  functionName,
+  isSame,
+  type NodeOf,
+  namesIn,
+  nodesOf,
+  replaced,
+  withoutPlaces,
+} from "./syntax.ts";
 
 export interface SplitQuery {
   readonly atSites: SelectStmt;
@@ -11,7 +20,9 @@ export interface SplitQuery {
 }
 
 /** What the database says of a query: the names of its columns, and their types by number. */
-export type Describe = (select: SelectStmt) => Promise<readonly { readonly name: string; readonly dataTypeID: number }[]>;
+export type Describe = (
+  select: SelectStmt,
+) => Promise<readonly { readonly name: string; readonly dataTypeID: number }[]>;
 
 /** The table with the answers of the sites. */
 export const ANSWERS = "answers";
@@ -25,7 +36,11 @@ const RECORDS: readonly number[] = [2249, 2287];
 const MAX_NAME_BYTES = 63;
 
 /** Without a result, the rows have to be brought together first. */
-export const splitQuery = async (query: Query, functions: Functions, describe: Describe): Promise<SplitQuery | undefined> => {
+export const splitQuery = async (
+  query: Query,
+  functions: Functions,
+  describe: Describe,
+): Promise<SplitQuery | undefined> => {
   if (!query.isFlat || query.references.length === 0) return undefined;
   const { fromClause, whereClause, groupClause = [], ...others } = query.select;
   const fields = await describe(query.select);
@@ -36,19 +51,27 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
   // As an item of GROUP BY, ORDER BY or LIMIT, a constant means something else than in the list of columns.
   if (groups.some((group) => "A_Const" in group)) return undefined;
   const isAggregate = (node: Node) =>
-    "FuncCall" in node && !node.FuncCall.over && functions.aggregates.has(functionName(node.FuncCall));
+    "FuncCall" in node &&
+    !node.FuncCall.over &&
+    functions.aggregates.has(functionName(node.FuncCall));
   const rest: SelectStmt = {
     ...others,
     targetList: targets.map((val, i) => ({ ResTarget: { name: names[i], val } })),
   };
   const from = { fromClause: fromClause!, ...(whereClause === undefined ? {} : { whereClause }) };
   const base = { limitOption: "LIMIT_OPTION_DEFAULT", op: "SETOP_NONE" } as const;
-  const answers: SelectStmt = { fromClause: [{ RangeVar: { relname: ANSWERS, inh: true, relpersistence: "p" } }] };
+  const answers: SelectStmt = {
+    fromClause: [{ RangeVar: { relname: ANSWERS, inh: true, relpersistence: "p" } }],
+  };
   const isOutput = (node: Node) =>
-    "ColumnRef" in node && namesIn(node.ColumnRef).length === 1 && names.includes(namesIn(node.ColumnRef)[0]);
+    "ColumnRef" in node &&
+    namesIn(node.ColumnRef).length === 1 &&
+    names.includes(namesIn(node.ColumnRef)[0]);
   // A bare name in the query's own ORDER BY or DISTINCT ON means a column of the answer first. In the ORDER BY of a window or
   // an aggregate, it always means a column of a table.
-  const sortKeys = (rest.sortClause ?? []).map((item) => ("SortBy" in item ? item.SortBy.node! : item));
+  const sortKeys = (rest.sortClause ?? []).map((item) =>
+    "SortBy" in item ? item.SortBy.node! : item,
+  );
   const outputNames = new Set([...sortKeys, ...(rest.distinctClause ?? [])].filter(isOutput));
   const rewrite = (replace: (node: Node) => Node | undefined): SelectStmt =>
     replaced(rest, (node) => (outputNames.has(node) ? node : replace(node)));
@@ -67,10 +90,15 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
   const isGrouped = groups.length > 0 || aggregates.length > 0 || rest.havingClause !== undefined;
   if (isGrouped && (!isCovered || groups.length + aggregates.length === 0)) return undefined;
 
-  const partials = isGrouped && nodesOf(groups, "GroupingSet").length === 0 ? aggregates.map(partialsOf) : [undefined];
+  const partials =
+    isGrouped && nodesOf(groups, "GroupingSet").length === 0
+      ? aggregates.map(partialsOf)
+      : [undefined];
   if (partials.every((parts) => parts !== undefined)) {
     const sums = partials.flat();
-    const target = (prefix: string) => (val: Node, i: number) => ({ ResTarget: { name: `${prefix}${i + 1}`, val } });
+    const target = (prefix: string) => (val: Node, i: number) => ({
+      ResTarget: { name: `${prefix}${i + 1}`, val },
+    });
     const atSites: SelectStmt = {
       ...base,
       targetList: [...groups.map(target("group")), ...sums.map(target("part"))],
@@ -83,14 +111,21 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
       const first = partials.slice(0, i).flat().length;
       return totalOf(aggregate, `part${first + 1}`, `part${first + 2}`, types[first]);
     });
-    if (totals.every((total) => total !== undefined) && !allTypes.some((type) => RECORDS.includes(type))) {
+    if (
+      totals.every((total) => total !== undefined) &&
+      !allTypes.some((type) => RECORDS.includes(type))
+    ) {
       const afterwards = rewrite((node) => {
         const group = groups.findIndex((each) => isSame(each, node));
         if (group >= 0) return columnNamed(ANSWERS, `group${group + 1}`);
         return totals[aggregates.findIndex((each) => isSame(each, node))];
       });
       const groupClause = groups.map((_, i) => columnNamed(`group${i + 1}`));
-      return { atSites, afterwards: { ...afterwards, ...answers, ...(groups.length === 0 ? {} : { groupClause }) }, groups };
+      return {
+        atSites,
+        afterwards: { ...afterwards, ...answers, ...(groups.length === 0 ? {} : { groupClause }) },
+        groups,
+      };
     }
   }
 
@@ -118,13 +153,20 @@ export const splitQuery = async (query: Query, functions: Functions, describe: D
   if (!isClear) return undefined;
   const targetList = columns.map((val) => ({ ResTarget: { name: nameOf(val)!, val } }));
   const one: Node = { ResTarget: { name: "one", val: expression("1") } };
-  return { atSites: { ...base, targetList: targetList.length === 0 ? [one] : targetList, ...from }, afterwards };
+  return {
+    atSites: { ...base, targetList: targetList.length === 0 ? [one] : targetList, ...from },
+    afterwards,
+  };
 };
 
 const expression = (text: string): Node => {
   const statement = parseSync(`select ${text}`).stmts?.[0]?.stmt;
-  const [target] = statement !== undefined && "SelectStmt" in statement ? (statement.SelectStmt.targetList ?? []) : [];
-  if (target === undefined || !("ResTarget" in target)) throw new Error(`not an expression: ${text}`);
+  const [target] =
+    statement !== undefined && "SelectStmt" in statement
+      ? (statement.SelectStmt.targetList ?? [])
+      : [];
+  if (target === undefined || !("ResTarget" in target))
+    throw new Error(`not an expression: ${text}`);
   return withoutPlaces(target.ResTarget.val!);
 };
 
@@ -141,10 +183,13 @@ const targetsOf = ({ select, references }: Query): readonly Node[] =>
 
 /** GROUP BY also takes the number of a column of the answer, or its name if no table has such a column. */
 const groupOf = (node: Node, targets: readonly Node[], { select, resolve }: Query): Node => {
-  if ("A_Const" in node && node.A_Const.ival !== undefined) return targets[(node.A_Const.ival.ival ?? 0) - 1] ?? node;
+  if ("A_Const" in node && node.A_Const.ival !== undefined)
+    return targets[(node.A_Const.ival.ival ?? 0) - 1] ?? node;
   if (!("ColumnRef" in node) || resolve(node.ColumnRef) !== undefined) return node;
   const [name] = namesIn(node.ColumnRef);
-  const named = select.targetList?.find((target) => "ResTarget" in target && target.ResTarget.name === name);
+  const named = select.targetList?.find(
+    (target) => "ResTarget" in target && target.ResTarget.name === name,
+  );
   return named !== undefined && "ResTarget" in named ? named.ResTarget.val! : node;
 };
 
@@ -153,9 +198,13 @@ const partialsOf = (node: Node): readonly Node[] | undefined => {
   if (!("FuncCall" in node)) return undefined;
   const call: NodeOf<"FuncCall"> = node.FuncCall;
   if (call.agg_distinct || call.agg_order || call.agg_within_group) return undefined;
-  const as = (name: string): Node => ({ FuncCall: { ...call, funcname: [{ String: { sval: name } }] } });
+  const as = (name: string): Node => ({
+    FuncCall: { ...call, funcname: [{ String: { sval: name } }] },
+  });
   if (functionName(call) === "avg") return [as("sum"), as("count")];
-  return /^(count|sum|min|max|bool_and|bool_or|every)$/.test(functionName(call)) ? [node] : undefined;
+  return /^(count|sum|min|max|bool_and|bool_or|every)$/.test(functionName(call))
+    ? [node]
+    : undefined;
 };
 
 /** Sums of floating-point numbers depend on their order, so the sites do not add them up. */
@@ -164,6 +213,9 @@ const totalOf = (node: Node, first: string, second: string, type: number): Node 
   if (name === "count") return expression(`sum(${first})::bigint`);
   if (!/^(sum|avg)$/.test(name)) return expression(`${name}(${first})`);
   if (FLOATS.includes(type)) return undefined;
-  if (name === "sum") return expression(type === BIGINT ? `sum(${first})::bigint` : `sum(${first})`);
-  return type === BIGINT || type === NUMERIC ? expression(`(sum(${first}) / nullif(sum(${second}), 0))`) : undefined;
+  if (name === "sum")
+    return expression(type === BIGINT ? `sum(${first})::bigint` : `sum(${first})`);
+  return type === BIGINT || type === NUMERIC
+    ? expression(`(sum(${first}) / nullif(sum(${second}), 0))`)
+    : undefined;
 };

@@ -3,7 +3,8 @@ import type { Node } from "libpg-query";
 import { POSITION_FIELD, printSql } from "./print-sql.ts";
 
 type Kind = Node extends infer N ? (N extends unknown ? keyof N : never) : never;
-export type NodeOf<K extends Kind> = Extract<Node, Record<K, unknown>> extends Record<K, infer V> ? V : never;
+export type NodeOf<K extends Kind> =
+  Extract<Node, Record<K, unknown>> extends Record<K, infer V> ? V : never;
 
 const isObject = (tree: unknown): tree is object => typeof tree === "object" && tree !== null;
 
@@ -20,13 +21,18 @@ export const nodesOf = <K extends Kind>(tree: unknown, kind: K): readonly NodeOf
 export const replaced = <T>(tree: T, replace: (node: Node) => Node | undefined): T => {
   if (Array.isArray(tree)) return tree.map((each) => replaced(each, replace)) as T;
   if (!isObject(tree)) return tree;
-  const parts = () => Object.fromEntries(Object.entries(tree).map(([name, value]) => [name, replaced(value, replace)]));
+  const parts = () =>
+    Object.fromEntries(
+      Object.entries(tree).map(([name, value]) => [name, replaced(value, replace)]),
+    );
   return (replace(tree as unknown as Node) ?? parts()) as T;
 };
 
 /** Without the places in the text, equal expressions are equal trees. */
 export const withoutPlaces = <T>(tree: T): T =>
-  JSON.parse(JSON.stringify(tree, (name, value) => (POSITION_FIELD.test(name) ? undefined : value)));
+  JSON.parse(
+    JSON.stringify(tree, (name, value) => (POSITION_FIELD.test(name) ? undefined : value)),
+  );
 
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
@@ -48,7 +54,8 @@ export const functionName = ({ funcname = [] }: NodeOf<"FuncCall">): string => {
 /** The conditions that all have to hold. */
 export const conditionsOf = (node: Node | undefined): readonly Node[] => {
   if (node === undefined) return [];
-  if ("BoolExpr" in node && node.BoolExpr.boolop === "AND_EXPR") return (node.BoolExpr.args ?? []).flatMap(conditionsOf);
+  if ("BoolExpr" in node && node.BoolExpr.boolop === "AND_EXPR")
+    return (node.BoolExpr.args ?? []).flatMap(conditionsOf);
   return [node];
 };
 
@@ -57,5 +64,7 @@ export const TRUE: Node = { A_Const: { boolval: { boolval: true } } };
 /** All conditions in one. */
 export const allOf = (conditions: readonly Node[]): Node => {
   if (conditions.length === 0) return TRUE;
-  return conditions.length === 1 ? conditions[0] : { BoolExpr: { boolop: "AND_EXPR", args: [...conditions] } };
+  return conditions.length === 1
+    ? conditions[0]
+    : { BoolExpr: { boolop: "AND_EXPR", args: [...conditions] } };
 };

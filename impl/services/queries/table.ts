@@ -20,7 +20,11 @@ export interface Table {
   readonly key: readonly string[];
   readonly fragments: readonly Fragment[];
   /** The table whose rows these rows are stored with, and the column that refers to its key. */
-  readonly placedBy?: { readonly owner: string; readonly ownerKey: string; readonly column: string };
+  readonly placedBy?: {
+    readonly owner: string;
+    readonly ownerKey: string;
+    readonly column: string;
+  };
   readonly rows: DeclaredTable["rows"];
   readonly dateOrder?: DeclaredTable["dateOrder"];
   readonly decimalSeparator?: DeclaredTable["decimalSeparator"];
@@ -33,7 +37,10 @@ export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => 
   const add = (name: string, path: readonly string[]): Table => {
     const known = done.get(name);
     if (known !== undefined) return known;
-    if (path.includes(name)) throw new QueryError(`${[...path, name].join(" is stored like ")}: one of them needs fragments`);
+    if (path.includes(name))
+      throw new QueryError(
+        `${[...path, name].join(" is stored like ")}: one of them needs fragments`,
+      );
     const declared = tables[name];
     const { fragments } = declared;
     if (fragments === undefined || Array.isArray(fragments)) {
@@ -42,7 +49,9 @@ export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => 
       return made;
     }
     if (!(fragments.like in tables))
-      throw new QueryError(`${name} is stored like ${fragments.like}, which is not declared; tables: ${Object.keys(tables)}`);
+      throw new QueryError(
+        `${name} is stored like ${fragments.like}, which is not declared; tables: ${Object.keys(tables)}`,
+      );
     const made = derivedTable(name, declared, add(fragments.like, [...path, name]), fragments.by);
     done.set(name, made);
     return made;
@@ -51,18 +60,33 @@ export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => 
   return done;
 };
 
-const common = (name: string, { columns, key, rows, size, dateOrder, decimalSeparator }: DeclaredTable) => {
+const common = (
+  name: string,
+  { columns, key, rows, size, dateOrder, decimalSeparator }: DeclaredTable,
+) => {
   const keys = [key].flat();
   for (const column of keys)
     if (!(column in columns))
-      throw new QueryError(`${name} has no column ${column}, which is its key; it has ${Object.keys(columns)}`);
-  return { name, columns: Object.keys(columns), typeOf: columns, key: keys, rows, size, dateOrder, decimalSeparator };
+      throw new QueryError(
+        `${name} has no column ${column}, which is its key; it has ${Object.keys(columns)}`,
+      );
+  return {
+    name,
+    columns: Object.keys(columns),
+    typeOf: columns,
+    key: keys,
+    rows,
+    size,
+    dateOrder,
+    decimalSeparator,
+  };
 };
 
 const ownTable = (name: string, declared: DeclaredTable): Table => {
   const table = common(name, declared);
   const { site, fragments } = declared;
-  if ((site === undefined) === (fragments === undefined)) throw new QueryError(`${name} needs either a site or fragments`);
+  if ((site === undefined) === (fragments === undefined))
+    throw new QueryError(`${name} needs either a site or fragments`);
   const others = table.columns.filter((column) => !table.key.includes(column));
   const list = Array.isArray(fragments) ? fragments : [{ site: site! }];
   const slices = new Set(list.map(({ where }) => where)).size;
@@ -70,11 +94,13 @@ const ownTable = (name: string, declared: DeclaredTable): Table => {
     ...table,
     fragments: list.map(({ site, where, columns, share }, i) => {
       const unknown = columns?.find((column) => !table.columns.includes(column));
-      if (unknown !== undefined) throw new QueryError(`${name} has no column ${unknown}, which its fragment ${i + 1} names`);
+      if (unknown !== undefined)
+        throw new QueryError(`${name} has no column ${unknown}, which its fragment ${i + 1} names`);
       return {
         name: `${name}:${i + 1}`,
         site,
-        columns: columns === undefined ? others : others.filter((column) => columns.includes(column)),
+        columns:
+          columns === undefined ? others : others.filter((column) => columns.includes(column)),
         ...(where === undefined ? {} : { where }),
         share: share ?? 1 / slices,
       };
@@ -88,7 +114,8 @@ const derivedTable = (name: string, declared: DeclaredTable, owner: Table, by: s
     (declared.site !== undefined && "it has a site of its own") ||
     (!table.columns.includes(by) && `it has no column ${by}`) ||
     (owner.key.length > 1 && `the key of ${owner.name} has several columns`) ||
-    (owner.fragments.some(({ columns }) => columns.length < owner.columns.length - 1) && `${owner.name} is divided by columns`);
+    (owner.fragments.some(({ columns }) => columns.length < owner.columns.length - 1) &&
+      `${owner.name} is divided by columns`);
   if (problem) throw new QueryError(`${name} cannot be stored like ${owner.name}: ${problem}`);
   return {
     ...table,
@@ -105,7 +132,9 @@ const derivedTable = (name: string, declared: DeclaredTable, owner: Table, by: s
 
 /** The fragments that have a column. Each row is in exactly one of them. */
 export const fragmentsWith = (table: Table, column: string): readonly Fragment[] =>
-  table.key.includes(column) ? fragmentsWithRows(table) : table.fragments.filter(({ columns }) => columns.includes(column));
+  table.key.includes(column)
+    ? fragmentsWithRows(table)
+    : table.fragments.filter(({ columns }) => columns.includes(column));
 
 /** Fragments that have every row once, for queries that need no column, or only the key. */
 export const fragmentsWithRows = (table: Table): readonly Fragment[] => {

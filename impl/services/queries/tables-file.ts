@@ -5,9 +5,16 @@ import { QueryError } from "./query-error.ts";
 
 const name = z
   .string()
-  .regex(/^[a-z_][a-z0-9_]{0,39}$/, "a name has up to 40 lower-case letters, digits and _, and starts with no digit");
-const site = z.string().regex(/^[\w-]{1,40}$/, "the name of a site has up to 40 letters, digits, - and _");
-const type = z.string().regex(/^[a-zA-Z][\w ]*(\(\d+(, *\d+)?\))?[\w ]*(\[\])?$/, "expected a type of PostgreSQL");
+  .regex(
+    /^[a-z_][a-z0-9_]{0,39}$/,
+    "a name has up to 40 lower-case letters, digits and _, and starts with no digit",
+  );
+const site = z
+  .string()
+  .regex(/^[\w-]{1,40}$/, "the name of a site has up to 40 letters, digits, - and _");
+const type = z
+  .string()
+  .regex(/^[a-zA-Z][\w ]*(\(\d+(, *\d+)?\))?[\w ]*(\[\])?$/, "expected a type of PostgreSQL");
 
 const fragment = z.strictObject({
   site,

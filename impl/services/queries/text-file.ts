@@ -10,7 +10,10 @@ export const readTextFile = async (path: string): Promise<string> => {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (cause) {
-    throw new QueryError(`${path} is not valid ${encoding.toUpperCase()}. Save it with the encoding UTF-8.`, { cause });
+    throw new QueryError(
+      `${path} is not valid ${encoding.toUpperCase()}. Save it with the encoding UTF-8.`,
+      { cause },
+    );
   }
 };
 

@@ -16,8 +16,14 @@ export const createValueReader = async (sql: Sql, table: Table): Promise<ValueRe
   const read = (value: unknown, column: string, place: string): unknown => {
     const type = types.get(column) ?? "";
     if (Array.isArray(value)) return value.map((item) => read(item, column, place));
-    if (typeof value === "number" && type.startsWith("bigint") && Math.abs(value) > Number.MAX_SAFE_INTEGER)
-      throw new QueryError(`${place}: ${column} is beyond 2^53, where numbers lose digits. Write it as a string.`);
+    if (
+      typeof value === "number" &&
+      type.startsWith("bigint") &&
+      Math.abs(value) > Number.MAX_SAFE_INTEGER
+    )
+      throw new QueryError(
+        `${place}: ${column} is beyond 2^53, where numbers lose digits. Write it as a string.`,
+      );
     if (typeof value !== "string") return value;
     if (/^(date|timestamp|ts(tz)?(multi)?range)/.test(type) && table.dateOrder === undefined)
       return readDates(value, table, place);

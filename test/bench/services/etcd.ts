@@ -19,11 +19,23 @@ export const etcdClient = (folder: string): string | undefined =>
   buildGoProgram(join(import.meta.dirname, "etcd-load.go"), CLIENT, folder);
 
 export const etcd = async (client: string, nodes: number, folder: string): Promise<Service> => {
-  const urls = () => Promise.all(Array.from({ length: nodes }, async () => `http://${addressText(await freeAddress())}`));
+  const urls = () =>
+    Promise.all(
+      Array.from({ length: nodes }, async () => `http://${addressText(await freeAddress())}`),
+    );
   const [peers, endpoints] = [await urls(), await urls()];
   const processes = peers.map((peer, i) =>
     started("etcd", [
-      ...["--name", `n${i}`, "--data-dir", join(folder, `n${i}`), "--logger", "zap", "--log-level", "error"],
+      ...[
+        "--name",
+        `n${i}`,
+        "--data-dir",
+        join(folder, `n${i}`),
+        "--logger",
+        "zap",
+        "--log-level",
+        "error",
+      ],
       ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer],
       ...["--listen-client-urls", endpoints[i], "--advertise-client-urls", endpoints[i]],
       ...["--initial-cluster", peers.map((url, other) => `n${other}=${url}`).join()],
@@ -38,8 +50,15 @@ export const etcd = async (client: string, nodes: number, folder: string): Promi
       }),
     );
   const bear: Service["bear"] = async (load) => {
-    const asked = JSON.stringify({ ...load, keys: KEYS, value: VALUE, endpoints: load.at.map((i) => endpoints[i]) });
-    return JSON.parse((await promisify(execFile)(client, [asked], { maxBuffer: 2 ** 28 })).stdout) as Timings;
+    const asked = JSON.stringify({
+      ...load,
+      keys: KEYS,
+      value: VALUE,
+      endpoints: load.at.map((i) => endpoints[i]),
+    });
+    return JSON.parse(
+      (await promisify(execFile)(client, [asked], { maxBuffer: 2 ** 28 })).stdout,
+    ) as Timings;
   };
   try {
     // The client waits until each node answers.

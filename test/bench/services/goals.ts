@@ -15,7 +15,11 @@ const mean = (all: readonly Measured[], figure: "rate" | "cpu" | "syncs"): numbe
 const verdict = (holds: boolean): string => (holds ? "met" : "MISSED");
 
 /** Both are warmed up. */
-export const goalLines = async (raft: Service, etcd: Service | undefined, seconds: number): Promise<string[]> => {
+export const goalLines = async (
+  raft: Service,
+  etcd: Service | undefined,
+  seconds: number,
+): Promise<string[]> => {
   const lines: string[] = [];
   for (const inFlight of COMPARED) {
     const [ours, theirs]: Measured[][] = [[], []];
@@ -25,12 +29,18 @@ export const goalLines = async (raft: Service, etcd: Service | undefined, second
     }
     const about = `raft, 3 nodes, ${inFlight} in flight:`;
     const perSync = mean(ours, "rate") / mean(ours, "syncs");
-    lines.push(`${about} ${perSync.toFixed(1)} puts an fsync; at least 10: ${verdict(perSync >= 10)}`);
+    lines.push(
+      `${about} ${perSync.toFixed(1)} puts an fsync; at least 10: ${verdict(perSync >= 10)}`,
+    );
     if (!etcd) continue;
-    const [rate, cpu] = (["rate", "cpu"] as const).map((figure) => mean(ours, figure) / mean(theirs, figure));
+    const [rate, cpu] = (["rate", "cpu"] as const).map(
+      (figure) => mean(ours, figure) / mean(theirs, figure),
+    );
     const turns = ours.map((one, turn) => one.rate / theirs[turn].rate);
     const range = `${Math.min(...turns).toFixed(1)} to ${Math.max(...turns).toFixed(1)} in ${TURNS} turns`;
-    lines.push(`${about} ${rate.toFixed(2)} times etcd's puts (${range}); at least 4: ${verdict(rate >= 4)}`);
+    lines.push(
+      `${about} ${rate.toFixed(2)} times etcd's puts (${range}); at least 4: ${verdict(rate >= 4)}`,
+    );
     lines.push(`${about} ${cpu.toFixed(2)} of etcd's CPU a put; at most 1: ${verdict(cpu <= 1)}`);
   }
   return lines;

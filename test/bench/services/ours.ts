@@ -7,14 +7,23 @@ import { kill, type Process, started } from "../../impl/processes/processes.ts";
 import { built } from "../built.ts";
 import { KEYS, type Load, type Service, sum, type Timings, VALUE } from "./service.ts";
 
-const { raft, connect } = await built<typeof import("../../../impl/entries/raft.ts")>("entries/raft.js");
-const { multiPaxos } = await built<typeof import("../../../impl/entries/multi-paxos.ts")>("entries/multi-paxos.js");
-const { casPaxos } = await built<typeof import("../../../impl/entries/cas-paxos.ts")>("entries/cas-paxos.js");
-const { connectStore } = await built<typeof import("../../../impl/entries/quorum-store.ts")>("entries/quorum-store.js");
-const { keyValue } = await built<typeof import("../../../impl/services/key-value/key-value.ts")>("replication/key-value.js");
+const { raft, connect } =
+  await built<typeof import("../../../impl/entries/raft.ts")>("entries/raft.js");
+const { multiPaxos } =
+  await built<typeof import("../../../impl/entries/multi-paxos.ts")>("entries/multi-paxos.js");
+const { casPaxos } =
+  await built<typeof import("../../../impl/entries/cas-paxos.ts")>("entries/cas-paxos.js");
+const { connectStore } =
+  await built<typeof import("../../../impl/entries/quorum-store.ts")>("entries/quorum-store.js");
+const { keyValue } = await built<typeof import("../../../impl/services/key-value/key-value.ts")>(
+  "replication/key-value.js",
+);
 
 interface Client {
-  put(command: { readonly key: string; readonly value: string }): Promise<{ readonly type: string }>;
+  put(command: {
+    readonly key: string;
+    readonly value: string;
+  }): Promise<{ readonly type: string }>;
   get(command: { readonly key: string }): Promise<{ readonly type: string }>;
   close(): Promise<void>;
 }
@@ -64,14 +73,20 @@ export const leaderAmong = async (addresses: readonly Address[]): Promise<number
 
 export const ours = async (name: string, nodes: number, folder: string): Promise<Service> => {
   const addresses = await Promise.all(Array.from({ length: nodes }, freeAddress));
-  const processes = await Promise.all(addresses.map((_, i) => nodeOf(name, addresses, i, folder, "--initialise")));
+  const processes = await Promise.all(
+    addresses.map((_, i) => nodeOf(name, addresses, i, folder, "--initialise")),
+  );
   const clients = addresses.map((address) => clientOf[name]([address]));
   await Promise.all(clients.map((client, i) => client.get({ key: `k${i}` })));
   return {
     processes,
     leader: () => leaderAmong(addresses),
     syncs: async () =>
-      sum(await Promise.all(addresses.map(async (address) => (await askStatus(address)).log.syncs ?? Number.NaN))),
+      sum(
+        await Promise.all(
+          addresses.map(async (address) => (await askStatus(address)).log.syncs ?? Number.NaN),
+        ),
+      ),
     bear: (load) => timingsOf(clients, load),
     stop: async () => {
       await Promise.all(clients.map((client) => client.close()));
@@ -80,7 +95,10 @@ export const ours = async (name: string, nodes: number, folder: string): Promise
   };
 };
 
-const timingsOf = async (clients: readonly Client[], { operation, inFlight, seconds, at }: Load): Promise<Timings> => {
+const timingsOf = async (
+  clients: readonly Client[],
+  { operation, inFlight, seconds, at }: Load,
+): Promise<Timings> => {
   const begin = performance.now();
   const times: number[] = [];
   let asked = 0;
@@ -90,7 +108,9 @@ const timingsOf = async (clients: readonly Client[], { operation, inFlight, seco
       const client = clients[at[number % at.length]];
       const key = `k${number}`;
       try {
-        const { type } = await (operation === "put" ? client.put({ key, value: VALUE }) : client.get({ key }));
+        const { type } = await (operation === "put"
+          ? client.put({ key, value: VALUE })
+          : client.get({ key }));
         if (type === "value" || type === "written") times.push(performance.now() - sent);
       } catch {
         // It has no time, so it counts as failed.

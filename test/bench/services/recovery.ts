@@ -14,11 +14,17 @@ const OUTAGE_MS = 2_500;
 /** A log that is nearly empty would hide work that grows with it. */
 const PUTS_BEFORE = 30_000;
 
-export const recoveryLines = async (name: string, folder: string, runs: number): Promise<string[]> => {
+export const recoveryLines = async (
+  name: string,
+  folder: string,
+  runs: number,
+): Promise<string[]> => {
   const addresses = await Promise.all(Array.from({ length: 5 }, freeAddress));
   const links = await Promise.all(addresses.map(cuttable));
   const peersOf = (i: number) => links.map(({ at }, other) => (other === i ? addresses[i] : at));
-  const nodes = await Promise.all(addresses.map((_, i) => nodeOf(name, peersOf(i), i, folder, "--initialise")));
+  const nodes = await Promise.all(
+    addresses.map((_, i) => nodeOf(name, peersOf(i), i, folder, "--initialise")),
+  );
   const restart = async (i: number) => void (nodes[i] = await nodeOf(name, peersOf(i), i, folder));
   const client = clientOf[name](addresses);
   const put = async (): Promise<number> => {
@@ -63,16 +69,20 @@ export const recoveryLines = async (name: string, folder: string, runs: number):
 
   const lines: string[] = [];
   try {
-    for (let done = 0; done < PUTS_BEFORE; done += 500) await Promise.all(Array.from({ length: 500 }, put));
+    for (let done = 0; done < PUTS_BEFORE; done += 500)
+      await Promise.all(Array.from({ length: 500 }, put));
     for (const [what, suffer] of Object.entries(faults)) {
       const times: number[] = [];
       while (times.length < runs) {
         await put();
         const leader = await leaderAmong(addresses);
-        if (leader !== undefined) times.push(Math.round(await suffer([0, 1, 2].map((i) => (leader + i) % nodes.length))));
+        if (leader !== undefined)
+          times.push(Math.round(await suffer([0, 1, 2].map((i) => (leader + i) % nodes.length))));
       }
       const verdict = Math.max(...times) <= GOAL_MS ? "met" : "MISSED";
-      lines.push(`${name}, 5 nodes, ${what}: a put after ${times.join(", ")} ms; at most ${GOAL_MS}: ${verdict}`);
+      lines.push(
+        `${name}, 5 nodes, ${what}: a put after ${times.join(", ")} ms; at most ${GOAL_MS}: ${verdict}`,
+      );
     }
   } finally {
     await Promise.all([client.close(), ...nodes.map(kill), ...links.map((link) => link.close())]);

@@ -30,10 +30,27 @@ const chosenBy = (only: string): (readonly [name: string, nodes: number])[] =>
 
 const rowsOf = async (name: string, service: Service, seconds: number): Promise<Row[]> => {
   const all = [...service.processes.keys()];
-  const row = async (operation: Load["operation"], inFlight: number, seconds: number, isSpread = false): Promise<Row> => {
+  const row = async (
+    operation: Load["operation"],
+    inFlight: number,
+    seconds: number,
+    isSpread = false,
+  ): Promise<Row> => {
     const leader = isSpread ? undefined : await service.leader();
-    const measured = await measure(service, { operation, inFlight, seconds, at: leader === undefined ? all : [leader] });
-    return { name, nodes: all.length, asked: leader === undefined ? "all" : "leader", operation, inFlight, ...measured };
+    const measured = await measure(service, {
+      operation,
+      inFlight,
+      seconds,
+      at: leader === undefined ? all : [leader],
+    });
+    return {
+      name,
+      nodes: all.length,
+      asked: leader === undefined ? "all" : "leader",
+      operation,
+      inFlight,
+      ...measured,
+    };
   };
   await row("get", 64, WARM_UP_SECONDS / 10);
   await row("put", 256, WARM_UP_SECONDS);
@@ -45,9 +62,33 @@ const rowsOf = async (name: string, service: Service, seconds: number): Promise<
   return rows;
 };
 
-const HEADING = ["", "nodes", "asked", "", "in flight", "a second", "p50 ms", "p99 ms", "CPU µs", "fsyncs/s", "failed"];
+const HEADING = [
+  "",
+  "nodes",
+  "asked",
+  "",
+  "in flight",
+  "a second",
+  "p50 ms",
+  "p99 ms",
+  "CPU µs",
+  "fsyncs/s",
+  "failed",
+];
 
-const lineOf = ({ name, nodes, asked, operation, inFlight, rate, p50, p99, cpu, syncs, failed }: Row): string[] =>
+const lineOf = ({
+  name,
+  nodes,
+  asked,
+  operation,
+  inFlight,
+  rate,
+  p50,
+  p99,
+  cpu,
+  syncs,
+  failed,
+}: Row): string[] =>
   [
     name,
     nodes,
@@ -89,7 +130,9 @@ const benchLoad = async (only: string, seconds: number, folder: string): Promise
   console.log(
     `\n${machine().cpu}, ${availableParallelism()} cores, Node ${machine().node}${client ? `, etcd ${version}` : ""}`,
   );
-  console.log(`${KEYS} keys, values of ${VALUE.length} bytes; CPU an operation and fsyncs are sums over all nodes`);
+  console.log(
+    `${KEYS} keys, values of ${VALUE.length} bytes; CPU an operation and fsyncs are sums over all nodes`,
+  );
   console.log(`the disk alone: ${disk} fsyncs a second before, ${syncsOfDisk(folder)} after`);
   console.log(`\n${table([HEADING, ...rows.map(lineOf)])}\n`);
   for (const goal of goals) console.log(goal);
@@ -99,8 +142,11 @@ export const benchServices = async (only: string, seconds: number): Promise<void
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   try {
     await benchLoad(only, seconds, folder);
-    for (const name of ["raft", "multi-paxos"].filter((name) => `services/recovery/${name}`.includes(only)))
-      for (const line of await recoveryLines(name, mkdtempSync(join(folder, "data-")), 2)) console.log(line);
+    for (const name of ["raft", "multi-paxos"].filter((name) =>
+      `services/recovery/${name}`.includes(only),
+    ))
+      for (const line of await recoveryLines(name, mkdtempSync(join(folder, "data-")), 2))
+        console.log(line);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

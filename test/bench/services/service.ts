@@ -29,4 +29,5 @@ export interface Service {
   stop(): Promise<void>;
 }
 
-export const sum = (numbers: readonly number[]): number => numbers.reduce((left, right) => left + right, 0);
+export const sum = (numbers: readonly number[]): number =>
+  numbers.reduce((left, right) => left + right, 0);

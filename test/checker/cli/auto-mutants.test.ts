@@ -75,28 +75,58 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
     run = await auto("./tank.ts");
   });
   const find = (original: string, replacement: string) =>
-    run.mutants.find((mutant) => mutant.original === original && mutant.replacement === replacement);
+    run.mutants.find(
+      (mutant) => mutant.original === original && mutant.replacement === replacement,
+    );
 
   test("mutates the helpers of actions, and neither properties nor unused functions", () => {
     const lines = new Set(run.mutants.map(({ file, line }) => `${file}:${line}`));
-    expect([...lines]).toEqual(["helpers.ts:1", "helpers.ts:3", "helpers.ts:4", "tank.ts:8", "tank.ts:9", "tank.ts:10"]);
+    expect([...lines]).toEqual([
+      "helpers.ts:1",
+      "helpers.ts:3",
+      "helpers.ts:4",
+      "tank.ts:8",
+      "tank.ts:9",
+      "tank.ts:10",
+    ]);
   });
 
   test("a property sees the original of a helper that it shares with a guard, and the smallest instance goes first", () => {
-    expect(find("level < size", "level <= size")).toMatchObject({ outcome: "killed", property: "fits", target: "tank/1" });
+    expect(find("level < size", "level <= size")).toMatchObject({
+      outcome: "killed",
+      property: "fits",
+      target: "tank/1",
+    });
   });
 
   test("a deadlock and a lost witness kill", () => {
-    expect(find("s.level >= size", "s.level > size")).toMatchObject({ outcome: "killed", verdict: "deadlocked" });
-    expect(find("s.level++", "undefined")).toMatchObject({ outcome: "killed", verdict: "unwitnessed", property: "filled" });
+    expect(find("s.level >= size", "s.level > size")).toMatchObject({
+      outcome: "killed",
+      verdict: "deadlocked",
+    });
+    expect(find("s.level++", "undefined")).toMatchObject({
+      outcome: "killed",
+      verdict: "unwitnessed",
+      property: "filled",
+    });
   });
 
   test("a changed count does not kill, and survivors have a kind", () => {
     expect(find("s.open", "true")).toMatchObject({ outcome: "survived", kind: "more" });
-    expect(find("s.level > 9", "false")).toMatchObject({ outcome: "survived", kind: "same-counts" });
-    expect(find("s.open = true", "undefined")).toMatchObject({ outcome: "survived", kind: "never-run" });
+    expect(find("s.level > 9", "false")).toMatchObject({
+      outcome: "survived",
+      kind: "same-counts",
+    });
+    expect(find("s.open = true", "undefined")).toMatchObject({
+      outcome: "survived",
+      kind: "never-run",
+    });
     expect(run.status).toBe(1);
-    expect(run.summary).toMatchObject({ mutants: run.mutants.length, undecided: 0, instances: ["tank/1", "tank/3"] });
+    expect(run.summary).toMatchObject({
+      mutants: run.mutants.length,
+      undecided: 0,
+      instances: ["tank/1", "tank/3"],
+    });
   });
 
   test("each outcome is that of editing the source as printed, and checking it", async () => {
@@ -107,7 +137,10 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
       for (const name of ["helpers.ts", "tank.ts"]) {
         const lines = readFileSync(join(cwd, name), "utf8").split("\n");
         if (name === file) {
-          const [head, tail] = [lines[line - 1].slice(0, column - 1), lines[line - 1].slice(column - 1)];
+          const [head, tail] = [
+            lines[line - 1].slice(0, column - 1),
+            lines[line - 1].slice(column - 1),
+          ];
           expect(tail.startsWith(original)).toBe(true);
           lines[line - 1] = head + replacement + tail.slice(original.length);
         }
@@ -121,24 +154,49 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
 
   test("--at selects lines", async () => {
     const { mutants, status } = await auto("./tank.ts", "--at", "./helpers.ts:1-2");
-    expect(mutants).toEqual(run.mutants.filter(({ file, line }) => file === "helpers.ts" && line === 1));
+    expect(mutants).toEqual(
+      run.mutants.filter(({ file, line }) => file === "helpers.ts" && line === 1),
+    );
     expect(status).toBe(mutants.some(({ outcome }) => outcome === "survived") ? 1 : 0);
   });
 });
 
 test("a mutant that reaches a limit is undecided, and an instance that does is left out", async () => {
-  const instances = "export const a = instance(counter, { max: 3 }), b = instance(counter, { max: 40 });";
-  const action = "{ guard: (s) => s.n !== constants.max,\n effect: (s) => { s.n = (s.n + 1) % 50; } }";
-  write("limit.ts", counter(action, { instances, members: "witnesses: { moved: (s) => s.n > 0 }" }));
+  const instances =
+    "export const a = instance(counter, { max: 3 }), b = instance(counter, { max: 40 });";
+  const action =
+    "{ guard: (s) => s.n !== constants.max,\n effect: (s) => { s.n = (s.n + 1) % 50; } }";
+  write(
+    "limit.ts",
+    counter(action, { instances, members: "witnesses: { moved: (s) => s.n > 0 }" }),
+  );
   const { status, mutants, summary } = await auto("./limit.ts", "--states", "10");
-  expect(mutants[0]).toMatchObject({ replacement: "true", outcome: "undecided", message: "reached the states limit" });
-  expect(summary).toMatchObject({ killed: 2, survived: 0, undecided: 1, instances: ["counter/3"], leftOut: ["counter/40"] });
+  expect(mutants[0]).toMatchObject({
+    replacement: "true",
+    outcome: "undecided",
+    message: "reached the states limit",
+  });
+  expect(summary).toMatchObject({
+    killed: 2,
+    survived: 0,
+    undecided: 1,
+    instances: ["counter/3"],
+    leftOut: ["counter/40"],
+  });
   expect(status).toBe(3);
-  expect(await auto("./limit.ts", "--states", "2")).toMatchObject({ status: 3, summary: { mutants: 0, instances: [] } });
+  expect(await auto("./limit.ts", "--states", "2")).toMatchObject({
+    status: 3,
+    summary: { mutants: 0, instances: [] },
+  });
 });
 
 test("an endless loop is undecided, and an error kills", async () => {
-  write("loop.ts", counter("{ guard: (s) => s.n < 50,\n effect: (s) => { let i = 0; while (i < 1) i++; s.n += i; } }"));
+  write(
+    "loop.ts",
+    counter(
+      "{ guard: (s) => s.n < 50,\n effect: (s) => { let i = 0; while (i < 1) i++; s.n += i; } }",
+    ),
+  );
   const { mutants } = await auto("./loop.ts", "--at", "loop.ts");
   expect(mutants.find(({ original }) => original === "i++")).toMatchObject({
     outcome: "undecided",
@@ -148,12 +206,18 @@ test("an endless loop is undecided, and an error kills", async () => {
 });
 
 test("an expected violation that disappears kills, in a CommonJS package with import.meta", async () => {
-  const instances = 'export const one = instance(counter, {}, { expect: { verdict: "violated" } });';
-  const before = 'if (!import.meta.url.endsWith("/common/expected.ts")) throw new Error(import.meta.url);';
+  const instances =
+    'export const one = instance(counter, {}, { expect: { verdict: "violated" } });';
+  const before =
+    'if (!import.meta.url.endsWith("/common/expected.ts")) throw new Error(import.meta.url);';
   write("common/package.json", '{"type":"commonjs"}');
   write(
     "common/expected.ts",
-    counter("{ effect: (s) => { s.n = 1; } }", { before, instances, members: "invariants: { zero: (s) => s.n === 0 }" }),
+    counter("{ effect: (s) => { s.n = 1; } }", {
+      before,
+      instances,
+      members: "invariants: { zero: (s) => s.n === 0 }",
+    }),
   );
   expect(await auto("./common/expected.ts")).toMatchObject({
     status: 0,
@@ -164,7 +228,9 @@ test("an expected violation that disappears kills, in a CommonJS package with im
 test("a protocol of the catalogue is mutated", async () => {
   const { mutants, summary } = await auto("consensus");
   expect(summary.killed).toBeGreaterThan(0);
-  expect(mutants[0].file).toMatch(/^specs\/consensus\/consensus\.[jt]s$|dist\/specs\/consensus\/consensus\.js$/);
+  expect(mutants[0].file).toMatch(
+    /^specs\/consensus\/consensus\.[jt]s$|dist\/specs\/consensus\/consensus\.js$/,
+  );
 });
 
 test.each([
@@ -174,6 +240,14 @@ test.each([
   [["--auto", "consensus", "--workers", "2"], "Leave out --workers"],
   [["consensus", "--at", "consensus.ts"], "Add --auto"],
 ])("mutants %j is an error", async (args, message) => {
-  write("failing.ts", counter("{ effect: (s) => { s.n = 1; } }", { members: "invariants: { zero: (s) => s.n === 0 }" }));
-  expect(await called(cwd, "mutants", ...args)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
+  write(
+    "failing.ts",
+    counter("{ effect: (s) => { s.n = 1; } }", {
+      members: "invariants: { zero: (s) => s.n === 0 }",
+    }),
+  );
+  expect(await called(cwd, "mutants", ...args)).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining(message),
+  });
 });

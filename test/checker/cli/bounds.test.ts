@@ -5,11 +5,20 @@ import { instance, instancesOf } from "../../../specs/language/index.ts";
 import { start, top } from "./quorate.ts";
 
 const checked = async (target: string, constants: object) =>
-  JSON.parse((await start(top, "check", target, "--constants", JSON.stringify(constants), "--json").ended).stdout);
+  JSON.parse(
+    (await start(top, "check", target, "--constants", JSON.stringify(constants), "--json").ended)
+      .stdout,
+  );
 
-test.each(["lamport-mutex", "lamport-mutex/3"])("the bounds of %s follow --constants", async (target) => {
-  expect(await checked(target, two.constants as object)).toMatchObject({ verdict: "verified", ...two.options.expect });
-});
+test.each(["lamport-mutex", "lamport-mutex/3"])(
+  "the bounds of %s follow --constants",
+  async (target) => {
+    expect(await checked(target, two.constants as object)).toMatchObject({
+      verdict: "verified",
+      ...two.options.expect,
+    });
+  },
+);
 
 test("raft takes other constants", async () => {
   const { verdict, cut } = await checked("raft", { servers: 2, terms: 1, entries: 1, inFlight: 1 });
@@ -22,7 +31,10 @@ const constants = { processes: 2, maxClock: 5 };
 const bounds = two.options.bounds!;
 
 test("a worker makes the same bounds", async () => {
-  const made = instancesOf(two.address!.module)(lamportMutex, constants, { symmetry: false, bounds });
+  const made = instancesOf(two.address!.module)(lamportMutex, constants, {
+    symmetry: false,
+    bounds,
+  });
   const { options } = await instanceAt(structuredClone(whereaboutsOf(made)!));
   const { clock } = options.within as Record<string, (s: object) => boolean>;
   expect([5, 6].map((at) => clock({ process: [{ clock: at }] }))).toEqual([true, false]);
@@ -34,5 +46,7 @@ test("a bound that is given by itself wins", () => {
 });
 
 test("bounds that return no object are refused", () => {
-  expect(() => instance(lamportMutex, constants, { bounds: (() => true) as never })).toThrow("bounds returned true; expected");
+  expect(() => instance(lamportMutex, constants, { bounds: (() => true) as never })).toThrow(
+    "bounds returned true; expected",
+  );
 });

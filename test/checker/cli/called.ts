@@ -29,7 +29,11 @@ const caught = (stream: NodeJS.WriteStream) => {
 };
 
 /** In a folder, and with these variables beside the usual ones. One call at a time. */
-export const calledWith = async (environment: Environment, cwd: string, ...args: string[]): Promise<Ended> => {
+export const calledWith = async (
+  environment: Environment,
+  cwd: string,
+  ...args: string[]
+): Promise<Ended> => {
   const { run } = await import(pathToFileURL(join(dirname(builtCommand), "program.js")).href);
   const [folder, console] = [process.cwd(), globalThis.console];
   const changed = { ...ENVIRONMENT, ...environment };
@@ -51,4 +55,5 @@ export const calledWith = async (environment: Environment, cwd: string, ...args:
   }
 };
 
-export const called = (cwd: string, ...args: string[]): Promise<Ended> => calledWith({}, cwd, ...args);
+export const called = (cwd: string, ...args: string[]): Promise<Ended> =>
+  calledWith({}, cwd, ...args);

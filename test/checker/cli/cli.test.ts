@@ -35,7 +35,9 @@ describe("what is printed, and the exit status", () => {
     ["mutants", ["mutants", counters]],
   ];
   for (const [name, args] of cases)
-    test(name, async () => expectGolden(`cli/${name}`, transcript(await called(cwd, ...args), cwd)));
+    test(name, async () =>
+      expectGolden(`cli/${name}`, transcript(await called(cwd, ...args), cwd)),
+    );
 
   test("several at once are counted at last", async () => {
     const { stdout } = await called(
@@ -55,14 +57,32 @@ describe("what is printed, and the exit status", () => {
       .split("\n")
       .map((line) => JSON.parse(line));
     expect(lines).toMatchObject([
-      { schema: 1, target: "counters/good", mutant: "nothing is wrong", killed: false, asPromised: false },
-      { schema: 1, target: "counters/good", mutant: "all go up together", asPromised: true, trace: { schema: 1 } },
+      {
+        schema: 1,
+        target: "counters/good",
+        mutant: "nothing is wrong",
+        killed: false,
+        asPromised: false,
+      },
+      {
+        schema: 1,
+        target: "counters/good",
+        mutant: "all go up together",
+        asPromised: true,
+        trace: { schema: 1 },
+      },
     ]);
     expect(status).toBe(1);
   });
 
   test("several at once: an error goes before a violation", async () => {
-    const { status, stdout } = await called(cwd, "check", `${counters}#violated`, `${counters}#erroneous`, `${counters}#good`);
+    const { status, stdout } = await called(
+      cwd,
+      "check",
+      `${counters}#violated`,
+      `${counters}#erroneous`,
+      `${counters}#good`,
+    );
     expect(status).toBe(2);
     expect(stdout.match(/^(violated|error|verified) counters\/\S+/gm)).toEqual([
       "violated counters/violated",
@@ -76,8 +96,12 @@ describe("the catalogue", () => {
   test("is listed", async () => {
     const { status, stdout } = await called(cwd, "list");
     expect(status).toBe(0);
-    expect(stdout).toMatch(/^commit\n {2}transaction-commit +5 properties +4 instances, 5 mutants +-\n/m);
-    expect(stdout).toMatch(/^ {2}raft +\d+ properties +\d+ instances, \d+ mutants +quorate run raft\n/m);
+    expect(stdout).toMatch(
+      /^commit\n {2}transaction-commit +5 properties +4 instances, 5 mutants +-\n/m,
+    );
+    expect(stdout).toMatch(
+      /^ {2}raft +\d+ properties +\d+ instances, \d+ mutants +quorate run raft\n/m,
+    );
     const lines = (await called(cwd, "list", "--json")).stdout
       .trim()
       .split("\n")
@@ -91,18 +115,24 @@ describe("the catalogue", () => {
 
   test("one that is named is listed with all that it has", async () => {
     const { stdout } = await called(cwd, "list", "transaction-commit");
-    expect(stdout).toMatch(/^commit\n {2}transaction-commit\n {4}targets {5}transaction-commit\/2\n/);
+    expect(stdout).toMatch(
+      /^commit\n {2}transaction-commit\n {4}targets {5}transaction-commit\/2\n/,
+    );
   });
 
   test("is told of when a protocol is misspelt", async () => {
     const { status, stdout, stderr } = await called(cwd, "check", "two-phase-comit");
-    expect(stderr).toMatch(/^quorate: unknown protocol "two-phase-comit"; did you mean two-phase-commit/);
+    expect(stderr).toMatch(
+      /^quorate: unknown protocol "two-phase-comit"; did you mean two-phase-commit/,
+    );
     expect([stdout, status]).toEqual(["", 2]);
   });
 
   test("a target greps as the contract has it", async () => {
     const { status, stdout } = await called(cwd, "check", "two-phase-commit/3");
-    expect(stdout).toMatch(/^verified two-phase-commit\/3 states=288 generated=1146 depth=11 seconds=\d+\.\d$/m);
+    expect(stdout).toMatch(
+      /^verified two-phase-commit\/3 states=288 generated=1146 depth=11 seconds=\d+\.\d$/m,
+    );
     expect(status).toBe(0);
   });
 });
@@ -130,10 +160,22 @@ describe("a file of the user's", () => {
 
 describe("a module that ends the process is an error, whatever it ends it with", () => {
   test.each([
-    ["exits.mjs", "process.exit(0);", /^quorate: the process ended .* called process\.exit\(0\), which it must not do\.\n$/],
+    [
+      "exits.mjs",
+      "process.exit(0);",
+      /^quorate: the process ended .* called process\.exit\(0\), which it must not do\.\n$/,
+    ],
     ["fails.mjs", "process.exit(1);", /process\.exit\(1\), which/],
-    ["waits.mjs", "await new Promise(() => {});", /quorate: .* awaits something at its top level that never happens\.\n$/],
-    ["late.mjs", 'setImmediate(() => { throw Error("late"); }); await new Promise((go) => setTimeout(go, 1000));', /late/],
+    [
+      "waits.mjs",
+      "await new Promise(() => {});",
+      /quorate: .* awaits something at its top level that never happens\.\n$/,
+    ],
+    [
+      "late.mjs",
+      'setImmediate(() => { throw Error("late"); }); await new Promise((go) => setTimeout(go, 1000));',
+      /late/,
+    ],
   ])("%s", async (file, text, said) => {
     writeFileSync(join(cwd, file), text);
     const { status, stdout, stderr } = await start(cwd, "check", file).ended;
@@ -142,8 +184,17 @@ describe("a module that ends the process is an error, whatever it ends it with",
   });
 });
 
-test("where stdout cannot be written the status is that of an error", { skip: !existsSync("/dev/full") }, async () => {
-  const command = ["-c", '"$0" "$@" > /dev/full', process.execPath, builtCommand, "check", `${counters}#good`];
+test("where stdout cannot be written the status is that of an error", {
+  skip: !existsSync("/dev/full"),
+}, async () => {
+  const command = [
+    "-c",
+    '"$0" "$@" > /dev/full',
+    process.execPath,
+    builtCommand,
+    "check",
+    `${counters}#good`,
+  ];
   const { status, stderr } = spawnSync("sh", command, { cwd: top, encoding: "utf8" });
   expect(stderr).toBe("quorate: cannot write to stdout: ENOSPC: no space left on device, write\n");
   expect(status).toBe(2);
@@ -171,8 +222,19 @@ describe("--json", () => {
       .split("\n")
       .map((line) => JSON.parse(line));
     expect(lines).toMatchObject([
-      { schema: 1, verdict: "verified", expected: "verified", target: "counters/good", states: 15, violations: [] },
-      { schema: 1, verdict: "violated", properties: { someoneLags: { kind: "invariant", verdict: "violated" } } },
+      {
+        schema: 1,
+        verdict: "verified",
+        expected: "verified",
+        target: "counters/good",
+        states: 15,
+        violations: [],
+      },
+      {
+        schema: 1,
+        verdict: "violated",
+        properties: { someoneLags: { kind: "invariant", verdict: "violated" } },
+      },
     ]);
     expect(lines[0].stateHash).toEqual(expect.any(String));
     expect(lines[1].violations).toMatchObject([

@@ -17,15 +17,24 @@ const saved = (name: string, content: string): string => {
 };
 
 const PREPARED = ["rm1", "rm2"].map(
-  (rm) => `{"does":"rmPrepare","args":{"rm":"${rm}"},"after":{"rm":{"${rm}":{"state":"prepared"}}}}`,
+  (rm) =>
+    `{"does":"rmPrepare","args":{"rm":"${rm}"},"after":{"rm":{"${rm}":{"state":"prepared"}}}}`,
 );
 const HEARD = ["rm1", "rm2"].map((rm) => `{"does":"tmReceivePrepared","args":{"rm":"${rm}"}}`);
 const COMMIT = `{"does":"tmCommit","after":{"tm":{"state":"committed"}}}`;
 const RUN = [...PREPARED, ...HEARD, COMMIT].join("\n");
 
 test("a log that the spec can follow is status 0, however it was saved", async () => {
-  const expected = await called(folder, "conform", "two-phase-commit/2", saved("run.ndjson", `${RUN}\n`));
-  expect(expected).toMatchObject({ status: 0, stdout: expect.stringContaining("conforms two-phase-commit/2 steps=5 ") });
+  const expected = await called(
+    folder,
+    "conform",
+    "two-phase-commit/2",
+    saved("run.ndjson", `${RUN}\n`),
+  );
+  expect(expected).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("conforms two-phase-commit/2 steps=5 "),
+  });
   for (const content of [
     RUN,
     `\uFEFF${RUN}\n`,
@@ -35,7 +44,9 @@ test("a log that the spec can follow is status 0, however it was saved", async (
     Buffer.from(`\uFEFF${RUN}`, "utf16le"),
   ]) {
     writeFileSync(join(folder, "run.ndjson"), content);
-    expect(await called(folder, "conform", "two-phase-commit/2", join(folder, "run.ndjson"))).toEqual(expected);
+    expect(
+      await called(folder, "conform", "two-phase-commit/2", join(folder, "run.ndjson")),
+    ).toEqual(expected);
   }
 });
 
@@ -43,9 +54,13 @@ test("one that it cannot is status 1: the line, the run up to there, the state, 
   const path = saved("early.ndjson", [...PREPARED, HEARD[0], COMMIT].join("\n"));
   const { status, stdout } = await called(folder, "conform", "two-phase-commit/2", path);
   expect(status).toBe(1);
-  expect(stdout).toContain("tmCommit() is refused: everyonePrepared: RM.every((rm) => s.tm.prepared.has(rm))");
+  expect(stdout).toContain(
+    "tmCommit() is refused: everyonePrepared: RM.every((rm) => s.tm.prepared.has(rm))",
+  );
   expect(stdout).toContain(`${path}:4: ${COMMIT}`);
-  expect(stdout).toMatch(/\ndiverges two-phase-commit\/2 steps=3 specStates=\d+ class=guard-false\n$/);
+  expect(stdout).toMatch(
+    /\ndiverges two-phase-commit\/2 steps=3 specStates=\d+ class=guard-false\n$/,
+  );
 });
 
 test("logs of several nodes need no common clock, in files of their own or in one", async () => {
@@ -54,29 +69,56 @@ test("logs of several nodes need no common clock, in files of their own or in on
     saved("rm1.ndjson", PREPARED[0]),
     saved("rm2.ndjson", PREPARED[1]),
   ];
-  expect(await called(folder, "conform", "two-phase-commit/2", tm, rm1, rm2)).toMatchObject({ status: 0 });
-  const by = (node: string, lines: readonly string[]) => lines.map((line) => line.replace("{", `{"node":"${node}",`));
+  expect(await called(folder, "conform", "two-phase-commit/2", tm, rm1, rm2)).toMatchObject({
+    status: 0,
+  });
+  const by = (node: string, lines: readonly string[]) =>
+    lines.map((line) => line.replace("{", `{"node":"${node}",`));
   const all = saved(
     "all.ndjson",
-    [...by("tm", [...HEARD, COMMIT]), ...by("rm1", [PREPARED[0]]), ...by("rm2", [PREPARED[1]])].join("\n"),
+    [
+      ...by("tm", [...HEARD, COMMIT]),
+      ...by("rm1", [PREPARED[0]]),
+      ...by("rm2", [PREPARED[1]]),
+    ].join("\n"),
   );
   expect(await called(folder, "conform", "two-phase-commit/2", all)).toMatchObject({ status: 1 });
-  expect(await called(folder, "conform", "two-phase-commit/2", all, "--by-node")).toMatchObject({ status: 0 });
+  expect(await called(folder, "conform", "two-phase-commit/2", all, "--by-node")).toMatchObject({
+    status: 0,
+  });
 });
 
 test("steps that nobody logs are named", async () => {
   const path = saved("quiet.ndjson", [...PREPARED, COMMIT].join("\n"));
   expect(await called(folder, "conform", "two-phase-commit/2", path)).toMatchObject({ status: 1 });
-  expect(await called(folder, "conform", "two-phase-commit/2", path, "--hidden", "tmReceivePrepared", "--json")).toMatchObject({
+  expect(
+    await called(
+      folder,
+      "conform",
+      "two-phase-commit/2",
+      path,
+      "--hidden",
+      "tmReceivePrepared",
+      "--json",
+    ),
+  ).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/^\{"schema":1,"target":"two-phase-commit\/2",.*"verdict":"conforms"/),
+    stdout: expect.stringMatching(
+      /^\{"schema":1,"target":"two-phase-commit\/2",.*"verdict":"conforms"/,
+    ),
   });
 });
 
 test.each([
-  ['{"does":"tmComit"}', 'bad.ndjson:1 names an unknown action "tmComit" of two-phase-commit/2; did you mean tmCommit'],
+  [
+    '{"does":"tmComit"}',
+    'bad.ndjson:1 names an unknown action "tmComit" of two-phase-commit/2; did you mean tmCommit',
+  ],
   ['{"does":"tmCommit","afer":{}}', 'bad.ndjson:1: unknown field "afer"; did you mean after?'],
-  ['{"does":"tmCommit","after":{"rm":{"rm7":{}}}}', 'bad.ndjson:1: after.rm has no "rm7"; did you mean rm1 or rm2?'],
+  [
+    '{"does":"tmCommit","after":{"rm":{"rm7":{}}}}',
+    'bad.ndjson:1: after.rm has no "rm7"; did you mean rm1 or rm2?',
+  ],
   [
     '{"does":"tmCommit","after":{"tm":"committed"}}',
     'bad.ndjson:1: after: tm: expected an object with the observed fields, got "committed"',
@@ -85,13 +127,20 @@ test.each([
   ['[{"does":"tmCommit"}', "bad.ndjson:1: this is one JSON array."],
   ['{"does":"tmCommit",}', "bad.ndjson:1:20: expected one JSON value a line."],
 ])("%s is refused: %s", async (line, message) => {
-  const { status, stderr } = await called(folder, "conform", "two-phase-commit/2", saved("bad.ndjson", `${line}\n`));
+  const { status, stderr } = await called(
+    folder,
+    "conform",
+    "two-phase-commit/2",
+    saved("bad.ndjson", `${line}\n`),
+  );
   expect(stderr).toContain(message);
   expect(status).toBe(2);
 });
 
 test("a protocol with several instances is not enough", async () => {
-  expect(await called(folder, "conform", "two-phase-commit", saved("run.ndjson", RUN))).toMatchObject({
+  expect(
+    await called(folder, "conform", "two-phase-commit", saved("run.ndjson", RUN)),
+  ).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("instances. Give one: two-phase-commit/"),
   });

@@ -3,7 +3,11 @@ import { exitStatus } from "../../../checker/cli/exit-status.ts";
 import type { Result, Verdict } from "../../../checker/result.ts";
 import { incomplete, miscounted, verified } from "../report/results.ts";
 
-const of = (verdict: Verdict, expected: Verdict = "verified"): Result => ({ ...verified, verdict, expected });
+const of = (verdict: Verdict, expected: Verdict = "verified"): Result => ({
+  ...verified,
+  verdict,
+  expected,
+});
 
 describe("the exit status is the first that applies to any target", () => {
   const cases: [string, Result[], number][] = [
@@ -21,7 +25,8 @@ describe("the exit status is the first that applies to any target", () => {
     ["an error before all", [incomplete, of("violated"), of("error")], 2],
     ["an error, even a recorded one", [of("error", "error")], 2],
   ];
-  for (const [name, results, status] of cases) test(name, () => expect(exitStatus(results, false)).toBe(status));
+  for (const [name, results, status] of cases)
+    test(name, () => expect(exitStatus(results, false)).toBe(status));
 
   test("what an interruption left out is incomplete", () => {
     expect(exitStatus([of("verified")], true)).toBe(3);

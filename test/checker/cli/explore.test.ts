@@ -27,12 +27,21 @@ interface Page {
   readonly explore: {
     readonly wrong?: string;
     readonly taken: readonly string[];
-    readonly choices: readonly { readonly turn: string; readonly action: string; readonly args: object }[];
-    readonly refused: readonly { readonly action: string; readonly reason: string; readonly text?: string }[];
+    readonly choices: readonly {
+      readonly turn: string;
+      readonly action: string;
+      readonly args: object;
+    }[];
+    readonly refused: readonly {
+      readonly action: string;
+      readonly reason: string;
+      readonly text?: string;
+    }[];
   };
 }
 
-const get = (path: string, headers = {}) => fetch(`http://127.0.0.1:${portOf(server)}${path}`, { headers });
+const get = (path: string, headers = {}) =>
+  fetch(`http://127.0.0.1:${portOf(server)}${path}`, { headers });
 const pageAt = async (path: string): Promise<Page> => {
   const page = await (await get(path)).text();
   return JSON.parse(/<script type="application\/json" id="data">(.*?)<\/script>/s.exec(page)![1]);
@@ -40,7 +49,9 @@ const pageAt = async (path: string): Promise<Page> => {
 
 test("each choice has an address, which takes it", async () => {
   const start = await pageAt(pathTo(two));
-  const { turn } = start.explore.choices.find(({ args }) => JSON.stringify(args) === '{"rm":"rm2"}')!;
+  const { turn } = start.explore.choices.find(
+    ({ args }) => JSON.stringify(args) === '{"rm":"rm2"}',
+  )!;
   expect(turn).toBe("rmPrepare~2");
   const { steps, explore } = await pageAt(`${pathTo(two)}?run=${turn}.tmReceivePrepared`);
   expect(steps.slice(1)).toMatchObject([
@@ -48,16 +59,26 @@ test("each choice has an address, which takes it", async () => {
     { action: "tmReceivePrepared", args: { rm: "rm2" } },
   ]);
   expect(explore.refused).toContainEqual(
-    expect.objectContaining({ action: "tmCommit", reason: "everyonePrepared does not hold", text: expect.any(String) }),
+    expect.objectContaining({
+      action: "tmCommit",
+      reason: "everyonePrepared does not hold",
+      text: expect.any(String),
+    }),
   );
 });
 
 test("an address is followed as far as the spec allows, and the page says why no further", async () => {
   const { explore } = await pageAt(`${pathTo(two)}?run=rmPrepare.tmCommit.rmPrepare`);
   expect(explore.taken).toEqual(["rmPrepare"]);
-  expect(explore.wrong).toBe("Step 2, tmCommit, cannot be taken as the address says: everyonePrepared does not hold.");
-  expect((await pageAt(`${pathTo(two)}?run=rmPrepare~3`)).explore.wrong).toContain("it can be taken in 2 ways there.");
-  expect((await pageAt(`${pathTo(two)}?run=nothing%ZZ`)).explore.wrong).toContain('has no action "nothing%ZZ"');
+  expect(explore.wrong).toBe(
+    "Step 2, tmCommit, cannot be taken as the address says: everyonePrepared does not hold.",
+  );
+  expect((await pageAt(`${pathTo(two)}?run=rmPrepare~3`)).explore.wrong).toContain(
+    "it can be taken in 2 ways there.",
+  );
+  expect((await pageAt(`${pathTo(two)}?run=nothing%ZZ`)).explore.wrong).toContain(
+    'has no action "nothing%ZZ"',
+  );
   expect((await get(`${pathTo(two)}?from=7`)).status).toBe(400);
 });
 
@@ -80,14 +101,22 @@ test("only this machine is answered, and only by its own name", async () => {
   expect(server.address()).toMatchObject({ address: "127.0.0.1" });
   expect((await get("/nothing")).status).toBe(404);
   const { port } = server.address() as AddressInfo;
-  const asked = request({ host: "127.0.0.1", port, path: pathTo(two), headers: { host: "spec.example" } }).end();
+  const asked = request({
+    host: "127.0.0.1",
+    port,
+    path: pathTo(two),
+    headers: { host: "spec.example" },
+  }).end();
   const [response] = await once(asked, "response");
   response.resume();
   expect(response.statusCode).toBe(403);
 });
 
 test("the route along a run leads to its end again", () => {
-  const run = walk(two).take("rmPrepare", { rm: "rm2" }).take("rmPrepare", { rm: "rm1" }).take("tmAbort");
+  const run = walk(two)
+    .take("rmPrepare", { rm: "rm2" })
+    .take("rmPrepare", { rm: "rm1" })
+    .take("tmAbort");
   expect(routeAlong(modelOf(two, undefined, false), run.trace().steps)).toEqual({
     from: 0,
     run: "rmPrepare~2.rmPrepare.tmAbort",

@@ -20,10 +20,17 @@ const lamp = (constants: { lamps: number; bright?: boolean }) => {
     invariants: { dark: constants.bright === true ? () => false : (s) => !s.on },
   });
 };
-const one = instance(lamp, { lamps: 1 }, { within: { small: () => true }, expect: { verdict: "violated" } });
+const one = instance(
+  lamp,
+  { lamps: 1 },
+  { within: { small: () => true }, expect: { verdict: "violated" } },
+);
 const two = instance(lamp, { lamps: 2 });
 const large = instance(lamp, { lamps: 9 }, { name: "large", default: false });
-const stuck = mutant(one, "does not light", { actions: { toggle: { when: false } }, breaks: "dark" });
+const stuck = mutant(one, "does not light", {
+  actions: { toggle: { when: false } },
+  breaks: "dark",
+});
 const flickers = mutant(two, "flickers", { actions: {}, breaks: "dark" });
 const helper = () => 3;
 
@@ -34,12 +41,20 @@ const modules: Record<string, Record<string, unknown>> = {
 const places: Places = {
   cwd: "/house",
   catalogue: async () =>
-    Object.entries(modules).map(([protocol, module]) => ({ protocol, family: "light", load: async () => module })),
+    Object.entries(modules).map(([protocol, module]) => ({
+      protocol,
+      family: "light",
+      load: async () => module,
+    })),
   load: async (path) =>
-    exportsOf(path.endsWith("bare.ts") ? { lamp, helper } : path.endsWith("empty.ts") ? {} : modules.lamp, path),
+    exportsOf(
+      path.endsWith("bare.ts") ? { lamp, helper } : path.endsWith("empty.ts") ? {} : modules.lamp,
+      path,
+    ),
 };
 
-const found = async (...targets: string[]) => (await findTargets({ targets }, places)).map(({ target }) => target);
+const found = async (...targets: string[]) =>
+  (await findTargets({ targets }, places)).map(({ target }) => target);
 const complaint = async (run: Promise<unknown>) =>
   run.then(
     () => "found",
@@ -56,24 +71,34 @@ describe("a target names", () => {
     expect(await found("x/lamp.ts")).toEqual(["lamp/1", "lamp/2", "lamp/large"]));
   test("an export of a file, even a mutant", async () => {
     expect(await found("x/lamp.ts#two")).toEqual(["lamp/2"]);
-    expect(await findTargets({ targets: ["x/lamp.ts#stuck"] }, places)).toMatchObject([{ mutant: "does not light" }]);
+    expect(await findTargets({ targets: ["x/lamp.ts#stuck"] }, places)).toMatchObject([
+      { mutant: "does not light" },
+    ]);
   });
   test("a spec under its own name, though the protocol has another", async () => {
     const renamed: Places = {
       ...places,
       catalogue: async () => [{ protocol: "light", family: "x", load: async () => modules.lamp }],
     };
-    expect(await findTargets({ targets: ["lamp/2"] }, renamed)).toMatchObject([{ target: "lamp/2" }]);
+    expect(await findTargets({ targets: ["lamp/2"] }, renamed)).toMatchObject([
+      { target: "lamp/2" },
+    ]);
   });
   test("nothing: all default instances of the catalogue", async () => {
     await expect(
-      findTargets({ targets: [] }, { ...places, catalogue: async () => (await places.catalogue()).slice(0, 1) }),
+      findTargets(
+        { targets: [] },
+        { ...places, catalogue: async () => (await places.catalogue()).slice(0, 1) },
+      ),
     ).resolves.toHaveLength(2);
   });
 });
 
 test("two instances of one name are refused, and found by their exports", async () => {
-  const twins: Places = { ...places, load: async (path) => exportsOf({ two, other: instance(lamp, { lamps: 2 }) }, path) };
+  const twins: Places = {
+    ...places,
+    load: async (path) => exportsOf({ two, other: instance(lamp, { lamps: 2 }) }, path),
+  };
   expect(await complaint(findTargets({ targets: ["twins.ts"] }, twins))).toBe(
     'twins.ts exports 2 instances with the same name lamp/2: two, other. Give each its own: instance(spec, constants, { name: "..." })',
   );
@@ -88,15 +113,23 @@ describe("what does not exist is told beside what does", () => {
     expect(await refused("lump/3")).toContain('(of "lump/3")');
   });
   test("an instance", async () => {
-    expect(await refused("lamp/mountains")).toBe('lamp has no "mountains"; the instances are 1, 2, large.');
-    expect(await refused("lamp/larg")).toBe('lamp has no "larg"; did you mean large? The instances are 1, 2, large.');
+    expect(await refused("lamp/mountains")).toBe(
+      'lamp has no "mountains"; the instances are 1, 2, large.',
+    );
+    expect(await refused("lamp/larg")).toBe(
+      'lamp has no "larg"; did you mean large? The instances are 1, 2, large.',
+    );
   });
   test("a protocol's default instance", async () => {
-    expect(await refused("lantern")).toBe("lantern has no default instance; name one of lamp/large");
+    expect(await refused("lantern")).toBe(
+      "lantern has no default instance; name one of lamp/large",
+    );
   });
   test("an export", async () => {
     expect(await refused("x/lamp.ts#thre")).toContain('x/lamp.ts has no "thre"; ');
-    expect(await refused("x/lamp.ts#lamp")).toBe("x/lamp.ts#lamp is a spec function and needs constants: --constants '{...}'");
+    expect(await refused("x/lamp.ts#lamp")).toBe(
+      "x/lamp.ts#lamp is a spec function and needs constants: --constants '{...}'",
+    );
   });
   test("an export, mutants among the others", async () => {
     expect(await refused("x/lamp.ts#flicker")).toBe(
@@ -104,7 +137,9 @@ describe("what does not exist is told beside what does", () => {
     );
   });
   test("instances in a file", async () => {
-    expect(await refused("bare.ts")).toContain("give a spec its constants: bare.ts#lamp --constants '{...}'");
+    expect(await refused("bare.ts")).toContain(
+      "give a spec its constants: bare.ts#lamp --constants '{...}'",
+    );
     expect(await refused("empty.ts")).toContain("make one with instance(spec, constants)");
   });
   test("a mutant", async () => {
@@ -116,16 +151,28 @@ describe("what does not exist is told beside what does", () => {
 
 describe("mutants", () => {
   test("of a protocol, of an instance, of a name", async () => {
-    expect((await findMutants(["lamp"], places)).map(({ mutant }) => mutant)).toEqual(["does not light", "flickers"]);
-    expect((await findMutants(["lamp/2"], places)).map(({ mutant }) => mutant)).toEqual(["flickers"]);
-    expect((await findMutants(["x/lamp.ts#two"], places)).map(({ mutant }) => mutant)).toEqual(["flickers"]);
-    expect((await findMutants(["x/lamp.ts#stuck"], places)).map(({ mutant }) => mutant)).toEqual(["does not light"]);
+    expect((await findMutants(["lamp"], places)).map(({ mutant }) => mutant)).toEqual([
+      "does not light",
+      "flickers",
+    ]);
+    expect((await findMutants(["lamp/2"], places)).map(({ mutant }) => mutant)).toEqual([
+      "flickers",
+    ]);
+    expect((await findMutants(["x/lamp.ts#two"], places)).map(({ mutant }) => mutant)).toEqual([
+      "flickers",
+    ]);
+    expect((await findMutants(["x/lamp.ts#stuck"], places)).map(({ mutant }) => mutant)).toEqual([
+      "does not light",
+    ]);
     expect(await findMutants(["lamp/large"], places)).toEqual([]);
     expect(await complaint(findMutants(["lamp/3"], places))).toContain('lamp has no "3"');
-    expect(await findTargets({ targets: ["lamp"], mutant: "flickers" }, places)).toEqual([flickers]);
+    expect(await findTargets({ targets: ["lamp"], mutant: "flickers" }, places)).toEqual([
+      flickers,
+    ]);
   });
   test("under the name of their export, as far as they are the target's", async () => {
-    const named = (target: string, name: string) => findTargets({ targets: [target], mutant: name }, places);
+    const named = (target: string, name: string) =>
+      findTargets({ targets: [target], mutant: name }, places);
     expect(await named("lamp", "stuck")).toEqual([stuck]);
     expect(await named("x/lamp.ts#one", "stuck")).toMatchObject([{ mutant: "does not light" }]);
     expect(await complaint(named("lamp/2", "stuck"))).toContain('unknown mutant "stuck"; ');
@@ -133,7 +180,8 @@ describe("mutants", () => {
 });
 
 describe("--constants", () => {
-  const withConstants = (constants: unknown, ...targets: string[]) => findTargets({ targets, constants }, places);
+  const withConstants = (constants: unknown, ...targets: string[]) =>
+    findTargets({ targets, constants }, places);
 
   test("are given to the protocol's spec, and nothing is recorded of them", async () => {
     expect(await withConstants({ lamps: 5 }, "lamp")).toMatchObject([
@@ -151,14 +199,18 @@ describe("--constants", () => {
     ]);
   });
   test("may be some that no instance gives, where the spec function itself is named", async () => {
-    expect(await withConstants({ lamps: 2, bright: true }, "x/lamp.ts#lamp")).toMatchObject([{ target: "lamp/2-bright" }]);
+    expect(await withConstants({ lamps: 2, bright: true }, "x/lamp.ts#lamp")).toMatchObject([
+      { target: "lamp/2-bright" },
+    ]);
     expect(await complaint(withConstants({ lamps: 2, bright: true }, "x/lamp.ts#two"))).toContain(
       'unknown constant "bright"; the only constant is lamps.',
     );
   });
   test("are refused where nothing takes them", async () => {
     expect(await complaint(withConstants({ lamps: 5 }))).toContain("--constants needs a target");
-    expect(await complaint(withConstants({ lamps: 5 }, "lantern"))).toContain("lantern exports no spec function");
+    expect(await complaint(withConstants({ lamps: 5 }, "lantern"))).toContain(
+      "lantern exports no spec function",
+    );
     expect(await complaint(withConstants({ lamps: 0 }, "lamp"))).toBe(
       'lamp#lamp cannot make a spec with the constants {"lamps":0}: lamps must be some. lamp/1 has the constants {"lamps":1}',
     );
@@ -168,7 +220,9 @@ describe("--constants", () => {
     expect(await complaint(withConstants({ lamps: 2, birght: true }, "x/lamp.ts#lamp"))).toContain(
       'lamp.ts#lamp does not use the constant "birght"; did you mean bright?',
     );
-    expect(await withConstants({ lamps: 2, colour: "red" }, "x/lamp.ts#lamp")).toMatchObject([{ target: "lamp/2-red" }]);
+    expect(await withConstants({ lamps: 2, colour: "red" }, "x/lamp.ts#lamp")).toMatchObject([
+      { target: "lamp/2-red" },
+    ]);
   });
 });
 
@@ -185,7 +239,11 @@ test.each([
   ["x.ts#two", { lamps: 3 }, []],
 ])("--constants on %s with %j names what it drops", async (target, constants, expected) => {
   const notes: string[] = [];
-  const load = async () => exportsOf({ lamp, two, bright: instance(lamp, { lamps: 2, bright: true }) });
-  await findTargets({ targets: [target], constants }, { ...places, load, notify: (note) => notes.push(note) });
+  const load = async () =>
+    exportsOf({ lamp, two, bright: instance(lamp, { lamps: 2, bright: true }) });
+  await findTargets(
+    { targets: [target], constants },
+    { ...places, load, notify: (note) => notes.push(note) },
+  );
   expect(notes).toEqual(expected.map((text) => expect.stringContaining(text)));
 });

@@ -14,7 +14,10 @@ export const folder = (): string => {
 };
 
 export const transcript = ({ status, stdout, stderr }: Ended, cwd: string): string =>
-  normalised(`${stdout}${stderr === "" ? "" : `--- stderr\n${stderr}`}--- exit ${status}\n`, { quorate: top, cwd });
+  normalised(`${stdout}${stderr === "" ? "" : `--- stderr\n${stderr}`}--- exit ${status}\n`, {
+    quorate: top,
+    cwd,
+  });
 
 /** A spec of the user's that is violated at once. */
 export const light = `import { boolean, instance, spec } from "${top}/specs/language/index.ts";

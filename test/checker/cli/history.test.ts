@@ -13,8 +13,20 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** A queue from which so many values came, of three that went in. */
 const file = (name: string, ...out: readonly (number | null)[]): string => {
   const events = [
-    ...[1, 2, 3].map((value, i) => ({ process: "in", f: "enqueue", value, start: 2 * i, end: 2 * i + 1 })),
-    ...out.map((value, i) => ({ process: "out", f: "dequeue", value, start: 10 + 2 * i, end: 11 + 2 * i })),
+    ...[1, 2, 3].map((value, i) => ({
+      process: "in",
+      f: "enqueue",
+      value,
+      start: 2 * i,
+      end: 2 * i + 1,
+    })),
+    ...out.map((value, i) => ({
+      process: "out",
+      f: "dequeue",
+      value,
+      start: 10 + 2 * i,
+      end: 11 + 2 * i,
+    })),
   ];
   const path = join(folder, name);
   writeFileSync(path, events.map((event) => `${JSON.stringify(event)}\n`).join(""));
@@ -29,7 +41,9 @@ test("the status says whether every promise holds", async () => {
   });
   expect(await called(folder, "history", good, bad)).toMatchObject({
     status: 1,
-    stdout: expect.stringMatching(/what was enqueued first came out last[\s\S]*\nviolated .*bad.ndjson model=queue/),
+    stdout: expect.stringMatching(
+      /what was enqueued first came out last[\s\S]*\nviolated .*bad.ndjson model=queue/,
+    ),
   });
 });
 
@@ -41,7 +55,10 @@ test("--json prints the result as data", async () => {
     model: "queue",
     consistency: { linearizable: "violated", sequential: "holds" },
     violations: [
-      { why: "it found the queue empty, which it never was", operations: [{ lines: [2] }, { lines: [3] }, { lines: [5] }] },
+      {
+        why: "it found the queue empty, which it never was",
+        operations: [{ lines: [2] }, { lines: [3] }, { lines: [5] }],
+      },
     ],
   });
 });
@@ -54,7 +71,9 @@ test("a mistake in the call is status 2, and says what is allowed", async () => 
   });
   expect(await called(folder, "history", good, "--consistency", "serializable")).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining('"serializable" cannot be asked of a history of the model queue'),
+    stderr: expect.stringContaining(
+      '"serializable" cannot be asked of a history of the model queue',
+    ),
   });
   expect(await called(folder, "history", join(folder, "none.ndjson"))).toMatchObject({
     status: 2,
@@ -64,8 +83,13 @@ test("a mistake in the call is status 2, and says what is allowed", async () => 
 
 test("a bad file does not end the run, and decides the status", async () => {
   const broken = join(folder, "broken.ndjson");
-  writeFileSync(broken, '{"process":1,"start":0,"end":1,"f":"acquire"}\n{"process":1,"start":2,"end":3,"f":"dequeue"}\n');
-  expect(await called(folder, "history", broken, file("good.ndjson", 1), file("bad.ndjson", 2))).toMatchObject({
+  writeFileSync(
+    broken,
+    '{"process":1,"start":0,"end":1,"f":"acquire"}\n{"process":1,"start":2,"end":3,"f":"dequeue"}\n',
+  );
+  expect(
+    await called(folder, "history", broken, file("good.ndjson", 1), file("bad.ndjson", 2)),
+  ).toMatchObject({
     status: 2,
     stdout: expect.stringMatching(/^holds .*good.ndjson[\s\S]*\nviolated .*bad.ndjson/),
     stderr: expect.stringMatching(/broken.ndjson: no model has all of the operations/),
@@ -74,12 +98,22 @@ test("a bad file does not end the run, and decides the status", async () => {
 
 test("--time stops a search, which reports its progress meanwhile", async () => {
   // No subset of these even amounts is odd, and the search has to try them all.
-  const adds = Array.from({ length: 40 }, (_, i) => ({ process: i, f: "add", value: 2 ** (i + 1), start: 0, end: 9 }));
+  const adds = Array.from({ length: 40 }, (_, i) => ({
+    process: i,
+    f: "add",
+    value: 2 ** (i + 1),
+    start: 0,
+    end: 9,
+  }));
   const events = [...adds, { process: "reader", f: "read", value: 2 ** 40 + 1, start: 1, end: 2 }];
   writeFileSync(join(folder, "hard.json"), JSON.stringify(events));
-  expect(await called(folder, "history", join(folder, "hard.json"), "--time", "1.2")).toMatchObject({
-    status: 3,
-    stdout: expect.stringMatching(/\nincomplete .*model=counter/),
-    stderr: expect.stringMatching(/hard.json: checking linearizable, [\d,]+ steps in \d+ s of 1.2 s/),
-  });
+  expect(await called(folder, "history", join(folder, "hard.json"), "--time", "1.2")).toMatchObject(
+    {
+      status: 3,
+      stdout: expect.stringMatching(/\nincomplete .*model=counter/),
+      stderr: expect.stringMatching(
+        /hard.json: checking linearizable, [\d,]+ steps in \d+ s of 1.2 s/,
+      ),
+    },
+  );
 });

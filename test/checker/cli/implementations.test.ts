@@ -12,7 +12,9 @@ import { catalogue } from "../../../specs/index.ts";
 const TOP = resolve(import.meta.dirname, "../../..");
 const protocols = catalogue.map(({ protocol }) => protocol);
 const commands = [
-  ...[...Object.keys(kitProtocols), runStore.usage, runCommit.usage].map((name) => `quorate run ${name}`),
+  ...[...Object.keys(kitProtocols), runStore.usage, runCommit.usage].map(
+    (name) => `quorate run ${name}`,
+  ),
   `quorate ${createQueryRow(loadModule).usage.split(" ")[0]}`,
 ];
 const { exports } = JSON.parse(readFileSync(join(TOP, "package.json"), "utf8"));
@@ -38,7 +40,11 @@ test("every command that runs a protocol is listed beside one", () => {
 });
 
 test("a protocol with a file of its name under impl/ has a row in checker/cli/implementations.ts", () => {
-  const files = readdirSync(join(TOP, "impl"), { recursive: true, encoding: "utf8" }).map((file) => basename(file));
-  const missing = protocols.filter((protocol) => files.includes(`${protocol}.ts`) && implementationsOf(protocol).length === 0);
+  const files = readdirSync(join(TOP, "impl"), { recursive: true, encoding: "utf8" }).map((file) =>
+    basename(file),
+  );
+  const missing = protocols.filter(
+    (protocol) => files.includes(`${protocol}.ts`) && implementationsOf(protocol).length === 0,
+  );
   expect(missing).toEqual([]);
 });

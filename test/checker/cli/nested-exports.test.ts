@@ -32,18 +32,31 @@ const one = instance(counter, { most: 1 });
 export const named = { deep: { one }, bugs: [mutant(one, "no limit", { actions: { up: { guard: (s) => s.x < 9 } }, breaks: "low" })] };
 `,
 );
-writeFileSync(join(cwd, "default.mjs"), `${header}export default [instance(counter, { most: 8 })];\n`);
+writeFileSync(
+  join(cwd, "default.mjs"),
+  `${header}export default [instance(counter, { most: 8 })];\n`,
+);
 const targetsOf = async (target: string) =>
   (await findTargets({ targets: [target] }, usualPlaces(cwd))).map(({ target }) => target);
 
 test("every container is searched, and each instance gets a name and an expression", () => {
   const cyclic: Record<string, unknown> = { "a b": [two] };
   cyclic.self = cyclic;
-  const module = { cyclic, map: new Map([["k", three]]), set: new Set([two]), direct: three, spec: three.spec };
+  const module = {
+    cyclic,
+    map: new Map([["k", three]]),
+    set: new Set([two]),
+    direct: three,
+    spec: three.spec,
+  };
   const found = findExportedInstances(module);
   expect(found.map(({ name }) => name)).toEqual(["direct", "map.k", "set[0]", 'cyclic["a b"][0]']);
   for (const { instance, exportName, expression } of found)
-    expect(new Function("root", `return ${expression("root")}`)(module[exportName as keyof typeof module])).toBe(instance);
+    expect(
+      new Function("root", `return ${expression("root")}`)(
+        module[exportName as keyof typeof module],
+      ),
+    ).toBe(instance);
 });
 
 test.each([
@@ -58,7 +71,9 @@ test.each([
 
 test("mutants, workers and test suites find them", async () => {
   const places = usualPlaces(cwd);
-  expect(await findMutants(["./specs/nested.mjs#named.bugs"], places)).toMatchObject([{ mutant: "no limit" }]);
+  expect(await findMutants(["./specs/nested.mjs#named.bugs"], places)).toMatchObject([
+    { mutant: "no limit" },
+  ]);
   const [nine] = await findTargets({ targets: ["./specs/nested.mjs#sizes[1]"] }, places);
   expect((await instanceAt(whereaboutsOf(nine)!)).spec).toBe(nine.spec);
   const tests = specTests(await import(pathToFileURL(join(cwd, "specs/nested.mjs")).href));
@@ -67,21 +82,31 @@ test("mutants, workers and test suites find them", async () => {
 
 test("a violation is reported, and its trace replays and becomes a test", async () => {
   const checked = await called(cwd, "check", "./specs/nested.mjs");
-  expect([checked.status, checked.stdout]).toEqual([1, expect.stringMatching(/^violated counter\/9 /m)]);
+  expect([checked.status, checked.stdout]).toEqual([
+    1,
+    expect.stringMatching(/^violated counter\/9 /m),
+  ]);
   expect(readdirSync(join(cwd, ".quorate"))).toContain("counter-9.low.trace.json");
   const trace = ".quorate/counter-9.low.trace.json";
-  expect((await called(cwd, "replay", trace, "./specs/nested.mjs#sizes")).stdout).toMatch(/^confirmed counter\/9 /m);
+  expect((await called(cwd, "replay", trace, "./specs/nested.mjs#sizes")).stdout).toMatch(
+    /^confirmed counter\/9 /m,
+  );
   const { stdout } = await called(cwd, "replay", trace, "--emit-test");
   expect(stdout).toContain('import { sizes } from "./specs/nested.mjs";');
   expect(stdout).toContain("assertAvoids(sizes[1], {");
 
   await called(cwd, "check", "./default.mjs");
   const ofDefault = await called(cwd, "replay", ".quorate/counter-8.low.trace.json", "--emit-test");
-  expect(ofDefault.stdout).toMatch(/import \{ default as exported \}[\s\S]*assertAvoids\(exported\[0\], /);
+  expect(ofDefault.stdout).toMatch(
+    /import \{ default as exported \}[\s\S]*assertAvoids\(exported\[0\], /,
+  );
 });
 
 test("a folder without a default instance does not pass", async () => {
   mkdirSync(join(cwd, "slow"));
-  writeFileSync(join(cwd, "slow/a.mjs"), `${header}export const slow = instance(counter, { most: 9 }, { default: false });\n`);
+  writeFileSync(
+    join(cwd, "slow/a.mjs"),
+    `${header}export const slow = instance(counter, { most: 9 }, { default: false });\n`,
+  );
   await expect(targetsOf("./slow")).rejects.toThrow("there is no default instance in slow/a.mjs");
 });

@@ -13,7 +13,9 @@ test.each([
   ["\\\\server\\share\\specs", { kind: "folder", path: "\\\\server\\share\\specs" }],
   [".\\specs\\lock.ts#two", { kind: "file", path: "C:\\app\\specs\\lock.ts", name: "two" }],
   ["raft/3", { kind: "protocol", protocol: "raft", instance: "3" }],
-])("on Windows the target %s", (text, expected) => expect(target(text, "C:\\app", win32)).toMatchObject(expected));
+])("on Windows the target %s", (text, expected) =>
+  expect(target(text, "C:\\app", win32)).toMatchObject(expected),
+);
 
 test("elsewhere a backslash is part of a name", () => {
   expect(target("a\\b", "/app", posix).kind).toBe("protocol");
@@ -27,4 +29,6 @@ test.each([
   ["C:\\app\\..lock.ts", "./..lock.ts"],
   ["D:\\my specs\\lock.ts", "file:///D:/my%20specs/lock.ts"],
   ["\\\\server\\share\\lock.ts", "file://server/share/lock.ts"],
-])("on Windows a test imports %s", (file, expected) => expect(importSpecifier("C:\\app", file, win32)).toBe(expected));
+])("on Windows a test imports %s", (file, expected) =>
+  expect(importSpecifier("C:\\app", file, win32)).toBe(expected),
+);

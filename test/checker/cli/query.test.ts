@@ -7,14 +7,30 @@ import { folder } from "./folder.ts";
 
 const cwd = folder();
 
-const table = (more: object) => JSON.stringify({ tables: { people: { columns: { id: "integer" }, key: "id", ...more } } });
+const table = (more: object) =>
+  JSON.stringify({ tables: { people: { columns: { id: "integer" }, key: "id", ...more } } });
 
 test.each([
   ["no file", [], undefined, "--tables is missing: the file that declares the tables"],
-  ["a file that is not there", ["--tables", "none.json"], undefined, /^quorate: cannot read .*none\.json: ENOENT/],
+  [
+    "a file that is not there",
+    ["--tables", "none.json"],
+    undefined,
+    /^quorate: cannot read .*none\.json: ENOENT/,
+  ],
   ["no JSON", ["--tables", "people.json"], "{", /people\.json is not JSON: /],
-  ["an unknown field", ["--tables", "people.json"], table({ sites: "a" }), /not declared correctly: tables\.people: .*"sites"/],
-  ["a byte order mark is read past", ["--tables", "people.json"], `\uFEFF${table({})}`, "people needs either a site"],
+  [
+    "an unknown field",
+    ["--tables", "people.json"],
+    table({ sites: "a" }),
+    /not declared correctly: tables\.people: .*"sites"/,
+  ],
+  [
+    "a byte order mark is read past",
+    ["--tables", "people.json"],
+    `\uFEFF${table({})}`,
+    "people needs either a site",
+  ],
   ["no place", ["--tables", "people.json"], table({}), "people needs either a site or fragments"],
   [
     "a key that is no column",

@@ -16,7 +16,12 @@ export interface Ended {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** CI is set, since some libraries then colour even a pipe. GitHub Actions would get annotations. */
-export const ENVIRONMENT: Environment = { CI: "1", GITHUB_ACTIONS: undefined, NO_COLOR: undefined, FORCE_COLOR: undefined };
+export const ENVIRONMENT: Environment = {
+  CI: "1",
+  GITHUB_ACTIONS: undefined,
+  NO_COLOR: undefined,
+  FORCE_COLOR: undefined,
+};
 
 interface Running {
   readonly child: ChildProcess;
@@ -24,7 +29,10 @@ interface Running {
 }
 
 export const start = (cwd: string, ...args: string[]): Running => {
-  const child = spawn(process.execPath, [builtCommand, ...args], { cwd, env: { ...process.env, ...ENVIRONMENT } });
+  const child = spawn(process.execPath, [builtCommand, ...args], {
+    cwd,
+    env: { ...process.env, ...ENVIRONMENT },
+  });
   let [stdout, stderr] = ["", ""];
   child.stdout.on("data", (chunk) => {
     stdout += chunk;
@@ -32,13 +40,16 @@ export const start = (cwd: string, ...args: string[]): Running => {
   child.stderr.on("data", (chunk) => {
     stderr += chunk;
   });
-  const ended = new Promise<Ended>((resolve) => child.on("close", (status) => resolve({ status, stdout, stderr })));
+  const ended = new Promise<Ended>((resolve) =>
+    child.on("close", (status) => resolve({ status, stdout, stderr })),
+  );
   // A search without end would outlive a test that has failed.
   onTestFinished(() => void child.kill("SIGKILL"));
   return { child, ended };
 };
 
-export const quorate = (cwd: string, ...args: string[]): Promise<Ended> => start(cwd, ...args).ended;
+export const quorate = (cwd: string, ...args: string[]): Promise<Ended> =>
+  start(cwd, ...args).ended;
 
 /** Interrupts it, as Ctrl-C does, once it has printed this to stderr. */
 export const interruptAt = (text: string, { child }: Running): void => {

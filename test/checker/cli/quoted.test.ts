@@ -64,6 +64,14 @@ export const worse = mutant(mine, 'it\\'s "$WORSE"', { actions: { up: { effect: 
     expect(normalised(second.stdout)).toBe(normalised(first.stdout));
   };
   const file = "my $dir (x)/it's.mjs";
-  await again(`${file}#odd`, "--constants", '{"what":"it\'s $HOME"}', "--property", "it's $LOW", "--seed", "1");
+  await again(
+    `${file}#odd`,
+    "--constants",
+    '{"what":"it\'s $HOME"}',
+    "--property",
+    "it's $LOW",
+    "--seed",
+    "1",
+  );
   await again(file, "--mutant", 'it\'s "$WORSE"', "--seed", "1");
 });

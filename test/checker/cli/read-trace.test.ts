@@ -7,7 +7,12 @@ import { readLog } from "../../../checker/conform/logs/read-log.ts";
 import { folder } from "./folder.ts";
 
 const cwd = folder();
-const trace = { schema: 1, target: "lämp/1", verdict: "incomplete", steps: [{ action: "init", args: {}, state: {} }] };
+const trace = {
+  schema: 1,
+  target: "lämp/1",
+  verdict: "incomplete",
+  steps: [{ action: "init", args: {}, state: {} }],
+};
 const itf = { vars: ["ä"], states: [{ ä: 1 }] };
 const events = [{ does: "ä" }, { does: "b" }];
 
@@ -20,14 +25,18 @@ test.each<[string, (text: string) => string | Buffer]>([
   ["UTF-16BE", (text) => Buffer.from(`\uFEFF${text}`, "utf16le").swap16()],
 ])("files with %s are read", async (_, save) => {
   const write = (...values: object[]) => {
-    writeFileSync(join(cwd, "file"), save(values.map((value) => `${JSON.stringify(value)}\n`).join("")));
+    writeFileSync(
+      join(cwd, "file"),
+      save(values.map((value) => `${JSON.stringify(value)}\n`).join("")),
+    );
     return "file";
   };
   expect(readTrace(write(trace), cwd)).toEqual(trace);
   expect(readTrace(write({ violations: [] }, { violations: [trace] }), cwd)).toEqual(trace);
   expect(readItf(write(itf), cwd)).toEqual(itf);
   const read = [];
-  for await (const batch of readLog(write(...events), cwd)) read.push(...batch.map(({ event }) => event));
+  for await (const batch of readLog(write(...events), cwd))
+    read.push(...batch.map(({ event }) => event));
   expect(read).toEqual(events);
 });
 

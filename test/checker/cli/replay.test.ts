@@ -15,7 +15,10 @@ describe("replay", () => {
     const { stdout } = await called(cwd, "check", `${counters}#violated`);
     const [, file] = /quorate replay (\S+)/.exec(stdout) ?? [];
     expectGolden("cli/replay", transcript(await called(cwd, "replay", file), cwd));
-    writeFileSync(join(cwd, "run.json"), (await called(cwd, "check", `${counters}#violated`, "--json")).stdout);
+    writeFileSync(
+      join(cwd, "run.json"),
+      (await called(cwd, "check", `${counters}#violated`, "--json")).stdout,
+    );
     expect((await called(cwd, "replay", "run.json")).status).toBe(0);
   });
 
@@ -55,23 +58,34 @@ describe("replay", () => {
 
   test("says the step at which it differs once", async () => {
     await called(cwd, "check", `${counters}#violated`);
-    const trace = JSON.parse(readFileSync(join(cwd, ".quorate/counters-violated.someoneLags.trace.json"), "utf8"));
+    const trace = JSON.parse(
+      readFileSync(join(cwd, ".quorate/counters-violated.someoneLags.trace.json"), "utf8"),
+    );
     trace.steps[1].state.counter.counter1.count = 2;
     writeFileSync(join(cwd, "changed.json"), JSON.stringify(trace));
-    expect((await called(cwd, "replay", "changed.json")).stdout).toMatch(/^ {2}× at step 1: up leads to another state/m);
+    expect((await called(cwd, "replay", "changed.json")).stdout).toMatch(
+      /^ {2}× at step 1: up leads to another state/m,
+    );
   });
 
   test("says what was changed in the file, and finds its spec though its module cannot be a file here", async () => {
     await called(cwd, "check", `${counters}#violated`);
-    const text = readFileSync(join(cwd, ".quorate/counters-violated.someoneLags.trace.json"), "utf8");
+    const text = readFileSync(
+      join(cwd, ".quorate/counters-violated.someoneLags.trace.json"),
+      "utf8",
+    );
     const trace = JSON.parse(text);
-    writeFileSync(join(cwd, ".quorate/share.json"), JSON.stringify({ ...trace, module: "file://share/%zz/counters.ts" }));
+    writeFileSync(
+      join(cwd, ".quorate/share.json"),
+      JSON.stringify({ ...trace, module: "file://share/%zz/counters.ts" }),
+    );
     expect((await called(cwd, "replay", ".quorate/share.json")).status).toBe(0);
     trace.steps[1] = null;
     writeFileSync(join(cwd, "hollow.json"), JSON.stringify(trace));
     expect(await called(cwd, "replay", "hollow.json")).toMatchObject({
       status: 2,
-      stderr: "quorate: hollow.json is damaged: step 1: this is no step with an action, its args and the state after it.\n",
+      stderr:
+        "quorate: hollow.json is damaged: step 1: this is no step with an action, its args and the state after it.\n",
     });
   });
 

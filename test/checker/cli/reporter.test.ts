@@ -8,13 +8,26 @@ import { counters, type Ended, top } from "./quorate.ts";
 type Environment = Parameters<typeof calledWith>[0];
 
 /** Runs `check` in a folder below the top of the repository, as a step on GitHub Actions may. */
-const check = (environment: Environment, ...args: string[]) => checkOf("violated", environment, ...args);
+const check = (environment: Environment, ...args: string[]) =>
+  checkOf("violated", environment, ...args);
 const checkOf = (name: string, environment: Environment, ...args: string[]): Promise<Ended> => {
-  const variables = { GITHUB_WORKSPACE: undefined, GITHUB_STEP_SUMMARY: undefined, NO_COLOR: "1", ...environment };
-  return calledWith(variables, `${top}/node_modules/.cache`, "check", `${counters}#${name}`, ...args);
+  const variables = {
+    GITHUB_WORKSPACE: undefined,
+    GITHUB_STEP_SUMMARY: undefined,
+    NO_COLOR: "1",
+    ...environment,
+  };
+  return calledWith(
+    variables,
+    `${top}/node_modules/.cache`,
+    "check",
+    `${counters}#${name}`,
+    ...args,
+  );
 };
 const github = { GITHUB_ACTIONS: "true", GITHUB_WORKSPACE: top };
-const annotation = /^::error file=test\/checker\/cli\/specs\/counters\.ts,line=\d+,title=counters\/violated%3A \w+::/m;
+const annotation =
+  /^::error file=test\/checker\/cli\/specs\/counters\.ts,line=\d+,title=counters\/violated%3A \w+::/m;
 const lastLine = /^violated counters\/violated /m;
 
 test("GitHub Actions gets annotations and a summary beside the normal output, and others do not", async () => {
@@ -41,7 +54,9 @@ test("a document has stdout for itself", async () => {
   expect(junit.stdout).toMatch(/^<\?xml [\s\S]*<failure [\s\S]*<\/testsuites>\n$/);
   expect(junit.stderr).toMatch(lastLine);
   expect(junit.stderr).toMatch(annotation);
-  expect(JSON.parse((await check({}, "--reporter", "sarif")).stdout).runs[0].results).toHaveLength(1);
+  expect(JSON.parse((await check({}, "--reporter", "sarif")).stdout).runs[0].results).toHaveLength(
+    1,
+  );
 });
 
 test("another reporter, and two documents at once, are refused", async () => {

@@ -7,7 +7,14 @@ import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
 import { kill } from "../../impl/processes/processes.ts";
-import { folder, operated, quorate, quorateBy, ready, said } from "../../impl/processes/quorate-run.ts";
+import {
+  folder,
+  operated,
+  quorate,
+  quorateBy,
+  ready,
+  said,
+} from "../../impl/processes/quorate-run.ts";
 import { storeClient } from "../../impl/processes/store-client.ts";
 
 describe("what a call says that starts nothing, and its exit status", () => {
@@ -18,13 +25,55 @@ describe("what a call says that starts nothing, and its exit status", () => {
     ["help-transfer", ["transfer", "--help"]],
     ["unknown-protocol", ["run", "quorum-stor", "--id", "a"]],
     ["no-id", ["run", "quorum-store"]],
-    ["too-many", ["run", "quorum-store", "--id", "a", "--peers", "a=7001,b=7002", "--data", "d", "--read", "3"]],
-    ["no-coordinator", ["run", "two-phase-commit", "--id", "b", "--peers", "b=7001,e=7002", "--data", "d"]],
+    [
+      "too-many",
+      [
+        "run",
+        "quorum-store",
+        "--id",
+        "a",
+        "--peers",
+        "a=7001,b=7002",
+        "--data",
+        "d",
+        "--read",
+        "3",
+      ],
+    ],
+    [
+      "no-coordinator",
+      ["run", "two-phase-commit", "--id", "b", "--peers", "b=7001,e=7002", "--data", "d"],
+    ],
     [
       "other-coordinator",
-      ["run", "two-phase-commit", "--id", "b", "--peers", "b=7001,e=7002", "--data", "d", "--coordinator", "bank"],
+      [
+        "run",
+        "two-phase-commit",
+        "--id",
+        "b",
+        "--peers",
+        "b=7001,e=7002",
+        "--data",
+        "d",
+        "--coordinator",
+        "bank",
+      ],
     ],
-    ["no-store", ["run", "two-phase-commit", "--id", "b", "--peers", "b=7001", "--data", "d", "--coordinator", "b"]],
+    [
+      "no-store",
+      [
+        "run",
+        "two-phase-commit",
+        "--id",
+        "b",
+        "--peers",
+        "b=7001",
+        "--data",
+        "d",
+        "--coordinator",
+        "b",
+      ],
+    ],
     [
       "presumed",
       [
@@ -44,12 +93,20 @@ describe("what a call says that starts nothing, and its exit status", () => {
     ],
     [
       "locked-tries",
-      "run two-phase-commit --id b --peers b=7001,e=7002 --data d --coordinator b --locked-tries 1.5".split(" "),
+      "run two-phase-commit --id b --peers b=7001,e=7002 --data d --coordinator b --locked-tries 1.5".split(
+        " ",
+      ),
     ],
     ["no-value", ["put", "colour"]],
     ["no-address", ["get", "colour"]],
-    ["no-place", ["transfer", "--at", ":7001", "--from", "alice", "--to", "west/bob", "--amount", "1"]],
-    ["amount", ["transfer", "--at", ":7001", "--from", "east/alice", "--to", "west/bob", "--amount", "1.5"]],
+    [
+      "no-place",
+      ["transfer", "--at", ":7001", "--from", "alice", "--to", "west/bob", "--amount", "1"],
+    ],
+    [
+      "amount",
+      ["transfer", "--at", ":7001", "--from", "east/alice", "--to", "west/bob", "--amount", "1.5"],
+    ],
   ];
   for (const [name, args] of cases)
     test(name, async () => {
@@ -64,7 +121,9 @@ describe("what a call says that starts nothing, and its exit status", () => {
   test("no protocol: all that can run are listed", async () => {
     const [status, text] = await said("run");
     expect(status).toBe(2);
-    expect(text).toMatch(/^Usage: quorate run .*\n\nrun one node of a protocol\n[\s\S]*^ {2}quorum-store [\s\S]*^ {2}raft /m);
+    expect(text).toMatch(
+      /^Usage: quorate run .*\n\nrun one node of a protocol\n[\s\S]*^ {2}quorum-store [\s\S]*^ {2}raft /m,
+    );
   });
 });
 
@@ -72,7 +131,8 @@ const single = (data: string, ...more: string[]) =>
   quorate("run", "quorum-store", "--id", "a", "--listen", "127.0.0.1:0", "--data", data, ...more);
 
 /** The log's last line, without its time. */
-const lastLine = (stderr: string): string => stderr.trimEnd().split("\n").at(-1)!.replace(/^\S+ /, "");
+const lastLine = (stderr: string): string =>
+  stderr.trimEnd().split("\n").at(-1)!.replace(/^\S+ /, "");
 
 describe("a node's life", () => {
   test("says where it is ready, stops at Ctrl-C, and goes on from its log", async () => {
@@ -91,10 +151,18 @@ describe("a node's life", () => {
     const [status, line] = await said("get", "k", ...again);
     expect([status, JSON.parse(line)]).toEqual([
       0,
-      { key: "k", type: "value", value: "one", version: { counter: 1, node: "a", start: 1, operation: 2 } },
+      {
+        key: "k",
+        type: "value",
+        value: "one",
+        version: { counter: 1, node: "a", start: 1, operation: 2 },
+      },
     ]);
     const [refused, why] = await said("put", "k".repeat(300), "one", ...again);
-    expect([refused, JSON.parse(why)]).toMatchObject([1, { type: "refused", why: expect.stringContaining("at most 256") }]);
+    expect([refused, JSON.parse(why)]).toMatchObject([
+      1,
+      { type: "refused", why: expect.stringContaining("at most 256") },
+    ]);
     second.child.kill("SIGTERM");
     expect(await second.ended).toEqual({ status: 0, signal: null });
   });
@@ -107,12 +175,24 @@ describe("a node's life", () => {
       const { status } = await node.ended;
       return [status, lastLine(node.stderr())];
     };
-    expect(await refusal(data)).toEqual([2, expect.stringMatching(/holds no log\. .*\(--initialise has it initialised\.\)/)]);
+    expect(await refusal(data)).toEqual([
+      2,
+      expect.stringMatching(/holds no log\. .*\(--initialise has it initialised\.\)/),
+    ]);
     const node = single(data, "--initialise");
     const address = addressText(await ready(node));
-    expect(await refusal(data)).toEqual([2, expect.stringContaining(`Process ${node.child.pid} has the log`)]);
-    expect(await refusal(data, "--initialise")).toEqual([2, expect.stringMatching(/\(Leave --initialise out\.\)/)]);
-    expect(await refusal(data, "--cluster", "other")).toEqual([2, expect.stringContaining("the log of another cluster")]);
+    expect(await refusal(data)).toEqual([
+      2,
+      expect.stringContaining(`Process ${node.child.pid} has the log`),
+    ]);
+    expect(await refusal(data, "--initialise")).toEqual([
+      2,
+      expect.stringMatching(/\(Leave --initialise out\.\)/),
+    ]);
+    expect(await refusal(data, "--cluster", "other")).toEqual([
+      2,
+      expect.stringContaining("the log of another cluster"),
+    ]);
     expect(await refusal(data, "--peers", "a=7001,b=7002")).toEqual([
       2,
       expect.stringContaining("ran with a before, not with a,b"),
@@ -154,7 +234,8 @@ describe("a node's life", () => {
     const client = storeClient(await ready(node));
     const value = "x".repeat(60_000);
     const filling = (async () => {
-      for (let i = 0; i < 100; i++) await client.request({ type: "put", key: `k${i}`, value }, { once: true });
+      for (let i = 0; i < 100; i++)
+        await client.request({ type: "put", key: `k${i}`, value }, { once: true });
     })();
     await expect(filling).rejects.toMatchObject({ outcome: "unknown" });
     expect(await node.ended).toEqual({ status: 2, signal: null });
@@ -163,15 +244,27 @@ describe("a node's life", () => {
 });
 
 test("a bank: what its clients are told", async () => {
-  const { nodes, addresses } = await operated(["bank", "east", "west"], "two-phase-commit", "--coordinator", "bank");
+  const { nodes, addresses } = await operated(
+    ["bank", "east", "west"],
+    "two-phase-commit",
+    "--coordinator",
+    "bank",
+  );
   const at = (site: "bank" | "east" | "west") => ["--at", addressText(addresses[site])];
-  const transfer = (...more: string[]) => said("transfer", ...at("bank"), "--from", "east/alice", "--to", "west/bob", ...more);
+  const transfer = (...more: string[]) =>
+    said("transfer", ...at("bank"), "--from", "east/alice", "--to", "west/bob", ...more);
   const balances = async () => [
     (await said("account", "balance", "alice", ...at("east")))[1],
     (await said("account", "balance", "bob", ...at("west")))[1],
   ];
-  expect(await said("account", "open", "alice", "--amount", "100", ...at("east"))).toEqual([0, "opened alice"]);
-  expect(await said("account", "open", "bob", "--amount", "0", ...at("west"))).toEqual([0, "opened bob"]);
+  expect(await said("account", "open", "alice", "--amount", "100", ...at("east"))).toEqual([
+    0,
+    "opened alice",
+  ]);
+  expect(await said("account", "open", "bob", "--amount", "0", ...at("west"))).toEqual([
+    0,
+    "opened bob",
+  ]);
   const rent = ["--amount", "30", "--id", "rent"];
   const done = [0, "committed: 30 from east/alice to west/bob, as rent"];
   expect(await transfer(...rent)).toEqual(done);
@@ -182,10 +275,22 @@ test("a bank: what its clients are told", async () => {
     "quorate: aborted, nothing was moved: insufficient funds at east; another try takes another --id",
   ]);
   const [status, line] = await transfer("--amount", "71", "--id", "much", "--json");
-  expect([status, JSON.parse(line)]).toEqual([1, { id: "much", type: "aborted", reason: "insufficient funds", store: "east" }]);
-  expect(await transfer("--amount", "31", "--id", "rent")).toEqual([1, expect.stringContaining("was another transfer")]);
-  expect(await said("account", "balance", "carol", ...at("west"))).toEqual([1, expect.stringContaining("is no account")]);
-  expect(await said("account", "balance", "bob", ...at("bank"))).toEqual([1, expect.stringContaining("east, west")]);
+  expect([status, JSON.parse(line)]).toEqual([
+    1,
+    { id: "much", type: "aborted", reason: "insufficient funds", store: "east" },
+  ]);
+  expect(await transfer("--amount", "31", "--id", "rent")).toEqual([
+    1,
+    expect.stringContaining("was another transfer"),
+  ]);
+  expect(await said("account", "balance", "carol", ...at("west"))).toEqual([
+    1,
+    expect.stringContaining("is no account"),
+  ]);
+  expect(await said("account", "balance", "bob", ...at("bank"))).toEqual([
+    1,
+    expect.stringContaining("east, west"),
+  ]);
   expect(await said("get", "bob", ...at("west"), "--timeout", "5")).toEqual([
     3,
     expect.stringContaining('protocol "quorum-store" met protocol "two-phase-commit"'),
@@ -196,6 +301,8 @@ test("a bank: what its clients are told", async () => {
   await kill(nodes.bank);
   expect(await transfer("--amount", "1", "--id", "late", "--timeout", "0.2")).toEqual([
     3,
-    expect.stringMatching(/no answer within 200 ms.*; ask again with --id late, and it is done once$/),
+    expect.stringMatching(
+      /no answer within 200 ms.*; ask again with --id late, and it is done once$/,
+    ),
   ]);
 });

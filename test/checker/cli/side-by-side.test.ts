@@ -3,18 +3,35 @@ import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { type Job, sideBySide } from "../../../checker/cli/side-by-side.ts";
 import type { Result } from "../../../checker/result.ts";
-import { commitsEarly, five, four, three, two } from "../../../specs/commit/two-phase-commit.instances.ts";
+import {
+  commitsEarly,
+  five,
+  four,
+  three,
+  two,
+} from "../../../specs/commit/two-phase-commit.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 
 const unaddressed = instance(() => two.spec, {}, { name: "nowhere" });
-const instances = [two, three, commitsEarly, unaddressed, four, five] as unknown as Instance<AnySpec>[];
+const instances = [
+  two,
+  three,
+  commitsEarly,
+  unaddressed,
+  four,
+  five,
+] as unknown as Instance<AnySpec>[];
 /** Not why it fails: the text of a predicate depends on who has compiled it. */
 const facts = ({ target, verdict, states, violations }: Result) => ({
   ...{ target, verdict, states },
   runs: violations.map(({ property, steps }) => ({ property, steps })),
 });
 
-const checked = async (threads: number, signal = new AbortController().signal, wait = async () => {}) => {
+const checked = async (
+  threads: number,
+  signal = new AbortController().signal,
+  wait = async () => {},
+) => {
   const told: Result[] = [];
   const here: string[] = [];
   const job: Job = {
@@ -36,7 +53,11 @@ test("by two threads", async () => {
   const alone = await checked(1);
   expect(alone.here).toHaveLength(instances.length);
   // This thread waits until the other has taken one.
-  const together = await checked(2, undefined, () => new Promise((resolve) => setTimeout(resolve, 1)));
+  const together = await checked(
+    2,
+    undefined,
+    () => new Promise((resolve) => setTimeout(resolve, 1)),
+  );
   expect(together.here).toContain("two-phase-commit/nowhere");
   expect(together.here.length).toBeLessThan(instances.length);
   expect(together).toMatchObject({ begun: instances.length, told: alone.told });

@@ -11,7 +11,10 @@ const cwd = folder();
 
 /** A run that is long, and made shorter. */
 const late = "a snapshot is taken of what is not committed";
-const long: [string, string[]] = ["long", ["raft/compaction", "--mutant", late, "--seed", "1", "--guide", "rare"]];
+const long: [string, string[]] = [
+  "long",
+  ["raft/compaction", "--mutant", late, "--seed", "1", "--guide", "rare"],
+];
 
 describe("what is printed, and the exit status", () => {
   const cases: [string, string[]][] = [
@@ -28,13 +31,17 @@ describe("what is printed, and the exit status", () => {
     ["help", ["--help"]],
   ];
   for (const [name, args] of cases)
-    test(name, async () => expectGolden(`cli/simulate-${name}`, transcript(await called(cwd, "simulate", ...args), cwd)));
+    test(name, async () =>
+      expectGolden(`cli/simulate-${name}`, transcript(await called(cwd, "simulate", ...args), cwd)),
+    );
 });
 
 test("the command that it names runs to the same end", async () => {
   const first = await called(cwd, "simulate", `${counters}#violated`, "--property", "someoneLags");
   const [, command] = /again +quorate (.*)/.exec(first.stdout)!;
-  expect(normalised((await called(cwd, ...command.split(" "))).stdout)).toBe(normalised(first.stdout));
+  expect(normalised((await called(cwd, ...command.split(" "))).stdout)).toBe(
+    normalised(first.stdout),
+  );
 });
 
 test("the run that it saves is replayed", async () => {
@@ -44,7 +51,18 @@ test("the run that it saves is replayed", async () => {
 });
 
 test("a run that was only to be looked at is replayed from its JSON", async () => {
-  const { stdout } = await called(cwd, "simulate", `${counters}#good`, "--seed", "1", "--run", "3", "--depth", "2", "--json");
+  const { stdout } = await called(
+    cwd,
+    "simulate",
+    `${counters}#good`,
+    "--seed",
+    "1",
+    "--run",
+    "3",
+    "--depth",
+    "2",
+    "--json",
+  );
   writeFileSync(join(cwd, "run.json"), stdout);
   const replayed = await called(cwd, "replay", "run.json");
   expect(replayed).toMatchObject({ status: 0, stderr: "" });
@@ -62,12 +80,26 @@ test("a run that was only to be looked at is replayed from its JSON", async () =
       "",
     ].join("\n"),
   );
-  writeFileSync(join(cwd, "odd.json"), stdout.replace('"args":{"counter":"counter1"}', '"args":{"counter":"counter2"}'));
-  expect(await called(cwd, "replay", "odd.json")).toMatchObject({ status: 1, stdout: expect.stringMatching(/refuted/) });
+  writeFileSync(
+    join(cwd, "odd.json"),
+    stdout.replace('"args":{"counter":"counter1"}', '"args":{"counter":"counter2"}'),
+  );
+  expect(await called(cwd, "replay", "odd.json")).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/refuted/),
+  });
 });
 
 test("a line of JSON a target", async () => {
-  const { stdout, status } = await called(cwd, "simulate", `${counters}#violated`, `${counters}#good`, "--json", "--seed", "4");
+  const { stdout, status } = await called(
+    cwd,
+    "simulate",
+    `${counters}#violated`,
+    `${counters}#good`,
+    "--json",
+    "--seed",
+    "4",
+  );
   const [violated, good] = stdout
     .trim()
     .split("\n")
@@ -80,7 +112,13 @@ test("a line of JSON a target", async () => {
     expected: "verified",
   });
   expect(violated.violations[0].property).toBe("someoneLags");
-  expect(good).toMatchObject({ verdict: "incomplete", runs: 1_000, depth: 100, guide: "mixed", violations: [] });
+  expect(good).toMatchObject({
+    verdict: "incomplete",
+    runs: 1_000,
+    depth: 100,
+    guide: "mixed",
+    violations: [],
+  });
   expect(status).toBe(1);
 });
 

@@ -35,7 +35,14 @@ test("a log gets a line every half minute, and none of a search that is over soo
     line.show((columns) => `${columns} columns`);
     return written();
   };
-  expect([0, 29, 1, 1, 28, 1].map(shownAfter)).toEqual(["", "", "120 columns\n", "", "", "120 columns\n"]);
+  expect([0, 29, 1, 1, 28, 1].map(shownAfter)).toEqual([
+    "",
+    "",
+    "120 columns\n",
+    "",
+    "",
+    "120 columns\n",
+  ]);
   line.clear();
   expect(written()).toBe("");
 });

@@ -1,5 +1,13 @@
 import type { ChildProcess } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -58,7 +66,10 @@ test("what a saved file is part of is checked again, and nothing else", async ()
   // A mistake is said, and what was not checked then is checked afterwards.
   writeFileSync(join(cwd, "lamp.ts"), "export const {");
   expect(await until(READY)).toContain("cannot load");
-  writeFileSync(join(cwd, "lamp.ts"), text.replace("const lamp =", "export const lamp =").replace("s.n <= 3", "s.n <= 2"));
+  writeFileSync(
+    join(cwd, "lamp.ts"),
+    text.replace("const lamp =", "export const lamp =").replace("s.n <= 3", "s.n <= 2"),
+  );
   expect(await until(READY)).toMatch(/^violated lamp\/3 [\s\S]*^verified lamp\/2 /m);
 
   child.kill("SIGINT");
@@ -96,12 +107,20 @@ test.each(["module", "commonjs"])(
       return until(/^watching \d+ files?;/m);
     };
     expect(await after(() => {})).toMatch(/^verified [\s\S]*^watching 3 files/m);
-    expect(await after(() => write("lib/limit.ts", "export const limit = 5;"))).toMatch(/^violated /m);
+    expect(await after(() => write("lib/limit.ts", "export const limit = 5;"))).toMatch(
+      /^violated /m,
+    );
     // A new import is missing at first, then broken, and then right.
-    expect(await after(() => write("lib/limit.ts", 'export { limit } from "./new.ts";'))).toContain("cannot load");
+    expect(await after(() => write("lib/limit.ts", 'export { limit } from "./new.ts";'))).toContain(
+      "cannot load",
+    );
     expect(await after(() => write("lib/new.ts", "export const {"))).toContain("cannot load");
-    expect(await after(() => write("lib/new.ts", "export const limit = 100;"))).toMatch(/^verified /m);
-    expect(await after(() => write("lib/floor.ts", "export const floor = -1;"))).toMatch(/^verified /m);
+    expect(await after(() => write("lib/new.ts", "export const limit = 100;"))).toMatch(
+      /^verified /m,
+    );
+    expect(await after(() => write("lib/floor.ts", "export const floor = -1;"))).toMatch(
+      /^verified /m,
+    );
     expect(await after(() => mapFloorTo("./lib/high-floor.ts"))).toMatch(/^violated /m);
     expect(await after(() => rmSync(join(project, "lib/new.ts")))).toContain("cannot load");
     child.kill("SIGINT");

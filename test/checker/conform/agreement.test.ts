@@ -11,12 +11,16 @@ test("a system conforms exactly when each of its runs is one of the spec, writte
   const seen = { conforms: 0, diverges: 0, eager: 0, hidden: 0, many: 0 };
   await fc.assert(
     fc.asyncProperty(cases, async (given) => {
-      const result = await conforms(instanceOf(given), systemOf(given), mappingOf(given), { samples: 0 });
+      const result = await conforms(instanceOf(given), systemOf(given), mappingOf(given), {
+        samples: 0,
+      });
       const { diverges, pairs } = naive(given);
       const verdict = result.because === "nothing-matched" ? "conforms" : result.verdict;
       expect(verdict).toBe(diverges === undefined ? "conforms" : "diverges");
-      if (diverges === undefined && (result.eager || given.hidden.length === 0)) expect(result.product).toBe(pairs);
-      if (result.divergence) expect(result.divergence.run.length + (result.divergence.step ? 1 : 0)).toBe(diverges);
+      if (diverges === undefined && (result.eager || given.hidden.length === 0))
+        expect(result.product).toBe(pairs);
+      if (result.divergence)
+        expect(result.divergence.run.length + (result.divergence.step ? 1 : 0)).toBe(diverges);
       seen[verdict as "conforms"]++;
       if (result.eager) seen.eager++;
       if (result.divergence?.class === "needs-more-hidden") seen.hidden++;
@@ -36,10 +40,15 @@ const walk = (given: Case, choices: readonly number[]) => {
   const watched = watch(instance, mappingOf(given), { eager: true, window: 2 });
   const { actions, view } = mappingOf(given);
   let at = 0;
-  let set = [0].filter(() => given.colours[0] === undefined || given.colours[0] === given.spec.colours[0]);
+  let set = [0].filter(
+    () => given.colours[0] === undefined || given.colours[0] === given.spec.colours[0],
+  );
   const compare = (outcomes: readonly { readonly verdict: string }[]) => {
-    expect(outcomes.map(({ verdict }) => verdict)).toEqual(outcomes.map(() => (set.length > 0 ? "conforms" : "diverges")));
-    if (set.length > 0) expect(matcher.candidates.map((state) => state.at).sort((a, b) => a - b)).toEqual(set);
+    expect(outcomes.map(({ verdict }) => verdict)).toEqual(
+      outcomes.map(() => (set.length > 0 ? "conforms" : "diverges")),
+    );
+    if (set.length > 0)
+      expect(matcher.candidates.map((state) => state.at).sort((a, b) => a - b)).toEqual(set);
   };
   compare([matcher.start(view(0)), watched.start(0)]);
   for (const choice of choices) {
@@ -55,5 +64,8 @@ const walk = (given: Case, choices: readonly number[]) => {
 };
 
 test("a run that is followed step by step has exactly the candidates of the naive construction", () => {
-  fc.assert(fc.property(cases, fc.array(fc.nat({ max: 1 }), { maxLength: 12 }), walk), { numRuns: RUNS, seed: 5 });
+  fc.assert(fc.property(cases, fc.array(fc.nat({ max: 1 }), { maxLength: 12 }), walk), {
+    numRuns: RUNS,
+    seed: 5,
+  });
 });

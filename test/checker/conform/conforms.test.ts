@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { type ConformSystem, conforms, instance, type Mapping, unobserved } from "../../../checker/index.ts";
+import {
+  type ConformSystem,
+  conforms,
+  instance,
+  type Mapping,
+  unobserved,
+} from "../../../checker/index.ts";
 import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import { systemOf } from "../../../checker/model/semantics/system-of.ts";
 import { three } from "../../../specs/commit/two-phase-commit.instances.ts";
@@ -14,10 +20,19 @@ type Loose = Record<string, never>;
 
 /** The spec as an implementation of itself, its whole state in sight. */
 const itself = () => {
-  const system = systemOf(modelOf(three, [])) as unknown as ConformSystem<Loose, { action: string; args: Loose }>;
-  const actions = Object.keys(three.spec.actions).map((action) => [action, (args: Loose) => ({ action, args })]);
+  const system = systemOf(modelOf(three, [])) as unknown as ConformSystem<
+    Loose,
+    { action: string; args: Loose }
+  >;
+  const actions = Object.keys(three.spec.actions).map((action) => [
+    action,
+    (args: Loose) => ({ action, args }),
+  ]);
   const mapping = { view: (state: Loose) => state, actions: Object.fromEntries(actions) };
-  return { system, mapping: mapping as unknown as Mapping<TwoPhase, Loose, { action: string; args: Loose }> };
+  return {
+    system,
+    mapping: mapping as unknown as Mapping<TwoPhase, Loose, { action: string; args: Loose }>,
+  };
 };
 
 test("where the view is a full function, there is one candidate for each state", async () => {
@@ -31,9 +46,19 @@ test("where the view is a full function, there is one candidate for each state",
     specStates: 288,
     depth: 11,
   });
-  expect(result).toMatchObject({ mostCandidates: 1, neverMatched: [], insensitive: [], eager: false });
+  expect(result).toMatchObject({
+    mostCandidates: 1,
+    neverMatched: [],
+    insensitive: [],
+    eager: false,
+  });
   expect(result.actions.tmCommit).toEqual({ matched: 1, certain: 1 });
-  expect(Object.keys(result.sensitivity)).toEqual(["rm[].state", "tm.state", "tm.prepared", "messages"]);
+  expect(Object.keys(result.sensitivity)).toEqual([
+    "rm[].state",
+    "tm.state",
+    "tm.prepared",
+    "messages",
+  ]);
 });
 
 test("limits, the clock and the signal leave no pass", async () => {
@@ -50,8 +75,13 @@ test("limits, the clock and the signal leave no pass", async () => {
 
 test("of what only ever stutters nothing was checked", async () => {
   const unseen = { rm: unobserved, tm: unobserved, messages: unobserved } as const;
-  const { system, mapping } = script<TwoPhase>(unseen, [{ action: "idle", does: "stutter", view: unseen }]);
-  expect(await conforms(three, system, mapping)).toMatchObject({ verdict: "inconclusive", because: "nothing-matched" });
+  const { system, mapping } = script<TwoPhase>(unseen, [
+    { action: "idle", does: "stutter", view: unseen },
+  ]);
+  expect(await conforms(three, system, mapping)).toMatchObject({
+    verdict: "inconclusive",
+    because: "nothing-matched",
+  });
 });
 
 test("states beyond a system's own bounds are held against the spec, counted, and not expanded", async () => {
@@ -64,19 +94,28 @@ test("states beyond a system's own bounds are held against the spec, counted, an
 
 const register = instance(quorumRegister, constants, { name: "two-writes" });
 
-test.runIf(isLarge)("an answer that the client may never hear leaves two candidates, until it returns", async () => {
-  const result = await conforms(register, store(2), ofStore(register));
-  expect(result).toMatchObject({ verdict: "conforms", neverMatched: [], insensitive: [] });
-  expect(result.mostCandidates).toBeGreaterThan(8);
-  expect(result.actions.replicaAnswers.certain).toBe(0);
-});
+test.runIf(isLarge)(
+  "an answer that the client may never hear leaves two candidates, until it returns",
+  async () => {
+    const result = await conforms(register, store(2), ofStore(register));
+    expect(result).toMatchObject({ verdict: "conforms", neverMatched: [], insensitive: [] });
+    expect(result.mostCandidates).toBeGreaterThan(8);
+    expect(result.actions.replicaAnswers.certain).toBe(0);
+  },
+);
 
 test("a client that does not wait for its quorum diverges when it returns", async () => {
   const result = await conforms(register, store(1), ofStore(register));
   expect(result.verdict).toBe("diverges");
-  expect(result.divergence).toMatchObject({ class: "guard-false", candidates: 2, step: { action: "deliver" } });
+  expect(result.divergence).toMatchObject({
+    class: "guard-false",
+    candidates: 2,
+    step: { action: "deliver" },
+  });
   expect(result.divergence?.run).toHaveLength(2);
-  const refusals = result.divergence?.closest.flatMap(({ attempts }) => attempts.map(({ outcome }) => outcome));
+  const refusals = result.divergence?.closest.flatMap(({ attempts }) =>
+    attempts.map(({ outcome }) => outcome),
+  );
   expect(refusals).toMatchObject([
     { kind: "refused", refusals: [{ condition: "quorum" }] },
     { kind: "refused", refusals: [{ condition: "quorum" }] },
@@ -84,9 +123,18 @@ test("a client that does not wait for its quorum diverges when it returns", asyn
 });
 
 test("a hidden step that was possible only before it was needed is found", async () => {
-  const { system, mapping } = script<typeof light.spec>(seen("off"), repaired, { hidden: ["fail"], maxHidden: 1 });
-  expect(await conforms(light, system, mapping)).toMatchObject({ verdict: "conforms", eager: true });
-  expect(await conforms(light, system, { ...mapping, hidden: [] })).toMatchObject({ verdict: "diverges", eager: false });
+  const { system, mapping } = script<typeof light.spec>(seen("off"), repaired, {
+    hidden: ["fail"],
+    maxHidden: 1,
+  });
+  expect(await conforms(light, system, mapping)).toMatchObject({
+    verdict: "conforms",
+    eager: true,
+  });
+  expect(await conforms(light, system, { ...mapping, hidden: [] })).toMatchObject({
+    verdict: "diverges",
+    eager: false,
+  });
 });
 
 test("a field of which nobody would notice a change is listed", async () => {

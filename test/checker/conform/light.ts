@@ -38,7 +38,8 @@ export const light = instance(
 );
 
 /** Only whether it is on is seen. */
-export const seen = (light: "on" | "off") => ({ light, broken: unobserved, tries: unobserved }) as const;
+export const seen = (light: "on" | "off") =>
+  ({ light, broken: unobserved, tries: unobserved }) as const;
 
 /** A run in which it must have failed while it was on, though nothing tells of it until it is repaired. */
 export const repaired = [

@@ -85,7 +85,9 @@ test("mistakes in hints", async () => {
 });
 
 test("mistakes in calls", async () => {
-  const { system, mapping } = script<TwoPhase>({} as Loose, [{ action: "step", does: "tmAbort", view: {} as Loose }]);
+  const { system, mapping } = script<TwoPhase>({} as Loose, [
+    { action: "step", does: "tmAbort", view: {} as Loose },
+  ]);
   const thrown = async (run: () => unknown) => {
     try {
       await run();
@@ -108,7 +110,9 @@ test("mistakes in calls", async () => {
     await thrown(() => new Matcher(two, { window: 0 })),
     await thrown(() => new Matcher(two).step({ does: "stutter" })),
     await thrown(() => started.start(0)),
-    await thrown(() => conforms(two, changing, { ...mapping, actions: { step: () => "tmCommit" } })),
+    await thrown(() =>
+      conforms(two, changing, { ...mapping, actions: { step: () => "tmCommit" } }),
+    ),
   ]).toMatchInlineSnapshot(`
     [
       "the mapping to two-phase-commit/2 has no action "step"; there are no actions.",

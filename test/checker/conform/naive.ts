@@ -37,8 +37,12 @@ export const followed = (
   colour: number | undefined,
 ): number[] => {
   const words = ways.flatMap(plain).flatMap((way) => shuffled(way, hidden, maxHidden));
-  const ends = words.flatMap((word) => word.reduce<number[]>((at, action) => stepped(spec, at, action), [...set]));
-  return [...new Set(ends)].filter((end) => colour === undefined || spec.colours[end] === colour).sort((a, b) => a - b);
+  const ends = words.flatMap((word) =>
+    word.reduce<number[]>((at, action) => stepped(spec, at, action), [...set]),
+  );
+  return [...new Set(ends)]
+    .filter((end) => colour === undefined || spec.colours[end] === colour)
+    .sort((a, b) => a - b);
 };
 
 const plain = (way: WayHint): number[][] => {
@@ -55,7 +59,9 @@ const shuffled = (word: readonly number[], hidden: readonly number[], most: numb
   const fewer = shuffled(word, hidden, most - 1);
   const longer = fewer
     .filter(({ length }) => length === word.length + most - 1)
-    .flatMap((shorter) => hidden.flatMap((action) => shorter.concat(0).map((_, i) => shorter.toSpliced(i, 0, action))));
+    .flatMap((shorter) =>
+      hidden.flatMap((action) => shorter.concat(0).map((_, i) => shorter.toSpliced(i, 0, action))),
+    );
   const distinct = new Map([...fewer, ...longer].map((each) => [each.join(), each]));
   return [...distinct.values()];
 };

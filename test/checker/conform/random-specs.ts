@@ -1,6 +1,14 @@
 // Small specs and implementations by chance, as tables: what follows from each state under each action.
 import fc from "fast-check";
-import { type ConformSystem, instance, type Mapping, oneOf, range, spec, unobserved } from "../../../checker/index.ts";
+import {
+  type ConformSystem,
+  instance,
+  type Mapping,
+  oneOf,
+  range,
+  spec,
+  unobserved,
+} from "../../../checker/index.ts";
 
 /** By action, by state: where it leads, and what colour each state is. */
 export interface Tables {
@@ -31,8 +39,14 @@ const tabled = ({ size, tables }: { size: number; tables: string }) => {
   const To = range(0, size - 1);
   const action = (i: number) => ({
     params: { to: To },
-    guard: { known: (s: { readonly at: number }, { to }: { readonly to: number }) => actions[i][s.at].includes(to) },
-    effect: (s: { at: number; colour: (typeof COLOURS)[number] }, { to }: { readonly to: number }): undefined => {
+    guard: {
+      known: (s: { readonly at: number }, { to }: { readonly to: number }) =>
+        actions[i][s.at].includes(to),
+    },
+    effect: (
+      s: { at: number; colour: (typeof COLOURS)[number] },
+      { to }: { readonly to: number },
+    ): undefined => {
       s.at = to;
       s.colour = COLOURS[colours[to]];
     },
@@ -47,7 +61,11 @@ const tabled = ({ size, tables }: { size: number; tables: string }) => {
 type Tabled = ReturnType<typeof tabled>;
 
 export const instanceOf = ({ spec: tables }: Case) =>
-  instance(tabled, { size: tables.colours.length, tables: JSON.stringify(tables) }, { name: "random" });
+  instance(
+    tabled,
+    { size: tables.colours.length, tables: JSON.stringify(tables) },
+    { name: "random" },
+  );
 
 interface Edge {
   readonly action: "edge";
@@ -63,7 +81,10 @@ export const systemOf = ({ edges }: Case): ConformSystem<number, Edge> => ({
 });
 
 export const mappingOf = ({ colours, hidden, maxHidden }: Case): Mapping<Tabled, number, Edge> => ({
-  view: (state) => ({ at: unobserved, colour: colours[state] === undefined ? unobserved : COLOURS[colours[state]] }),
+  view: (state) => ({
+    at: unobserved,
+    colour: colours[state] === undefined ? unobserved : COLOURS[colours[state]],
+  }),
   actions: {
     edge: ({ ways }) =>
       ways.map((way) => {
@@ -87,13 +108,22 @@ export const cases: fc.Arbitrary<Case> = fc
       { weight: 1, arbitrary: fc.constant<WayHint>("anything") },
       { weight: 4, arbitrary: fc.array(below(3), { minLength: 1, maxLength: 2 }) },
     );
-    const edge = fc.record({ to: below(states), ways: fc.array(way, { minLength: 1, maxLength: 2, size: "-1" }) });
+    const edge = fc.record({
+      to: below(states),
+      ways: fc.array(way, { minLength: 1, maxLength: 2, size: "-1" }),
+    });
     return fc.record({
       spec: fc.record({
         colours: fc.array(colour, { minLength: size, maxLength: size }),
-        actions: fc.array(fc.array(targets, { minLength: size, maxLength: size }), { minLength: 3, maxLength: 3 }),
+        actions: fc.array(fc.array(targets, { minLength: size, maxLength: size }), {
+          minLength: 3,
+          maxLength: 3,
+        }),
       }),
-      colours: fc.array(fc.option(colour, { nil: undefined, freq: 6 }), { minLength: states, maxLength: states }),
+      colours: fc.array(fc.option(colour, { nil: undefined, freq: 6 }), {
+        minLength: states,
+        maxLength: states,
+      }),
       edges: fc.array(fc.array(edge, { maxLength: 2 }), { minLength: states, maxLength: states }),
       hidden: fc.uniqueArray(below(3), { maxLength: 2 }),
       maxHidden: below(3),

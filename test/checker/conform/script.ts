@@ -21,18 +21,25 @@ export const script = <D extends AnySpec>(
   first: View<D["state"]>,
   steps: readonly Played<D>[],
   hidden: HiddenSteps<D> = {},
-): { readonly system: ConformSystem<number, Happened>; readonly mapping: Mapping<D, number, Happened> } => ({
+): {
+  readonly system: ConformSystem<number, Happened>;
+  readonly mapping: Mapping<D, number, Happened>;
+} => ({
   system: {
     initial: () => [0],
     key: String,
     *successors(at) {
-      if (at < steps.length) yield { action: steps[at].action, args: steps[at].args ?? {}, state: at + 1 };
+      if (at < steps.length)
+        yield { action: steps[at].action, args: steps[at].args ?? {}, state: at + 1 };
     },
   },
   mapping: {
     view: (at) => (at === 0 ? first : steps[at - 1].view),
     actions: Object.fromEntries(
-      steps.map(({ action }) => [action, (_args: object, at: number): Hints<ActionsOf<D>> => steps[at].does]),
+      steps.map(({ action }) => [
+        action,
+        (_args: object, at: number): Hints<ActionsOf<D>> => steps[at].does,
+      ]),
     ),
     ...hidden,
   },

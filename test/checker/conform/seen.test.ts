@@ -35,7 +35,14 @@ const everything = () =>
   spec({
     name: "everything",
     state: {
-      node: mapOf(Node, record({ up: boolean, log: listOf(record({ term: range(0, 3) }), { atMost: 3 }), copy: Copy })),
+      node: mapOf(
+        Node,
+        record({
+          up: boolean,
+          log: listOf(record({ term: range(0, 3) }), { atMost: 3 }),
+          copy: Copy,
+        }),
+      ),
       level: mapOf(oneOf("low", "high"), optional(Node)),
       quorum: subsets(Node),
       pair: setOf(tuple(Node, boolean)),
@@ -43,7 +50,11 @@ const everything = () =>
       queue: ordered({ between: Node, messages, atMost: 4 }),
     },
     init: {
-      node: (n) => ({ up: n === one, log: [{ term: 1 }, { term: 2 }], copy: { type: "Some", term: 2, by: n } }),
+      node: (n) => ({
+        up: n === one,
+        log: [{ term: 1 }, { term: 2 }],
+        copy: { type: "Some", term: 2, by: n },
+      }),
       level: (key) => (key === "low" ? two : null),
       quorum: [one, three],
       pair: [
@@ -72,7 +83,12 @@ const vote = (term: number) => ({ type: "Vote", from: one, to: two, term }) as c
 
 describe("what is so, and what is not", () => {
   const table: [what: string, is: View, isNot: View, differs?: string[]][] = [
-    ["a field of one process", { node: { [one]: { up: true } } }, { node: { [one]: { up: false } } }, ["node[node1].up"]],
+    [
+      "a field of one process",
+      { node: { [one]: { up: true } } },
+      { node: { [one]: { up: false } } },
+      ["node[node1].up"],
+    ],
     [
       "a field of each",
       { node: (n) => ({ up: n === one }) },
@@ -106,7 +122,12 @@ describe("what is so, and what is not", () => {
       { node: { [one]: { copy: { type: "Some", term: 1, by: unobserved } } } },
       ["node[node1].copy.term"],
     ],
-    ["a map by words", { level: { low: two, high: null } }, { level: { low: null } }, ["level[low]"]],
+    [
+      "a map by words",
+      { level: { low: two, high: null } },
+      { level: { low: null } },
+      ["level[low]"],
+    ],
     ["a subset", { quorum: [one, three] }, { quorum: [one, two] }, ["quorum"]],
     [
       "a set in any order",
@@ -119,14 +140,42 @@ describe("what is so, and what is not", () => {
       { pair: [[one, true]] },
       ["pair"],
     ],
-    ["members of it", { pair: { has: [[one, true]], lacks: [[one, false]], size: 2 } }, { pair: { has: [[one, false]] } }],
+    [
+      "members of it",
+      { pair: { has: [[one, true]], lacks: [[one, false]], size: 2 } },
+      { pair: { has: [[one, false]] } },
+    ],
     ["what it lacks", { pair: { lacks: [] } }, { pair: { lacks: [[one, true]] } }],
     ["a bag with its copies", { bag: [Ask, Ask] }, { bag: [Ask] }, ["bag"]],
-    ["copies among others", { bag: { has: [Ask, Ask], size: 2 } }, { bag: { has: [Ask, Ask, Ask] } }],
-    ["a queue in its order", { queue: [vote(3), vote(1)] }, { queue: [vote(1), vote(3)] }, ["queue"]],
-    ["a value outside its domain", {}, { node: { [one]: { log: [{ term: 9 }] } } }, ["node[node1].log"]],
-    ["a message outside its network", {}, { bag: { has: [{ ...Ask, type: "Vote", term: 9 }] } }, ["bag"]],
-    ["a type that there is not", {}, { node: { [one]: { copy: { type: "Maybe" } as never } } }, ["node[node1].copy.type"]],
+    [
+      "copies among others",
+      { bag: { has: [Ask, Ask], size: 2 } },
+      { bag: { has: [Ask, Ask, Ask] } },
+    ],
+    [
+      "a queue in its order",
+      { queue: [vote(3), vote(1)] },
+      { queue: [vote(1), vote(3)] },
+      ["queue"],
+    ],
+    [
+      "a value outside its domain",
+      {},
+      { node: { [one]: { log: [{ term: 9 }] } } },
+      ["node[node1].log"],
+    ],
+    [
+      "a message outside its network",
+      {},
+      { bag: { has: [{ ...Ask, type: "Vote", term: 9 }] } },
+      ["bag"],
+    ],
+    [
+      "a type that there is not",
+      {},
+      { node: { [one]: { copy: { type: "Maybe" } as never } } },
+      ["node[node1].copy.type"],
+    ],
   ];
   for (const [what, is, isNot, differs] of table) {
     test(what, () => {
@@ -147,8 +196,13 @@ test("parts of different variables are not taken for each other", () => {
   });
   const tracker = new Tracker(instance(() => two, {}));
   // The one says nothing of the first field, the other nothing of the first variable.
-  const looks = [{ first: { b: "yes" } }, { second: { c: "yes" } }].map((view) => tracker.seen(view, "a look"));
-  expect(looks.map(({ leaves }) => leaves.map(({ part }) => part.path))).toEqual([["first.b"], ["second.c"]]);
+  const looks = [{ first: { b: "yes" } }, { second: { c: "yes" } }].map((view) =>
+    tracker.seen(view, "a look"),
+  );
+  expect(looks.map(({ leaves }) => leaves.map(({ part }) => part.path))).toEqual([
+    ["first.b"],
+    ["second.c"],
+  ]);
 });
 
 test("what tells the same is the same", () => {
@@ -169,7 +223,12 @@ test("what tells the same is the same", () => {
       },
     ),
   ).toBe(true);
-  expect(same({ node: { [one]: { up: true } } }, { node: (n) => (n === one ? { up: true } : unobserved) })).toBe(true);
+  expect(
+    same(
+      { node: { [one]: { up: true } } },
+      { node: (n) => (n === one ? { up: true } : unobserved) },
+    ),
+  ).toBe(true);
   expect(same({ level: unobserved }, {})).toBe(true);
   const different: View[] = [
     {},
@@ -197,7 +256,11 @@ test("what tells the same is the same", () => {
 test("each part can be changed into something else that it can be", () => {
   const fields = fieldsOf(tracker.model.variables);
   const seen = look({
-    node: (n) => ({ up: n === one, log: [{ term: 1 }, { term: 2 }], copy: { type: "Some", term: 2, by: n } }),
+    node: (n) => ({
+      up: n === one,
+      log: [{ term: 1 }, { term: 2 }],
+      copy: { type: "Some", term: 2, by: n },
+    }),
     level: (key) => (key === "low" ? two : null),
     quorum: [one, three],
     pair: [[one, true]],
@@ -210,7 +273,11 @@ test("each part can be changed into something else that it can be", () => {
       const other = otherValue(leaf.part.schema, leaf.value, salt);
       expect(other, leaf.part.path).toBeDefined();
       const changed = leafOf(leaf.part, other);
-      expect([leaf.part.path, changed.key !== leaf.key, changed.foreign]).toEqual([leaf.part.path, true, undefined]);
+      expect([leaf.part.path, changed.key !== leaf.key, changed.foreign]).toEqual([
+        leaf.part.path,
+        true,
+        undefined,
+      ]);
     }
   }
 });
@@ -218,5 +285,7 @@ test("each part can be changed into something else that it can be", () => {
 test("where there is nothing else, nothing is changed", () => {
   const alone = oneOf("only") as unknown as Schema;
   expect(otherValue(alone, "only", 3)).toBe(undefined);
-  expect(otherValue(listOf(oneOf("only"), { atMost: 0 }) as unknown as Schema, [], 1)).toBe(undefined);
+  expect(otherValue(listOf(oneOf("only"), { atMost: 0 }) as unknown as Schema, [], 1)).toBe(
+    undefined,
+  );
 });

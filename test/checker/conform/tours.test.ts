@@ -31,7 +31,8 @@ test("every step of the instance is in some test", () => {
 });
 
 test("the same instance has the same tests", () => {
-  const named = () => tours(three).tests.map(({ steps }) => steps.map(({ name, args }) => [name, args]));
+  const named = () =>
+    tours(three).tests.map(({ steps }) => steps.map(({ name, args }) => [name, args]));
   expect(named()).toEqual(named());
 });
 
@@ -40,7 +41,9 @@ test("several initial states, and the instance's bounds", () => {
   const all = tours(instance(quorumRegister, replicas));
   expect(new Set(all.tests.map(({ initial }) => initial)).size).toBe(4);
   const up = tours(
-    instance(quorumRegister, replicas, { within: (s) => s.replica[all.instance.spec.state.replica.keys.values[0]].up }),
+    instance(quorumRegister, replicas, {
+      within: (s) => s.replica[all.instance.spec.state.replica.keys.values[0]].up,
+    }),
   );
   expect(new Set(up.tests.map(({ initial }) => initial)).size).toBe(2);
   expect(up.edges).toBeLessThan(all.edges);
@@ -104,7 +107,10 @@ const driver = ({ forgets, neverAborts }: Bug = {}): Driver<TwoPhase> => {
     view: () => ({
       rm: (rm) => ({ state: cluster.phase[at(rm)] }),
       tm: { state: cluster.decision, prepared: cluster.votes.map((i) => RM.values[i]) },
-      messages: { has: cluster.outcome ? [{ type: cluster.outcome }] : [], lacks: cluster.outcome ? [] : [{ type: "Commit" }] },
+      messages: {
+        has: cluster.outcome ? [{ type: cluster.outcome }] : [],
+        lacks: cluster.outcome ? [] : [{ type: "Commit" }],
+      },
     }),
   };
 };
@@ -123,17 +129,28 @@ test("an implementation that does as the spec says is led along every step", () 
 
 test("what is not offered is counted by action and reason, and so is what lies behind it alone", () => {
   const result = replayTours(tours(two), driver({ neverAborts: true }));
-  expect(result).toMatchObject({ verdict: "conforms", neverOffered: ["tmAbort", "rmReceiveAbort"] });
+  expect(result).toMatchObject({
+    verdict: "conforms",
+    neverOffered: ["tmAbort", "rmReceiveAbort"],
+  });
   expect(result.notOffered).toBeGreaterThan(0);
   expect(result.unreached).toBeGreaterThan(0);
   expect(result.replayed + result.notOffered + result.unreached).toBe(153);
-  expect(result.refusals).toEqual([{ action: "tmAbort", why: "it never gives up", edges: result.notOffered }]);
-  expect(toursLines(result, nothingAround)).toContain(`           ${result.notOffered} tmAbort: it never gives up`);
+  expect(result.refusals).toEqual([
+    { action: "tmAbort", why: "it never gives up", edges: result.notOffered },
+  ]);
+  expect(toursLines(result, nothingAround)).toContain(
+    `           ${result.notOffered} tmAbort: it never gives up`,
+  );
 });
 
 test("of what offers nothing, nothing is said", () => {
   const mute = { ...driver(), start: () => "not offered" as const };
-  expect(replayTours(tours(two), mute)).toMatchObject({ verdict: "inconclusive", replayed: 0, tests: 0 });
+  expect(replayTours(tours(two), mute)).toMatchObject({
+    verdict: "inconclusive",
+    replayed: 0,
+    tests: 0,
+  });
 });
 
 test("a step that comes out otherwise is a divergence", () => {
@@ -143,7 +160,10 @@ test("a step that comes out otherwise is a divergence", () => {
     divergence: { differences: [{ observed: "prepared", spec: "committed" }] },
   });
   const around = { ...nothingAround, spec: two.spec };
-  expectGolden("conform/tours-bug", `${toursLines({ ...result, seconds: 0 }, around).join("\n")}\n`);
+  expectGolden(
+    "conform/tours-bug",
+    `${toursLines({ ...result, seconds: 0 }, around).join("\n")}\n`,
+  );
 });
 
 test("a driver that lacks an action is refused", () => {

@@ -38,7 +38,11 @@ const REJECTED = /returned (a promise|an async iterator), but it must be synchro
 describe("replayTours", () => {
   const replayWith = (changes: object) => {
     let on = 0;
-    const driver = { start: () => void (on = 0), actions: { flip: () => void (on = 1 - on) }, view: () => ({ bulb: { on } }) };
+    const driver = {
+      start: () => void (on = 0),
+      actions: { flip: () => void (on = 1 - on) },
+      view: () => ({ bulb: { on } }),
+    };
     return replayTours(tours(lamp), { ...driver, ...changes } as never);
   };
   test("passes a correct driver", () => expect(replayWith({}).verdict).toBe("conforms"));
@@ -49,12 +53,17 @@ describe("replayTours", () => {
       view: { view: late },
       "a part of the view": { view: () => ({ bulb: late() }) },
     }),
-  )("rejects a promise from %s", (_, changes) => expect(() => replayWith(changes)).toThrow(REJECTED));
-  test.each([{}, { bulb: unobserved }, { bulb: {} }, { tags: { has: [] } }])("does not pass the view %o", (view) => {
-    const result = replayWith({ view: () => view });
-    expect(result).toMatchObject({ verdict: "inconclusive", because: "nothing-observed" });
-    expect(toursText(lamp, result)).toContain("the view showed no variable");
-  });
+  )("rejects a promise from %s", (_, changes) =>
+    expect(() => replayWith(changes)).toThrow(REJECTED),
+  );
+  test.each([{}, { bulb: unobserved }, { bulb: {} }, { tags: { has: [] } }])(
+    "does not pass the view %o",
+    (view) => {
+      const result = replayWith({ view: () => view });
+      expect(result).toMatchObject({ verdict: "inconclusive", because: "nothing-observed" });
+      expect(toursText(lamp, result)).toContain("the view showed no variable");
+    },
+  );
 });
 
 const system = {
@@ -72,13 +81,22 @@ const ASYNC_SYSTEMS = {
   key: { key: late },
 };
 
-test.each(Object.entries({ ...ASYNC_SYSTEMS, beyond: { beyond: late } }))("conforms rejects a promise from %s", (_, changes) =>
-  expect(conforms(lamp, { ...system, ...changes } as never, mapping as never)).rejects.toThrow(REJECTED),
+test.each(Object.entries({ ...ASYNC_SYSTEMS, beyond: { beyond: late } }))(
+  "conforms rejects a promise from %s",
+  (_, changes) =>
+    expect(conforms(lamp, { ...system, ...changes } as never, mapping as never)).rejects.toThrow(
+      REJECTED,
+    ),
 );
 
-test.each(Object.entries({ ...ASYNC_SYSTEMS, wrongState: { wrongState: late }, wrongStep: { wrongStep: late } }))(
-  "explore rejects a promise from %s",
-  (_, changes) => expect(() => explore({ ...system, ...changes } as never, changes as never)).toThrow(REJECTED),
+test.each(
+  Object.entries({
+    ...ASYNC_SYSTEMS,
+    wrongState: { wrongState: late },
+    wrongStep: { wrongStep: late },
+  }),
+)("explore rejects a promise from %s", (_, changes) =>
+  expect(() => explore({ ...system, ...changes } as never, changes as never)).toThrow(REJECTED),
 );
 
 const watchOneStep = (given: object) => {
@@ -91,7 +109,9 @@ const watchOneStep = (given: object) => {
 test.each(Object.entries({ view: { view: late }, "an action": { actions: { press: late } } }))(
   "a mapping whose %s returns a promise is rejected",
   async (_, changes) => {
-    await expect(conforms(lamp, system, { ...mapping, ...changes } as never)).rejects.toThrow(REJECTED);
+    await expect(conforms(lamp, system, { ...mapping, ...changes } as never)).rejects.toThrow(
+      REJECTED,
+    );
     expect(() => watchOneStep({ ...mapping, ...changes })).toThrow(REJECTED);
   },
 );
@@ -107,7 +127,9 @@ test("a Matcher rejects promises", () => {
 test("a mapping that shows nothing does not pass, and one that shows only actions or only state does", async () => {
   expect((await conforms(lamp, system, blind as never)).verdict).toBe("inconclusive");
   expect(() => guidedTour(lamp, system, blind as never, 2)).toThrow("no step named an action");
-  expect(runText(lamp, watchOneStep(blind))).toMatch(/nothing-observed[\s\S]*^inconclusive lamp\/only /m);
+  expect(runText(lamp, watchOneStep(blind))).toMatch(
+    /nothing-observed[\s\S]*^inconclusive lamp\/only /m,
+  );
   for (const partial of [
     { ...blind, view: mapping.view },
     { ...blind, actions: mapping.actions },

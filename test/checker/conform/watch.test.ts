@@ -1,7 +1,14 @@
 import { expect, test } from "vitest";
 import { Follower } from "../../../checker/conform/follower.ts";
 import { NOTHING, Tracker } from "../../../checker/conform/tracker.ts";
-import { instance, Matcher, type MatcherOptions, range, spec, watch } from "../../../checker/index.ts";
+import {
+  instance,
+  Matcher,
+  type MatcherOptions,
+  range,
+  spec,
+  watch,
+} from "../../../checker/index.ts";
 import { runLines } from "../../../checker/report/conform-lines.ts";
 import { nothingAround } from "../../../checker/report/conform-surroundings.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
@@ -45,7 +52,10 @@ test("a divergence is told at once, with the last steps before it", () => {
   expect(omitted + kept.length + 1).toBe(taken);
   expect(kept.length).toBeGreaterThanOrEqual(3);
   expect(kept.length).toBeLessThan(6);
-  expectGolden("conform/watch-bug", `${runLines(three.target, watched.report(), around).join("\n")}\n`);
+  expectGolden(
+    "conform/watch-bug",
+    `${runLines(three.target, watched.report(), around).join("\n")}\n`,
+  );
   // And it stays so.
   const [state] = server(3).initial();
   expect(watched.step({ action: "ask", args: { type: "Ask", client: 0 } }, state)).toBe(outcome);
@@ -74,10 +84,15 @@ const clock = instance(
 test("what is not needed any more is forgotten, and the run goes on", () => {
   const tracker = new Tracker(clock);
   const follower = new Follower(tracker, 5, 300);
-  const looks = (seen: number, unseen?: number) => tracker.seen(unseen === undefined ? { seen } : { seen, unseen }, "the test");
+  const looks = (seen: number, unseen?: number) =>
+    tracker.seen(unseen === undefined ? { seen } : { seen, unseen }, "the test");
   const step = (seen: number, unseen?: number) => {
     const does = tracker.hinted("tick", "the test");
-    return follower.follow({ action: "tick", args: {}, seen: tracker.observation(does, NOTHING, looks(seen, unseen)) });
+    return follower.follow({
+      action: "tick",
+      args: {},
+      seen: tracker.observation(does, NOTHING, looks(seen, unseen)),
+    });
   };
   follower.begin(looks(0));
   let most = 0;
@@ -90,7 +105,10 @@ test("what is not needed any more is forgotten, and the run goes on", () => {
   expect(tracker.states.met).toBeGreaterThan(1_000);
   expect(follower.candidates).toHaveLength(10);
   const outcome = step(7);
-  expect(outcome).toMatchObject({ verdict: "diverges", divergence: { class: "post-mismatch", candidates: 10 } });
+  expect(outcome).toMatchObject({
+    verdict: "diverges",
+    divergence: { class: "post-mismatch", candidates: 10 },
+  });
   if (outcome.verdict === "conforms") return;
   expect(outcome.divergence.omitted + outcome.divergence.run.length).toBe(389);
   expect(outcome.divergence.start).toEqual({ seen: outcome.divergence.omitted });
@@ -145,7 +163,8 @@ test("where a hidden step that is looked for in the window breaks a promise, the
   );
   const matcher = new Matcher(leaky, { hidden: ["leak"], maxHidden: 1 });
   matcher.start();
-  for (const hour of [1, 2]) matcher.step({ does: "tick", after: { hour } }, { action: "tick", args: { hour } });
+  for (const hour of [1, 2])
+    matcher.step({ does: "tick", after: { hour } }, { action: "tick", args: { hour } });
   const outcome = matcher.step({ does: "stutter", after: { leaks: 1 } }, { action: "look" });
   expect(outcome).toMatchObject({
     verdict: "diverges",
@@ -174,7 +193,10 @@ test("observations: any of several actions, with some of their arguments, before
     before: { messages: { has: [{ type: "Prepared", rm: rm1 }] } },
   });
   step({ does: ["tmAbort", "stutter"], after: { rm: { [rm2]: { state: "working" } } } });
-  step({ does: { inOrder: ["rmReceiveAbort", "rmReceiveAbort"] }, after: { messages: { lacks: [{ type: "Commit" }] } } });
+  step({
+    does: { inOrder: ["rmReceiveAbort", "rmReceiveAbort"] },
+    after: { messages: { lacks: [{ type: "Commit" }] } },
+  });
   step({ does: "stutter", after: { rm: () => ({ state: "aborted" }) } });
   expect(sizes).toEqual([4, 2, 1, 2, 3, 1]);
   expect(matcher.candidates[0].tm.state).toBe("aborted");

@@ -1,7 +1,12 @@
 // Every model and level, except those of Elle's transactions, against a search that tries all orders of small random histories.
 import { describe, expect, test } from "vitest";
 import { SESSION_GUARANTEES, type SessionGuarantee } from "../../../checker/history/consistency.ts";
-import { type CustomModel, checkHistory, type HistoryEvent, type HistoryModel } from "../../../checker/index.ts";
+import {
+  type CustomModel,
+  checkHistory,
+  type HistoryEvent,
+  type HistoryModel,
+} from "../../../checker/index.ts";
 import { isLarge } from "../../large.ts";
 import { randomOf } from "./random-history.ts";
 
@@ -92,11 +97,24 @@ const bank: Reference = {
   invoke: (random) =>
     random(2)
       ? ["read", null]
-      : ["transfer", { ...pick(random, { from: "a", to: "b" }, { from: "b", to: "a" }), amount: 1 + random(2) }],
+      : [
+          "transfer",
+          {
+            ...pick(random, { from: "a", to: "b" }, { from: "b", to: "a" }),
+            amount: 1 + random(2),
+          },
+        ],
   apply: (state, f, input) =>
     f === "read"
       ? [state, state]
-      : [{ ...state, [input.from]: state[input.from] - input.amount, [input.to]: state[input.to] + input.amount }, input],
+      : [
+          {
+            ...state,
+            [input.from]: state[input.from] - input.amount,
+            [input.to]: state[input.to] + input.amount,
+          },
+          input,
+        ],
 };
 
 const REFERENCES: Record<string, Reference> = {
@@ -128,8 +146,11 @@ const REFERENCES: Record<string, Reference> = {
     model: "string-append",
     initial: "",
     invoke: (random) =>
-      random(2) ? ["get", null] : [pick(random, "put", "append", "append"), pick(random, "a", "b", "ab", "")],
-    apply: (state, f, input) => (f === "get" ? [state, state] : [f === "put" ? input : state + input, input]),
+      random(2)
+        ? ["get", null]
+        : [pick(random, "put", "append", "append"), pick(random, "a", "b", "ab", "")],
+    apply: (state, f, input) =>
+      f === "get" ? [state, state] : [f === "put" ? input : state + input, input],
   },
 };
 
@@ -137,7 +158,10 @@ const multiRegister: Reference = {
   model: "multi-register",
   initial: [0, 0],
   options: { initial: 0 },
-  invoke: (random) => ["txn", [0, 1].map(() => (random(2) ? ["r", random(2), null] : ["w", random(2), random(3)]))],
+  invoke: (random) => [
+    "txn",
+    [0, 1].map(() => (random(2) ? ["r", random(2), null] : ["w", random(2), random(3)])),
+  ],
   apply: (state, _, steps) => {
     const next = [...state];
     const output = steps.map(([f, key, value]: Any) => {
@@ -172,7 +196,11 @@ const generate = (seed: number, reference: Reference, keys: number): Call[] => {
     } else {
       applied.add(call);
       const states = versions[call.key];
-      const result = reference.apply(states[random(2) ? states.length - 1 : random(states.length)], call.f, call.input);
+      const result = reference.apply(
+        states[random(2) ? states.length - 1 : random(states.length)],
+        call.f,
+        call.input,
+      );
       if (result) states.push(result[0]);
       call.output = result?.[1];
       if (!result || random(15) === 0) call.outcome = "fail";
@@ -185,7 +213,10 @@ const toEvents = (calls: readonly Call[]): HistoryEvent[] =>
   calls
     .flatMap(({ process, f, key, input, output, outcome, start, end }) => [
       { at: start, event: { process, f, key, type: "invoke" as const, value: input } },
-      { at: end, event: { process, f, key, type: outcome, value: outcome === "ok" ? output : input } },
+      {
+        at: end,
+        event: { process, f, key, type: outcome, value: outcome === "ok" ? output : input },
+      },
     ])
     .sort((a, b) => a.at - b.at)
     .map(({ event }) => event);
@@ -194,7 +225,8 @@ const toEvents = (calls: readonly Call[]): HistoryEvent[] =>
 const splitDrains = (calls: readonly Call[]): Call[] =>
   calls.flatMap((call): Call[] => {
     if (call.f !== "drain") return [call];
-    const outputs = call.outcome === "ok" ? [...call.output, null] : calls.filter(({ f }) => f === "enqueue");
+    const outputs =
+      call.outcome === "ok" ? [...call.output, null] : calls.filter(({ f }) => f === "enqueue");
     return outputs.map((output: Any) => ({ ...call, f: "dequeue", output }));
   });
 
@@ -205,7 +237,11 @@ const PRECEDES = {
   serializable: () => false,
 };
 
-const bruteForce = (recorded: readonly Call[], reference: Reference, level: keyof typeof PRECEDES): boolean => {
+const bruteForce = (
+  recorded: readonly Call[],
+  reference: Reference,
+  level: keyof typeof PRECEDES,
+): boolean => {
   const calls = splitDrains(recorded.filter(({ outcome }) => outcome !== "fail"));
   const tried = new Set<string>();
   const extend = (left: readonly Call[], states: Any[]): boolean => {
@@ -214,16 +250,28 @@ const bruteForce = (recorded: readonly Call[], reference: Reference, level: keyo
     if (tried.has(key)) return false;
     tried.add(key);
     return left.some((next, i) => {
-      if (left.slice(0, i).some((earlier) => earlier.outcome === "ok" && PRECEDES[level](earlier, next))) return false;
+      if (
+        left
+          .slice(0, i)
+          .some((earlier) => earlier.outcome === "ok" && PRECEDES[level](earlier, next))
+      )
+        return false;
       const result = reference.apply(states[next.key], next.f, next.input);
       if (!result || (next.outcome === "ok" && !same(result[1], next.output))) return false;
       return extend(left.toSpliced(i, 1), states.with(next.key, result[0]));
     });
   };
-  return (reference.anyInitial ?? [reference.initial]).some((initial) => extend(calls, [initial, initial]));
+  return (reference.anyInitial ?? [reference.initial]).some((initial) =>
+    extend(calls, [initial, initial]),
+  );
 };
 
-const compare = (reference: Reference, level: keyof typeof PRECEDES, keys: number, custom?: CustomModel<Any>) => {
+const compare = (
+  reference: Reference,
+  level: keyof typeof PRECEDES,
+  keys: number,
+  custom?: CustomModel<Any>,
+) => {
   const counts = { holds: 0, violated: 0 };
   for (let seed = 0; seed < SEEDS; seed++) {
     // Trying all pairs of initial states would be slow.
@@ -232,8 +280,13 @@ const compare = (reference: Reference, level: keyof typeof PRECEDES, keys: numbe
     const expected = bruteForce(calls, reference, level) ? "holds" : "violated";
     const { verdict } = custom
       ? checkHistory(toEvents(calls), { model: custom, consistency: level })
-      : checkHistory(toEvents(calls), { model: reference.model, consistency: level, ...reference.options });
-    if (verdict !== expected) expect(verdict, `seed ${seed}: ${JSON.stringify(calls)}`).toBe(expected);
+      : checkHistory(toEvents(calls), {
+          model: reference.model,
+          consistency: level,
+          ...reference.options,
+        });
+    if (verdict !== expected)
+      expect(verdict, `seed ${seed}: ${JSON.stringify(calls)}`).toBe(expected);
     counts[expected]++;
   }
   expect(Math.min(counts.holds, counts.violated)).toBeGreaterThan(SEEDS / 50);
@@ -255,10 +308,16 @@ describe.each(["linearizable", "sequential"] as const)("%s", (level) => {
   });
 });
 
-test.each(["strict-serializable", "serializable"] as const)("multi-register: %s", (level) => compare(multiRegister, level, 1));
+test.each(["strict-serializable", "serializable"] as const)("multi-register: %s", (level) =>
+  compare(multiRegister, level, 1),
+);
 
 const permutations = <T>(items: readonly T[]): T[][] =>
-  items.length === 0 ? [[]] : items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]));
+  items.length === 0
+    ? [[]]
+    : items.flatMap((item, i) =>
+        permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
+      );
 
 /** For an earlier and a later call of one client: the kinds of pairs whose versions must be in that order. */
 const SESSION_PAIRS: Record<SessionGuarantee, string[]> = {
@@ -269,7 +328,9 @@ const SESSION_PAIRS: Record<SessionGuarantee, string[]> = {
 };
 
 const keepsSessions = (recorded: readonly Call[], guarantee: SessionGuarantee): boolean => {
-  const calls = recorded.filter(({ f, outcome }) => outcome === "ok" || (outcome === "info" && f === "write"));
+  const calls = recorded.filter(
+    ({ f, outcome }) => outcome === "ok" || (outcome === "info" && f === "write"),
+  );
   const versionOf = ({ f, input, output }: Call) => (f === "write" ? input : output);
   return permutations(calls.filter(({ f }) => f === "write").map(versionOf)).some((written) => {
     const order = [null, ...written];
@@ -279,7 +340,10 @@ const keepsSessions = (recorded: readonly Call[], guarantee: SessionGuarantee): 
         calls.slice(0, i).every((earlier) => {
           if (earlier.process !== later.process || earlier.outcome !== "ok") return true;
           if (!SESSION_PAIRS[guarantee].includes(`${earlier.f} ${later.f}`)) return true;
-          return order.indexOf(versionOf(later)) - order.indexOf(versionOf(earlier)) >= (later.f === "write" ? 1 : 0);
+          return (
+            order.indexOf(versionOf(later)) - order.indexOf(versionOf(earlier)) >=
+            (later.f === "write" ? 1 : 0)
+          );
         }),
     );
   });
@@ -292,13 +356,17 @@ test.each(SESSION_GUARANTEES)("%s", (guarantee) => {
     // Reads return any version, also a later one or one that nobody writes.
     const calls = generate(seed, register("register", ["read", "read", "write"], true), 1);
     const versions = [null, ...calls.filter(({ f }) => f === "write").map(({ input }) => input)];
-    for (const call of calls) if (call.f === "read") call.output = random(40) === 0 ? 99 : pick(random, ...versions);
+    for (const call of calls)
+      if (call.f === "read") call.output = random(40) === 0 ? 99 : pick(random, ...versions);
     // The order of writes is seen only through reads, so these two guarantees presuppose monotonic reads.
-    const presupposes = guarantee !== "monotonic-reads" && SESSION_PAIRS[guarantee].includes("read read");
+    const presupposes =
+      guarantee !== "monotonic-reads" && SESSION_PAIRS[guarantee].includes("read read");
     const levels = presupposes ? ([guarantee, "monotonic-reads"] as const) : [guarantee];
     if (!calls.some(({ outcome }) => outcome === "ok")) continue;
     const expected = keepsSessions(calls, guarantee) ? "holds" : "violated";
-    expect(checkHistory(toEvents(calls), { consistency: levels }).verdict, `seed ${seed}`).toBe(expected);
+    expect(checkHistory(toEvents(calls), { consistency: levels }).verdict, `seed ${seed}`).toBe(
+      expected,
+    );
     counts[expected]++;
   }
   expect(Math.min(counts.holds, counts.violated)).toBeGreaterThan(SEEDS / 50);

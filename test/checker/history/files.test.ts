@@ -70,23 +70,47 @@ test.each([
     '{"process":1,"type":"invoke" "f":"read"}',
     "run.ndjson:1:30: expected one JSON value a line. Expected ',' or '}' after property value",
   ],
-  ['{"process":1,"type":"invoke","f":"read"}\n{"process":1,"ty', "run.ndjson:2: the last line is cut off"],
-  ['{"process":1,"type":"done","f":"read"}', 'run.ndjson:1: type is "done". It is one of invoke, ok, fail, info.'],
-  ['{"process":1,"type":"invoke","f":"read","vlaue":1}', 'run.ndjson:1: unknown field "vlaue"; did you mean value?'],
-  ['{"process":1,"type":"ok","f":"read"}', 'run.ndjson:1: process 1 has no pending operation that could be "ok"'],
+  [
+    '{"process":1,"type":"invoke","f":"read"}\n{"process":1,"ty',
+    "run.ndjson:2: the last line is cut off",
+  ],
+  [
+    '{"process":1,"type":"done","f":"read"}',
+    'run.ndjson:1: type is "done". It is one of invoke, ok, fail, info.',
+  ],
+  [
+    '{"process":1,"type":"invoke","f":"read","vlaue":1}',
+    'run.ndjson:1: unknown field "vlaue"; did you mean value?',
+  ],
+  [
+    '{"process":1,"type":"ok","f":"read"}',
+    'run.ndjson:1: process 1 has no pending operation that could be "ok"',
+  ],
   ['[{"process":1}]', "run.ndjson:1: f is missing"],
-  ['[{"process":1,"type":"invoke","f":"read"},', "run.ndjson:1: the array that begins here has no end"],
+  [
+    '[{"process":1,"type":"invoke","f":"read"},',
+    "run.ndjson:1: the array that begins here has no end",
+  ],
   ["{:process 0, :type :invoke, :f :write, :value}", "but a map has a key without a value"],
   ["{:process 0, :type :invoke, :f :write, :value [1}}", "but } is unexpected"],
-  ["0\t:invoke\t:write\t1\n0\t:o", 'run.ndjson:2: expected an operation such as "0 :invoke :read nil"'],
+  [
+    "0\t:invoke\t:write\t1\n0\t:o",
+    'run.ndjson:2: expected an operation such as "0 :invoke :read nil"',
+  ],
   ["0\t:invoke\t:read\tnil\n0\t:ok\t:read", "run.ndjson:2: expected a value in EDN after :read"],
   [
     "process,type,f\n1,invoke,read",
     'run.ndjson:1: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a history or log of Jepsen\'s: process,type,f',
   ],
-  ["{:process 0, :type :invoke, :f :read", "run.ndjson:1: expected an operation such as {:process 0, :type :invoke, :f :read}"],
+  [
+    "{:process 0, :type :invoke, :f :read",
+    "run.ndjson:1: expected an operation such as {:process 0, :type :invoke, :f :read}",
+  ],
   ["", "run.ndjson holds no operations of clients"],
-  ['{"process":1,"start":1,"end":2,"f":"push","value":1}', 'run.ndjson:1: unknown operation "push"; did you mean put?'],
+  [
+    '{"process":1,"start":1,"end":2,"f":"push","value":1}',
+    'run.ndjson:1: unknown operation "push"; did you mean put?',
+  ],
 ])("%s is refused: %s", async (content, message) => {
   await expect(drawn(content)).rejects.toThrow(message);
 });
@@ -101,7 +125,9 @@ const JEPSEN = [
 const edn = (value: unknown) => (typeof value === "string" ? `:${value}` : String(value ?? "nil"));
 const records = JEPSEN.map(([process, type, f, value]) => ({ process, type, f, value }));
 const columns = JEPSEN.map((row) => row.map(edn).join("\t"));
-const maps = records.map((record) => `{${Object.entries(record).map(([name, value]) => `:${name} ${edn(value)}`)}}`);
+const maps = records.map(
+  (record) => `{${Object.entries(record).map(([name, value]) => `:${name} ${edn(value)}`)}}`,
+);
 
 test.each([
   ["history.txt", columns.join("\n")],
@@ -111,7 +137,9 @@ test.each([
     "a log with other lines",
     [
       "[main] INFO jepsen.core: Running test",
-      ...columns.map((row) => `2024-01-02 03:04:05,678{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ${row}`),
+      ...columns.map(
+        (row) => `2024-01-02 03:04:05,678{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ${row}`,
+      ),
       " {:process 1,",
       "  :type :ok :f :read}",
     ].join("\n"),
@@ -121,9 +149,14 @@ test.each([
   ["a JSON array", JSON.stringify(records)],
   ["an indented JSON array", JSON.stringify(records, null, 2)],
   ["indented JSON objects", records.map((record) => JSON.stringify(record, null, 2)).join("\n")],
-  ["Jepsen's JSON", JSON.stringify(records.map((record, index) => ({ ...record, index, time: index, node: "n1" })))],
+  [
+    "Jepsen's JSON",
+    JSON.stringify(records.map((record, index) => ({ ...record, index, time: index, node: "n1" }))),
+  ],
 ])("%s is read", async (_, content) => {
-  expect(await drawn(content)).toMatch(/write 1 .*\n.*read → null .*\nviolated run.ndjson model=register operations=2 /);
+  expect(await drawn(content)).toMatch(
+    /write 1 .*\n.*read → null .*\nviolated run.ndjson model=register operations=2 /,
+  );
 });
 
 /** Operations one after the other, each as its process, f, the fields of its invocation, and those of its result. */
@@ -135,46 +168,109 @@ const inEdn = (...operations: (readonly [string, string, string, string?])[]): s
     ])
     .join("\n");
 const write = (value: string) => ["0", "write", `:value ${value}`] as const;
-const read = (value: string, input = "nil") => ["1", "read", `:value ${input}`, `:value ${value}`] as const;
+const read = (value: string, input = "nil") =>
+  ["1", "read", `:value ${input}`, `:value ${value}`] as const;
 const inJson = (written: string, found: string) =>
   `{"process":0,"f":"write","value":${written},"start":0,"end":1}\n{"process":0,"f":"read","value":${found},"start":2,"end":3}`;
 
 test.each([
-  ["keys in :key", "violated", inEdn(["0", "put", ':key "a", :value 1'], ["0", "get", ':key "b"', ':key "b", :value 1'])],
-  ["a key in the result alone", "holds", inEdn(["0", "put", ":key 1, :value 1"], ["0", "get", "", ":key 1, :value 1"])],
+  [
+    "keys in :key",
+    "violated",
+    inEdn(["0", "put", ':key "a", :value 1'], ["0", "get", ':key "b"', ':key "b", :value 1']),
+  ],
+  [
+    "a key in the result alone",
+    "holds",
+    inEdn(["0", "put", ":key 1, :value 1"], ["0", "get", "", ":key 1, :value 1"]),
+  ],
   ["large integers in EDN", "violated", inEdn(write("9007199254740993"), read("9007199254740992"))],
-  ["the same with and without N", "holds", inEdn(write("9007199254740993"), read("9007199254740993N"))],
+  [
+    "the same with and without N",
+    "holds",
+    inEdn(write("9007199254740993"), read("9007199254740993N")),
+  ],
   ["large integers in JSON", "violated", inJson("9007199254740993", "9007199254740992")],
   ["a large integer and its digits", "violated", inJson("9007199254740993", '"9007199254740993"')],
-  ["times in nanoseconds", "violated", inJson("1", "null").replace(/"(start|end)":/g, '"$1":170000000000000000')],
+  [
+    "times in nanoseconds",
+    "violated",
+    inJson("1", "null").replace(/"(start|end)":/g, '"$1":170000000000000000'),
+  ],
   ["named clients", "violated", inEdn(write("1"), [":reader", "read", ":value nil", ":value 7"])],
   ["a read invoked without its key", "holds", inEdn(write("[1 5]"), write("[2 6]"), read("[1 5]"))],
   ["a read that returns no key", "violated", inEdn(write("[1 5]"), read("nil", "[1 nil]"))],
-  ["independent sets", "holds", inEdn(["0", "add", ":value [1 5]"], read("[2 #{}]", "[2 nil]"), read("[1 #{5}]", "[1 nil]"))],
-  ["compare-and-set without keys", "holds", inEdn(write("1"), ["0", "cas", ":value [1 2]"], read("2"))],
-  ["fields in another order", "holds", inJson('{"a":1,"b":{"c":2,"d":3}}', '{"b":{"d":3,"c":2},"a":1}')],
-  ["members in another order", "holds", inEdn(write("{:a #{1 2 3}, [1] 2}"), read("{[1] 2, :a #{3 1 2}}"))],
+  [
+    "independent sets",
+    "holds",
+    inEdn(["0", "add", ":value [1 5]"], read("[2 #{}]", "[2 nil]"), read("[1 #{5}]", "[1 nil]")),
+  ],
+  [
+    "compare-and-set without keys",
+    "holds",
+    inEdn(write("1"), ["0", "cas", ":value [1 2]"], read("2")),
+  ],
+  [
+    "fields in another order",
+    "holds",
+    inJson('{"a":1,"b":{"c":2,"d":3}}', '{"b":{"d":3,"c":2},"a":1}'),
+  ],
+  [
+    "members in another order",
+    "holds",
+    inEdn(write("{:a #{1 2 3}, [1] 2}"), read("{[1] 2, :a #{3 1 2}}")),
+  ],
   ["maps that differ in a key", "violated", inEdn(write("{{:a 1} 2}"), read("{{:a 2} 2}"))],
-  ["a write acknowledged with nil", "violated", inEdn(["0", "write", ":value 1", ":value nil"], read("nil"))],
+  [
+    "a write acknowledged with nil",
+    "violated",
+    inEdn(["0", "write", ":value 1", ":value nil"], read("nil")),
+  ],
   ["brackets in strings", "holds", inEdn(write('"}\\";]"'), read('"\\u007d\\";]"'))],
-  ["transactions named read and write", "holds", inEdn(write("[[:w 9 1]]"), read("[[:r 9 1]]", "[[:r 9 nil]]"))],
+  [
+    "transactions named read and write",
+    "holds",
+    inEdn(write("[[:w 9 1]]"), read("[[:r 9 1]]", "[[:r 9 nil]]")),
+  ],
 ])("%s: %s", async (_, verdict, content) => {
   expect(await drawn(content)).toMatch(new RegExp(`^${verdict} run.ndjson`, "m"));
 });
 
 test.each([
-  ["reads of maps alone", inEdn(read("{0 5, 1 5}")), "reads return lists or maps, which nothing writes"],
-  ["values in other fields", inEdn(["0", "write", ":v 1"], ["0", "read", ":v 2"]), "no operation has a value"],
-  ["reads with arguments", inEdn(write("{:id 1, :v 2}"), read("{:id 1, :v 2}", "{:id 1}")), "is invoked with arguments"],
-  ["a key that changes", inEdn(["0", "put", ":key 1, :value 1", ":key 2, :value 1"]), "line 1 invoked it on 1"],
-  ["a value that is no pair", inEdn(write("5"), read("[1 5]", "[1 nil]")), "this history has [key value] pairs"],
+  [
+    "reads of maps alone",
+    inEdn(read("{0 5, 1 5}")),
+    "reads return lists or maps, which nothing writes",
+  ],
+  [
+    "values in other fields",
+    inEdn(["0", "write", ":v 1"], ["0", "read", ":v 2"]),
+    "no operation has a value",
+  ],
+  [
+    "reads with arguments",
+    inEdn(write("{:id 1, :v 2}"), read("{:id 1, :v 2}", "{:id 1}")),
+    "is invoked with arguments",
+  ],
+  [
+    "a key that changes",
+    inEdn(["0", "put", ":key 1, :value 1", ":key 2, :value 1"]),
+    "line 1 invoked it on 1",
+  ],
+  [
+    "a value that is no pair",
+    inEdn(write("5"), read("[1 5]", "[1 nil]")),
+    "this history has [key value] pairs",
+  ],
 ])("a history with %s is refused", async (_, content, message) => {
   await expect(drawn(content)).rejects.toThrow(message);
 });
 
 test("a guess that values are pairs is reported, and can be overridden", async () => {
   writeFileSync(join(folder, "pairs.edn"), inEdn(write("[1 5]"), write("[2 6]"), read("[1 5]")));
-  expect((await readHistory("pairs.edn", folder)).notes).toEqual([expect.stringContaining("--keys field")]);
+  expect((await readHistory("pairs.edn", folder)).notes).toEqual([
+    expect.stringContaining("--keys field"),
+  ]);
   const { operations, place } = await readHistory("pairs.edn", folder, "field");
   expect(judge(operations, {}, place).verdict).toBe("violated");
 });

@@ -10,15 +10,21 @@ export interface Txn {
   readonly end: number;
 }
 
-const subsets = <T>(items: T[]): T[][] => items.reduce<T[][]>((all, item) => all.flatMap((s) => [s, [...s, item]]), [[]]);
+const subsets = <T>(items: T[]): T[][] =>
+  items.reduce<T[][]>((all, item) => all.flatMap((s) => [s, [...s, item]]), [[]]);
 
 const permutations = <T>(items: T[]): T[][] =>
-  items.length === 0 ? [[]] : items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]));
+  items.length === 0
+    ? [[]]
+    : items.flatMap((item, i) =>
+        permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
+      );
 
 export const writesOf = (steps: Step[], key: string): number[] =>
   steps.flatMap((step) => (step[0] !== "r" && step[1] === key ? [step[2]] : []));
 
-export const valuesAfter = (txns: Txn[], key: string): number[] => txns.flatMap(({ steps }) => writesOf(steps, key));
+export const valuesAfter = (txns: Txn[], key: string): number[] =>
+  txns.flatMap(({ steps }) => writesOf(steps, key));
 
 export const conflict = (one: Txn, other: Txn): boolean =>
   one.steps.some(([type, key]) => type !== "r" && writesOf(other.steps, key).length > 0);
@@ -32,7 +38,9 @@ type Read = ReturnType<typeof readsOf>[number];
 
 const matches = ({ key, value, own }: Read, visible: Txn[]): boolean => {
   const values = [...valuesAfter(visible, key), ...own];
-  return Array.isArray(value) ? String(values) === String(value) : (values.at(-1) ?? null) === value;
+  return Array.isArray(value)
+    ? String(values) === String(value)
+    : (values.at(-1) ?? null) === value;
 };
 
 const prefixes = (txns: Txn[]): Txn[][] => [[], ...txns.map((_, i) => txns.slice(0, i + 1))];
@@ -56,8 +64,11 @@ const isDirtyRead = (read: Read, reader: Txn, order: Txn[], all: Txn[]): boolean
   const { key, value, own } = read;
   const written = (txn: Txn) => (txn === reader ? own : writesOf(txn.steps, key));
   if (!Array.isArray(value))
-    return own.length > 0 ? value === own.at(-1) : value === null || all.some((txn) => written(txn).includes(value));
-  const startsWith = (whole: number[], part: number[]) => part.every((element, i) => whole[i] === element);
+    return own.length > 0
+      ? value === own.at(-1)
+      : value === null || all.some((txn) => written(txn).includes(value));
+  const startsWith = (whole: number[], part: number[]) =>
+    part.every((element, i) => whole[i] === element);
   const committed = valuesAfter(order, key);
   const only = (elements: number[]) => value.filter((element) => elements.includes(element));
   return (
@@ -75,17 +86,24 @@ const allows = (level: Isolation, order: Txn[], all: Txn[]): boolean => {
     const seesAll = (visible: Txn[]) => reads.every((read) => matches(read, visible));
     switch (level) {
       case "strict-serializable":
-        return seesAll(earlier) && earlier.every((other) => txn.outcome === "info" || txn.end > other.start);
+        return (
+          seesAll(earlier) &&
+          earlier.every((other) => txn.outcome === "info" || txn.end > other.start)
+        );
       case "serializable":
       case "repeatable-read":
         return seesAll(earlier);
       case "snapshot-isolation":
         return prefixes(earlier).some(
-          (visible) => seesAll(visible) && !earlier.slice(visible.length).some((other) => conflict(txn, other)),
+          (visible) =>
+            seesAll(visible) &&
+            !earlier.slice(visible.length).some((other) => conflict(txn, other)),
         );
       case "read-committed":
         // A list that ends with the transaction's own appends is the version that it goes on to commit.
-        return reads.every((read) => (read.own.length > 0 ? [earlier] : prefixes(earlier)).some((seen) => matches(read, seen)));
+        return reads.every((read) =>
+          (read.own.length > 0 ? [earlier] : prefixes(earlier)).some((seen) => matches(read, seen)),
+        );
       default:
         return reads.every((read) => isDirtyRead(read, txn, order, all));
     }

@@ -4,11 +4,21 @@ import { checkHistory } from "../../../checker/history/check-history.ts";
 import { ISOLATION_LEVELS, type Isolation } from "../../../checker/history/consistency.ts";
 import { isolationOf } from "../../../checker/history/transactions/isolation.ts";
 import { TopologicalOrder } from "../../../checker/history/transactions/topological-order.ts";
-import { type Assignment, type Choice, reverse, VersionSolver } from "../../../checker/history/transactions/version-solver.ts";
+import {
+  type Assignment,
+  type Choice,
+  reverse,
+  VersionSolver,
+} from "../../../checker/history/transactions/version-solver.ts";
 import { isLarge } from "../../large.ts";
 import { holdsByBruteForce, type Step, type Txn } from "./isolation-brute-force.ts";
 import { randomOf } from "./random-history.ts";
-import { simulateDatabase, smallHistory, type TxnModel, toOperations } from "./random-transactions.ts";
+import {
+  simulateDatabase,
+  smallHistory,
+  type TxnModel,
+  toOperations,
+} from "./random-transactions.ts";
 
 const MODELS = ["list-append", "rw-register"] as const;
 
@@ -22,7 +32,11 @@ const parse = (...texts: string[]): Txn[] =>
       .split(", ")
       .map((step) => {
         const [type, key, value] = step.split(" ");
-        return [type === "a" ? "append" : type, key, value === "-" ? null : JSON.parse(value)] as Step;
+        return [
+          type === "a" ? "append" : type,
+          key,
+          value === "-" ? null : JSON.parse(value),
+        ] as Step;
       }),
     outcome: text.startsWith("?") ? "info" : "ok",
     start: i,
@@ -33,13 +47,28 @@ const PSI = "parallel-snapshot-isolation";
 
 test.each<[name: string, weakestBroken: Isolation, anomaly: string | undefined, texts: string[]]>([
   ["half of a timed-out transaction", PSI, "read skew", ["?a x 1, a y 1", "r x [1], r y []"]],
-  ["half of a timed-out transaction on registers", PSI, "read skew", ["?w x 1, w y 1", "r x 1, r y -"]],
+  [
+    "half of a timed-out transaction on registers",
+    PSI,
+    "read skew",
+    ["?w x 1, w y 1", "r x 1, r y -"],
+  ],
   ["a lost update on a list", PSI, "lost update", ["r x [], a x 1", "r x [], a x 2"]],
-  ["two different reads of a register", PSI, "non-repeatable read", ["w x 1", "w x 2", "r x 1, r x 2"]],
+  [
+    "two different reads of a register",
+    PSI,
+    "non-repeatable read",
+    ["w x 1", "w x 2", "r x 1, r x 2"],
+  ],
   ["a read of one's own future append", "read-uncommitted", "future read", ["r x [1], a x 1"]],
   ["a read of one's own future write", "read-uncommitted", "future read", ["r x 1, w x 1"]],
   ["appends out of order", "read-uncommitted", "reordered appends", ["a x 1, a x 2", "r x [2,1]"]],
-  ["an append without the one before it", "read-uncommitted", "reordered appends", ["a x 1, a x 2", "r x [2]"]],
+  [
+    "an append without the one before it",
+    "read-uncommitted",
+    "reordered appends",
+    ["a x 1, a x 2", "r x [2]"],
+  ],
   ["a read that misses one's own write", "read-uncommitted", "internal", ["w x 1, r x 7"]],
   [
     "a dirty read of an append that is rolled back",
@@ -47,10 +76,23 @@ test.each<[name: string, weakestBroken: Isolation, anomaly: string | undefined, 
     "incompatible order",
     ["?a x 1", "r x [1]", "a x 2, r x [2]"],
   ],
-  ["a fractured read of blind writes", PSI, undefined, ["w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2"]],
-  ["write skew with unread appends to one list", PSI, undefined, ["r x [], a y 1, a z 1", "r y [], a x 2, a z 2"]],
+  [
+    "a fractured read of blind writes",
+    PSI,
+    undefined,
+    ["w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2"],
+  ],
+  [
+    "write skew with unread appends to one list",
+    PSI,
+    undefined,
+    ["r x [], a y 1, a z 1", "r y [], a x 2, a z 2"],
+  ],
 ])("%s breaks %s and all stronger levels", (_, weakestBroken, anomaly, texts) => {
-  const decide = checkerOf(parse(...texts), texts.some((text) => text.includes("[")) ? "list-append" : "rw-register");
+  const decide = checkerOf(
+    parse(...texts),
+    texts.some((text) => text.includes("[")) ? "list-append" : "rw-register",
+  );
   const broken = ISOLATION_LEVELS.filter((level) => typeof decide(level) === "object");
   expect(broken).toEqual(ISOLATION_LEVELS.slice(0, ISOLATION_LEVELS.indexOf(weakestBroken) + 1));
   expect((decide(weakestBroken) as { anomaly?: string }).anomaly).toBe(anomaly);
@@ -61,7 +103,9 @@ test.each(MODELS)("%s agrees with brute force at every level", { timeout: 600_00
   for (let seed = 0; seed < (isLarge ? 3_000 : 400); seed++) {
     const txns = smallHistory(seed, model, (isLarge ? 5 : 4) + (seed % 5 === 0 ? 1 : 0));
     const decide = checkerOf(txns, model);
-    const expected = ISOLATION_LEVELS.map((level) => `${level} ${holdsByBruteForce(txns, level) ? "holds" : "violated"}`);
+    const expected = ISOLATION_LEVELS.map(
+      (level) => `${level} ${holdsByBruteForce(txns, level) ? "holds" : "violated"}`,
+    );
     const actual = ISOLATION_LEVELS.map((level) => {
       const found = decide(level) ?? "holds";
       return `${level} ${typeof found === "object" ? "violated" : found}`;
@@ -69,7 +113,9 @@ test.each(MODELS)("%s agrees with brute force at every level", { timeout: 600_00
     expect(actual, `seed ${seed}: ${JSON.stringify(txns)}`).toEqual(expected);
     for (const verdict of expected) counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
   }
-  expect([...counts.values()].filter((count) => count >= 5)).toHaveLength(2 * ISOLATION_LEVELS.length);
+  expect([...counts.values()].filter((count) => count >= 5)).toHaveLength(
+    2 * ISOLATION_LEVELS.length,
+  );
 });
 
 // Small histories rarely need more than one decision, so backjumping is tested on random graphs.
@@ -89,11 +135,14 @@ test("the solver finds acyclic choices exactly when enumeration does", { timeout
     };
     const options = keys.map(() => [0, 1].map(() => [randomArc(), randomArc()]));
     const canComplete = (key: number, arcs: Arc[]): boolean =>
-      isAcyclic(arcs) && (key === keys.length || options[key].some((more) => canComplete(key + 1, [...arcs, ...more])));
+      isAcyclic(arcs) &&
+      (key === keys.length ||
+        options[key].some((more) => canComplete(key + 1, [...arcs, ...more])));
 
     const order = new TopologicalOrder<Assignment>(nodes, []);
     const arcsOf = ({ key, first }: Choice) => options[key][first];
-    const isSatisfied = (choice: Choice) => arcsOf(choice).every(({ from, to }) => order.position[from] < order.position[to]);
+    const isSatisfied = (choice: Choice) =>
+      arcsOf(choice).every(({ from, to }) => order.position[from] < order.position[to]);
     const solver = new VersionSolver(order, arcsOf);
     const choices = keys.map((key) => ({ key, first: 0, second: 1 }));
     while (!solver.refutation) {
@@ -112,8 +161,13 @@ const workload = { transactions: isLarge ? 5_000 : 500, clients: 20, keys: 5 };
 test.each(MODELS)("%s histories of a correct database hold", { timeout: 600_000 }, (model) => {
   const serial = checkerOf(simulateDatabase(1, { ...workload, model, hasSnapshots: false }), model);
   for (const level of ISOLATION_LEVELS) expect(serial(level), level).toBeUndefined();
-  const snapshots = checkerOf(simulateDatabase(1, { ...workload, model, hasSnapshots: true }), model);
-  expect(ISOLATION_LEVELS.filter((level) => snapshots(level) === undefined)).toEqual(ISOLATION_LEVELS.slice(3));
+  const snapshots = checkerOf(
+    simulateDatabase(1, { ...workload, model, hasSnapshots: true }),
+    model,
+  );
+  expect(ISOLATION_LEVELS.filter((level) => snapshots(level) === undefined)).toEqual(
+    ISOLATION_LEVELS.slice(3),
+  );
 });
 
 test("a violation that needs the search is found in a long history, and only its transactions are shown", {
@@ -121,7 +175,11 @@ test("a violation that needs the search is found in a long history, and only its
 }, () => {
   const txns = simulateDatabase(1, { ...workload, model: "rw-register", hasSnapshots: false });
   const { start } = txns[txns.length >> 1];
-  const planted = parse("w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2").map((txn) => ({ ...txn, start, end: start + 50 }));
+  const planted = parse("w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2").map((txn) => ({
+    ...txn,
+    start,
+    end: start + 50,
+  }));
   const decide = checkerOf([...txns, ...planted], "rw-register");
   for (const level of ISOLATION_LEVELS.slice(0, 5)) {
     expect(decide(level), level).toMatchObject({
@@ -133,9 +191,15 @@ test("a violation that needs the search is found in a long history, and only its
 
 test("a cycle is found among hundreds of readers and writers of one version", () => {
   const many = (text: (i: number) => string) => Array.from({ length: 400 }, (_, i) => text(i));
-  const txns = parse(...many(() => "r x []"), ...many((i) => `a x ${i}`), "a x 400, a y 1", "r x [], r y [1]");
+  const txns = parse(
+    ...many(() => "r x []"),
+    ...many((i) => `a x ${i}`),
+    "a x 400, a y 1",
+    "r x [], r y [1]",
+  );
   const decide = checkerOf(txns, "list-append");
-  for (const level of ["serializable", "snapshot-isolation", PSI] as const) expect(decide(level), level).toBeTypeOf("object");
+  for (const level of ["serializable", "snapshot-isolation", PSI] as const)
+    expect(decide(level), level).toBeTypeOf("object");
 });
 
 test("a write of the initial value is refused, because a read of it is ambiguous", () => {
@@ -158,7 +222,9 @@ test("transactions with different keys run on different stores", () => {
     { process: 0, f: "txn", key: "a", value: [["append", "x", 1]], start: 0, end: 1 },
     { process: 0, f: "txn", key: "b", value: [["r", "x", [1]]], start: 2, end: 3 },
   ];
-  expect(checkHistory(events).violations).toMatchObject([{ anomaly: "unwritten", key: ["b", "x"] }]);
+  expect(checkHistory(events).violations).toMatchObject([
+    { anomaly: "unwritten", key: ["b", "x"] },
+  ]);
 });
 
 test("a search that runs out of steps is unknown at every level that needs one", () => {
@@ -168,7 +234,13 @@ test("a search that runs out of steps is unknown at every level that needs one",
 });
 
 test("checkHistory gives incomplete when the search reaches the time limit", () => {
-  const txns = simulateDatabase(1, { model: "rw-register", hasSnapshots: false, transactions: 1_000, clients: 50, keys: 3 });
+  const txns = simulateDatabase(1, {
+    model: "rw-register",
+    hasSnapshots: false,
+    transactions: 1_000,
+    clients: 50,
+    keys: 3,
+  });
   const events = toOperations(txns).map(({ process, f, value, outcome, start, end }) => ({
     process,
     f,
@@ -194,6 +266,8 @@ test("registers start as the initial value", () => {
       end: 1,
     },
   ];
-  expect(checkHistory(events, { consistency: "snapshot-isolation", initial: 0 }).verdict).toBe("holds");
+  expect(checkHistory(events, { consistency: "snapshot-isolation", initial: 0 }).verdict).toBe(
+    "holds",
+  );
   expect(checkHistory(events, { consistency: "snapshot-isolation" }).verdict).toBe("violated");
 });

@@ -8,7 +8,8 @@ import { randomOf } from "./random-history.ts";
 
 const KEYS = ["x", "y"];
 /** `snapshot-isolation` as the specs name it. */
-const inSpecs = (level: Isolation) => level.replace(/-(.)/g, (_, letter) => letter.toUpperCase()) as IsolationLevel;
+const inSpecs = (level: Isolation) =>
+  level.replace(/-(.)/g, (_, letter) => letter.toUpperCase()) as IsolationLevel;
 
 test("the words are those of the specs", () => {
   expect(ISOLATION_LEVELS.map(inSpecs).sort()).toEqual(Object.keys(LEVELS).sort());
@@ -31,9 +32,14 @@ const random = (seed: number, model: "list-append" | "rw-register"): Made => {
   const ends = starts.map((start) => start + 1 + next(30));
   const written = KEYS.map((key) => {
     const writers = [...Array(size).keys()].filter(() => next(2) === 0);
-    return [key, writers.sort((one, other) => (next(4) === 0 ? next(3) - 1 : ends[one] - ends[other]))] as const;
+    return [
+      key,
+      writers.sort((one, other) => (next(4) === 0 ? next(3) - 1 : ends[one] - ends[other])),
+    ] as const;
   });
-  const versions = new Map(written.map(([key, writers]) => [key, writers.filter((id) => !aborted.has(id))]));
+  const versions = new Map(
+    written.map(([key, writers]) => [key, writers.filter((id) => !aborted.has(id))]),
+  );
   const reads = [...Array(size + 1).keys()].map((id) =>
     KEYS.flatMap((key) => {
       const all = written.find(([name]) => name === key)?.[1] ?? [];
@@ -41,7 +47,8 @@ const random = (seed: number, model: "list-append" | "rw-register"): Made => {
       if (id === size) return isRead ? [{ key, from: committed.at(-1) ?? null }] : [];
       if (next(3) > 0) return [];
       const dirty = all.filter((writer) => aborted.has(writer) && writer !== id);
-      if (model === "rw-register" && dirty.length > 0 && next(3) === 0) return [{ key, from: dirty[0] }];
+      if (model === "rw-register" && dirty.length > 0 && next(3) === 0)
+        return [{ key, from: dirty[0] }];
       const own = committed.indexOf(id);
       const others = own < 0 ? committed : committed.slice(0, own);
       const at = next(4) === 0 ? next(others.length + 1) : others.length;
@@ -61,21 +68,36 @@ const random = (seed: number, model: "list-append" | "rw-register"): Made => {
       const write = [model === "list-append" ? "append" : "w", key, id];
       // It may look at what it has written: the whole list then shows what came before.
       const line = versions.get(key) ?? [];
-      const isFirst = !found.some((read) => read.key === key && read.from !== (line[line.indexOf(id) - 1] ?? null));
+      const isFirst = !found.some(
+        (read) => read.key === key && read.from !== (line[line.indexOf(id) - 1] ?? null),
+      );
       if (model !== "list-append" || aborted.has(id) || !isFirst || next(3) > 0) return [write];
       looked.push({ id, key, from: line[line.indexOf(id) - 1] ?? null });
       return [write, ["r", key, line.slice(0, line.indexOf(id) + 1)]];
     });
     const { start, end } = id === size ? last : { start: starts[id], end: ends[id] };
     const outcome = aborted.has(id) ? "fail" : "ok";
-    return { id, process: String(id), f: "txn", value: [...steps, ...writes], outcome, start, end, lines: [id + 1] };
+    return {
+      id,
+      process: String(id),
+      f: "txn",
+      value: [...steps, ...writes],
+      outcome,
+      start,
+      end,
+      lines: [id + 1],
+    };
   });
   const committed = operations
     .filter(({ id }) => !aborted.has(id))
     .map(({ id, start }) => ({
       id,
       reads: [...reads[id], ...looked.filter((read) => read.id === id)],
-      after: new Set(operations.filter((other) => !aborted.has(other.id) && other.end < start).map((other) => other.id)),
+      after: new Set(
+        operations
+          .filter((other) => !aborted.has(other.id) && other.end < start)
+          .map((other) => other.id),
+      ),
     }));
   return { operations, isRead, history: { committed, aborted, versions, nameOf: String } };
 };

@@ -11,15 +11,27 @@ const together = (...transactions: readonly Steps[]): HistoryEvent[] =>
 const inTurn = (
   transactions: readonly Steps[],
   time: (i: number) => { start: number; end: number } = (i) => ({ start: 2 * i, end: 2 * i + 1 }),
-): HistoryEvent[] => transactions.map((value, i) => ({ process: i, f: "txn", value: value as never, ...time(i) }));
+): HistoryEvent[] =>
+  transactions.map((value, i) => ({ process: i, f: "txn", value: value as never, ...time(i) }));
 
 /** `write x 1` by client 1, and so on: each client's operations in its order, and all at once. */
-const clients = (...programs: readonly (readonly (readonly [f: string, key: string, value: unknown])[])[]): HistoryEvent[] =>
+const clients = (
+  ...programs: readonly (readonly (readonly [f: string, key: string, value: unknown])[])[]
+): HistoryEvent[] =>
   programs.flatMap((program, process) =>
-    program.map(([f, key, value], i) => ({ process, f, key, value: value as never, start: 10 * i, end: 10 * i + 9 })),
+    program.map(([f, key, value], i) => ({
+      process,
+      f,
+      key,
+      value: value as never,
+      start: 10 * i,
+      end: 10 * i + 9,
+    })),
   );
 
-test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consistency, anomaly: string]>([
+test.each<
+  [string, readonly HistoryEvent[], breaks: Consistency, keeps: Consistency, anomaly: string]
+>([
   [
     "write skew",
     together(
@@ -247,7 +259,10 @@ test("an operation of unknown outcome may have happened, late, or never", () => 
     end: start + 1,
   });
   const unknown: HistoryEvent = { process: "writer", f: "write", value: 1, start: 0, end: null };
-  expect(checkHistory([unknown, read(null, 2), read(1, 4)])).toMatchObject({ verdict: "holds", unknown: 1 });
+  expect(checkHistory([unknown, read(null, 2), read(1, 4)])).toMatchObject({
+    verdict: "holds",
+    unknown: 1,
+  });
   expect(checkHistory([unknown, read(null, 2), read(null, 4)]).verdict).toBe("holds");
   expect(checkHistory([unknown, read(1, 2), read(null, 4)]).verdict).toBe("violated");
   // What failed did not happen.

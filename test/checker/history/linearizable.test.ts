@@ -30,7 +30,9 @@ const isLinearizable = (history: readonly Operation[]): boolean =>
         if (f === "read") return { state, result: { value: state } };
         if (f === "write") return { state: value, result: { value: true } };
         const [expected, next] = value as readonly unknown[];
-        return state === expected ? { state: next, result: { value: true } } : { state, result: { value: false } };
+        return state === expected
+          ? { state: next, result: { value: true } }
+          : { state, result: { value: false } };
       },
     },
   );
@@ -47,7 +49,9 @@ test.each([
     const [register] = registersOf(history, null);
     if (!register) continue;
     const expected = isLinearizable(history);
-    expect(linearizableConflict(register, Budget.unlimited()) === undefined, `seed ${seed}`).toBe(expected);
+    expect(linearizableConflict(register, Budget.unlimited()) === undefined, `seed ${seed}`).toBe(
+      expected,
+    );
     answers[Number(expected)]++;
   }
   expect(Math.min(...answers)).toBeGreaterThan(30);
@@ -55,9 +59,20 @@ test.each([
 
 test("of many operations that are all needed, the last are shown", () => {
   const turns = Array.from({ length: 30 }, (_, i) => ["cas", [i % 2, (i + 1) % 2]] as const);
-  const done = [["write", 0] as const, ...turns, ["cas", [0, 1]] as const, ["cas", [0, 1]] as const];
+  const done = [
+    ["write", 0] as const,
+    ...turns,
+    ["cas", [0, 1]] as const,
+    ["cas", [0, 1]] as const,
+  ];
   // The last two overlap, so that only a search finds that they cannot both succeed.
-  const history = done.map(([f, value], i) => ({ process: i, f, value, start: 2 * i, end: i > 30 ? 100 + i : 2 * i + 1 }));
+  const history = done.map(([f, value], i) => ({
+    process: i,
+    f,
+    value,
+    start: 2 * i,
+    end: i > 30 ? 100 + i : 2 * i + 1,
+  }));
   const { violations } = checkHistory(history);
   expect(violations[0].why).toContain("these are the last of them");
   expect(violations[0].operations.map(({ id }) => id)).toEqual([31, 32, 30, 29, 28, 27, 26]);
@@ -77,9 +92,14 @@ test("the register's own search agrees with the general one on longer histories"
     const history = randomHistory(seed, { unique: false, cas: true, clients: 5, operations: 30 });
     const { verdict } = judge(history, { model, consistency: "linearizable" }, String);
     // Without the shortcut for stale reads, which would decide most violations.
-    const { kind } = searchOrder(observed(registersOf(history, null)[0].accesses), Budget.unlimited());
+    const { kind } = searchOrder(
+      observed(registersOf(history, null)[0].accesses),
+      Budget.unlimited(),
+    );
     expect(kind, `seed ${seed}`).toBe(verdict === "holds" ? "order" : "none");
-    expect(judge(history, { consistency: "linearizable" }, String).verdict, `seed ${seed}`).toBe(verdict);
+    expect(judge(history, { consistency: "linearizable" }, String).verdict, `seed ${seed}`).toBe(
+      verdict,
+    );
     verdicts.add(verdict);
   }
   expect([...verdicts].sort()).toEqual(["holds", "violated"]);

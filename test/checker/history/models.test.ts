@@ -1,10 +1,21 @@
 import { expect, test } from "vitest";
 import { Budget, findViolation } from "../../../checker/history/budget.ts";
-import { type CustomModel, checkHistory, type HistoryEvent, type Json } from "../../../checker/index.ts";
+import {
+  type CustomModel,
+  checkHistory,
+  type HistoryEvent,
+  type Json,
+} from "../../../checker/index.ts";
 import { randomOf } from "./random-history.ts";
 
 const inTurn = (...operations: (readonly [f: string, value?: Json])[]): HistoryEvent[] =>
-  operations.map(([f, value = null], i) => ({ process: 0, f, value, start: 2 * i, end: 2 * i + 1 }));
+  operations.map(([f, value = null], i) => ({
+    process: 0,
+    f,
+    value,
+    start: 2 * i,
+    end: 2 * i + 1,
+  }));
 
 const transfer = ["transfer", { from: 0, to: 1, amount: 3 }] as const;
 const rewrite = ["txn", [["write", "x", 1]]] as const;
@@ -28,10 +39,16 @@ test.each([
   expect(checkHistory(history)).toMatchObject({ model, verdict });
 });
 
-test.each(["fail", "info"] as const)("a history in which every outcome is %s is incomplete", (type) => {
-  const result = checkHistory([{ process: 0, f: "write", value: 1, type, start: 0, end: 1 }]);
-  expect(result).toMatchObject({ verdict: "incomplete", notes: [expect.stringContaining("No operation succeeded")] });
-});
+test.each(["fail", "info"] as const)(
+  "a history in which every outcome is %s is incomplete",
+  (type) => {
+    const result = checkHistory([{ process: 0, f: "write", value: 1, type, start: 0, end: 1 }]);
+    expect(result).toMatchObject({
+      verdict: "incomplete",
+      notes: [expect.stringContaining("No operation succeeded")],
+    });
+  },
+);
 
 test("values that JSON would merge stay apart, or are refused", () => {
   const verdictOf = (written: unknown, read: unknown) =>
@@ -48,13 +65,19 @@ const stack: CustomModel<readonly Json[]> = {
   name: "stack",
   initial: [],
   step: (state, { f, input, output }) =>
-    f === "push" ? [true, [...state, input]] : [output === undefined || output === (state.at(-1) ?? null), state.slice(0, -1)],
+    f === "push"
+      ? [true, [...state, input]]
+      : [output === undefined || output === (state.at(-1) ?? null), state.slice(0, -1)],
 };
 
 test("a custom model decides the verdict", () => {
-  const popping = (value: number) => checkHistory(inTurn(["push", 1], ["push", 2], ["pop", value]), { model: stack });
+  const popping = (value: number) =>
+    checkHistory(inTurn(["push", 1], ["push", 2], ["pop", value]), { model: stack });
   expect(popping(2)).toMatchObject({ verdict: "holds", model: "stack" });
-  expect(popping(1)).toMatchObject({ verdict: "violated", violations: [{ operations: [{ id: 0 }, { id: 1 }, { id: 2 }] }] });
+  expect(popping(1)).toMatchObject({
+    verdict: "violated",
+    violations: [{ operations: [{ id: 0 }, { id: 1 }, { id: 2 }] }],
+  });
 });
 
 test.each([
@@ -70,11 +93,15 @@ test.each([
 });
 
 test("a part that cannot be decided does not hide a violation in another", () => {
-  const found = findViolation(["endless", "wrong"], Budget.unlimited().limitSteps(1_000_000), (part, budget) => {
-    if (part === "wrong") return budget.spend() ? { part } : "unknown";
-    while (budget.spend());
-    return "unknown";
-  });
+  const found = findViolation(
+    ["endless", "wrong"],
+    Budget.unlimited().limitSteps(1_000_000),
+    (part, budget) => {
+      if (part === "wrong") return budget.spend() ? { part } : "unknown";
+      while (budget.spend());
+      return "unknown";
+    },
+  );
   expect(found).toEqual({ part: "wrong" });
 });
 

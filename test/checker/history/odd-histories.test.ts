@@ -3,7 +3,12 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { consistencyOf } from "../../../checker/history/consistency.ts";
 import { MODEL_NAMES } from "../../../checker/history/models.ts";
-import { checkHistory, type HistoryEvent, type HistoryModel, SpecError } from "../../../checker/index.ts";
+import {
+  checkHistory,
+  type HistoryEvent,
+  type HistoryModel,
+  SpecError,
+} from "../../../checker/index.ts";
 import { isLarge } from "../../large.ts";
 
 const NAMES = {
@@ -22,8 +27,17 @@ const NAMES = {
 } as const satisfies Record<HistoryModel, readonly string[]>;
 
 const scalar = fc.constantFrom<unknown>(null, 0, 1, 2, "a", "", true, false);
-const step = fc.tuple(fc.constantFrom("r", "w", "append", "x"), scalar, fc.oneof(scalar, fc.array(scalar, { maxLength: 3 })));
-const value = fc.oneof(scalar, fc.array(scalar, { maxLength: 3 }), fc.array(step, { maxLength: 3 }), fc.constant({ a: 1 }));
+const step = fc.tuple(
+  fc.constantFrom("r", "w", "append", "x"),
+  scalar,
+  fc.oneof(scalar, fc.array(scalar, { maxLength: 3 })),
+);
+const value = fc.oneof(
+  scalar,
+  fc.array(scalar, { maxLength: 3 }),
+  fc.array(step, { maxLength: 3 }),
+  fc.constant({ a: 1 }),
+);
 const eventOf = (model: HistoryModel) =>
   fc
     .record(
@@ -42,7 +56,9 @@ const eventOf = (model: HistoryModel) =>
 
 const histories = fc
   .constantFrom(...MODEL_NAMES)
-  .chain((model) => fc.tuple(fc.constant(model), fc.array(eventOf(model), { minLength: 1, maxLength: 8 })));
+  .chain((model) =>
+    fc.tuple(fc.constant(model), fc.array(eventOf(model), { minLength: 1, maxLength: 8 })),
+  );
 
 test("random events of every model are judged, or refused with a reason", () => {
   fc.assert(

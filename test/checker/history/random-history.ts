@@ -18,7 +18,10 @@ interface Kind {
 }
 
 /** Each operation takes effect at some moment while it is pending, now and then by a wrong value. */
-export const randomHistory = (seed: number, { clients, operations, unique, cas }: Kind): Operation[] => {
+export const randomHistory = (
+  seed: number,
+  { clients, operations, unique, cas }: Kind,
+): Operation[] => {
   const random = randomOf(seed);
   const pending = new Map<number, { -readonly [K in keyof Operation]: Operation[K] }>();
   const done = new Set<number>();
@@ -49,7 +52,8 @@ export const randomHistory = (seed: number, { clients, operations, unique, cas }
       done.add(open.id);
       if (open.f === "read") open.value = random(12) === 0 ? random(written + 3) : value;
       else if (open.f === "write") value = open.value as number;
-      else if ((open.value as number[])[0] === value || random(12) === 0) value = (open.value as number[])[1];
+      else if ((open.value as number[])[0] === value || random(12) === 0)
+        value = (open.value as number[])[1];
       else open.outcome = "fail";
     } else {
       pending.delete(client);

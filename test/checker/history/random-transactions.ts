@@ -12,14 +12,18 @@ export const toOperations = (txns: Txn[]): Operation[] =>
       id,
       process: String(id),
       f: "txn",
-      value: outcome === "ok" ? steps : steps.map((step) => (step[0] === "r" ? ["r", step[1], null] : step)),
+      value:
+        outcome === "ok"
+          ? steps
+          : steps.map((step) => (step[0] === "r" ? ["r", step[1], null] : step)),
       outcome,
       start,
       end: outcome === "info" ? Infinity : end,
       lines: [id + 1],
     }));
 
-const readOf = (model: TxnModel, values: number[]) => (model === "list-append" ? values : (values.at(-1) ?? null));
+const readOf = (model: TxnModel, values: number[]) =>
+  model === "list-append" ? values : (values.at(-1) ?? null);
 
 /**
  * Each transaction reads from a random set of the earlier ones. In some histories, one read is then corrupted. Every other history
@@ -39,13 +43,21 @@ export const smallHistory = (seed: number, model: TxnModel, maxSize: number): Tx
   const anyKey = () => keys[next(keys.length)];
   const size = isBlind ? maxSize : maxSize - next(3);
   const createSteps = (id: number): Step[] => {
-    if (!isBlind) return Array.from({ length: 1 + next(4) }, () => (next(size) < id + next(2) ? read : write)(anyKey()));
+    if (!isBlind)
+      return Array.from({ length: 1 + next(4) }, () =>
+        (next(size) < id + next(2) ? read : write)(anyKey()),
+      );
     if (id + next(2) < size - 2) return Array.from({ length: 1 + next(3) }, () => write(anyKey()));
-    return [...keys.filter(() => next(6) > 0).map(read), ...(next(4) === 0 ? [write(anyKey())] : [])];
+    return [
+      ...keys.filter(() => next(6) > 0).map(read),
+      ...(next(4) === 0 ? [write(anyKey())] : []),
+    ];
   };
   for (let id = 0; id < size; id++) {
     const steps = createSteps(id);
-    const outcome = hasFailures ? (["ok", "ok", "ok", "info", "info", "fail"] as const)[next(6)] : "ok";
+    const outcome = hasFailures
+      ? (["ok", "ok", "ok", "info", "info", "fail"] as const)[next(6)]
+      : "ok";
     // Starts are even and ends odd, so that no two of them coincide.
     const start = 2 * (10 * id - next(25));
     const txn: Txn = { steps, outcome, start, end: start + 1 + 2 * next(30) };
@@ -54,7 +66,11 @@ export const smallHistory = (seed: number, model: TxnModel, maxSize: number): Tx
       direct.some((each) => each === other || (isCausal && seen.get(each)?.includes(other))),
     );
     steps.forEach((step, i) => {
-      if (step[0] === "r") step[2] = readOf(model, [...valuesAfter(visible, step[1]), ...writesOf(steps.slice(0, i), step[1])]);
+      if (step[0] === "r")
+        step[2] = readOf(model, [
+          ...valuesAfter(visible, step[1]),
+          ...writesOf(steps.slice(0, i), step[1]),
+        ]);
     });
     seen.set(txn, visible);
     txns.push(txn);
@@ -65,7 +81,11 @@ export const smallHistory = (seed: number, model: TxnModel, maxSize: number): Tx
     const corrupted = reads[next(reads.length)];
     const values = valuesAfter(txns, corrupted[1]).filter(() => next(4) > 0);
     if (next(4) === 0)
-      values.splice(next(values.length + 1), 0, ...(next(2) === 0 ? values.splice(-1) : [1 + next(lastValue + 1)]));
+      values.splice(
+        next(values.length + 1),
+        0,
+        ...(next(2) === 0 ? values.splice(-1) : [1 + next(lastValue + 1)]),
+      );
     corrupted[2] = readOf(model, values.slice(0, next(values.length + 2)));
   }
   return txns;
@@ -81,7 +101,10 @@ export interface Workload {
 }
 
 /** The history of a correct database, in which 5 % of the transactions time out. A key is replaced after 32 writes. */
-export const simulateDatabase = (seed: number, { model, hasSnapshots, transactions, clients, keys }: Workload): Txn[] => {
+export const simulateDatabase = (
+  seed: number,
+  { model, hasSnapshots, transactions, clients, keys }: Workload,
+): Txn[] => {
   const next = randomOf(seed + 1);
   const store = new Map<string, number[]>();
   const writeCounts = new Array<number>(keys).fill(0);
@@ -102,7 +125,9 @@ export const simulateDatabase = (seed: number, { model, hasSnapshots, transactio
       const snapshot = new Map(steps.map(([, key]) => [key, store.get(key)]));
       if (hasSnapshots) yield;
       const isTimedOut = next(20) === 0;
-      const hasConflict = steps.some(([type, key]) => type !== "r" && store.get(key) !== snapshot.get(key));
+      const hasConflict = steps.some(
+        ([type, key]) => type !== "r" && store.get(key) !== snapshot.get(key),
+      );
       const commits = !hasConflict && (!isTimedOut || next(2) === 0);
       for (const step of commits ? steps : []) {
         const values = snapshot.get(step[1]) ?? [];

@@ -4,25 +4,45 @@ import { Budget } from "../../../checker/history/budget.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
 import { sequentialConflict } from "../../../checker/history/sequential-registers.ts";
 import { sessionConflict } from "../../../checker/history/session-guarantees.ts";
-import { monotonicReads, readYourWrites, sequentiallyConsistent } from "../../../specs/histories/consistency.ts";
+import {
+  monotonicReads,
+  readYourWrites,
+  sequentiallyConsistent,
+} from "../../../specs/histories/consistency.ts";
 import { randomOf } from "./random-history.ts";
 
 type Call = { readonly f: string; readonly key: string; readonly value: number };
 
 /** Clients that read from copies which are late, and may change the copy. */
-const random = (seed: number, { keys, unique }: { readonly keys: number; readonly unique: boolean }): Operation[] => {
+const random = (
+  seed: number,
+  { keys, unique }: { readonly keys: number; readonly unique: boolean },
+): Operation[] => {
   const next = randomOf(seed);
   const versions: number[][] = Array.from({ length: keys }, () => [0]);
   const shown = new Map<string, number>();
   return Array.from({ length: 7 }, (_, id) => {
     const process = String(next(3));
     const key = next(keys);
-    const common = { id, process, key: String(key), lines: [id], start: 2 * id, end: 2 * id + 1, outcome: "ok" as const };
+    const common = {
+      id,
+      process,
+      key: String(key),
+      lines: [id],
+      start: 2 * id,
+      end: 2 * id + 1,
+      outcome: "ok" as const,
+    };
     if (next(5) < 2) {
       const value = unique ? id + 1 : 1 + next(2);
       versions[key].push(value);
       if (next(3) > 0) shown.set(`${process} ${key}`, versions[key].length - 1);
-      return { ...common, f: "write", value, ...(next(8) === 0 ? { outcome: "info" as const, end: Infinity } : {}) };
+      return {
+        ...common,
+        f: "write",
+        value,
+        ...(next(8) === 0 ? { outcome: "info" as const, end: Infinity } : {}),
+      };
     }
     const least = next(6) === 0 ? 0 : (shown.get(`${process} ${key}`) ?? 0);
     const at = least + next(versions[key].length - least);
@@ -44,38 +64,50 @@ const asSpec = (history: readonly Operation[]) =>
 const registers = {
   initial: {} as Readonly<Record<string, number>>,
   apply: (state: Readonly<Record<string, number>>, { f, key, value }: Call) =>
-    f === "read" ? { state, result: { value: state[key] ?? 0 } } : { state: { ...state, [key]: value }, result: { value: -1 } },
+    f === "read"
+      ? { state, result: { value: state[key] ?? 0 } }
+      : { state: { ...state, [key]: value }, result: { value: -1 } },
 };
 
 test.each([
   ["one key", { keys: 1, unique: true }],
   ["two keys", { keys: 2, unique: true }],
   ["two keys and values that come again", { keys: 2, unique: false }],
-])("random histories with %s are sequentially consistent where the definition says so", (_, kind) => {
-  const answers = [0, 0];
-  for (let seed = 0; seed < Number(process.env.SEEDS ?? 300); seed++) {
-    const history = random(seed, kind);
-    const expected = sequentiallyConsistent(asSpec(history), registers);
-    const found = sequentialConflict(registersOf(history, 0), Budget.unlimited());
-    expect(found, `seed ${seed}`).not.toBe("unknown");
-    expect(found === undefined, `seed ${seed}`).toBe(expected);
-    // Operations are looked at in groups, too, in which they stand in any order.
-    expect(
-      sequentialConflict(registersOf(history.toReversed(), 0), Budget.unlimited()) === undefined,
-      `seed ${seed}, reversed`,
-    ).toBe(expected);
-    answers[Number(expected)]++;
-    // What is shown is wrong by itself.
-    if (typeof found === "object")
-      expect(sequentiallyConsistent(asSpec(found.operations), registers), `seed ${seed}`).toBe(false);
-  }
-  expect(Math.min(...answers)).toBeGreaterThan(20);
-});
+])(
+  "random histories with %s are sequentially consistent where the definition says so",
+  (_, kind) => {
+    const answers = [0, 0];
+    for (let seed = 0; seed < Number(process.env.SEEDS ?? 300); seed++) {
+      const history = random(seed, kind);
+      const expected = sequentiallyConsistent(asSpec(history), registers);
+      const found = sequentialConflict(registersOf(history, 0), Budget.unlimited());
+      expect(found, `seed ${seed}`).not.toBe("unknown");
+      expect(found === undefined, `seed ${seed}`).toBe(expected);
+      // Operations are looked at in groups, too, in which they stand in any order.
+      expect(
+        sequentialConflict(registersOf(history.toReversed(), 0), Budget.unlimited()) === undefined,
+        `seed ${seed}, reversed`,
+      ).toBe(expected);
+      answers[Number(expected)]++;
+      // What is shown is wrong by itself.
+      if (typeof found === "object")
+        expect(sequentiallyConsistent(asSpec(found.operations), registers), `seed ${seed}`).toBe(
+          false,
+        );
+    }
+    expect(Math.min(...answers)).toBeGreaterThan(20);
+  },
+);
 
 /** Whether the definition holds for some order of all writes. */
-const inSomeOrder = (writes: readonly string[], holds: (order: readonly string[]) => boolean): boolean => {
+const inSomeOrder = (
+  writes: readonly string[],
+  holds: (order: readonly string[]) => boolean,
+): boolean => {
   const extend = (order: readonly string[]): boolean =>
-    order.length === writes.length ? holds(order) : writes.some((write) => !order.includes(write) && extend([...order, write]));
+    order.length === writes.length
+      ? holds(order)
+      : writes.some((write) => !order.includes(write) && extend([...order, write]));
   return extend([]);
 };
 
@@ -98,10 +130,18 @@ test.each([
         // A client's own writes are versions in the order in which it made them.
         const isKept = operations.every((one) =>
           operations.every(
-            (two) => !isUpdate(one) || !isUpdate(two) || one.client !== two.client || one.id >= two.id || precedes(one, two),
+            (two) =>
+              !isUpdate(one) ||
+              !isUpdate(two) ||
+              one.client !== two.client ||
+              one.id >= two.id ||
+              precedes(one, two),
           ),
         );
-        return (name === "monotonic-reads" || isKept) && definition(operations, registers, { isUpdate, precedes });
+        return (
+          (name === "monotonic-reads" || isKept) &&
+          definition(operations, registers, { isUpdate, precedes })
+        );
       });
       const all = registersOf(history, 0);
       expect(sessionConflict(all, name, String) === undefined, `seed ${seed}`).toBe(expected);

@@ -25,7 +25,9 @@ const lights = (constants: { readonly nodes: number }) => {
 };
 
 test("in a program, with file and line, without being given the instance", async () => {
-  const text = resultText(await check(instance(lights, { nodes: 2 }), { keepGoing: true, all: true }));
+  const text = resultText(
+    await check(instance(lights, { nodes: 2 }), { keepGoing: true, all: true }),
+  );
   expect(text).toContain('one: (s) => Node.count((n) => s.light[n] === "grün") <= 1');
   expect(text).toContain('2 of node satisfy s.light[n] === "grün": node1, node2');
   expect(text).toContain('go       s.light[n] !== "grün" (2 times)');
@@ -33,9 +35,19 @@ test("in a program, with file and line, without being given the instance", async
 });
 
 test.each([
-  ["escapes", String.raw`s=>s.word==="gr\xFCn \u{1F600}"`, `(s) => s.word === "grün 😀"`, `s.word === "grün 😀"`],
+  [
+    "escapes",
+    String.raw`s=>s.word==="gr\xFCn \u{1F600}"`,
+    `(s) => s.word === "grün 😀"`,
+    `s.word === "grün 😀"`,
+  ],
   ["separators", "s=>s.n<1000&&s.n>0", "(s) => s.n < 1_000 && s.n > 0", "s.n < 1_000 && s.n > 0"],
-  ["new names", "(s,{n:n2})=>s.node[n2].x<3", "({ n }) => (s, { n }) => s.node[n].x < 3", "s.node[n].x < 3"],
+  [
+    "new names",
+    "(s,{n:n2})=>s.node[n2].x<3",
+    "({ n }) => (s, { n }) => s.node[n].x < 3",
+    "s.node[n].x < 3",
+  ],
 ])("%s are undone", (_what, runs, written, body) => {
   expect(restored(runs, `const one = ${written};`)).toBe(body);
 });

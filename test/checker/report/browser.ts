@@ -37,7 +37,8 @@ const QUIET = [
   "--disable-sync",
 ];
 
-export const openBrowser = (): Promise<Browser> => chromium.launch({ executablePath: browserPath!, args: QUIET });
+export const openBrowser = (): Promise<Browser> =>
+  chromium.launch({ executablePath: browserPath!, args: QUIET });
 
 export interface Watched {
   readonly page: Page;
@@ -45,7 +46,11 @@ export interface Watched {
   readonly wrong: string[];
 }
 
-export const openPage = async (browser: Browser, url: string, colorScheme: "light" | "dark" = "light"): Promise<Watched> => {
+export const openPage = async (
+  browser: Browser,
+  url: string,
+  colorScheme: "light" | "dark" = "light",
+): Promise<Watched> => {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, colorScheme });
   const wrong: string[] = [];
   page.on("pageerror", ({ message }) => wrong.push(message));
@@ -56,7 +61,8 @@ export const openPage = async (browser: Browser, url: string, colorScheme: "ligh
   });
   const [origin] = url.split("?");
   page.on("request", (request) => {
-    if (!request.isNavigationRequest() && request.url() !== url) wrong.push(`${request.url()} is not ${origin}`);
+    if (!request.isNavigationRequest() && request.url() !== url)
+      wrong.push(`${request.url()} is not ${origin}`);
   });
   await page.goto(url);
   return { page, wrong };

@@ -71,7 +71,9 @@ test("a JUnit report has a case for each property", async () => {
   const text = junitReport([await reportOn(nine), await reportOn(three)]);
   expect(text).toContain('<testsuite name="lamp/9" tests="6" failures="1" errors="0" skipped="2"');
   expect(text).toContain('<testsuite name="lamp/3" tests="6" failures="0" errors="0" skipped="0"');
-  expect(text).toMatch(/name="low" time="0.000"><failure message="low is violated after 4 actions" type="violated">/);
+  expect(text).toMatch(
+    /name="low" time="0.000"><failure message="low is violated after 4 actions" type="violated">/,
+  );
   const { result } = await reportOn(three);
   const properties = { "a:b": { kind: "invariant", verdict: "violated" } } as const;
   expect(junitReport([{ result: { ...result, properties }, findings: [odd] }])).toContain(
@@ -85,12 +87,16 @@ test("a SARIF log has the counterexample as its code flow", async () => {
   expect(version).toBe("2.1.0");
   const [{ tool, results }] = runs;
   expect(tool.driver.rules.map(({ id }: { id: string }) => id)).toEqual(["lamp/low", "odd/a:b"]);
-  const at = (startLine: number) => ({ physicalLocation: { artifactLocation: { uri: lamp }, region: { startLine } } });
+  const at = (startLine: number) => ({
+    physicalLocation: { artifactLocation: { uri: lamp }, region: { startLine } },
+  });
   expect(results[0]).toMatchObject({ ruleId: "lamp/low", level: "error", locations: [at(12)] });
   const steps = results[0].codeFlows[0].threadFlows[0].locations;
   expect(steps).toHaveLength(5);
   expect(steps[1]).toEqual({ location: { message: { text: "up()" }, ...at(9) } });
-  expect(results[1].locations[0].physicalLocation.artifactLocation.uri).toBe("my%20specs/a%2Cb%231.ts");
+  expect(results[1].locations[0].physicalLocation.artifactLocation.uri).toBe(
+    "my%20specs/a%2Cb%231.ts",
+  );
 });
 
 test("the page of a job has a table, and each counterexample with its diagram", async () => {
@@ -98,29 +104,45 @@ test("the page of a job has a table, and each counterexample with its diagram", 
   expect(text).toMatch(/^### quorate check: 1 of 2 as recorded\n/);
   expect(text).toContain("| ✓ | lamp/3 | verified | 4 |\n| ✗ | lamp/9 | violated, not verified | ");
   expect(text).toContain("```mermaid\nsequenceDiagram\n");
-  expect(text).toContain(`<summary>lamp/9&#58; low is violated after 4 actions</summary>\n\n${lamp}&#58;12\n`);
+  expect(text).toContain(
+    `<summary>lamp/9&#58; low is violated after 4 actions</summary>\n\n${lamp}&#58;12\n`,
+  );
   const named = await reportOn(three);
-  const strange = jobSummary([{ ...named, result: { ...named.result, target: "a|b`<i>*" }, findings: [odd] }]);
+  const strange = jobSummary([
+    { ...named, result: { ...named.result, target: "a|b`<i>*" }, findings: [odd] },
+  ]);
   expect(strange).toContain("| a&#124;b&#96;&#60;i&#62;&#42; |");
   expect(strange).not.toContain("<b>");
 });
 
 // The files that these formats are defined by: Microsoft's package has the one, and Jenkins's xunit plugin made the other.
 test("the documents are valid by their schemas", async () => {
-  const reports = [await reportOn(nine, { keepGoing: true }), await reportOn(three, { states: 2 }), await reportOn(five)];
+  const reports = [
+    await reportOn(nine, { keepGoing: true }),
+    await reportOn(three, { states: 2 }),
+    await reportOn(five),
+  ];
   const findings = [...reports.flatMap((one) => one.findings), odd];
 
-  const file = createRequire(import.meta.url).resolve("@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json");
+  const file = createRequire(import.meta.url).resolve(
+    "@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json",
+  );
   // Written for draft 4, of which it uses nothing that has changed since.
   const { $schema: _, id: __, ...schema } = JSON.parse(readFileSync(file, "utf8"));
-  const validate = new Ajv({ strict: false, validateFormats: false, unicodeRegExp: false }).compile(schema);
-  expect(validate(JSON.parse(sarifReport(findings, "1.2.3"))), JSON.stringify(validate.errors)).toBe(true);
+  const validate = new Ajv({ strict: false, validateFormats: false, unicodeRegExp: false }).compile(
+    schema,
+  );
+  expect(
+    validate(JSON.parse(sarifReport(findings, "1.2.3"))),
+    JSON.stringify(validate.errors),
+  ).toBe(true);
   expect(validate({ version: "2.1.0", runs: [{}] })).toBe(false);
 
   const properties = { "a:b": { kind: "invariant", verdict: "violated" } } as const;
   const strange = { result: { ...reports[0].result, properties }, findings: [odd] };
   const xsd = readFileSync(new URL("schemas/junit-10.xsd", import.meta.url), "utf8");
-  const validated = (contents: string) => validateXML({ xml: { fileName: "junit.xml", contents }, schema: xsd });
+  const validated = (contents: string) =>
+    validateXML({ xml: { fileName: "junit.xml", contents }, schema: xsd });
   expect((await validated(junitReport([...reports, strange]))).errors).toEqual([]);
   expect((await validated("<testsuites><other/></testsuites>")).valid).toBe(false);
 });
@@ -128,8 +150,13 @@ test("the documents are valid by their schemas", async () => {
 test("every SARIF result has a location, and braces in messages are doubled", () => {
   const { at: _, ...unplaced } = { ...odd, message: "seen is {0}", steps: [{ text: "add({1})" }] };
   const [result] = JSON.parse(sarifReport([unplaced], "1.2.3")).runs[0].results;
-  const location = { physicalLocation: { artifactLocation: { uri: "package.json" }, region: { startLine: 1 } } };
-  expect(result).toMatchObject({ message: { text: "odd/1,2: seen is {{0}}" }, locations: [location] });
+  const location = {
+    physicalLocation: { artifactLocation: { uri: "package.json" }, region: { startLine: 1 } },
+  };
+  expect(result).toMatchObject({
+    message: { text: "odd/1,2: seen is {{0}}" },
+    locations: [location],
+  });
   expect(result.codeFlows[0].threadFlows[0].locations).toEqual([
     { location: { message: { text: "add({{1}})" }, ...location } },
   ]);

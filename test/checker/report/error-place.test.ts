@@ -27,17 +27,24 @@ const textOf = async (of: Parameters<typeof check>[0], given?: Parameters<typeof
 
 test("what code of the author's throws is told with its line", async () => {
   const throws = instance(wrong, { how: "throws" });
-  expect(await textOf(throws, throws)).toContain("    at test/checker/report/error-place.test.ts:21 (--stack says more)");
+  expect(await textOf(throws, throws)).toContain(
+    "    at test/checker/report/error-place.test.ts:21 (--stack says more)",
+  );
 });
 
 test("what an effect wrote, and is refused after it, is told with the line of the action", async () => {
   const writes = instance(wrong, { how: "writes too much" });
-  expect(await textOf(writes, writes)).toContain("    at test/checker/report/error-place.test.ts:15");
+  expect(await textOf(writes, writes)).toContain(
+    "    at test/checker/report/error-place.test.ts:15",
+  );
 });
 
 test("of a mutant's own action no line is told: the text that would be found is another", async () => {
   const fine = instance(wrong, { how: "writes too much" });
-  const worse = mutant(fine, "more", { actions: { go: { effect: (s) => void (s.n += 8) as undefined } }, breaks: "deadlock" });
+  const worse = mutant(fine, "more", {
+    actions: { go: { effect: (s) => void (s.n += 8) as undefined } },
+    breaks: "deadlock",
+  });
   expect((await textOf(worse, worse)).filter((line) => line.startsWith("    at "))).toEqual([]);
 });
 

@@ -24,12 +24,17 @@ test("json says who acted, and what became of each message", () => {
   const { steps, messages, property } = JSON.parse(runAs("json", run, commitsEarly));
   expect(property).toBe("consistent");
   expect(steps[4]).toMatchObject({ action: "tmCommit", by: "tm", state: expect.any(Object) });
-  expect(messages).toContainEqual(expect.objectContaining({ value: { type: "Commit" }, from: "tm", sent: 4 }));
+  expect(messages).toContainEqual(
+    expect.objectContaining({ value: { type: "Commit" }, from: "tm", sent: 4 }),
+  );
 });
 
 test("Graphviz draws the run, and names stay text", async () => {
   const viz = await graphviz();
-  const drawn = viz.renderJSON(runAs("dot", run, commitsEarly)) as { objects: object[]; edges: object[] };
+  const drawn = viz.renderJSON(runAs("dot", run, commitsEarly)) as {
+    objects: object[];
+    edges: object[];
+  };
   expect([drawn.objects.length, drawn.edges.length]).toEqual([6, 5]);
   const svg = viz.renderString(runAs("dot", oddRun, odd), { format: "svg" });
   // Twice: the node's own sign is an entity in SVG, too.
@@ -39,17 +44,24 @@ test("Graphviz draws the run, and names stay text", async () => {
 test("ShiViz finds an event with a clock in each pair of lines, and each clock follows from those before", () => {
   for (const text of [runAs("shiviz", run, commitsEarly), runAs("shiviz", oddRun, odd)]) {
     // The expression that its page offers at first.
-    const events = [...text.matchAll(/(?<event>.*)\n(?<host>\S*) (?<clock>{.*})/g)].map(({ groups }) => groups!);
-    expect(events.map(({ event, host, clock }) => `${event}\n${host} ${clock}\n`).join("")).toBe(text);
+    const events = [...text.matchAll(/(?<event>.*)\n(?<host>\S*) (?<clock>{.*})/g)].map(
+      ({ groups }) => groups!,
+    );
+    expect(events.map(({ event, host, clock }) => `${event}\n${host} ${clock}\n`).join("")).toBe(
+      text,
+    );
     const now = new Map<string, number>();
     for (const { host, clock } of events) {
       const { [host]: own, ...others } = JSON.parse(clock) as Record<string, number>;
       expect(own).toBe((now.get(host) ?? 0) + 1);
-      for (const [other, time] of Object.entries(others)) expect(time).toBeLessThanOrEqual(now.get(other) ?? 0);
+      for (const [other, time] of Object.entries(others))
+        expect(time).toBeLessThanOrEqual(now.get(other) ?? 0);
       now.set(host, own);
     }
   }
-  expect(runAs("shiviz", run, commitsEarly)).toContain('5 rmReceiveCommit(rm1)\nrm1 {"rm1":2,"tm":2}\n');
+  expect(runAs("shiviz", run, commitsEarly)).toContain(
+    '5 rmReceiveCommit(rm1)\nrm1 {"rm1":2,"tm":2}\n',
+  );
 });
 
 test("a run in the Informal Trace Format can be read again, whatever its names", () => {
@@ -79,7 +91,11 @@ const states = [
   { rm: working, tm, messages: { "#set": [] } },
   { rm: prepared, tm, messages: { "#set": [{ tag: "Prepared", value: { rm: "rm2_OF_RM" } }] } },
   { rm: prepared, tm, messages: { "#set": [{ tag: "Prepared", value: { rm: "rm2_OF_RM" } }] } },
-  { rm: prepared, tm: { ...tm, prepared: { "#set": ["rm2_OF_RM"] } }, messages: { "#set": [{ type: "Prepared", rm: "rm2" }] } },
+  {
+    rm: prepared,
+    tm: { ...tm, prepared: { "#set": ["rm2_OF_RM"] } },
+    messages: { "#set": [{ type: "Prepared", rm: "rm2" }] },
+  },
 ];
 
 test("a run that Apalache wrote is read: types in names, variants, and steps that change nothing", () => {
@@ -92,23 +108,38 @@ test("a run that Apalache wrote is read: types in names, variants, and steps tha
 });
 
 test("a run that the spec does not take is refused at its state", () => {
-  const read = (given: readonly object[]) => () => runOfItf({ states: given as never }, modelOf(two, undefined, false));
+  const read = (given: readonly object[]) => () =>
+    runOfItf({ states: given as never }, modelOf(two, undefined, false));
   expect(read([states[1]])).toThrow("state 0 is no initial state of two-phase-commit/2.");
-  expect(read([states[0], states[3]])).toThrow("no step of two-phase-commit/2 leads from state 0 to state 1.");
-  expect(read([{ rm: working }])).toThrow("state 0 has no tm, which is a variable of two-phase-commit/2.");
-  expect(read([{ ...states[0], tm: { state: "gone", prepared: [] } }])).toThrow(/^tm\.state.* "gone"/);
+  expect(read([states[0], states[3]])).toThrow(
+    "no step of two-phase-commit/2 leads from state 0 to state 1.",
+  );
+  expect(read([{ rm: working }])).toThrow(
+    "state 0 has no tm, which is a variable of two-phase-commit/2.",
+  );
+  expect(read([{ ...states[0], tm: { state: "gone", prepared: [] } }])).toThrow(
+    /^tm\.state.* "gone"/,
+  );
 });
 
 test("a TLA+ module holds the run as a behaviour", () => {
-  expect(runAs("tla", run, commitsEarly)).toMatch(/^.*\n---- MODULE two_phase_commit_2 ----\n[\s\S]*\n====\n$/);
+  expect(runAs("tla", run, commitsEarly)).toMatch(
+    /^.*\n---- MODULE two_phase_commit_2 ----\n[\s\S]*\n====\n$/,
+  );
   const text = runAs("tla", oddRun, odd);
   // Strings are ASCII, in which only quotes and backslashes are escaped.
   expect(text).toMatch(/^[\n -~]*$/);
-  expect(text).toContain('("\\\\u00e9\\"</script>\\\\n\\\\u0007&amp;<b> 1" :> [sent |-> 0, got |-> 0] @@ ');
+  expect(text).toContain(
+    '("\\\\u00e9\\"</script>\\\\n\\\\u0007&amp;<b> 1" :> [sent |-> 0, got |-> 0] @@ ',
+  );
 });
 
 test("a printed run moves no cursor and colours nothing, whatever the names", async () => {
-  const of = instance(sending, { node: "\u001b[31mred\r\n\u202eodd", messages: 2 }, { name: "\u001b[2Jname" });
+  const of = instance(
+    sending,
+    { node: "\u001b[31mred\r\n\u202eodd", messages: 2 },
+    { name: "\u001b[2Jname" },
+  );
   const text = resultText(await check(of, { properties: ["allArrive"] }));
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not be there.
   expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u202e]/);

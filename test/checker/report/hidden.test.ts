@@ -3,13 +3,24 @@ import { check } from "../../../checker/check/check.ts";
 import { refuseUnknownHidden } from "../../../checker/report/hidden.ts";
 import { runLines } from "../../../checker/report/result-lines.ts";
 import { nothingKnown } from "../../../checker/report/surroundings.ts";
-import { ids, instance, listOf, mapOf, range, record, spec } from "../../../specs/language/index.ts";
+import {
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  range,
+  record,
+  spec,
+} from "../../../specs/language/index.ts";
 
 const long = (constants: { readonly top: number }) => {
   const Node = ids("node", 2);
   return spec({
     name: "long",
-    state: { x: range(0, 99), node: mapOf(Node, record({ turn: range(0, 1), log: listOf(range(0, 2), { atMost: 3 }) })) },
+    state: {
+      x: range(0, 99),
+      node: mapOf(Node, record({ turn: range(0, 1), log: listOf(range(0, 2), { atMost: 3 }) })),
+    },
     init: { x: 0, node: { turn: 0, log: [0, 1, 2] } },
     actions: {
       up: {

@@ -53,7 +53,9 @@ const lightOf = (color: string): number => {
 /** The ratio of contrast by WCAG between a text's colour and the ground of the page. */
 const contrastOf = async (page: Page, selector: string): Promise<number> => {
   const colors = `[getComputedStyle(document.querySelector(${JSON.stringify(selector)})).color, getComputedStyle(document.body).backgroundColor]`;
-  const [darker, lighter] = ((await page.evaluate(colors)) as string[]).map(lightOf).sort((one, other) => one - other);
+  const [darker, lighter] = ((await page.evaluate(colors)) as string[])
+    .map(lightOf)
+    .sort((one, other) => one - other);
   return (lighter + 0.05) / (darker + 0.05);
 };
 
@@ -70,11 +72,18 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
   test("a run is stepped through by keyboard, and can be read in light and dark", async () => {
     const url = saved(
       "run.html",
-      runPage(await firstRun(commitsEarly, "consistent"), commitsEarly, sourcesOfSpec(commitsEarly, process.cwd()), "again"),
+      runPage(
+        await firstRun(commitsEarly, "consistent"),
+        commitsEarly,
+        sourcesOfSpec(commitsEarly, process.cwd()),
+        "again",
+      ),
     );
     for (const scheme of ["light", "dark"] as const) {
       const { page, wrong } = await openPage(browser, url, scheme);
-      expect(await page.locator("h1").innerText()).toContain("consistent does not hold after step 5");
+      expect(await page.locator("h1").innerText()).toContain(
+        "consistent does not hold after step 5",
+      );
       for (const text of ["h1 .wrong", "header p", "li .name", ".step h3"])
         expect(await contrastOf(page, text), `${text} in ${scheme}`).toBeGreaterThan(4.5);
       await page.keyboard.press("Home");
@@ -93,7 +102,10 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
 
   test("a run of 700 steps and 9 processes is drawn whole", async () => {
     const of = instance(ring, { nodes: 9 });
-    const { page, wrong } = await openPage(browser, saved("long.html", runPage(longRun(of, 700), of, noSources, "again")));
+    const { page, wrong } = await openPage(
+      browser,
+      saved("long.html", runPage(longRun(of, 700), of, noSources, "again")),
+    );
     expect(await page.locator("li[role=option]").count()).toBe(701);
     expect(await page.locator(".heads span").count()).toBe(9);
     expect(await page.locator("#step-700").isVisible()).toBe(true);
@@ -107,7 +119,10 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
     const run = await firstRun(odd, "allArrive");
     const pages = [
       runPage(run, odd, noSources, `quorate check "${ODD}"`),
-      resultsPage([{ instance: odd, result: await check(odd, { properties: ["deadlock"] }) }], process.cwd()),
+      resultsPage(
+        [{ instance: odd, result: await check(odd, { properties: ["deadlock"] }) }],
+        process.cwd(),
+      ),
     ];
     for (const [i, text] of pages.entries()) {
       const { page, wrong } = await openPage(browser, saved(`odd-${i}.html`, text));
@@ -130,7 +145,9 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
     expect(await pressed("1")).toBe("run=rmPrepare.rmPrepare");
     expect(await pressed("Backspace")).toBe("run=rmPrepare");
     await page.locator("summary", { hasText: "Not possible now" }).press("Enter");
-    expect(await page.locator(".next table").innerText()).toContain("everyonePrepared does not hold");
+    expect(await page.locator(".next table").innerText()).toContain(
+      "everyonePrepared does not hold",
+    );
     await page.goBack();
     expect(page.url()).toMatch(/run=rmPrepare\.rmPrepare$/);
     await page.goto(`${base}${pathTo(odd)}`);
@@ -143,7 +160,10 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
   test("the states of a small instance are walked through by keyboard", async () => {
     const { page, wrong } = await openPage(
       browser,
-      saved("states.html", resultsPage([{ instance: two, result: await check(two) }], process.cwd())),
+      saved(
+        "states.html",
+        resultsPage([{ instance: two, result: await check(two) }], process.cwd()),
+      ),
     );
     expect(await page.locator("h1").innerText()).toBe("Every property holds.");
     expect(await page.locator("g.state").count()).toBe(56);

@@ -11,12 +11,26 @@ test("only a terminal that has not declined them sees colours", () => {
 });
 
 test("progress fits the terminal", () => {
-  const progress = { states: 1_234_567, generated: 9_000_000, depth: 12, queue: 45_678, seconds: 3.9 };
-  expect(progressLine("raft/3", progress, 80)).toBe("1.2 M states, 317 k/s, queue 46 k, depth 12, 3 s  raft/3");
-  expect(progressLine("raft/3", { ...progress, growth: 1.304 }, 80)).toContain("depth 12 (+30 %), 3 s");
-  expect(progressLine("raft/3", { ...progress, growth: 0.5 }, 80)).toContain("depth 12 (-50 %), 3 s");
+  const progress = {
+    states: 1_234_567,
+    generated: 9_000_000,
+    depth: 12,
+    queue: 45_678,
+    seconds: 3.9,
+  };
+  expect(progressLine("raft/3", progress, 80)).toBe(
+    "1.2 M states, 317 k/s, queue 46 k, depth 12, 3 s  raft/3",
+  );
+  expect(progressLine("raft/3", { ...progress, growth: 1.304 }, 80)).toContain(
+    "depth 12 (+30 %), 3 s",
+  );
+  expect(progressLine("raft/3", { ...progress, growth: 0.5 }, 80)).toContain(
+    "depth 12 (-50 %), 3 s",
+  );
   expect(progressLine("raft/3", progress, 20)).toBe("1.2 M states, 317 k");
-  expect(progressLine("raft/3", { ...progress, states: 0, seconds: 0 }, 80)).toContain("0 states, 0/s");
+  expect(progressLine("raft/3", { ...progress, states: 0, seconds: 0 }, 80)).toContain(
+    "0 states, 0/s",
+  );
 });
 
 test("a name reads as words", () => {

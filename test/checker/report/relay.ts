@@ -37,7 +37,11 @@ export const ownership = (constants: { nodes: number }) => {
 
 export const relay = (constants: { nodes: number }) => {
   const Node = ids("node", constants.nodes);
-  const network = unordered({ between: Node, messages: { Offer: { term: range(0, 2) }, Thanks: {} }, atMost: 3 });
+  const network = unordered({
+    between: Node,
+    messages: { Offer: { term: range(0, 2) }, Thanks: {} },
+    atMost: 3,
+  });
   return spec({
     name: "relay",
     state: {
@@ -74,7 +78,9 @@ export const relay = (constants: { nodes: number }) => {
       everyoneMet: (s) => Node.every((node) => s.node[node].met.size > 0),
     },
     refines: {
-      ownership: refinement(instancesOf(import.meta.url)(ownership, constants), (s) => ({ node: (node) => s.node[node] })),
+      ownership: refinement(instancesOf(import.meta.url)(ownership, constants), (s) => ({
+        node: (node) => s.node[node],
+      })),
     },
   });
 };

@@ -26,7 +26,10 @@ describe("a result reads as its transcript", () => {
 });
 
 test("nothing but the result is needed", () => {
-  expectGolden("report/violated-without-spec", `${resultLines(results.violated, nothingKnown).join("\n")}\n`);
+  expectGolden(
+    "report/violated-without-spec",
+    `${resultLines(results.violated, nothingKnown).join("\n")}\n`,
+  );
 });
 
 test("what is recorded as broken is told in brief, without its run", () => {
@@ -53,24 +56,34 @@ test("a spec that promises nothing, or in which nothing must happen, is green wi
 test("of a deadlock it is told what the environment still can", () => {
   const [trace] = results.deadlocked.violations;
   const environment = [{ action: "restart", args: { process: "node1" } }];
-  const stuck = { ...results.deadlocked, violations: [{ ...trace, why: { because: [], environment } }] };
+  const stuck = {
+    ...results.deadlocked,
+    violations: [{ ...trace, why: { because: [], environment } }],
+  };
   expect(resultLines(stuck, around)).toContain("    the environment still could: restart(node1)");
 });
 
 describe("the last line", () => {
   test("greps as the contract has it", () => {
-    expect(lastLine(results.verified, plain)).toBe("verified relay/2 states=288 generated=1146 depth=11 seconds=0.1");
+    expect(lastLine(results.verified, plain)).toBe(
+      "verified relay/2 states=288 generated=1146 depth=11 seconds=0.1",
+    );
   });
 
   test("says what was cut, and what was expected, after the counts", () => {
-    const both = { ...results.violated, cut: { term: 2, log: 3 }, mismatches: results.miscounted.mismatches };
+    const both = {
+      ...results.violated,
+      cut: { term: 2, log: 3 },
+      mismatches: results.miscounted.mismatches,
+    };
     expect(lastLine(both, plain)).toBe(
       "violated relay/2 states=288 generated=1146 depth=11 seconds=0.1 cut=5 expected=verified,states:289",
     );
   });
 
   test("is the last, whatever the verdict", () => {
-    for (const result of Object.values(results)) expect(resultLines(result, around).at(-1)).toBe(lastLine(result, plain));
+    for (const result of Object.values(results))
+      expect(resultLines(result, around).at(-1)).toBe(lastLine(result, plain));
   });
 
   const marked = {
@@ -81,7 +94,10 @@ describe("the last line", () => {
   };
   test("colours the verdict alone, by whether it is as recorded", () => {
     const colours = Object.fromEntries(
-      Object.entries(results).map(([name, result]) => [name, lastLine(result, marked).split(" ")[0]]),
+      Object.entries(results).map(([name, result]) => [
+        name,
+        lastLine(result, marked).split(" ")[0],
+      ]),
     );
     expect(colours).toEqual({
       verified: "+verified",
@@ -124,7 +140,12 @@ describe("a line of JSON", () => {
 
   test("has exactly the fields of the contract", () => {
     expect(Object.keys(JSON.parse(jsonLine(results.verified)))).toEqual([...FIELDS, ...MORE]);
-    const rare = { ...results.verified, stateHash: "0f", mutant: "it jumps", stoppedBy: "time" } as const;
+    const rare = {
+      ...results.verified,
+      stateHash: "0f",
+      mutant: "it jumps",
+      stoppedBy: "time",
+    } as const;
     expect(JSON.parse(jsonLine(rare))).toEqual(rare);
   });
 

@@ -14,7 +14,8 @@ test("the graph of a small instance has every state and every step", async () =>
   expect(graph.states).toHaveLength(states);
   expect(graph.states.flatMap(({ steps }) => steps)).toHaveLength(generated - 1);
   // The way that the states remember is a shortest one.
-  const depthOf = (at: number): number => (graph.states[at].before === undefined ? 1 : 1 + depthOf(graph.states[at].before!));
+  const depthOf = (at: number): number =>
+    graph.states[at].before === undefined ? 1 : 1 + depthOf(graph.states[at].before!);
   const reached = graph.states.findIndex(({ witnesses }) => witnesses.includes("everyoneCommits"));
   expect(depthOf(reached)).toBe(properties.everyoneCommits.depth);
   expect(stateGraph(modelOf(two, undefined, false), 55)).toBeUndefined();
@@ -26,11 +27,17 @@ test("the graph of a small instance has every state and every step", async () =>
 
 test("a page of results says what was exercised, and names stay text", async () => {
   const odd = instance(sending, { node: "</script><b>", messages: 1 });
-  const found = await Promise.all([two, odd].map(async (of) => ({ instance: of, result: await check(of) })));
+  const found = await Promise.all(
+    [two, odd].map(async (of) => ({ instance: of, result: await check(of) })),
+  );
   const page = resultsPage(found, process.cwd());
   expect(page).not.toContain("<b>");
   const { results } = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)![1]);
-  expect(results[0]).toMatchObject({ target: "two-phase-commit/2", verdict: "verified", isAsExpected: true });
+  expect(results[0]).toMatchObject({
+    target: "two-phase-commit/2",
+    verdict: "verified",
+    isAsExpected: true,
+  });
   expect(results[0].actions).toContainEqual({
     name: "tmCommit",
     environment: false,

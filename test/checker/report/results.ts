@@ -4,16 +4,35 @@ import { two } from "./relay.ts";
 
 type State = { readonly [variable: string]: Json };
 
-const node = (role1: string, role2: string): Json => ({ node1: { role: role1, met: [] }, node2: { role: role2, met: [] } });
+const node = (role1: string, role2: string): Json => ({
+  node1: { role: role1, met: [] },
+  node2: { role: role2, met: [] },
+});
 const offer = (to: string): Json => ({ type: "Offer", from: "node1", to, term: 1 });
 
 const initially: State = { node: node("idle", "idle"), log: [], network: [] };
 const steps: readonly TraceStep[] = [
   { action: "init", args: {}, state: initially },
-  { action: "offer", args: { from: "node1", to: "node1" }, state: { ...initially, network: [offer("node1")] } },
-  { action: "offer", args: { from: "node1", to: "node2" }, state: { ...initially, network: [offer("node1"), offer("node2")] } },
-  { action: "accept", args: { m: offer("node1") }, state: { node: node("owner", "idle"), log: [], network: [offer("node2")] } },
-  { action: "accept", args: { m: offer("node2") }, state: { node: node("owner", "owner"), log: [], network: [] } },
+  {
+    action: "offer",
+    args: { from: "node1", to: "node1" },
+    state: { ...initially, network: [offer("node1")] },
+  },
+  {
+    action: "offer",
+    args: { from: "node1", to: "node2" },
+    state: { ...initially, network: [offer("node1"), offer("node2")] },
+  },
+  {
+    action: "accept",
+    args: { m: offer("node1") },
+    state: { node: node("owner", "idle"), log: [], network: [offer("node2")] },
+  },
+  {
+    action: "accept",
+    args: { m: offer("node2") },
+    state: { node: node("owner", "owner"), log: [], network: [] },
+  },
 ];
 
 const base: Result = {
@@ -72,7 +91,10 @@ export const hollow: Result = {
   strength: {
     actionsNeverTaken: ["accept"],
     guardsAlwaysTrue: ["offer", "accept.unseen"],
-    variablesNeverChanged: ["log", ...Array.from({ length: 9 }, (_, i) => `node[node${i + 1}].met`)],
+    variablesNeverChanged: [
+      "log",
+      ...Array.from({ length: 9 }, (_, i) => `node[node${i + 1}].met`),
+    ],
     valuesNeverSeen: ["node[].role: owner"],
     mappingsNeverChanged: ["register"],
     premisesNeverHeld: ["ownersAreLogged"],
@@ -107,12 +129,19 @@ export const violated: Result = {
   violations: [oneOwner],
 };
 
-export const violatedAsRecorded: Result = { ...violated, expected: "violated", mutant: "takes what it is not offered" };
+export const violatedAsRecorded: Result = {
+  ...violated,
+  expected: "violated",
+  mutant: "takes what it is not offered",
+};
 
 export const refinementViolated: Result = {
   ...red,
   verdict: "violated",
-  properties: { ...base.properties, ownership: { kind: "refinement", verdict: "violated", depth: 5 } },
+  properties: {
+    ...base.properties,
+    ownership: { kind: "refinement", verdict: "violated", depth: 5 },
+  },
   violations: [
     trace({
       property: "ownership",
@@ -132,7 +161,10 @@ export const refinementViolated: Result = {
 export const deadlocked: Result = {
   ...red,
   verdict: "deadlocked",
-  properties: { ...base.properties, deadlock: { kind: "deadlock", verdict: "deadlocked", depth: 5 } },
+  properties: {
+    ...base.properties,
+    deadlock: { kind: "deadlock", verdict: "deadlocked", depth: 5 },
+  },
   violations: [trace({ verdict: "deadlocked", property: "deadlock", kind: "deadlock" })],
 };
 
@@ -172,4 +204,7 @@ export const erroneous: Result = {
   violations: [trace({ verdict: "error", steps: steps.slice(0, 2) })],
 };
 
-export const miscounted: Result = { ...base, mismatches: [{ what: "states", expected: 289, found: 288 }] };
+export const miscounted: Result = {
+  ...base,
+  mismatches: [{ what: "states", expected: 289, found: 288 }],
+};

@@ -1,10 +1,22 @@
-import { ids, loses, mapOf, range, record, spec, unordered } from "../../../specs/language/index.ts";
+import {
+  ids,
+  loses,
+  mapOf,
+  range,
+  record,
+  spec,
+  unordered,
+} from "../../../specs/language/index.ts";
 
 /** Nodes that pass messages round, and lose some: a spec whose runs can be as long as anybody likes. */
 export const ring = ({ nodes }: { nodes: number }) => {
   const Node = ids("node", nodes);
   const next = new Map(Node.values.map((node, i) => [node, Node.values[(i + 1) % nodes]]));
-  const network = unordered({ between: Node, messages: { Pass: { turn: range(0, 9) } }, atMost: nodes });
+  const network = unordered({
+    between: Node,
+    messages: { Pass: { turn: range(0, 9) } },
+    atMost: nodes,
+  });
   return spec({
     name: "ring",
     state: { node: mapOf(Node, record({ turn: range(0, 9) })), network },

@@ -32,7 +32,14 @@ test("who acted, and who sent and received what, is found in a run without addre
       received: [{ step: 3, by: "tm" }],
       kept: true,
     },
-    { value: { type: "Commit" }, in: "messages", sent: 4, from: "tm", received: [{ step: 5, by: "rm1" }], kept: true },
+    {
+      value: { type: "Commit" },
+      in: "messages",
+      sent: 4,
+      from: "tm",
+      received: [{ step: 5, by: "rm1" }],
+      kept: true,
+    },
   ]);
 });
 
@@ -65,10 +72,17 @@ test("the source stands beside the run, with what refuses each action in a deadl
     at: "test/checker/testing/lamp.ts:9",
     text: expect.stringMatching(/^up: \{ guard: \(s\) => s\.n < most, /),
   });
-  expect(facts.why).toEqual(expect.arrayContaining(["each action is refused", expect.stringMatching(/^ {2}up +s\.n < most$/)]));
+  expect(facts.why).toEqual(
+    expect.arrayContaining([
+      "each action is refused",
+      expect.stringMatching(/^ {2}up +s\.n < most$/),
+    ]),
+  );
 });
 
 test("the text says what a step received, unless the action names it", async () => {
   const text = resultText(await check(commitsEarly, { properties: ["consistent"] }));
-  expect(text).toContain("  5  rmReceiveCommit(rm1)\n       received Commit from tm, sent in step 4\n       rm[rm1].state");
+  expect(text).toContain(
+    "  5  rmReceiveCommit(rm1)\n       received Commit from tm, sent in step 4\n       rm[rm1].state",
+  );
 });

@@ -1,5 +1,13 @@
 // Messages from one node to another, of which one is received, one is lost, and the others stay on their way.
-import { ids, loses, mapOf, range, record, spec, unordered } from "../../../specs/language/index.ts";
+import {
+  ids,
+  loses,
+  mapOf,
+  range,
+  record,
+  spec,
+  unordered,
+} from "../../../specs/language/index.ts";
 
 export const sending = ({ node, messages }: { node: string; messages: number }) => {
   const Node = ids(node, 2);
@@ -7,7 +15,10 @@ export const sending = ({ node, messages }: { node: string; messages: number }) 
   const network = unordered({ between: Node, messages: { Add: {} }, atMost: messages });
   return spec({
     name: "sending",
-    state: { node: mapOf(Node, record({ sent: range(0, messages), got: range(0, messages) })), network },
+    state: {
+      node: mapOf(Node, record({ sent: range(0, messages), got: range(0, messages) })),
+      network,
+    },
     init: { node: { sent: 0, got: 0 }, network: [] },
     actions: {
       send: {
@@ -27,7 +38,12 @@ export const sending = ({ node, messages }: { node: string; messages: number }) 
       lose: loses(network),
     },
     invariants: {
-      allArrive: (s) => !(s.node[one].sent === messages && s.node[other].got === 1 && s.network.size === messages - 2),
+      allArrive: (s) =>
+        !(
+          s.node[one].sent === messages &&
+          s.node[other].got === 1 &&
+          s.network.size === messages - 2
+        ),
     },
   });
 };

@@ -35,5 +35,7 @@ test("a message that is lost or not received is drawn as such, and names stay te
 
 test("a spec without processes is one participant", async () => {
   const [run] = (await check(nine)).violations;
-  expect(sequenceDiagram(run, nine)).toMatch(/^sequenceDiagram\n {2}participant p0 as lamp\n {2}Note over p0: 1 up\(\)\n/);
+  expect(sequenceDiagram(run, nine)).toMatch(
+    /^sequenceDiagram\n {2}participant p0 as lamp\n {2}Note over p0: 1 up\(\)\n/,
+  );
 });

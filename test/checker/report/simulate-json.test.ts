@@ -21,6 +21,7 @@ test("of a run that no line of JSON can hold, that it is too long, and what to d
   expect(JSON.parse(line)).toMatchObject({
     target: "counters/good",
     verdict: "error",
-    message: "counters/good: the run of 3 actions is too long for a line of JSON. Show fewer of them: --depth 100000",
+    message:
+      "counters/good: the run of 3 actions is too long for a line of JSON. Show fewer of them: --depth 100000",
   });
 });

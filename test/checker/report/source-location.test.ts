@@ -64,21 +64,24 @@ describe("a property is found where it is written", () => {
 
   test("whatever its name, and though it is only named", () => {
     const find = sourceFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
-    expect(find("of words")?.text).toBe(`"of words": implies((s) => s.a, (s) => (s.b || s.c) && s.d)`);
+    expect(find("of words")?.text).toBe(
+      `"of words": implies((s) => s.a, (s) => (s.b || s.c) && s.d)`,
+    );
     expect(find("validity")?.text).toBe("validity");
   });
 
   test("with predicates as they were before they were compiled", () => {
     const find = sourceFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
-    expect(find("agreement")?.original("value=>Ballot.some(ballot=>chosen(s,{value,ballot}))")).toBe(
-      "Ballot.some((ballot) => chosen(s, { value, ballot }))",
-    );
+    expect(
+      find("agreement")?.original("value=>Ballot.some(ballot=>chosen(s,{value,ballot}))"),
+    ).toBe("Ballot.some((ballot) => chosen(s, { value, ballot }))");
     expect(find("of words")?.original("s=>(s.b||s.c)&&s.d")).toBe("(s.b || s.c) && s.d");
     expect(find("of words")?.original("s=>somethingElse")).toBeUndefined();
   });
 
   test("also where the source says what is not null, of which nothing runs", () => {
-    const source = "const seen = (s) =>\n  Op.every((op) => !s.done || written(s, op.at(0)!.value!));\n";
+    const source =
+      "const seen = (s) =>\n  Op.every((op) => !s.done || written(s, op.at(0)!.value!));\n";
     const find = sourceFinder(write("specs/vote.ts", `${SPEC}${source}`), { name: "vote" }, house);
     expect(find("agreement")?.original("op=>!s.done||written(s,op.at(0).value)")).toBe(
       "!s.done || written(s, op.at(0)!.value!)",
@@ -91,12 +94,17 @@ describe("a property is found where it is written", () => {
     write("dist/specs/vote.js.map", JSON.stringify(map));
     rmSync(join(house, "specs/vote.ts"));
     const instances = write("dist/specs/vote.instances.js", `import { vote } from "./vote.js";\n`);
-    expect(sourceFinder(instances, { name: "vote" }, house)("chosen")?.at).toMatch(/^specs\/vote\.ts:\d+$/);
+    expect(sourceFinder(instances, { name: "vote" }, house)("chosen")?.at).toMatch(
+      /^specs\/vote\.ts:\d+$/,
+    );
     expect(readFileSync(new URL(module), "utf8")).not.toContain("chosen");
   });
 
   test("first in the file that names the spec", () => {
-    write("specs/other.ts", `export const other = spec({ name: "other", invariants: {\n agreement: () => false } });\n`);
+    write(
+      "specs/other.ts",
+      `export const other = spec({ name: "other", invariants: {\n agreement: () => false } });\n`,
+    );
     const module = write(
       "specs/all.ts",
       `import "./x.ts";\nimport { other } from "./other.ts";\nimport { vote } from "./vote.ts";\n`,
@@ -107,7 +115,9 @@ describe("a property is found where it is written", () => {
 
   test("and not in a mutant that changes it", () => {
     const text = `import { vote } from "./vote.ts";\nmutant(one, "odd", { actions: { agreement: { effect: odd } } });\n`;
-    const find = sourceFinder(write("specs/mutants.ts", text), { name: "renamed" }, house, ["actions"]);
+    const find = sourceFinder(write("specs/mutants.ts", text), { name: "renamed" }, house, [
+      "actions",
+    ]);
     expect(find("agreement")?.at).toBe("specs/vote.ts:6");
   });
 
@@ -115,11 +125,21 @@ describe("a property is found where it is written", () => {
     const module = write("specs/vote.ts", SPEC);
     expect(sourceFinder(module, { name: "vote" }, house)("nonsense")).toBeUndefined();
     expect(sourceFinder(undefined, { name: "vote" }, house)("agreement")).toBeUndefined();
-    expect(sourceFinder("file:///no/such/file.ts", { name: "vote" }, house)("agreement")).toBeUndefined();
-    expect(sourceFinder("data:text/javascript,1", { name: "vote" }, house)("agreement")).toBeUndefined();
-    expect(sourceFinder(write("broken.ts", "invariants: { agreement: ((("), { name: "vote" }, house)("agreement")?.text).toBe(
-      "agreement: (((",
-    );
-    expect(sourceFinder(write("dir.ts/x", ""), { name: "a(b" }, house)("agree(ment")).toBeUndefined();
+    expect(
+      sourceFinder("file:///no/such/file.ts", { name: "vote" }, house)("agreement"),
+    ).toBeUndefined();
+    expect(
+      sourceFinder("data:text/javascript,1", { name: "vote" }, house)("agreement"),
+    ).toBeUndefined();
+    expect(
+      sourceFinder(
+        write("broken.ts", "invariants: { agreement: ((("),
+        { name: "vote" },
+        house,
+      )("agreement")?.text,
+    ).toBe("agreement: (((");
+    expect(
+      sourceFinder(write("dir.ts/x", ""), { name: "a(b" }, house)("agree(ment"),
+    ).toBeUndefined();
   });
 });

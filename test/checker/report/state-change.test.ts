@@ -34,7 +34,12 @@ const fields = {
 const change = (variable: keyof typeof fields, before: Json, after: Json) =>
   stateChange({ [variable]: before }, { [variable]: after }, fields);
 
-const server = (more: { readonly [name: string]: Json }) => ({ vote: null, met: [], next: { node1: 1, node2: 1 }, ...more });
+const server = (more: { readonly [name: string]: Json }) => ({
+  vote: null,
+  met: [],
+  next: { node1: 1, node2: 1 },
+  ...more,
+});
 
 describe("only what changed, by its path", () => {
   const cases: [string, keyof typeof fields, Json, Json, string[]][] = [
@@ -50,8 +55,15 @@ describe("only what changed, by its path", () => {
       "a record by field, as deep as it goes",
       "server",
       { node1: server({}), node2: server({}) },
-      { node1: server({ vote: "node2", next: { node1: 1, node2: 2 } }), node2: server({ met: ["node1"] }) },
-      ["server[node1].vote: null -> node2", "server[node1].next[node2]: 1 -> 2", "server[node2].met: + node1"],
+      {
+        node1: server({ vote: "node2", next: { node1: 1, node2: 2 } }),
+        node2: server({ met: ["node1"] }),
+      },
+      [
+        "server[node1].vote: null -> node2",
+        "server[node1].next[node2]: 1 -> 2",
+        "server[node2].met: + node1",
+      ],
     ],
     [
       "a set by its members",
@@ -60,8 +72,20 @@ describe("only what changed, by its path", () => {
       { node1: server({ met: ["node2"] }) },
       ["server[node1].met: - node1", "server[node1].met: + node2"],
     ],
-    ["a short list as a whole", "log", [], [{ term: 1, by: "node1" }], ["log: [] -> [{term: 1, by: node1}]"]],
-    ["a subset as one value", "quorum", ["node1"], ["node1", "node2"], ["quorum: [node1] -> [node1, node2]"]],
+    [
+      "a short list as a whole",
+      "log",
+      [],
+      [{ term: 1, by: "node1" }],
+      ["log: [] -> [{term: 1, by: node1}]"],
+    ],
+    [
+      "a subset as one value",
+      "quorum",
+      ["node1"],
+      ["node1", "node2"],
+      ["quorum: [node1] -> [node1, node2]"],
+    ],
     [
       "a variant as one",
       "mode",
@@ -96,11 +120,15 @@ describe("only what changed, by its path", () => {
       "log[1].term: 2 -> 5",
       "log: + [4] {term: 6, by: node1}",
     ]);
-    expect(change("log", [...before, entry(6)], before)).toEqual(["log: - [4] {term: 6, by: node1}"]);
+    expect(change("log", [...before, entry(6)], before)).toEqual([
+      "log: - [4] {term: 6, by: node1}",
+    ]);
   });
 
   test("a variable that only one of them has", () => {
-    expect(stateChange({}, { mode: { type: "Waiting" } }, fields)).toEqual(["mode: absent -> Waiting"]);
+    expect(stateChange({}, { mode: { type: "Waiting" } }, fields)).toEqual([
+      "mode: absent -> Waiting",
+    ]);
   });
 });
 
@@ -115,7 +143,13 @@ describe("a whole state", () => {
 
   test("and apart what they have not", () => {
     expect(
-      stateText({ server: { node1: server({}), node2: server({ next: { node1: 1, node2: 2 } }) }, pair: ["node1", 2] }, fields),
+      stateText(
+        {
+          server: { node1: server({}), node2: server({ next: { node1: 1, node2: 2 } }) },
+          pair: ["node1", 2],
+        },
+        fields,
+      ),
     ).toEqual([
       "server[node1]: vote=null met={} next={each: 1}",
       "server[node2]: vote=null met={} next={node1: 1, node2: 2}",
@@ -127,7 +161,9 @@ describe("a whole state", () => {
 test("an action with its arguments", () => {
   expect(actionText("tick", {})).toBe("tick()");
   expect(actionText("rmPrepare", { rm: "rm1" })).toBe("rmPrepare(rm1)");
-  expect(actionText("phase1b", { acc: "a1", m: { type: "1a", bal: 0 } })).toBe("phase1b(acc=a1, m=1a(0))");
+  expect(actionText("phase1b", { acc: "a1", m: { type: "1a", bal: 0 } })).toBe(
+    "phase1b(acc=a1, m=1a(0))",
+  );
   expect(actionText("handle", { m: { type: "Vote", from: "s1", to: "s2", granted: true } })).toBe(
     "handle(Vote(s1 -> s2, granted=true))",
   );

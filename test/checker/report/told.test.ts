@@ -5,7 +5,16 @@ import { replay } from "../../../checker/check/replay.ts";
 import { replayLines } from "../../../checker/report/replay-lines.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { nothingKnown } from "../../../checker/report/surroundings.ts";
-import { eventually, ids, instance, listOf, range, record, setOf, spec } from "../../../specs/language/index.ts";
+import {
+  eventually,
+  ids,
+  instance,
+  listOf,
+  range,
+  record,
+  setOf,
+  spec,
+} from "../../../specs/language/index.ts";
 
 const counting = (constants: { readonly to: number; readonly by?: number }) =>
   spec({
@@ -40,7 +49,9 @@ test("each property has its verdict where the search went on after a violation",
     ].join("\n"),
   );
   // Where it did not, nothing is known of the others.
-  expect(resultText(await check(eight, { properties: safety }))).not.toMatch(/ {2}(holds|reached|never reached) /);
+  expect(resultText(await check(eight, { properties: safety }))).not.toMatch(
+    / {2}(holds|reached|never reached) /,
+  );
 });
 
 test("a spec with liveness does say that something must happen", async () => {

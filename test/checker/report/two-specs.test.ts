@@ -9,7 +9,11 @@ const base = { state: { x: range(0, 9) }, init: { x: 9 }, actions: { stay: { eff
 const first = spec({ name: "first", ...base, invariants: { low: (s) => s.x < 1 } });
 const second = spec({ name: "second", ...base, invariants: { low: (s) => s.x < 2 } });
 const namesake = spec({ name: "second", ...base, invariants: { low: (s) => s.x < 3 } });
-const computed = spec({ name: ["com", "puted"].join(""), ...base, invariants: { low: (s) => s.x < 4 } });
+const computed = spec({
+  name: ["com", "puted"].join(""),
+  ...base,
+  invariants: { low: (s) => s.x < 4 },
+});
 const heir = spec({ name: "heir", ...base, invariants: { ...second.invariants } });
 const shared = { low: (s: { readonly x: number }) => s.x < 5 };
 const spreading = spec({ name: "spreading", ...base, invariants: { ...shared } });

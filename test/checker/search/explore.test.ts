@@ -27,16 +27,28 @@ const found = (options: ExploreOptions<readonly [number, number], null> = {}) =>
     states,
     generated,
     depth,
-    run: wrong && [wrong.what, wrong.initial, ...wrong.steps.map(({ action, state }) => [action, state])],
+    run: wrong && [
+      wrong.what,
+      wrong.initial,
+      ...wrong.steps.map(({ action, state }) => [action, state]),
+    ],
   };
 };
 
 test("explores all there is, breadth first, and counts what it generates", () => {
-  expect(found()).toEqual({ ended: "exhausted", states: 16, generated: 2 + 16 * 6, depth: 8, run: undefined });
+  expect(found()).toEqual({
+    ended: "exhausted",
+    states: 16,
+    generated: 2 + 16 * 6,
+    depth: 8,
+    run: undefined,
+  });
 });
 
 test("finds a shortest run to what is wrong with a state", () => {
-  const { run, ended, depth } = found({ wrongState: ([, big]) => (big === 4 ? "four litres" : undefined) });
+  const { run, ended, depth } = found({
+    wrongState: ([, big]) => (big === 4 ? "four litres" : undefined),
+  });
   expect([ended, depth, run]).toEqual([
     "wrong",
     7,
@@ -54,7 +66,10 @@ test("finds a shortest run to what is wrong with a state", () => {
 });
 
 test("finds what is wrong with a step, also with one back to a known state", () => {
-  const { run } = found({ wrongStep: (before, step) => (before[0] > 0 && step.state.join() === "0,0" ? "wasted" : undefined) });
+  const { run } = found({
+    wrongStep: (before, step) =>
+      before[0] > 0 && step.state.join() === "0,0" ? "wasted" : undefined,
+  });
   expect(run).toEqual(["wasted", [0, 0], ["fill small", [3, 0]], ["empty small", [0, 0]]]);
 });
 
@@ -67,5 +82,8 @@ test("says when it has not seen all: by states, by depth, by a signal", () => {
 });
 
 test("knows an initial state that is wrong", () => {
-  expect(found({ wrongState: () => "dry" })).toMatchObject({ ended: "wrong", run: ["dry", [0, 0]] });
+  expect(found({ wrongState: () => "dry" })).toMatchObject({
+    ended: "wrong",
+    run: ["dry", [0, 0]],
+  });
 });

@@ -54,42 +54,56 @@ const engines: [string, (model: Model) => Search][] = [
   ["reference", referenceSearch],
 ];
 
-test.each(engines)("the %s engine says where it did not come back, and leads there", async (_, engine) => {
-  for (const [where, place, last] of [
-    ["guard", /^counting\.count\b/, 4],
-    ["effect", /^counting\.count\b/, 3],
-    ["invariant", /^counting\b/, 3],
-    ["bound", /^counting\b/, 3],
-  ] as const) {
-    const search = engine(modelOf(counting(where)));
-    const { ending, seconds } = await runSearch(search, {}, PATIENCE);
-    // The clock of the thread that ends it is another, and may be somewhat ahead.
-    expect(seconds).toBeGreaterThan(0.9 * (PATIENCE / 1_000));
-    const { message } = (ending as { readonly thrown: Error }).thrown;
-    expect(message).toMatch(place);
-    expect(message).toContain("has run for 0.4 seconds without returning. Does it contain an endless loop?");
-    expect(search.failure?.run().at(-1)).toEqual({ n: last });
-  }
-  expect((await runSearch(engine(modelOf(counting("nowhere"))), {}, PATIENCE)).ending).toBe("exhausted");
-});
+test.each(engines)(
+  "the %s engine says where it did not come back, and leads there",
+  async (_, engine) => {
+    for (const [where, place, last] of [
+      ["guard", /^counting\.count\b/, 4],
+      ["effect", /^counting\.count\b/, 3],
+      ["invariant", /^counting\b/, 3],
+      ["bound", /^counting\b/, 3],
+    ] as const) {
+      const search = engine(modelOf(counting(where)));
+      const { ending, seconds } = await runSearch(search, {}, PATIENCE);
+      // The clock of the thread that ends it is another, and may be somewhat ahead.
+      expect(seconds).toBeGreaterThan(0.9 * (PATIENCE / 1_000));
+      const { message } = (ending as { readonly thrown: Error }).thrown;
+      expect(message).toMatch(place);
+      expect(message).toContain(
+        "has run for 0.4 seconds without returning. Does it contain an endless loop?",
+      );
+      expect(search.failure?.run().at(-1)).toEqual({ n: last });
+    }
+    expect((await runSearch(engine(modelOf(counting("nowhere"))), {}, PATIENCE)).ending).toBe(
+      "exhausted",
+    );
+  },
+);
 
-test.each(engines)("what is promised may never come back, either: by the %s engine", async (_, engine) => {
-  const model = modelOf(counting("promise"));
-  const search = engine(model);
-  const { ending: searched } = await runSearch(search, {}, PATIENCE);
-  // The compiled engine asks on the way, too.
-  const ending = searched === "exhausted" ? (await runLiveness(model, search, 0, {}, PATIENCE)).ending : searched;
-  expect(ending).toMatchObject({
-    thrown: { message: expect.stringMatching(/^counting\b.* has run for 0\.4 seconds/) },
-  });
-});
+test.each(engines)(
+  "what is promised may never come back, either: by the %s engine",
+  async (_, engine) => {
+    const model = modelOf(counting("promise"));
+    const search = engine(model);
+    const { ending: searched } = await runSearch(search, {}, PATIENCE);
+    // The compiled engine asks on the way, too.
+    const ending =
+      searched === "exhausted"
+        ? (await runLiveness(model, search, 0, {}, PATIENCE)).ending
+        : searched;
+    expect(ending).toMatchObject({
+      thrown: { message: expect.stringMatching(/^counting\b.* has run for 0\.4 seconds/) },
+    });
+  },
+);
 
 // Whoever waits for something uses no processor, as a process that is suspended.
 test.each(engines)("a process that was suspended goes on: by the %s engine", async (_, engine) => {
   const found = async (suspendedAt: readonly string[]) => {
     const left = new Set(suspendedAt);
     const at = (where: string) => {
-      if (left.delete(where)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * LONG);
+      if (left.delete(where))
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * LONG);
       return true;
     };
     const grid = spec({
@@ -107,7 +121,15 @@ test.each(engines)("a process that was suspended goes on: by the %s engine", asy
     const search = engine(modelOf(instance(() => grid, {})));
     const { ending } = await runSearch(search, {}, LONG);
     const { states, generated, depth, taken } = search;
-    return { ending, left: left.size, states, generated, depth, taken, corner: search.witnessed.get("corner")?.run().length };
+    return {
+      ending,
+      left: left.size,
+      states,
+      generated,
+      depth,
+      taken,
+      corner: search.witnessed.get("corner")?.run().length,
+    };
   };
   expect(await found(["guard 0", "invariant 7", "effect 5"])).toEqual(await found([]));
   expect(await found([])).toMatchObject({ ending: "exhausted", states: 100, generated: 181 });
@@ -131,7 +153,9 @@ test("random runs say so, too", async () => {
       verdict: "error",
       message: expect.stringMatching(/^counting.*has run for 0\.4 seconds/),
     });
-  expect(await simulated(counting("nowhere"), { runs: 5 }, PATIENCE)).toMatchObject({ verdict: "incomplete" });
+  expect(await simulated(counting("nowhere"), { runs: 5 }, PATIENCE)).toMatchObject({
+    verdict: "incomplete",
+  });
 });
 
 test("what comes back gives what it gives, and throws what it throws", () => {

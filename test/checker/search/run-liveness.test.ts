@@ -25,8 +25,14 @@ const interruptedAt = async (nth: number) => {
     return yield* search.graph(labelOf);
   };
   const interrupted = Object.assign(Object.create(search) as typeof search, { graph });
-  const { findings, isThrough, ending } = await runLiveness(model, interrupted, 0, { signal: controller.signal });
-  return { isThrough, ending, broken: findings.map(({ property, sufficient }) => ({ property, sufficient })) };
+  const { findings, isThrough, ending } = await runLiveness(model, interrupted, 0, {
+    signal: controller.signal,
+  });
+  return {
+    isThrough,
+    ending,
+    broken: findings.map(({ property, sufficient }) => ({ property, sufficient })),
+  };
 };
 
 test("nothing is said of what was not decided when a limit came", async () => {
@@ -34,11 +40,17 @@ test("nothing is said of what was not decided when a limit came", async () => {
 });
 
 test("what is broken stands, though a limit came before it was known what would keep it", async () => {
-  const broken = ["someoneEnters", "firstEnters", "entered", "settled"].map((property) => ({ property, sufficient: [] }));
+  const broken = ["someoneEnters", "firstEnters", "entered", "settled"].map((property) => ({
+    property,
+    sufficient: [],
+  }));
   expect(await interruptedAt(2)).toEqual({ isThrough: false, ending: "interrupted", broken });
   const whole = await interruptedAt(3);
   expect(whole.isThrough).toBe(true);
-  expect(whole.broken[0]).toEqual({ property: "someoneEnters", sufficient: [{ action: "enter", fairness: "weak" }] });
+  expect(whole.broken[0]).toEqual({
+    property: "someoneEnters",
+    sufficient: [{ action: "enter", fairness: "weak" }],
+  });
 });
 
 test("the steps that are taken again for the graph are not counted, wherever a limit ends the check", () => {
@@ -70,14 +82,21 @@ const counting = (isDone: (s: { n: number }) => boolean) =>
 test("invariants are decided, though a limit came while liveness was", async () => {
   const controller = new AbortController();
   const isDone = ({ n }: { n: number }) => {
-    if (!controller.signal.aborted) for (const until = performance.now() + 2 * SLICE; performance.now() < until; );
+    if (!controller.signal.aborted)
+      for (const until = performance.now() + 2 * SLICE; performance.now() < until; );
     controller.abort();
     return n === 2;
   };
-  expect(await check(counting(isDone), { engine: "reference", signal: controller.signal })).toMatchObject({
+  expect(
+    await check(counting(isDone), { engine: "reference", signal: controller.signal }),
+  ).toMatchObject({
     verdict: "incomplete",
     stoppedBy: "interrupted",
-    properties: { small: { verdict: "verified" }, deadlock: { verdict: "verified" }, done: { verdict: "incomplete" } },
+    properties: {
+      small: { verdict: "verified" },
+      deadlock: { verdict: "verified" },
+      done: { verdict: "incomplete" },
+    },
   });
 });
 

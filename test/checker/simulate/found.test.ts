@@ -44,7 +44,9 @@ describe("mutants of the catalogue are found, and their runs are made shortest",
   });
 
   test.runIf(isLarge)("a long run to it is made short", async () => {
-    const mutant = mutants.find((one) => one.mutant === "a snapshot is taken of what is not committed")!;
+    const mutant = mutants.find(
+      (one) => one.mutant === "a snapshot is taken of what is not committed",
+    )!;
     const result = await simulate(mutant, { seed: 1, guide: "rare", properties: [mutant.breaks] });
     expect(result.found!.actions).toBeGreaterThan(2 * mutant.after!);
     expect(result.found!.shown).toBe(mutant.after);
@@ -85,7 +87,10 @@ test("of a witness that cannot be asked the run is made shortest, too, each time
       },
     });
   for (const seed of [1, 2, 3, 4, 5]) {
-    const { verdict, found, violations } = await simulate(instance(leaping, {}), { seed, guide: "uniform" });
+    const { verdict, found, violations } = await simulate(instance(leaping, {}), {
+      seed,
+      guide: "uniform",
+    });
     expect({ verdict, shown: found!.shown, isShortest: found!.isShortest }).toEqual({
       verdict: "error",
       shown: 2,
@@ -97,7 +102,9 @@ test("of a witness that cannot be asked the run is made shortest, too, each time
 
 describe.runIf(isLarge)("making a run short can be interrupted", () => {
   test("and what there is by then is shown, and confirmed", async () => {
-    const mutant = mutants.find((one) => one.mutant === "a snapshot is taken of what is not committed")!;
+    const mutant = mutants.find(
+      (one) => one.mutant === "a snapshot is taken of what is not committed",
+    )!;
     const controller = new AbortController();
     const told: NonNullable<SimulateProgress["shrinking"]>[] = [];
     const onProgress = ({ shrinking }: SimulateProgress) => {
@@ -105,7 +112,13 @@ describe.runIf(isLarge)("making a run short can be interrupted", () => {
       told.push(shrinking);
       controller.abort();
     };
-    const options = { seed: 1, guide: "rare", properties: [mutant.breaks], signal: controller.signal, onProgress } as const;
+    const options = {
+      seed: 1,
+      guide: "rare",
+      properties: [mutant.breaks],
+      signal: controller.signal,
+      onProgress,
+    } as const;
     const { verdict, found, violations } = await simulate(mutant, options);
     expect({ verdict, stoppedBy: found?.stoppedBy, isShortest: found?.isShortest }).toEqual({
       verdict: "violated",

@@ -27,7 +27,9 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
       argumentsOf(model, action, state).flatMap((args): Step[] => {
         if (!enabled(model, action, state, args)) return [];
         const to = applied(model, action, state, args);
-        const isCut = judge.refused(state, to, { name: action.name, args }) !== undefined || judge.outside(to) !== undefined;
+        const isCut =
+          judge.refused(state, to, { name: action.name, args }) !== undefined ||
+          judge.outside(to) !== undefined;
         return isCut || key(to) === key(state) ? [] : [{ action: action.name, to }];
       }),
     );
@@ -35,9 +37,16 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
     return found;
   };
 
-  const witnesses: Record<string, number> = Object.fromEntries(model.witnesses.map(({ name }) => [name, 0]));
-  const actions: Record<string, number> = Object.fromEntries(model.actions.map(({ name }) => [name, 0]));
-  type Cloud = Map<string, { readonly state: PlainState; readonly reached: ReadonlySet<string>; chance: number }>;
+  const witnesses: Record<string, number> = Object.fromEntries(
+    model.witnesses.map(({ name }) => [name, 0]),
+  );
+  const actions: Record<string, number> = Object.fromEntries(
+    model.actions.map(({ name }) => [name, 0]),
+  );
+  type Cloud = Map<
+    string,
+    { readonly state: PlainState; readonly reached: ReadonlySet<string>; chance: number }
+  >;
   const add = (cloud: Cloud, state: PlainState, before: ReadonlySet<string>, chance: number) => {
     const reached = new Set([...before, ...judge.witnessed(state)]);
     const place = `${key(state)} ${[...reached].sort().join()}`;
@@ -61,6 +70,7 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
     }
     cloud = next;
   }
-  for (const { reached, chance } of cloud.values()) for (const name of reached) witnesses[name] += chance;
+  for (const { reached, chance } of cloud.values())
+    for (const name of reached) witnesses[name] += chance;
   return { witnesses, actions };
 };

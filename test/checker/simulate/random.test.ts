@@ -29,7 +29,9 @@ test("every number is as likely as any other, in the first draws of many runs an
     for (let i = 0; i < draws; i++) counts[draw(i)]++;
     // Chi-squared with five degrees of freedom exceeds 20.5 once in a thousand times.
     const expected = draws / sides;
-    expect(counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0)).toBeLessThan(20.5);
+    expect(counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0)).toBeLessThan(
+      20.5,
+    );
   }
 });
 

@@ -18,23 +18,38 @@ const facts = ({ seconds: _, stepsPerSecond: __, ...rest }: SimulateResult) => r
 
 describe("a seed", () => {
   // Mixed runs are drawn in all the ways by turns.
-  const cases = isLarge ? (["uniform", "rare", "swarm", "fresh", "mixed"] as const) : (["mixed"] as const);
-  test.for(cases)("gives the same runs again, drawn %s, however much is remembered of them", async (guide) => {
-    const options = { seed: 11, runs: isLarge ? 300 : 12, depth: isLarge ? 40 : 15, guide };
-    const once = facts(await simulate(paxos.threeBallots, options));
-    expect(facts(await simulate(paxos.threeBallots, options))).toEqual(once);
-    const { cut: _, ...counts } = once;
-    expect(facts(await simulate(paxos.threeBallots, { ...options, memory: 0.001 }))).toMatchObject(counts);
-    expect(facts(await simulate(paxos.threeBallots, { ...options, seed: 12 })).actions).not.toEqual(once.actions);
-  });
+  const cases = isLarge
+    ? (["uniform", "rare", "swarm", "fresh", "mixed"] as const)
+    : (["mixed"] as const);
+  test.for(cases)(
+    "gives the same runs again, drawn %s, however much is remembered of them",
+    async (guide) => {
+      const options = { seed: 11, runs: isLarge ? 300 : 12, depth: isLarge ? 40 : 15, guide };
+      const once = facts(await simulate(paxos.threeBallots, options));
+      expect(facts(await simulate(paxos.threeBallots, options))).toEqual(once);
+      const { cut: _, ...counts } = once;
+      expect(
+        facts(await simulate(paxos.threeBallots, { ...options, memory: 0.001 })),
+      ).toMatchObject(counts);
+      expect(
+        facts(await simulate(paxos.threeBallots, { ...options, seed: 12 })).actions,
+      ).not.toEqual(once.actions);
+    },
+  );
 
   test("gives the same violation again, by the number of the run that it was found in", async () => {
     const options = { seed: 5, guide: "mixed" } as const;
     const first = await simulate(twoPhaseCommit.commitsEarly, { ...options, runs: 1_000 });
-    const again = await simulate(twoPhaseCommit.commitsEarly, { ...options, runs: first.found!.run });
+    const again = await simulate(twoPhaseCommit.commitsEarly, {
+      ...options,
+      runs: first.found!.run,
+    });
     expect(first.verdict).toBe("violated");
     expect(facts(again)).toEqual(facts(first));
-    const before = await simulate(twoPhaseCommit.commitsEarly, { ...options, runs: Math.max(1, first.found!.run - 1) });
+    const before = await simulate(twoPhaseCommit.commitsEarly, {
+      ...options,
+      runs: Math.max(1, first.found!.run - 1),
+    });
     if (first.found!.run > 1) expect(before.verdict).toBe("incomplete");
   });
 
@@ -58,11 +73,15 @@ describe("what is drawn, all steps alike", () => {
     expect(found.verdict).toBe("incomplete");
     for (const [name, chance] of Object.entries(expected.witnesses)) {
       const deviation = Math.sqrt((chance * (1 - chance)) / runs);
-      expect(Math.abs(found.witnesses[name] / runs - chance), name).toBeLessThanOrEqual(4 * deviation);
+      expect(Math.abs(found.witnesses[name] / runs - chance), name).toBeLessThanOrEqual(
+        4 * deviation,
+      );
     }
     for (const [name, mean] of Object.entries(expected.actions)) {
       // An action is taken at most `depth` times a run, so that its deviation is at most so much.
-      expect(Math.abs(found.actions[name] / runs - mean), name).toBeLessThanOrEqual((2 * depth) / Math.sqrt(runs));
+      expect(Math.abs(found.actions[name] / runs - mean), name).toBeLessThanOrEqual(
+        (2 * depth) / Math.sqrt(runs),
+      );
     }
   });
 });
@@ -78,8 +97,13 @@ describe.runIf(isLarge)("what is drawn, rather rare actions", () => {
   });
 
   test("comes by more states, if it goes where few runs went, or each run has its likes", async () => {
-    const distinct = async (guide: Guide) => (await simulate(raft.readIndex, { seed: 1, runs: 2_000, guide })).distinct;
-    const [uniform, swarm, fresh] = [await distinct("uniform"), await distinct("swarm"), await distinct("fresh")];
+    const distinct = async (guide: Guide) =>
+      (await simulate(raft.readIndex, { seed: 1, runs: 2_000, guide })).distinct;
+    const [uniform, swarm, fresh] = [
+      await distinct("uniform"),
+      await distinct("swarm"),
+      await distinct("fresh"),
+    ];
     expect(swarm).toBeGreaterThan(0.5 * uniform);
     expect(fresh).toBeGreaterThan(1.2 * uniform);
   });
@@ -87,14 +111,26 @@ describe.runIf(isLarge)("what is drawn, rather rare actions", () => {
 
 describe("how runs end, and what they cover", () => {
   test("at their depth, or where nothing more changes", async () => {
-    const { ended, longest, steps, runs } = await simulate(twoPhaseCommit.two, { seed: 1, runs: 500, depth: 3 });
+    const { ended, longest, steps, runs } = await simulate(twoPhaseCommit.two, {
+      seed: 1,
+      runs: 500,
+      depth: 3,
+    });
     expect(ended).toEqual({ depth: 500, nothing: 0, bounds: 0 });
     expect([longest, steps, runs]).toEqual([3, 1_500, 500]);
-    expect((await simulate(twoPhaseCommit.two, { seed: 1, runs: 500 })).ended).toEqual({ depth: 0, nothing: 500, bounds: 0 });
+    expect((await simulate(twoPhaseCommit.two, { seed: 1, runs: 500 })).ended).toEqual({
+      depth: 0,
+      nothing: 500,
+      bounds: 0,
+    });
   });
 
   test("actions that no run took, and witnesses that none reached", async () => {
-    const { actions, witnesses, verdict, properties } = await simulate(twoPhaseCommit.six, { seed: 1, runs: 3, depth: 4 });
+    const { actions, witnesses, verdict, properties } = await simulate(twoPhaseCommit.six, {
+      seed: 1,
+      runs: 3,
+      depth: 4,
+    });
     expect(verdict).toBe("incomplete");
     expect(actions).toMatchObject({ tmCommit: 0, rmReceiveCommit: 0 });
     expect(witnesses.everyoneCommits).toBe(0);
@@ -120,12 +156,20 @@ describe("how runs end, and what they cover", () => {
         witnesses: { one: (s) => s.n === 1, two: (s) => s.n === 2 },
       });
     const reached = async (from: number, options = {}) => {
-      const { verdict, witnesses, properties } = await simulate(instance(rising, { from }, options), { seed: 1 });
+      const { verdict, witnesses, properties } = await simulate(
+        instance(rising, { from }, options),
+        { seed: 1 },
+      );
       return [verdict, witnesses.one, witnesses.two, properties.two.verdict];
     };
     expect(await reached(0)).toEqual(["violated", 1, 1, "verified"]);
     expect(await reached(2)).toEqual(["violated", 0, 1, "verified"]);
-    expect(await reached(0, { within: (s: { n: number }) => s.n < 2 })).toEqual(["violated", 1, 0, "incomplete"]);
+    expect(await reached(0, { within: (s: { n: number }) => s.n < 2 })).toEqual([
+      "violated",
+      1,
+      0,
+      "incomplete",
+    ]);
     expect(await reached(0, { outOfReach: ["one"] })).toEqual(["error", 1, 0, "incomplete"]);
   });
 
@@ -151,7 +195,11 @@ describe("how runs end, and what they cover", () => {
           idle: { effect: () => {} },
         },
       });
-    const { actions, offeredOnly } = await simulate(instance(walking, {}), { seed: 1, runs: 1, depth: 1 });
+    const { actions, offeredOnly } = await simulate(instance(walking, {}), {
+      seed: 1,
+      runs: 1,
+      depth: 1,
+    });
     expect(actions.one + actions.two).toBe(1);
     expect(offeredOnly).toEqual(["idle"]);
   });
@@ -209,7 +257,11 @@ describe("how runs end, and what they cover", () => {
         },
         terminal: () => true,
       });
-    const { shown, actions } = await simulate(instance(doubled, {}), { seed: 1, run: 1, guide: "uniform" });
+    const { shown, actions } = await simulate(instance(doubled, {}), {
+      seed: 1,
+      run: 1,
+      guide: "uniform",
+    });
     const steps = shown!.steps.slice(1);
     const times = (name: string) => steps.filter(({ action }) => action === name).length;
     expect({ one: times("one"), other: times("other") }).toEqual(actions);
@@ -251,7 +303,10 @@ describe("a spec that is wrong", () => {
 
   test.for(Object.entries(UNSTEADY))("%s", async ([, construct]) => {
     const { verdict, message } = await simulate(serversWith(construct()), { seed: 1, runs: 3_000 });
-    expect({ verdict, message }).toMatchObject({ verdict: "error", message: expect.stringMatching(/./) });
+    expect({ verdict, message }).toMatchObject({
+      verdict: "error",
+      message: expect.stringMatching(/./),
+    });
     expect(message).not.toMatch(/internal|unexpected/);
   });
 });
@@ -270,7 +325,11 @@ describe("an end before all runs are through", () => {
       told = runs;
       controller.abort();
     };
-    const result = await simulate(paxos.threeBallots, { runs: 1e9, signal: controller.signal, onProgress });
+    const result = await simulate(paxos.threeBallots, {
+      runs: 1e9,
+      signal: controller.signal,
+      onProgress,
+    });
     expect(result).toMatchObject({ verdict: "incomplete", stoppedBy: "interrupted" });
     expect(result.runs).toBeGreaterThanOrEqual(told);
   });
@@ -283,7 +342,10 @@ describe("a call that means nothing", () => {
     [{ run: -1 }, "run is -1. Give a whole number, at least 1, or leave it out."],
     [{ seed: -1 }, "the seed is -1. Give a whole number from 0 to 2^53 - 1, or leave it out."],
     [{ seconds: 0 }, "the limit seconds is 0. Give a positive number, or leave it out."],
-    [{ guide: "odd" as never }, 'there is no guide "odd"; there are mixed, uniform, rare, swarm, fresh.'],
+    [
+      { guide: "odd" as never },
+      'there is no guide "odd"; there are mixed, uniform, rare, swarm, fresh.',
+    ],
   ] as const;
   test.for(cases)("%j", async ([options, message]) => {
     expect(await simulate(good, options)).toMatchObject({ verdict: "error", message });
@@ -291,7 +353,13 @@ describe("a call that means nothing", () => {
 
   test("a property that there is not, or no instance", async () => {
     const misnamed = await simulate(good, { properties: ["someoneLag"] });
-    expect(misnamed).toMatchObject({ verdict: "error", message: expect.stringContaining("someoneLags") });
-    expect(await simulate(undefined as never)).toMatchObject({ verdict: "error", target: "unknown" });
+    expect(misnamed).toMatchObject({
+      verdict: "error",
+      message: expect.stringContaining("someoneLags"),
+    });
+    expect(await simulate(undefined as never)).toMatchObject({
+      verdict: "error",
+      target: "unknown",
+    });
   });
 });

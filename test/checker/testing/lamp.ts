@@ -17,5 +17,11 @@ export const three = instance(lamp, { most: 3 }, { expect: { states: 4 } });
 export const two = instance(lamp, { most: 2 }, { outOfReach: ["bright"] });
 export const five = instance(lamp, { most: 5 }, { expect: { verdict: "violated", breaks: "low" } });
 export const nine = instance(lamp, { most: 9 }, { default: false });
-export const sticks = mutant(three, "it does not go off", { actions: { off: { guard: () => false } }, breaks: "deadlock" });
-export const harmless = mutant(three, "nothing differs", { actions: { off: { guard: (s) => s.n === 3 } }, breaks: "low" });
+export const sticks = mutant(three, "it does not go off", {
+  actions: { off: { guard: () => false } },
+  breaks: "deadlock",
+});
+export const harmless = mutant(three, "nothing differs", {
+  actions: { off: { guard: (s) => s.n === 3 } },
+  breaks: "low",
+});

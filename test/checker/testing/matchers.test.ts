@@ -9,15 +9,21 @@ test("expect says of an instance whether it holds, and what it breaks", async ()
   await expect(three).not.toBreak("low");
   await expect(commitsEarly).toBreak("consistent");
   await expect(sticks).toBreak("deadlock");
-  await expect(expect(nine).toHold()).rejects.toThrow(/n: 3 -> 4\n {2}× low: [\s\S]*^violated lamp\/9 /m);
-  await expect(expect(two).toBreak("consistent")).rejects.toThrow(/^verified two-phase-commit\/2 /m);
+  await expect(expect(nine).toHold()).rejects.toThrow(
+    /n: 3 -> 4\n {2}× low: [\s\S]*^violated lamp\/9 /m,
+  );
+  await expect(expect(two).toBreak("consistent")).rejects.toThrow(
+    /^verified two-phase-commit\/2 /m,
+  );
 });
 
 test("what was not decided is neither", async () => {
   for (const stopped of [expect(two).toHold({ states: 3 }), expect(two).not.toHold({ states: 3 })])
     await expect(stopped).rejects.toThrow(/^incomplete two-phase-commit\/2 /m);
   // @ts-expect-error: the spec has no such property.
-  await expect(expect(two).not.toBreak("consistend")).rejects.toThrow('unknown property "consistend"');
+  await expect(expect(two).not.toBreak("consistend")).rejects.toThrow(
+    'unknown property "consistend"',
+  );
 });
 
 test("a failure stands at the line of the property", async () => {
@@ -25,5 +31,7 @@ test("a failure stands at the line of the property", async () => {
     () => new Error(),
     (error: Error) => error,
   );
-  expect(stack).toMatch(/^Error: [\s\S]*\n {4}at low \(\/.*test\/checker\/testing\/lamp\.ts:12:5\)\n {4}at /);
+  expect(stack).toMatch(
+    /^Error: [\s\S]*\n {4}at low \(\/.*test\/checker\/testing\/lamp\.ts:12:5\)\n {4}at /,
+  );
 });

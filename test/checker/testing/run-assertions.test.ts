@@ -1,7 +1,11 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { testFile } from "../../../checker/report/formats/test-file.ts";
-import { assertAvoids, assertBreaks, type WrittenRun } from "../../../checker/testing/run-assertions.ts";
+import {
+  assertAvoids,
+  assertBreaks,
+  type WrittenRun,
+} from "../../../checker/testing/run-assertions.ts";
 import { commitsUnasked, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
 import { mutex } from "../search/liveness/mutex.ts";
@@ -15,7 +19,9 @@ const run = {
 test("a run that a mistake allows is avoided without it", () => {
   assertAvoids(two, run);
   assertBreaks(commitsUnasked, run);
-  expect(() => assertAvoids(commitsUnasked, run)).toThrow(/3 {2}rmReceiveCommit\(rm2\)\n[\s\S]*× consistent: /);
+  expect(() => assertAvoids(commitsUnasked, run)).toThrow(
+    /3 {2}rmReceiveCommit\(rm2\)\n[\s\S]*× consistent: /,
+  );
   expect(() => assertBreaks(two, run)).toThrow(
     "two-phase-commit/2: step 2: tmCommit({}) is not possible now: everyonePrepared does not hold.",
   );
@@ -26,7 +32,9 @@ test("a run that a mistake allows is avoided without it", () => {
 
 test("a renamed action does not pass for one that is refused", () => {
   // @ts-expect-error: the spec has no such action.
-  expect(() => assertAvoids(two, { property: "consistent", steps: [["tmComit"]] })).toThrow("did you mean tmCommit?");
+  expect(() => assertAvoids(two, { property: "consistent", steps: [["tmComit"]] })).toThrow(
+    "did you mean tmCommit?",
+  );
 });
 
 test.each([
@@ -43,7 +51,12 @@ test.each([
 test("a saved run becomes a test file", async () => {
   const [trace] = (await check(commitsUnasked, { properties: ["consistent"] })).violations;
   expect(
-    testFile(trace, { name: "commitsUnasked", expression: "commitsUnasked", from: "./commit.ts", initial: 0 }, "vitest", true),
+    testFile(
+      trace,
+      { name: "commitsUnasked", expression: "commitsUnasked", from: "./commit.ts", initial: 0 },
+      "vitest",
+      true,
+    ),
   ).toBe(`import { assertBreaks } from "quorate";
 import { test } from "vitest";
 import { commitsUnasked } from "./commit.ts";

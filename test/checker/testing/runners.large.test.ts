@@ -1,6 +1,14 @@
 // The test runners themselves, in a project that has Quorate installed.
 import { spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -11,18 +19,32 @@ const cwd = mkdtempSync(join(tmpdir(), "quorate-runners-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 const run = (args: readonly string[], env = {}) => {
-  const around = { ...process.env, VITEST: undefined, NODE_TEST_CONTEXT: undefined, NO_COLOR: "1", ...env };
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env: around, encoding: "utf8" });
+  const around = {
+    ...process.env,
+    VITEST: undefined,
+    NODE_TEST_CONTEXT: undefined,
+    NO_COLOR: "1",
+    ...env,
+  };
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd,
+    env: around,
+    encoding: "utf8",
+  });
   return { status, text: `${stdout}${stderr}` };
 };
 
 beforeAll(() => {
   mkdirSync(join(cwd, "node_modules"));
-  for (const name of ["vitest", "jest", "tsx"]) symlinkSync(join(top, "node_modules", name), join(cwd, "node_modules", name));
+  for (const name of ["vitest", "jest", "tsx"])
+    symlinkSync(join(top, "node_modules", name), join(cwd, "node_modules", name));
   symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
   copyFileSync(join(top, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
-  writeFileSync(join(cwd, "lamp.ts"), readFileSync(join(cwd, "lamp.ts"), "utf8").replace(/from ".*"/, 'from "quorate"'));
+  writeFileSync(
+    join(cwd, "lamp.ts"),
+    readFileSync(join(cwd, "lamp.ts"), "utf8").replace(/from ".*"/, 'from "quorate"'),
+  );
 });
 
 test("vitest shows a broken property at its line", () => {
@@ -65,16 +87,23 @@ test.each([
   (runner, command) => {
     const checked = run([builtCommand, "check", "./lamp.ts#nine"]);
     const [, saved] = /quorate replay (\S+)/.exec(checked.text)!;
-    const { stdout } = spawnSync(process.execPath, [builtCommand, "replay", saved, "--emit-test", runner], {
-      cwd,
-      encoding: "utf8",
-    });
+    const { stdout } = spawnSync(
+      process.execPath,
+      [builtCommand, "replay", saved, "--emit-test", runner],
+      {
+        cwd,
+        encoding: "utf8",
+      },
+    );
     writeFileSync(join(cwd, "run.test.ts"), stdout);
     const broken = run(command);
     expect(broken.status).toBe(1);
     expect(broken.text).toContain("× low: ");
     const lamp = readFileSync(join(cwd, "lamp.ts"), "utf8");
-    writeFileSync(join(cwd, "lamp.ts"), lamp.replace("low: (s) => s.n <= 3", "low: (s) => s.n <= 9"));
+    writeFileSync(
+      join(cwd, "lamp.ts"),
+      lamp.replace("low: (s) => s.n <= 3", "low: (s) => s.n <= 9"),
+    );
     const mended = run(command);
     writeFileSync(join(cwd, "lamp.ts"), lamp);
     expect(mended.status, mended.text).toBe(0);

@@ -12,7 +12,10 @@ testSpecs({ two, five, sticks });
 testSpecs(Promise.resolve({ three }), { each: "property" });
 
 /** Runs the tests of a module, and says what became of each. */
-const outcomes = async (module: object, options?: SpecTestOptions): Promise<Record<string, string>> => {
+const outcomes = async (
+  module: object,
+  options?: SpecTestOptions,
+): Promise<Record<string, string>> => {
   const all: Record<string, string> = {};
   for (const [target, tests] of specTests(module, options))
     for (const { name, run } of tests)
@@ -29,7 +32,9 @@ test("each instance and each mutant is a test", async () => {
     "lamp/3 comes out as recorded": "passes",
     "lamp/5 comes out as recorded": "passes",
     'lamp/3 notices the mistake "it does not go off"': "passes",
-    'lamp/3 notices the mistake "nothing differs"': expect.stringContaining("the mistake goes unnoticed"),
+    'lamp/3 notices the mistake "nothing differs"': expect.stringContaining(
+      "the mistake goes unnoticed",
+    ),
   });
 });
 
@@ -63,7 +68,9 @@ test("a test that takes too long says so", async () => {
       invariants: { small: (s) => s.a <= 3000 },
     });
   const all = await outcomes({ big: instance(big, {}) }, { seconds: 0.01 });
-  expect(all["big/only comes out as recorded"]).toMatch(/^big\/only: no result within 0.01 s\.[\s\S]*^incomplete big\/only /m);
+  expect(all["big/only comes out as recorded"]).toMatch(
+    /^big\/only: no result within 0.01 s\.[\s\S]*^incomplete big\/only /m,
+  );
 });
 
 test.each([

@@ -1,6 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { modelOf } from "../../../checker/model/definition/model-of.ts";
-import { type NetworkSchema, type SetSchema, schemaOf } from "../../../checker/model/definition/schema.ts";
+import {
+  type NetworkSchema,
+  type SetSchema,
+  schemaOf,
+} from "../../../checker/model/definition/schema.ts";
 import { plainSent, plainSet } from "../../../checker/model/semantics/collections.ts";
 import { becauseOf } from "../../../checker/trace/because.ts";
 import { valuesByTitle } from "../../../checker/trace/values-by-title.ts";
@@ -30,21 +34,34 @@ const sample = () =>
   });
 const valueOf = valuesByTitle(modelOf(instance(sample, {})));
 const because = (predicate: () => unknown) =>
-  becauseOf(predicate, valueOf).map(({ quantifier, over, result, values }) => [quantifier, over, result, values]);
+  becauseOf(predicate, valueOf).map(({ quantifier, over, result, values }) => [
+    quantifier,
+    over,
+    result,
+    values,
+  ]);
 
 describe("the quantifiers that decided a predicate", () => {
   test("are told with their values as JSON", () => {
-    expect(because(() => P.some((p) => String(p) === "1") && P.every((p) => String(p) !== "2"))).toEqual([
+    expect(
+      because(() => P.some((p) => String(p) === "1") && P.every((p) => String(p) !== "2")),
+    ).toEqual([
       ["some", "p", true, ["p2"]],
       ["every", "p", false, ["p3"]],
     ]);
     expect(because(() => P.some(() => false))).toEqual([["some", "p", false, []]]);
-    expect(because(() => P.filter((p) => String(p) !== "0").length === 1)).toEqual([["filter", "p", 2, ["p2", "p3"]]]);
-    expect(because(() => range(0, 3).count((n) => n > 1) === 0)).toEqual([["count", "range(0, 3)", 2, [2, 3]]]);
+    expect(because(() => P.filter((p) => String(p) !== "0").length === 1)).toEqual([
+      ["filter", "p", 2, ["p2", "p3"]],
+    ]);
+    expect(because(() => range(0, 3).count((n) => n > 1) === 0)).toEqual([
+      ["count", "range(0, 3)", 2, [2, 3]],
+    ]);
   });
 
   test("stand before those within, which are told for the deciding value alone", () => {
-    const found = because(() => P.every((p) => P.every((q) => String(p) !== "1" || String(q) !== "2")));
+    const found = because(() =>
+      P.every((p) => P.every((q) => String(p) !== "1" || String(q) !== "2")),
+    );
     expect(found).toEqual([
       ["every", "p", false, ["p2"]],
       ["every", "p", false, ["p3"]],
@@ -52,8 +69,11 @@ describe("the quantifiers that decided a predicate", () => {
   });
 
   test("are found within helpers, too", () => {
-    const isQuorum = (of: (p: (typeof P.values)[number]) => boolean) => P.count((p) => of(p)) * 2 > P.size;
-    const found = because(() => P.some((leader) => isQuorum((p) => String(p) >= String(leader)) && String(leader) === "1"));
+    const isQuorum = (of: (p: (typeof P.values)[number]) => boolean) =>
+      P.count((p) => of(p)) * 2 > P.size;
+    const found = because(() =>
+      P.some((leader) => isQuorum((p) => String(p) >= String(leader)) && String(leader) === "1"),
+    );
     expect(found).toEqual([
       ["some", "p", true, ["p2"]],
       ["count", "p", 2, ["p2", "p3"]],
@@ -66,8 +86,12 @@ describe("the quantifiers that decided a predicate", () => {
     expect(because(() => Quorum.some((quorum) => quorum.length === 3))).toEqual([
       ["some", "majorities(p)", true, [["p1", "p2", "p3"]]],
     ]);
-    expect(because(() => set.some((vote) => vote.term > 1))).toEqual([["some", "setOf(record)", true, [{ p: "p2", term: 2 }]]]);
-    expect(because(() => messages.every((m) => m.p === 0))).toEqual([["every", "sent", false, [{ type: "Vote", p: "p3" }]]]);
+    expect(because(() => set.some((vote) => vote.term > 1))).toEqual([
+      ["some", "setOf(record)", true, [{ p: "p2", term: 2 }]],
+    ]);
+    expect(because(() => messages.every((m) => m.p === 0))).toEqual([
+      ["every", "sent", false, [{ type: "Vote", p: "p3" }]],
+    ]);
   });
 
   test("are given in their own words, in one line", () => {

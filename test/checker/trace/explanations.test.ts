@@ -25,7 +25,11 @@ test("a property that a helper explains says so below because", async () => {
         state: { joined: listOf(Node, { atMost: 2 }) },
         init: { joined: [] },
         actions: {
-          join: { params: { n: Node }, guard: (s) => s.joined.length < 2, effect: (s, { n }) => void s.joined.push(n) },
+          join: {
+            params: { n: Node },
+            guard: (s) => s.joined.length < 2,
+            effect: (s, { n }) => void s.joined.push(n),
+          },
         },
         invariants: { onlyFirst: (s) => isFirst(s.joined) },
         terminal: (s) => s.joined.length === 2,

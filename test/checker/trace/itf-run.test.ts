@@ -24,7 +24,8 @@ import { actionText } from "../../../checker/report/value-text.ts";
 import { type Itf, runOfItf } from "../../../checker/trace/itf-run.ts";
 import { decodeItfValue } from "../../../checker/trace/itf-values.ts";
 
-const read = (itf: Itf, of: Instance<AnySpec>) => runOfItf(itf, modelOf(of, undefined, false), actionText);
+const read = (itf: Itf, of: Instance<AnySpec>) =>
+  runOfItf(itf, modelOf(of, undefined, false), actionText);
 const Node = ids("n", 2);
 
 describe("a loop", () => {
@@ -35,7 +36,12 @@ describe("a loop", () => {
           name: "ring",
           state: { x: range(0, 3) },
           init: { x: 0 },
-          actions: { turn: { params: { n: Node }, effect: (s) => void (s.x = s.x === 1 ? 2 : 1) as undefined } },
+          actions: {
+            turn: {
+              params: { n: Node },
+              effect: (s) => void (s.x = s.x === 1 ? 2 : 1) as undefined,
+            },
+          },
           fairness: { turn: { weak: ["n"] } },
           liveness: { arrives: eventually((s) => s.x === goal) },
         }),
@@ -48,7 +54,12 @@ describe("a loop", () => {
     const [found] = (await check(ring(3))).violations;
     const itf = JSON.parse(runAs("itf", found, ring(3)));
     const trace = read(itf, ring(3));
-    expect(trace).toMatchObject({ verdict: "violated", property: "arrives", loop: found.loop, steps: found.steps });
+    expect(trace).toMatchObject({
+      verdict: "violated",
+      property: "arrives",
+      loop: found.loop,
+      steps: found.steps,
+    });
     expect(replay(trace, ring(3)).confirmed).toBe(true);
     expect(replay(read(itf, ring(2)), ring(2)).confirmed).toBe(false);
   });
@@ -60,7 +71,10 @@ describe("a loop", () => {
   });
 
   test("that is unfair breaks nothing", () =>
-    expect(read({ states: statesOf([0], [1]), loop: 1 }, ring(3))).toMatchObject({ verdict: "incomplete", loop: 1 }));
+    expect(read({ states: statesOf([0], [1]), loop: 1 }, ring(3))).toMatchObject({
+      verdict: "incomplete",
+      loop: 1,
+    }));
 
   test.each([
     [0, "no step of ring/only leads from state 2 to state 0."],
@@ -86,11 +100,16 @@ describe("variables of instantiated modules", () => {
     {},
   );
   test("are found by their last name", () => {
-    const states = [{ "main::flag::up": false }, { "main::flag::up": true, "mbt::actionTaken": "flag::force" }];
+    const states = [
+      { "main::flag::up": false },
+      { "main::flag::up": true, "mbt::actionTaken": "flag::force" },
+    ];
     expect(read({ states }, flag).steps.map(({ action }) => action)).toEqual(["init", "force"]);
   });
   test("are not guessed", () =>
-    expect(() => read({ states: [{ "a::up": false, "b::up": false }] }, flag)).toThrow("could be a::up or b::up"));
+    expect(() => read({ states: [{ "a::up": false, "b::up": false }] }, flag)).toThrow(
+      "could be a::up or b::up",
+    ));
 });
 
 const tag = (tag: string, value: unknown = { "#tup": [] }) => ({ tag, value });
@@ -116,7 +135,12 @@ test.each<[string, unknown, unknown, unknown]>([
     tag("Vote", { "#tup": ["n1", tag("Idle")] }),
     { type: "Vote", from: "n1", phase: "idle" },
   ],
-  ["a record with an enum as its type", Message, { type: tag("Ack"), n: big(1) }, { type: "Ack", n: 1 }],
+  [
+    "a record with an enum as its type",
+    Message,
+    { type: tag("Ack"), n: big(1) },
+    { type: "Ack", n: 1 },
+  ],
   [
     "a sequence as a function",
     listOf(Digit, { atMost: 2 }),
@@ -130,9 +154,11 @@ test.each<[string, unknown, unknown, unknown]>([
   ],
   ["a name that looks typed", oneOf("OUT_OF_ORDER", "OUT"), "OUT_OF_ORDER", "OUT_OF_ORDER"],
   ["a wrong value, which must not become an empty set", setOf(Digit), "five", "five"],
-])("%s is decoded", (_, type, value, expected) => expect(decodeItfValue(value, type as never, "v")).toEqual(expected));
+])("%s is decoded", (_, type, value, expected) =>
+  expect(decodeItfValue(value, type as never, "v")).toEqual(expected),
+);
 
 test("a key that the spec lacks is an error", () =>
-  expect(() => decodeItfValue({ "#map": [["n3", true]] }, mapOf(Node, boolean) as never, "up")).toThrow(
-    'up has the key "n3", but the spec has only n1, n2.',
-  ));
+  expect(() =>
+    decodeItfValue({ "#map": [["n3", true]] }, mapOf(Node, boolean) as never, "up"),
+  ).toThrow('up has the key "n3", but the spec has only n1, n2.'));

@@ -23,10 +23,13 @@ const traces = await Promise.all([
 ]);
 
 describe("a trace as it was saved", () => {
-  test.for(traces.map(([of, trace]) => [of.target, of, trace] as const))("of %s", ([, of, trace]) => {
-    expect(malformed(trace)).toBeUndefined();
-    expect(replay(trace, of)).toMatchObject({ confirmed: true });
-  });
+  test.for(traces.map(([of, trace]) => [of.target, of, trace] as const))(
+    "of %s",
+    ([, of, trace]) => {
+      expect(malformed(trace)).toBeUndefined();
+      expect(replay(trace, of)).toMatchObject({ confirmed: true });
+    },
+  );
 });
 
 describe("a trace that was changed", () => {
@@ -34,11 +37,27 @@ describe("a trace that was changed", () => {
   const step = trace.steps[1];
   test.for<[string, object, { message: string; step?: number }]>([
     ["no target", { target: undefined }, { message: "the trace's target is not as it was saved." }],
-    ["a kind that there is not", { kind: "sort" }, { message: "the trace's kind is not as it was saved." }],
-    ["reasons that are none", { why: { because: [null] } }, { message: "the trace's why is not as it was saved." }],
+    [
+      "a kind that there is not",
+      { kind: "sort" },
+      { message: "the trace's kind is not as it was saved." },
+    ],
+    [
+      "reasons that are none",
+      { why: { because: [null] } },
+      { message: "the trace's why is not as it was saved." },
+    ],
     ["no steps", { steps: [] }, { message: "the trace has no steps." }],
-    ["a beginning that is none", { steps: [step] }, { message: "a run begins with the step init.", step: 0 }],
-    ["a round back to nowhere", { loop: "length" }, { message: "the trace's loop is none of its steps." }],
+    [
+      "a beginning that is none",
+      { steps: [step] },
+      { message: "a run begins with the step init.", step: 0 },
+    ],
+    [
+      "a round back to nowhere",
+      { loop: "length" },
+      { message: "the trace's loop is none of its steps." },
+    ],
     ...[null, { ...step, state: null }, { ...step, args: [] }, { ...step, action: 1 }].map(
       (one): [string, object, { message: string; step: number }] => [
         `the step ${JSON.stringify(one)?.slice(0, 40)}`,
@@ -57,17 +76,41 @@ describe("a trace that was changed", () => {
   });
 
   test("anywhere, and to anything", () => {
-    const around = { paint: { good: String, bad: String, unsure: String }, source: () => undefined, again: () => undefined };
-    const odd = fc.constantFrom<Loose>(undefined, null, 0, -1, 1.5, "x", true, [], {}, [null], { type: "x" }, "length");
+    const around = {
+      paint: { good: String, bad: String, unsure: String },
+      source: () => undefined,
+      again: () => undefined,
+    };
+    const odd = fc.constantFrom<Loose>(
+      undefined,
+      null,
+      0,
+      -1,
+      1.5,
+      "x",
+      true,
+      [],
+      {},
+      [null],
+      { type: "x" },
+      "length",
+    );
     fc.assert(
-      fc.property(fc.nat(traces.length - 1), fc.array(fc.nat(50), { maxLength: 6 }), odd, (which, path, value) => {
-        const [of, saved] = traces[which];
-        const changed = edited(saved, path, value);
-        const result = replay(changed, of);
-        expect(result.message).not.toMatch(/Cannot|not a function|not iterable|is not an/);
-        if (malformed(changed) === undefined)
-          expect(replayLines(changed, result, { ...around, spec: of.spec } as Loose).length).toBeGreaterThan(2);
-      }),
+      fc.property(
+        fc.nat(traces.length - 1),
+        fc.array(fc.nat(50), { maxLength: 6 }),
+        odd,
+        (which, path, value) => {
+          const [of, saved] = traces[which];
+          const changed = edited(saved, path, value);
+          const result = replay(changed, of);
+          expect(result.message).not.toMatch(/Cannot|not a function|not iterable|is not an/);
+          if (malformed(changed) === undefined)
+            expect(
+              replayLines(changed, result, { ...around, spec: of.spec } as Loose).length,
+            ).toBeGreaterThan(2);
+        },
+      ),
       { numRuns: 3_000, seed: 1 },
     );
   });

@@ -2,13 +2,24 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
-import { boolean, ids, instance, mapOf, range, record, setOf, spec } from "../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  mapOf,
+  range,
+  record,
+  setOf,
+  spec,
+} from "../../../specs/language/index.ts";
 
 const parts = (constants: { readonly nodes: number }) => {
   const Node = ids("node", constants.nodes);
   return spec({
     name: "parts",
-    state: { node: mapOf(Node, record({ term: range(0, 2), leader: boolean, votes: setOf(Node) })) },
+    state: {
+      node: mapOf(Node, record({ term: range(0, 2), leader: boolean, votes: setOf(Node) })),
+    },
     init: { node: { term: 0, leader: false, votes: [] } },
     actions: {
       vote: {
@@ -28,15 +39,20 @@ const parts = (constants: { readonly nodes: number }) => {
     invariants: {
       sane: (s) => {
         const ok = (n: (typeof Node.values)[number]) => !s.node[n].leader || s.node[n].votes.has(n);
-        return Node.every((n) => ok(n) && Node.every((m) => m === n || !s.node[m].leader || !s.node[n].leader));
+        return Node.every(
+          (n) => ok(n) && Node.every((m) => m === n || !s.node[m].leader || !s.node[n].leader),
+        );
       },
       flat: (s) =>
         Node.every(
           (n) =>
-            s.node[n].term <= 2 && (!s.node[n].leader || s.node[n].votes.has(n)) && s.node[n].votes.size <= constants.nodes,
+            s.node[n].term <= 2 &&
+            (!s.node[n].leader || s.node[n].votes.has(n)) &&
+            s.node[n].votes.size <= constants.nodes,
         ),
       conj: (s) =>
-        !(s.node[Node.values[0]].leader && s.node[Node.values[1]].leader) && s.node[Node.values[0]].term < constants.nodes,
+        !(s.node[Node.values[0]].leader && s.node[Node.values[1]].leader) &&
+        s.node[Node.values[0]].term < constants.nodes,
       whole: (s) => s.node[Node.values[0]].term < 1,
       first: (s) => s.node[Node.values[0]].votes.size < 3 && s.node[Node.values[0]].term < 2,
     },
@@ -64,7 +80,10 @@ test.each([
   ["whole", ["s.node[Node.values[0]].term is 1"]],
   [
     "first",
-    ["s.node[Node.values[0]].votes.size < 3 is false", "  where s.node[Node.values[0]].votes is {node1, node2, node3}"],
+    [
+      "s.node[Node.values[0]].votes.size < 3 is false",
+      "  where s.node[Node.values[0]].votes is {node1, node2, node3}",
+    ],
   ],
 ])("of %s", async (property, because) => {
   const text = resultText(await check(three, { properties: [property] }));

@@ -1,7 +1,15 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
-import { ids, instance, mapOf, oneOf, optional, spec, unordered } from "../../../specs/language/index.ts";
+import {
+  ids,
+  instance,
+  mapOf,
+  oneOf,
+  optional,
+  spec,
+  unordered,
+} from "../../../specs/language/index.ts";
 
 const locked = () => {
   const Node = ids("node", 2);
@@ -26,7 +34,10 @@ const locked = () => {
           s.node[n] = "idle";
         },
       },
-      receive: { params: { m: network.any("Ask") }, effect: (s, { m }) => void s.network.consume(m) },
+      receive: {
+        params: { m: network.any("Ask") },
+        effect: (s, { m }) => void s.network.consume(m),
+      },
       crash: {
         environment: true,
         params: { n: Node },
@@ -39,27 +50,35 @@ const locked = () => {
   });
 };
 
-test.each(["compiled", "reference"] as const)("a deadlock says what refuses each action, by the %s engine", async (engine) => {
-  const one = instance(locked, {});
-  const result = await check(one, { engine });
-  expect(result.violations[0].why).toEqual({
-    because: [],
-    environment: [{ action: "crash", args: { n: "node1" } }],
-    refused: [
-      { action: "take", condition: "idle", text: expect.stringContaining("s.node[n]"), choices: 1 },
-      { action: "take", condition: "free", text: expect.stringContaining("s.owner"), choices: 1 },
-      { action: "rest", text: expect.stringContaining("s.node[n]"), choices: 2 },
-      { action: "receive", choices: 0 },
-    ],
-  });
-  const lines = resultText(result, one).split("\n");
-  const at = lines.indexOf("    each action is refused");
-  expect(lines.slice(at - 1, at + 5)).toEqual([
-    "    the environment still could: crash(node1)",
-    "    each action is refused",
-    '      take     idle: s.node[n] === "idle"',
-    "      take     free: s.owner === null",
-    '      rest     s.node[n] === "down" (2 times)',
-    "      receive  has nothing to be done with",
-  ]);
-});
+test.each(["compiled", "reference"] as const)(
+  "a deadlock says what refuses each action, by the %s engine",
+  async (engine) => {
+    const one = instance(locked, {});
+    const result = await check(one, { engine });
+    expect(result.violations[0].why).toEqual({
+      because: [],
+      environment: [{ action: "crash", args: { n: "node1" } }],
+      refused: [
+        {
+          action: "take",
+          condition: "idle",
+          text: expect.stringContaining("s.node[n]"),
+          choices: 1,
+        },
+        { action: "take", condition: "free", text: expect.stringContaining("s.owner"), choices: 1 },
+        { action: "rest", text: expect.stringContaining("s.node[n]"), choices: 2 },
+        { action: "receive", choices: 0 },
+      ],
+    });
+    const lines = resultText(result, one).split("\n");
+    const at = lines.indexOf("    each action is refused");
+    expect(lines.slice(at - 1, at + 5)).toEqual([
+      "    the environment still could: crash(node1)",
+      "    each action is refused",
+      '      take     idle: s.node[n] === "idle"',
+      "      take     free: s.owner === null",
+      '      rest     s.node[n] === "down" (2 times)',
+      "      receive  has nothing to be done with",
+    ]);
+  },
+);

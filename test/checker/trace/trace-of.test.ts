@@ -26,7 +26,13 @@ describe("a run of states", () => {
       actions: { ...counter({ most: 6 }).actions, leap: counter({ most: 6 }).actions.up },
     });
     const of = (allow: (name: string) => boolean) =>
-      modelOf(instance(twice as typeof counter, { most: 6 }, { allow: (_b, _a, { name }) => allow(name) }));
+      modelOf(
+        instance(
+          twice as typeof counter,
+          { most: 6 },
+          { allow: (_b, _a, { name }) => allow(name) },
+        ),
+      );
     const first = (model: ReturnType<typeof of>, violated?: string) =>
       retrace(model, states(0, 1), violated).steps[0].action.name;
     expect(first(of(() => true))).toBe("up");
@@ -51,7 +57,9 @@ describe("a run of states", () => {
   test("that ends in no violation is no counterexample", () => {
     const of = (kind: "invariant" | "step", property: string) => () =>
       traceOf(modelOf(counting(6)), states(0, 1), { verdict: "violated", kind, property });
-    expect(of("step", "slow")).toThrow("counter: slow says of the same values at the end of a run once yes and once no.");
+    expect(of("step", "slow")).toThrow(
+      "counter: slow says of the same values at the end of a run once yes and once no.",
+    );
     expect(of("invariant", "small")).toThrow("counter: small says of the same values");
   });
 });
@@ -59,7 +67,11 @@ describe("a run of states", () => {
 describe("a trace", () => {
   const trace = (property: string, kind: "invariant" | "step" | "deadlock", most = 6) => {
     const of = counting(most);
-    return traceOf(modelOf(of, [property]), searched(of, [property]).runs[0], { verdict: "violated", kind, property });
+    return traceOf(modelOf(of, [property]), searched(of, [property]).runs[0], {
+      verdict: "violated",
+      kind,
+      property,
+    });
   };
 
   test("is what a finding goes to show, as JSON", () => {
@@ -80,8 +92,16 @@ describe("a trace", () => {
   });
 
   test("of a step's property ends in the step that violates it", () => {
-    expect(trace("upwards", "step").steps.map(({ action }) => action)).toEqual(["init", "up", "down"]);
-    expect(trace("deadlock", "deadlock", 3).steps.map(({ action }) => action)).toEqual(["init", "up", "up"]);
+    expect(trace("upwards", "step").steps.map(({ action }) => action)).toEqual([
+      "init",
+      "up",
+      "down",
+    ]);
+    expect(trace("deadlock", "deadlock", 3).steps.map(({ action }) => action)).toEqual([
+      "init",
+      "up",
+      "up",
+    ]);
     // What the environment can still do is no step of the protocol.
     expect(trace("deadlock", "deadlock", 3).why).toEqual({
       because: [],
@@ -91,9 +111,15 @@ describe("a trace", () => {
   });
 
   test("says which module its instance is of, and which mistake", () => {
-    const of = { ...counting(6), address: { module: "file:///specs/counter.ts" }, mutant: "it jumps" };
+    const of = {
+      ...counting(6),
+      address: { module: "file:///specs/counter.ts" },
+      mutant: "it jumps",
+    };
     const [initial] = systemOf(modelOf(of)).initial();
-    expect(traceOf(modelOf(of), [initial], { verdict: "error", error: "it went wrong" })).toMatchObject({
+    expect(
+      traceOf(modelOf(of), [initial], { verdict: "error", error: "it went wrong" }),
+    ).toMatchObject({
       module: "file:///specs/counter.ts",
       mutant: "it jumps",
       verdict: "error",

@@ -26,14 +26,21 @@ afterAll(async () => {
   rmSync(home, { recursive: true });
 });
 
-const kv = async (verb: string, ...args: string[]): Promise<readonly [status: number, text: string]> => {
+const kv = async (
+  verb: string,
+  ...args: string[]
+): Promise<readonly [status: number, text: string]> => {
   let text = "";
   const write = (chunk: unknown) => {
     text += chunk;
     return true;
   };
-  const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockImplementation(write));
-  const status = await run(["kv", verb, "--at", at, ...args]).finally(() => spies.forEach((spy) => spy.mockRestore()));
+  const spies = [process.stdout, process.stderr].map((stream) =>
+    vi.spyOn(stream, "write").mockImplementation(write),
+  );
+  const status = await run(["kv", verb, "--at", at, ...args]).finally(() =>
+    spies.forEach((spy) => spy.mockRestore()),
+  );
   return [status, text];
 };
 
@@ -44,16 +51,28 @@ test("put, get, cas, delete and list", async () => {
     1,
     'quorate: not changed: the value is "blue"\n',
   ]);
-  expect(await kv("cas", "colour", "--expected", "blue", "--value", "green")).toEqual([0, "written, as version 2\n"]);
+  expect(await kv("cas", "colour", "--expected", "blue", "--value", "green")).toEqual([
+    0,
+    "written, as version 2\n",
+  ]);
   expect(await kv("cas", "shape", "--value", "round")).toEqual([0, "written, as version 3\n"]);
-  expect(await kv("cas", "shape", "--value", "flat")).toEqual([1, 'quorate: not changed: the value is "round"\n']);
+  expect(await kv("cas", "shape", "--value", "flat")).toEqual([
+    1,
+    'quorate: not changed: the value is "round"\n',
+  ]);
   expect(await kv("list")).toEqual([0, "colour\nshape\n"]);
   expect(await kv("list", "x")).toEqual([0, ""]);
-  expect(await kv("list", "s", "--most", "1", "--json")).toEqual([0, '{"type":"keys","keys":["shape"]}\n']);
+  expect(await kv("list", "s", "--most", "1", "--json")).toEqual([
+    0,
+    '{"type":"keys","keys":["shape"]}\n',
+  ]);
   expect(await kv("delete", "colour")).toEqual([0, "deleted\n"]);
   expect(await kv("get", "colour")).toEqual([1, 'quorate: there is no key "colour"\n']);
   expect(await kv("cas", "shape", "--expected", "round")).toEqual([0, "deleted\n"]);
-  expect(await kv("cas", "shape", "--expected", "round")).toEqual([1, "quorate: not changed: there is no such key\n"]);
+  expect(await kv("cas", "shape", "--expected", "round")).toEqual([
+    1,
+    "quorate: not changed: there is no such key\n",
+  ]);
 });
 
 test("all keys are listed, however many there are", async () => {
@@ -65,13 +84,22 @@ test("all keys are listed, however many there are", async () => {
 
 test("what is no text is printed as base64, as JSON alone", async () => {
   await node.run({ calls: [["SET", "photo", textOf(Buffer.from([0xff, 0xd8]))]] });
-  expect(await kv("get", "photo")).toEqual([1, "quorate: the value is not text; --json prints it as base64\n"]);
+  expect(await kv("get", "photo")).toEqual([
+    1,
+    "quorate: the value is not text; --json prints it as base64\n",
+  ]);
   const [status, text] = await kv("get", "photo", "--json");
-  expect([status, JSON.parse(text)]).toEqual([0, expect.objectContaining({ value: "/9g=", encoding: "base64" })]);
+  expect([status, JSON.parse(text)]).toEqual([
+    0,
+    expect.objectContaining({ value: "/9g=", encoding: "base64" }),
+  ]);
 });
 
 test("a key that expires says when", async () => {
-  expect(await kv("put", "session", "7f3a", "--ttl", "3600")).toMatchObject([0, expect.stringMatching(/^written/)]);
+  expect(await kv("put", "session", "7f3a", "--ttl", "3600")).toMatchObject([
+    0,
+    expect.stringMatching(/^written/),
+  ]);
   const [, text] = await kv("get", "session", "--json");
   const { expires } = JSON.parse(text);
   expect(Math.abs(expires - Date.now() - 3_600_000)).toBeLessThan(600_000);
@@ -83,5 +111,8 @@ test("nodes of another protocol are asked what they run", async () => {
   const there = ["--at", addressText(other.node.address)];
   const refused = await kv("get", "colour", ...there, "--timeout", "5", "--protocol", "raft");
   expect(await kv("get", "colour", ...there)).toEqual([1, 'quorate: there is no key "colour"\n']);
-  expect(refused).toEqual([3, expect.stringContaining('protocol "raft-key-value" met protocol "multi-paxos-key-value"')]);
+  expect(refused).toEqual([
+    3,
+    expect.stringContaining('protocol "raft-key-value" met protocol "multi-paxos-key-value"'),
+  ]);
 });

@@ -14,7 +14,11 @@ describe("who belongs to a cluster", () => {
   });
 
   test("or elsewhere, where it is reached by another address", () => {
-    const { peers, listen } = membersOf({ id: "a", peers: "a=a.example:7001", listen: "0.0.0.0:0" });
+    const { peers, listen } = membersOf({
+      id: "a",
+      peers: "a=a.example:7001",
+      listen: "0.0.0.0:0",
+    });
     expect([peers, listen]).toEqual([{ a: at(7001, "a.example") }, at(0, "0.0.0.0")]);
   });
 
@@ -27,16 +31,29 @@ describe("who belongs to a cluster", () => {
     [{ peers: "a=7001" }, "--id is missing; expected --id a"],
     [{ id: "a" }, "--peers is missing; expected --peers a=127.0.0.1:7001,b=127.0.0.1:7002"],
     [{ id: "a b", peers: "a=7001" }, '--id: "a b" is not a node name'],
-    [{ id: "ab", peers: "a=7001,ac=7002" }, '--id: "ab" is not listed in --peers; did you mean a or ac? The nodes are a, ac.'],
-    [{ id: "a", peers: "127.0.0.1:7001" }, '--peers: "127.0.0.1:7001" is not a node; expected a list of id=host:port'],
+    [
+      { id: "ab", peers: "a=7001,ac=7002" },
+      '--id: "ab" is not listed in --peers; did you mean a or ac? The nodes are a, ac.',
+    ],
+    [
+      { id: "a", peers: "127.0.0.1:7001" },
+      '--peers: "127.0.0.1:7001" is not a node; expected a list of id=host:port',
+    ],
     [{ id: "a", peers: "a=7001," }, '--peers: "" is not a node'],
     [{ id: "a", peers: "a=host" }, '--peers: a: "host" is no address; one is host:port'],
     [{ id: "a", peers: "a=70001" }, '--peers: a: "70001" is no address'],
     [{ id: "a", peers: "a=7001,a=7002" }, "--peers: a is listed twice"],
-    [{ id: "a", peers: "a=7001,b=127.0.0.1:7001" }, "--peers: a and b have the same address 127.0.0.1:7001"],
-    [{ id: "a", peers: "a=0" }, "--peers: the port of a is 0, which no other node can reach; port 0 is only for --listen"],
+    [
+      { id: "a", peers: "a=7001,b=127.0.0.1:7001" },
+      "--peers: a and b have the same address 127.0.0.1:7001",
+    ],
+    [
+      { id: "a", peers: "a=0" },
+      "--peers: the port of a is 0, which no other node can reach; port 0 is only for --listen",
+    ],
     [{ id: "a", peers: "__proto__=7001" }, '--peers: "__proto__" is not a node name'],
     [{ id: "a", listen: "nowhere" }, '--listen: "nowhere" is no address'],
   ];
-  for (const [flags, error] of wrong) test(error, () => expect(() => membersOf(flags)).toThrow(error));
+  for (const [flags, error] of wrong)
+    test(error, () => expect(() => membersOf(flags)).toThrow(error));
 });

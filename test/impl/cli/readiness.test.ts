@@ -3,7 +3,10 @@ import { readiness } from "../../../impl/cli/readiness.ts";
 
 const told = (peers: readonly string[]) => {
   const lines: string[] = [];
-  return { lines, node: readiness(peers, { ready: () => lines.push("ready"), refused: (why) => lines.push(why) }) };
+  return {
+    lines,
+    node: readiness(peers, { ready: () => lines.push("ready"), refused: (why) => lines.push(why) }),
+  };
 };
 const unreachable = (peer: string, code?: "incarnation" | "busy") =>
   ({

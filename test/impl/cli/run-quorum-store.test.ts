@@ -7,7 +7,10 @@ test.each([
   [{ maxValue: 5_000_001 }, "--max-value: 5000001 is too long; at most 5000000 is allowed"],
   [{ limits: '{"value":5000001}' }, "--limits: 5000001 is too long; at most 5000000 is allowed"],
   [{ writeBack: "maybe" }, '--write-back: "maybe" is not allowed'],
-  [{ replace: true }, "--replace: there is no other node to get the lost values from; start anew with --initialise"],
+  [
+    { replace: true },
+    "--replace: there is no other node to get the lost values from; start anew with --initialise",
+  ],
 ] as const)("%j is refused before anything is started", async (flags, message) => {
   await expect(runQuorumStore([], { ...alone, ...flags })).rejects.toThrow(message);
 });

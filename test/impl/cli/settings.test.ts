@@ -34,6 +34,8 @@ test("what is kept is out of the log's way, and refused when it is spoilt", () =
   expect([file.startsWith("."), others]).toEqual([true, []]);
   for (const spoilt of ["", "[", "[]", '{"--presumed":1}']) {
     writeFileSync(join(data, file), spoilt);
-    expect(() => requireSame(data, presumed("abort")), spoilt).toThrow(`${join(data, file)} does not say`);
+    expect(() => requireSame(data, presumed("abort")), spoilt).toThrow(
+      `${join(data, file)} does not say`,
+    );
   }
 });

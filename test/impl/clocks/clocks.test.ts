@@ -21,20 +21,30 @@ interface Message<S> {
   readonly stamp: S;
 }
 interface State<S> {
-  readonly nodes: readonly { readonly stamp: S; readonly done: number; readonly physical: number }[];
+  readonly nodes: readonly {
+    readonly stamp: S;
+    readonly done: number;
+    readonly physical: number;
+  }[];
   readonly messages: readonly Message<S>[];
 }
 type Step = { readonly action: "send" | "receive" | "tick"; readonly args: { readonly n: number } };
 
 /** Two nodes that send each other messages, each with a few events. */
 const systemOf = <S>({ start, next }: Clock<S>, time: number) => ({
-  initial: (): State<S>[] => [{ nodes: NAMES.map((name) => ({ stamp: start(name), done: 0, physical: 0 })), messages: [] }],
+  initial: (): State<S>[] => [
+    { nodes: NAMES.map((name) => ({ stamp: start(name), done: 0, physical: 0 })), messages: [] },
+  ],
   *successors({ nodes, messages }: State<S>): Generator<Step & { state: State<S> }> {
     for (const [n, node] of nodes.entries()) {
       const { stamp, done, physical } = node;
       const args = { n };
       if (physical < time)
-        yield { action: "tick", args, state: { nodes: nodes.with(n, { ...node, physical: physical + 1 }), messages } };
+        yield {
+          action: "tick",
+          args,
+          state: { nodes: nodes.with(n, { ...node, physical: physical + 1 }), messages },
+        };
       if (done === EVENTS) continue;
       const happened = (received?: S) => {
         const stamped = next(stamp, NAMES[n], physical, received);
@@ -45,10 +55,14 @@ const systemOf = <S>({ start, next }: Clock<S>, time: number) => ({
       yield {
         action: "send",
         args,
-        state: { nodes: sent.nodes, messages: [...messages, message].sort((a, b) => a.event - b.event) },
+        state: {
+          nodes: sent.nodes,
+          messages: [...messages, message].sort((a, b) => a.event - b.event),
+        },
       };
       for (const { from, stamp } of messages)
-        if (from !== n) yield { action: "receive", args, state: { nodes: happened(stamp).nodes, messages } };
+        if (from !== n)
+          yield { action: "receive", args, state: { nodes: happened(stamp).nodes, messages } };
     }
   },
   key: (state: State<S>) => JSON.stringify(state),
@@ -56,7 +70,12 @@ const systemOf = <S>({ start, next }: Clock<S>, time: number) => ({
 
 const verdictOf = async <S>(kind: "lamport" | "vector" | "hybrid", clock: Clock<S>) => {
   const time = kind === "hybrid" ? 1 : 0;
-  const target = instance(logicalClocks, { clock: kind, nodes: NAMES.length, events: EVENTS, time });
+  const target = instance(logicalClocks, {
+    clock: kind,
+    nodes: NAMES.length,
+    events: EVENTS,
+    time,
+  });
   const ids = target.spec.state.node.keys.values;
   const events = target.spec.state.history.fields.stamp.keys.values;
   const mapping: Mapping<typeof target.spec, State<S>, Step> = {
@@ -103,16 +122,28 @@ describe("follows the spec, step by step", () => {
   test("hybrid clocks", async () => expect(await verdictOf("hybrid", hybrid)).toBe("conforms"));
 
   test("not if a receiver ignores the stamp that it receives", async () => {
-    const deaf = { ...lamport, next: (last: Parameters<typeof lamport.next>[0]) => lamportClock.next(last) };
+    const deaf = {
+      ...lamport,
+      next: (last: Parameters<typeof lamport.next>[0]) => lamportClock.next(last),
+    };
     expect(await verdictOf("lamport", deaf)).toBe("diverges");
   });
 });
 
 test("stamps are compared", () => {
-  const [a, b] = [lamportClock.next(lamportClock.start("a")), lamportClock.next(lamportClock.start("b"))];
-  expect([lamportClock.next(a, b), b, a].sort(lamportClock.compare)).toEqual([a, b, { time: 2, node: "a" }]);
+  const [a, b] = [
+    lamportClock.next(lamportClock.start("a")),
+    lamportClock.next(lamportClock.start("b")),
+  ];
+  expect([lamportClock.next(a, b), b, a].sort(lamportClock.compare)).toEqual([
+    a,
+    b,
+    { time: 2, node: "a" },
+  ]);
 
-  const [one, other] = ["a", "constructor"].map((node) => vectorClock.next(vectorClock.start, node));
+  const [one, other] = ["a", "constructor"].map((node) =>
+    vectorClock.next(vectorClock.start, node),
+  );
   const both = vectorClock.next(one, "a", other);
   expect(vectorClock.compare(one, other)).toBe("concurrent");
   expect(vectorClock.compare(one, both)).toBe("before");

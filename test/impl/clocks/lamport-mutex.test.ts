@@ -6,11 +6,16 @@ import { noObject } from "../kit/no-object.ts";
 
 const acquire = { type: "acquire", owner: "x" } as const;
 const release = { type: "release", owner: "x" } as const;
-const holders = (states: readonly LamportMutexState[]) => states.filter(({ process }) => process.critical).length;
+const holders = (states: readonly LamportMutexState[]) =>
+  states.filter(({ process }) => process.critical).length;
 const { receive, apply } = lamportMutex;
 
 const overtaken: typeof receive.Letters = (node, { letters }, from) =>
-  receive.Letters(node, { type: "Letters", after: node.state.process.peers[from].received, letters: letters.slice(-1) }, from);
+  receive.Letters(
+    node,
+    { type: "Letters", after: node.state.process.peers[from].received, letters: letters.slice(-1) },
+    from,
+  );
 
 conformance({
   protocol: lamportMutex,
@@ -18,7 +23,9 @@ conformance({
   model: noObject,
   wrong: (states) => (holders(states) > 1 ? "two nodes have the lock" : undefined),
   unsettled: (states) =>
-    holders(states) === 0 && states.some(({ process }) => process.line.length > 0) ? "clients wait for a free lock" : undefined,
+    holders(states) === 0 && states.some(({ process }) => process.line.length > 0)
+      ? "clients wait for a free lock"
+      : undefined,
   explored: {
     "2 nodes ask": {
       nodes: 2,
@@ -34,7 +41,10 @@ conformance({
     nodes: 3,
     seeds: 4,
     requests: 12,
-    next: (draw) => ({ ...(draw.chance(0.4) ? acquire : release), owner: draw.chance(0.2) ? "y" : "x" }),
+    next: (draw) => ({
+      ...(draw.chance(0.4) ? acquire : release),
+      owner: draw.chance(0.2) ? "y" : "x",
+    }),
   },
   scripted: {
     "the lock survives a restart, and goes to the older request": {
@@ -90,8 +100,15 @@ conformance({
       },
       foundBy: "followed",
     },
-    "an acknowledgement overtakes a request": { mistake: { receive: { Letters: overtaken } }, foundBy: "2 nodes ask" },
-    "lost letters are not sent again": { mistake: { expire: { again: () => {} } }, foundBy: "simulated", large: true },
+    "an acknowledgement overtakes a request": {
+      mistake: { receive: { Letters: overtaken } },
+      foundBy: "2 nodes ask",
+    },
+    "lost letters are not sent again": {
+      mistake: { expire: { again: () => {} } },
+      foundBy: "simulated",
+      large: true,
+    },
     "letters leave before they are on disk": {
       mistake: { early: ["Letters", "Confirmed"] },
       foundBy: "simulated",

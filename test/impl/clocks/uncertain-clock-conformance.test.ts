@@ -10,7 +10,13 @@ import { isLarge } from "../../large.ts";
 
 /** Milliseconds. A clock adds one to a timestamp that it has given before, which stays within the tick. */
 const TICK = 1_000;
-const target = instance(commitWait, { transactions: 2, nodes: 2, uncertainty: 1, error: 1, time: isLarge ? 7 : 3 });
+const target = instance(commitWait, {
+  transactions: 2,
+  nodes: 2,
+  uncertainty: 1,
+  error: 1,
+  time: isLarge ? 7 : 3,
+});
 const graph = stateGraph(target, 10_000);
 const states = graph.states as unknown as Read<typeof target.spec.state>[];
 const every = () => true;
@@ -19,7 +25,8 @@ const tour = async (clockOf: typeof uncertainClock): Promise<void> => {
   for (const { initial, edges } of planTours(graph, every, every)) {
     let time = 0;
     const sleepers = new Map<() => void, number>();
-    const sleep = (milliseconds: number) => new Promise<void>((wake) => sleepers.set(wake, time + milliseconds));
+    const sleep = (milliseconds: number) =>
+      new Promise<void>((wake) => sleepers.set(wake, time + milliseconds));
     const clockAt = (n: Id<"node">) =>
       clockOf({ uncertainty: TICK, now: () => time + states[initial].node[n].ahead * TICK, sleep });
     const clocks = new Map(target.spec.state.node.keys.values.map((n) => [n, clockAt(n)]));
@@ -36,7 +43,9 @@ const tour = async (clockOf: typeof uncertainClock): Promise<void> => {
       else time += TICK;
       for (const [wake, due] of sleepers) if (due <= time && sleepers.delete(wake)) wake();
       await setImmediate();
-      const enabled = graph.out[to].filter((edge) => edge.action === "commit").map((edge) => edge.args.t);
+      const enabled = graph.out[to]
+        .filter((edge) => edge.action === "commit")
+        .map((edge) => edge.args.t);
       expect(mayCommit, "who may commit").toEqual(new Set(enabled));
     }
   }
@@ -53,5 +62,7 @@ test("leaves the spec: the wait ends at the timestamp, not after it", async () =
 });
 
 test("leaves the spec: the timestamp is what the clock shows", async () => {
-  await expect(tour((options) => ({ ...uncertainClock(options), timestamp: options.now! }))).rejects.toThrow("the timestamp");
+  await expect(
+    tour((options) => ({ ...uncertainClock(options), timestamp: options.now! })),
+  ).rejects.toThrow("the timestamp");
 });

@@ -27,7 +27,9 @@ test("a transaction that begins after another has committed has a greater timest
 });
 
 test("that is not so if clocks are further off than stated", async () => {
-  const results = await Promise.all(Array.from({ length: 50 }, (_, seed) => isInOrder(seed, 1, 50)));
+  const results = await Promise.all(
+    Array.from({ length: 50 }, (_, seed) => isInOrder(seed, 1, 50)),
+  );
   expect(results).toContain(false);
 });
 
@@ -35,5 +37,7 @@ test("a clock that has stood still gives no timestamp twice, and an uncertainty 
   const clock = uncertainClock({ uncertainty: 5, now: () => 100 });
   expect([clock.timestamp(), clock.timestamp()]).toEqual([105, 106]);
   expect(clock.now()).toEqual({ earliest: 95, latest: 105 });
-  expect(() => uncertainClock({ uncertainty: Number.NaN })).toThrow("uncertainty: expected a number of milliseconds");
+  expect(() => uncertainClock({ uncertainty: Number.NaN })).toThrow(
+    "uncertainty: expected a number of milliseconds",
+  );
 });

@@ -25,7 +25,10 @@ conformance({
   mutants: {
     "a leader ignores the votes that are reported": {
       mistake: {
-        receive: { Phase1b: (node, message, from) => paxosCommit.receive.Phase1b(node, { ...message, reports: {} }, from) },
+        receive: {
+          Phase1b: (node, message, from) =>
+            paxosCommit.receive.Phase1b(node, { ...message, reports: {} }, from),
+        },
       },
       foundBy: "followed",
     },

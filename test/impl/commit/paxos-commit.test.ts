@@ -7,7 +7,8 @@ const wrong = (states: readonly PaxosCommitState[]): string | undefined => {
     const outcomes = states.map((state) => state[name]?.outcome);
     if (!outcomes.includes("committed")) continue;
     if (outcomes.includes("aborted")) return `${name} is committed and aborted`;
-    if (states.some((state) => state[name]?.vote !== "prepared")) return `${name} is committed, but not all sites are prepared`;
+    if (states.some((state) => state[name]?.vote !== "prepared"))
+      return `${name} is committed, but not all sites are prepared`;
   }
   return undefined;
 };
@@ -20,7 +21,12 @@ const { receive } = paxosCommit;
 conformance(paxosCommit, {
   config: { patience: [500, 1_000] },
   // An outcome depends on votes that come later, which no object used alone could know. `wrong` says what must hold.
-  model: { initial: null, apply: () => ({ state: null, result: prepare }), open: ["committed", "aborted"], partOf: () => "" },
+  model: {
+    initial: null,
+    apply: () => ({ state: null, result: prepare }),
+    open: ["committed", "aborted"],
+    partOf: () => "",
+  },
   wrong,
   explored: {
     "2 sites, one aborts": {
@@ -53,17 +59,25 @@ conformance(paxosCommit, {
   mutants: {
     "a leader aborts whatever it was not told itself": {
       mistake: {
-        receive: { Phase1b: (node, message, from) => receive.Phase1b(node, { ...message, reports: {} }, from) },
+        receive: {
+          Phase1b: (node, message, from) =>
+            receive.Phase1b(node, { ...message, reports: {} }, from),
+        },
       },
       foundBy: "simulated",
       large: true,
     },
-    "an acceptor forgets what it promised": { mistake: { apply: { Promised: () => {} } }, foundBy: "simulated" },
+    "an acceptor forgets what it promised": {
+      mistake: { apply: { Promised: () => {} } },
+      foundBy: "simulated",
+    },
     "one site's vote is enough": {
       mistake: {
         receive: {
           Phase2b: (node, message, from) => {
-            const all = Object.fromEntries(node.config.nodes.map((rm) => [rm, Object.values(message.values)[0]]));
+            const all = Object.fromEntries(
+              node.config.nodes.map((rm) => [rm, Object.values(message.values)[0]]),
+            );
             receive.Phase2b(node, { ...message, values: all }, from);
           },
         },

@@ -26,7 +26,10 @@ interface World {
 }
 
 /** How the run ended, or what is wrong with it. */
-const run = async (seed: number, apply: AnyStateMachine["apply"] = coordinator.apply as never): Promise<string> => {
+const run = async (
+  seed: number,
+  apply: AnyStateMachine["apply"] = coordinator.apply as never,
+): Promise<string> => {
   const draw = new Tape({ seed });
   const state = coordinator.initial();
   const world: World = { rm: { rm1: "working", rm2: "working" }, tm: "init" };
@@ -53,9 +56,16 @@ const run = async (seed: number, apply: AnyStateMachine["apply"] = coordinator.a
     );
   const ask = (type: string) => (fields: object) =>
     later(() =>
-      apply[type](state, { ...fields, type, patience: 1, now: type === "begin" || (isFaulty && draw.chance(0.5)) ? 0 : 1 }),
+      apply[type](state, {
+        ...fields,
+        type,
+        patience: 1,
+        now: type === "begin" || (isFaulty && draw.chance(0.5)) ? 0 : 1,
+      }),
     );
-  const log = Object.fromEntries(Object.keys(apply).map((type) => [type, ask(type)])) as unknown as Coordinator;
+  const log = Object.fromEntries(
+    Object.keys(apply).map((type) => [type, ask(type)]),
+  ) as unknown as Coordinator;
   const manager = (id: string): ResourceManager => {
     const end = (how: "committed" | "aborted") => () =>
       later(() => {
@@ -63,7 +73,10 @@ const run = async (seed: number, apply: AnyStateMachine["apply"] = coordinator.a
       });
     return {
       prepare: async () => {
-        if ((await later(() => (world.rm[id] = draw.chance(0.1) ? "aborted" : "prepared"))) === "aborted")
+        if (
+          (await later(() => (world.rm[id] = draw.chance(0.1) ? "aborted" : "prepared"))) ===
+          "aborted"
+        )
           throw new Error("no");
       },
       ...{ commit: end("committed"), abort: end("aborted") },
@@ -76,7 +89,8 @@ const run = async (seed: number, apply: AnyStateMachine["apply"] = coordinator.a
       calls.splice(draw.choose(calls.length), 1)[0]();
       const { outcome } = state.transactions[1] ?? {};
       if (outcome !== undefined) world.tm = outcome === "undecided" ? "init" : outcome;
-      if (watched.step({ action: "call", args: {} }, structuredClone(world)).verdict === "diverges") return false;
+      if (watched.step({ action: "call", args: {} }, structuredClone(world)).verdict === "diverges")
+        return false;
     }
     return true;
   };
@@ -89,31 +103,46 @@ const run = async (seed: number, apply: AnyStateMachine["apply"] = coordinator.a
   void client.recover();
   if (!(await settle())) return "diverges";
   if (Object.values(world.rm).includes("prepared") || 1 in state.transactions) return "blocked";
-  return told === undefined ? `${world.tm} without its client` : told === world.tm ? told : "told wrongly";
+  return told === undefined
+    ? `${world.tm} without its client`
+    : told === world.tm
+      ? told
+      : "told wrongly";
 };
 
 const endings = async (apply?: Partial<typeof coordinator.apply>): Promise<string[]> => {
   const all = new Set<string>();
-  for (let seed = 0; seed < (isLarge ? 500 : 20); seed++) all.add(await run(seed, { ...coordinator.apply, ...apply } as never));
+  for (let seed = 0; seed < (isLarge ? 500 : 20); seed++)
+    all.add(await run(seed, { ...coordinator.apply, ...apply } as never));
   return [...all].sort();
 };
 
 test("follows the spec, and a client that dies blocks nobody", async () => {
-  expect(await endings()).toEqual(["aborted", "aborted without its client", "committed", "committed without its client"]);
+  expect(await endings()).toEqual([
+    "aborted",
+    "aborted without its client",
+    "committed",
+    "committed without its client",
+  ]);
 });
 
-test.runIf(isLarge)("finds the mistake: the first acknowledgement makes the coordinator forget", async () => {
-  const acknowledge: typeof coordinator.apply.acknowledge = (state, { transaction }) => {
-    delete state.transactions[transaction];
-    return { type: "forgotten" };
-  };
-  expect(await endings({ acknowledge })).toContain("diverges");
-});
+test.runIf(isLarge)(
+  "finds the mistake: the first acknowledgement makes the coordinator forget",
+  async () => {
+    const acknowledge: typeof coordinator.apply.acknowledge = (state, { transaction }) => {
+      delete state.transactions[transaction];
+      return { type: "forgotten" };
+    };
+    expect(await endings({ acknowledge })).toContain("diverges");
+  },
+);
 
 test("finds the mistake: there is no deadline", async () => {
-  expect(await endings({ outcome: (state, command) => coordinator.apply.outcome(state, { ...command, now: 0 }) })).toContain(
-    "blocked",
-  );
+  expect(
+    await endings({
+      outcome: (state, command) => coordinator.apply.outcome(state, { ...command, now: 0 }),
+    }),
+  ).toContain("blocked");
 });
 
 conformance(raft(coordinator), {
@@ -127,7 +156,11 @@ conformance(raft(coordinator), {
       if (count % 8 === 0) return { type: "begin", participants: ["p0", "p1"], patience: 1 };
       const transaction = 1 + Math.floor(count / 8);
       if (draw.chance(0.1)) return { type: "abort", transaction };
-      return { type: draw.chance(0.7) ? "prepared" : "acknowledge", transaction, participant: `p${draw.choose(2)}` };
+      return {
+        type: draw.chance(0.7) ? "prepared" : "acknowledge",
+        transaction,
+        participant: `p${draw.choose(2)}`,
+      };
     },
   },
   mutants: {},

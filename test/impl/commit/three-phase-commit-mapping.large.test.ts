@@ -18,12 +18,26 @@ conformance({
       timers: 2,
       crashes: 1,
       allows: (step, before) => {
-        if (step.action !== "timer") return step.action !== "restart" && recordByRecord(step, before);
+        if (step.action !== "timer")
+          return step.action !== "restart" && recordByRecord(step, before);
         // Silence means a crash, and by then all that the site has sent has arrived.
         const { type, node } = JSON.parse(step.args.timer);
-        return type === "silence" && !before.nodes[node].up && !before.network.some(({ from }) => from === node);
+        return (
+          type === "silence" &&
+          !before.nodes[node].up &&
+          !before.network.some(({ from }) => from === node)
+        );
       },
-      takes: ["voteYes", "preCommit", "commit", "receiveCommit", "abort", "takeOver", "preCommitAgain", "abortAll"],
+      takes: [
+        "voteYes",
+        "preCommit",
+        "commit",
+        "receiveCommit",
+        "abort",
+        "takeOver",
+        "preCommitAgain",
+        "abortAll",
+      ],
     },
   },
   mutants: {

@@ -51,7 +51,12 @@ const crashAllBut = (last: string, run: Run) => {
 const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, null> = {
   config: { heartbeat: [50, 50], silence: [400, 400], patience: [500, 1_000] },
   // An outcome depends on votes that come later, which no object used alone could know. `wrong` says what must hold.
-  model: { initial: null, apply: () => ({ state: null, result: prepare }), open: ["committed", "aborted"], partOf: () => "" },
+  model: {
+    initial: null,
+    apply: () => ({ state: null, result: prepare }),
+    open: ["committed", "aborted"],
+    partOf: () => "",
+  },
   wrong,
   explored: {
     "2 sites, one aborts": {
@@ -134,6 +139,7 @@ conformance(threePhaseCommit, table);
 test("a partition can split the sites", () => {
   const { failureOf } = trials<typeof threePhaseCommit.schema, ThreePhaseCommitState, null>(table);
   const cut = { ...table.simulated, faults: { ...onlyCrashes, partitions: 2 } };
-  const isSplit = (seed: number) => failureOf(threePhaseCommit, seed, cut) === "t0 is committed and aborted";
+  const isSplit = (seed: number) =>
+    failureOf(threePhaseCommit, seed, cut) === "t0 is committed and aborted";
   expect(Array.from({ length: 200 }, (_, seed) => seed).some(isSplit)).toBe(true);
 });

@@ -12,27 +12,36 @@ const NODES = ["a", "b", "c"];
 const ids = majority.spec.state.node.keys.values;
 const graph = stateGraph(majority, 10_000);
 const states = graph.states as unknown as Read<typeof majority.spec.state>[];
-const isFault = ({ action }: GraphEdge) => ["crash", "restart", "partition", "heal"].includes(action);
+const isFault = ({ action }: GraphEdge) =>
+  ["crash", "restart", "partition", "heal"].includes(action);
 
 const atRest = (from: number): number[] => {
   const reached = new Set([from]);
-  for (const at of reached) for (const edge of graph.out[at]) if (!isFault(edge)) reached.add(edge.to);
+  for (const at of reached)
+    for (const edge of graph.out[at]) if (!isFault(edge)) reached.add(edge.to);
   return [...reached].filter((at) => graph.out[at].every(isFault));
 };
 
 /** Each is the states at which the spec rests, with one fault between two of them. */
 const storiesFrom = (from: number): number[][] =>
-  atRest(from).flatMap((at) => [[at], ...graph.out[at].flatMap(({ to }) => storiesFrom(to).map((rest) => [at, ...rest]))]);
+  atRest(from).flatMap((at) => [
+    [at],
+    ...graph.out[at].flatMap(({ to }) => storiesFrom(to).map((rest) => [at, ...rest])),
+  ]);
 
 const sceneOf = (at: number) => {
   const { node, cutOff } = states[at];
   return {
     down: NODES.filter((_, i) => node[ids[i]].role === "down"),
     apart: NODES.filter((_, i) => cutOff.has(ids[i])),
-    leaders: ids.map((id, i) => (node[id].role === "leader" ? NODES[i] : (NODES[ids.indexOf(node[id].follows!)] ?? null))),
+    leaders: ids.map((id, i) =>
+      node[id].role === "leader" ? NODES[i] : (NODES[ids.indexOf(node[id].follows!)] ?? null),
+    ),
   };
 };
-const stories = new Map(storiesFrom(0).map((story) => [JSON.stringify(story.map(sceneOf)), story.map(sceneOf)]));
+const stories = new Map(
+  storiesFrom(0).map((story) => [JSON.stringify(story.map(sceneOf)), story.map(sceneOf)]),
+);
 
 const compare = (protocol: typeof bullyElection): void => {
   for (const [text, story] of stories) {

@@ -7,7 +7,9 @@ import { recordByRecord } from "../kit/record-by-record.ts";
 const wrong = (states: readonly BullyState[]): string | undefined => {
   const leading = states.filter(({ role }) => role === "leader");
   const terms = new Set(leading.map(({ term }) => term));
-  return terms.size < leading.length ? `two leaders in a term: ${JSON.stringify(leading)}` : undefined;
+  return terms.size < leading.length
+    ? `two leaders in a term: ${JSON.stringify(leading)}`
+    : undefined;
 };
 
 const ask = { type: "leader" } as const;
@@ -23,9 +25,15 @@ conformance({
   spec,
   mapping: (target, { nodes }) => bullyMapping(target, nodes),
   // Who leads changes by itself. `wrong` says what must hold, and the runs end only when all nodes follow the highest.
-  model: { initial: null, apply: () => ({ state: null, result: ask }), open: ["leader"], partOf: () => "" },
+  model: {
+    initial: null,
+    apply: () => ({ state: null, result: ask }),
+    open: ["leader"],
+    partOf: () => "",
+  },
   wrong,
-  unsettled: (states) => (states.every(({ leader }) => leader === "c") ? undefined : "the highest node does not lead"),
+  unsettled: (states) =>
+    states.every(({ leader }) => leader === "c") ? undefined : "the highest node does not lead",
   explored: { "2 nodes": { nodes: 2, timers: 3, states: 859, requests: [[0, ask]] } },
   followed: {
     "3 nodes": { ...withFaults, walks: 3, takes: ["claim", "follow", "lead"] },
@@ -33,7 +41,10 @@ conformance({
   },
   simulated: { nodes: 3, seeds: 20, next: () => ask },
   mutants: {
-    "a node says that it follows before that is on disk": { mistake: { early: ["Follows"] }, foundBy: "followed" },
+    "a node says that it follows before that is on disk": {
+      mistake: { early: ["Follows"] },
+      foundBy: "followed",
+    },
     "a node leads without a majority": {
       mistake: {
         receive: {
@@ -48,7 +59,8 @@ conformance({
       mistake: {
         receive: {
           Follow: (node, message, from) => {
-            if (message.term === node.state.term) node.send(from, { type: "Follows", term: message.term });
+            if (message.term === node.state.term)
+              node.send(from, { type: "Follows", term: message.term });
             else receive.Follow(node, message, from);
           },
         },
@@ -56,7 +68,9 @@ conformance({
       foundBy: "simulated",
     },
     "a node forgets whom it has followed": {
-      mistake: { apply: { Followed: (state, record) => apply.Followed(state, { ...record, term: 1 }) } },
+      mistake: {
+        apply: { Followed: (state, record) => apply.Followed(state, { ...record, term: 1 }) },
+      },
       foundBy: "simulated",
     },
   },

@@ -10,7 +10,8 @@ const withLiar = mutate(byzantineBroadcast, {
     // Which of the two values a node believes is up to the network.
     for (const value of ["0", "1"]) {
       node.sendAll(["a", "b", "c"], { type: "Send", name: "n", value });
-      for (const type of ["Echo", "Ready"] as const) node.sendAll(["a", "b", "c"], { type, sender: "d", name: "n", value });
+      for (const type of ["Echo", "Ready"] as const)
+        node.sendAll(["a", "b", "c"], { type, sender: "d", name: "n", value });
     }
   },
 });
@@ -35,7 +36,8 @@ conformance({
       mistake: {
         receive: {
           Ready: (node, message, from) => {
-            for (const name of [from, `${from} again`]) byzantineBroadcast.receive.Ready(node, message, name);
+            for (const name of [from, `${from} again`])
+              byzantineBroadcast.receive.Ready(node, message, name);
           },
         },
       },

@@ -1,4 +1,7 @@
-import { type ByzantineBroadcastState, byzantineBroadcast } from "../../../impl/consensus/byzantine-broadcast.ts";
+import {
+  type ByzantineBroadcastState,
+  byzantineBroadcast,
+} from "../../../impl/consensus/byzantine-broadcast.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { conformance } from "../kit/conformance.ts";
 
@@ -36,7 +39,8 @@ const wrong = (states: readonly ByzantineBroadcastState[]): string | undefined =
     const delivered = new Set(states.flatMap((state) => state[id]?.delivered ?? []));
     if (delivered.size > 1) return `${id}: ${[...delivered].join(" and ")} are delivered`;
     const [sender] = JSON.parse(id) as [string];
-    if (sender !== liar && (delivered.has("x") || delivered.has("y"))) return `${id}: a lie is delivered`;
+    if (sender !== liar && (delivered.has("x") || delivered.has("y")))
+      return `${id}: a lie is delivered`;
   }
   return undefined;
 };
@@ -79,7 +83,8 @@ conformance(withLiar, {
       mistake: {
         receive: {
           Ready: (node, message, from) => {
-            for (const one of node.config.nodes) receive.Echo(node, { ...message, type: "Echo" }, one);
+            for (const one of node.config.nodes)
+              receive.Echo(node, { ...message, type: "Echo" }, one);
             receive.Ready(node, message, from);
           },
         },

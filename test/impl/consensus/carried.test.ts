@@ -45,11 +45,13 @@ const nodeOf = (protocol: Log, options: CoreOptions = {}, make = liveCoreOf) => 
     for (const effect of effects) {
       if (effect.kind === "append") disk.records.push(...effect.records.map(encodeRecord));
       if (effect.kind === "reply") result = effect.result;
-      if (effect.kind === "discard") Object.assign(disk, { discarded: effect.upTo, checkpoints: disk.checkpoints + 1 });
+      if (effect.kind === "discard")
+        Object.assign(disk, { discarded: effect.upTo, checkpoints: disk.checkpoints + 1 });
     }
     if (state.durable < state.lsn) settle(core.step(state, { kind: "durable", lsn: state.lsn }));
   };
-  const fire = (type: string) => settle(core.step(memory, { kind: "timer", timer: JSON.stringify({ type }) }));
+  const fire = (type: string) =>
+    settle(core.step(memory, { kind: "timer", timer: JSON.stringify({ type }) }));
   const start = (): void => {
     const records = disk.records.slice(disk.discarded).flatMap(decodeRecords) as never[];
     settle(core.boot(config, "a", { lsn: disk.records.length, records }));
@@ -60,7 +62,8 @@ const nodeOf = (protocol: Log, options: CoreOptions = {}, make = liveCoreOf) => 
     settle(core.step(memory, { kind: "request", session, seq, command: command as never }));
     return result;
   };
-  const add = (session: string, seq: number, word = "w") => ask(session, seq, { type: "add", word });
+  const add = (session: string, seq: number, word = "w") =>
+    ask(session, seq, { type: "add", word });
   start();
   return { ask, add, fire, start, disk, state: () => memory.state };
 };
@@ -99,7 +102,12 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
   test("old answers are forgotten, though reads leave gaps between the numbers", () => {
     const [node, session] = [nodeOf(protocol), newSession()];
     for (let seq = 1; seq < 30_000; seq += 701) node.add(session, seq);
-    expect(Object.keys(node.state().answered[session])).toEqual(["28742", "29443", "latest", "period"]);
+    expect(Object.keys(node.state().answered[session])).toEqual([
+      "28742",
+      "29443",
+      "latest",
+      "period",
+    ]);
   });
 
   test("a late request in a session of an earlier release is done, as its log expects", () => {
@@ -108,14 +116,17 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     expect(node.add(session, 1)).toMatchObject({ count: 2 });
   });
 
-  test.for([liveCoreOf, coreOf])("a state that is no plain data comes back from its snapshot", (make) => {
-    const node = nodeOf(protocol, { slack: 2 }, make);
-    for (let seq = 1; seq <= 30; seq++) {
-      expect(node.add("client", seq)).toMatchObject({ count: seq });
-      if (seq % 7 === 0) node.start();
-    }
-    expect(node.disk.checkpoints).toBeGreaterThan(1);
-  });
+  test.for([liveCoreOf, coreOf])(
+    "a state that is no plain data comes back from its snapshot",
+    (make) => {
+      const node = nodeOf(protocol, { slack: 2 }, make);
+      for (let seq = 1; seq <= 30; seq++) {
+        expect(node.add("client", seq)).toMatchObject({ count: seq });
+        if (seq % 7 === 0) node.start();
+      }
+      expect(node.disk.checkpoints).toBeGreaterThan(1);
+    },
+  );
 
   test("the larger the state is, the rarer are a server's checkpoints", () => {
     const checkpointsWith = (word: string): number => {
@@ -132,6 +143,12 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
 
 test("a state that a snapshot would lose is refused", () => {
   const declare = () =>
-    replicated({ name: "tally", commands: {}, results: {}, initial: () => ({ counts: new Map() }), apply: {} });
+    replicated({
+      name: "tally",
+      commands: {},
+      results: {},
+      initial: () => ({ counts: new Map() }),
+      apply: {},
+    });
   expect(declare).toThrow(/^tally: state\.counts is a Map\. .* snapshot: \{ save, load \}/);
 });

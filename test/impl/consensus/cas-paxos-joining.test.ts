@@ -18,7 +18,9 @@ const plan: Lost<typeof casPaxos.schema> = {
   next: (random, count) => {
     const kind = random(3);
     const expected = kind === 0 ? null : String(1 + random(count));
-    return kind === 1 ? { type: "get", key: "k" } : { type: "cas", key: "k", expected, value: `${count}` };
+    return kind === 1
+      ? { type: "get", key: "k" }
+      : { type: "cas", key: "k", expected, value: `${count}` };
   },
 };
 
@@ -42,10 +44,14 @@ const atOnce: typeof Joining = (state, record) => {
 test("so they are not if the node counts at once", { timeout: 600_000 }, () => {
   const wrong = mutate(casPaxos, { apply: { Joining: atOnce } });
   const seeds = Array.from({ length: 500 }, (_, seed) => seed);
-  expect(seeds.some((seed) => !isLinearizable(historyOf(wrong, seed, plan).history, register))).toBe(true);
+  expect(
+    seeds.some((seed) => !isLinearizable(historyOf(wrong, seed, plan).history, register)),
+  ).toBe(true);
 });
 
-test("a node on a new disk takes its place when it has heard all others", { timeout: 60_000 }, async () => {
+test("a node on a new disk takes its place when it has heard all others", {
+  timeout: 60_000,
+}, async () => {
   const home = temporaryFolder();
   const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
   const open = (id: keyof typeof peers, more = {}) =>
@@ -59,7 +65,10 @@ test("a node on a new disk takes its place when it has heard all others", { time
   await until("b has joined", () => again.node.state.state.joining === null);
   await a.close();
   expect(await late.get({ key: "k" })).toEqual({ type: "value", value: "x" });
-  expect(await again.cas({ key: "k", expected: "x", value: "y" })).toEqual({ type: "value", value: "y" });
+  expect(await again.cas({ key: "k", expected: "x", value: "y" })).toEqual({
+    type: "value",
+    value: "y",
+  });
   await Promise.all([again.close(), late.close()]);
 });
 

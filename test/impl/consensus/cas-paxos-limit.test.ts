@@ -6,7 +6,10 @@ test.each([
   [65_536, {}],
   [400_000, { maxValue: 400_000 }],
 ])("values have up to %i units", async (most, config) => {
-  const { node, close } = await start(casPaxos, { data: temporaryFolder(), config: { ...config, retry: [30_000, 30_000] } });
+  const { node, close } = await start(casPaxos, {
+    data: temporaryFolder(),
+    config: { ...config, retry: [30_000, 30_000] },
+  });
   onTestFinished(close);
   const client = connect(casPaxos, { at: [node.address], timeoutMs: 30_000 });
   onTestFinished(client.close);

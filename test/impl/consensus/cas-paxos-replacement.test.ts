@@ -15,7 +15,12 @@ import { losingDisk, walked } from "../kit/losing-disk.ts";
 const nodes = ["a", "b", "c"];
 const requests = [
   { to: "a", session: "one", seq: 1, command: { type: "put", key: "k", value: "x" } },
-  { to: "c", session: "two", seq: 1, command: { type: "cas", key: "k", expected: null, value: "y" } },
+  {
+    to: "c",
+    session: "two",
+    seq: 1,
+    command: { type: "cas", key: "k", expected: null, value: "y" },
+  },
 ] as const;
 const proposers = requests.map(({ to }) => to);
 const plan = requests.map(({ session, command: { value } }) => ({ session, value }));
@@ -23,12 +28,22 @@ const plan = requests.map(({ session, command: { value } }) => ({ session, value
 /** With `faults`, a node crashes and a proposer tries again: in the next round, or in the first one past the fence. */
 const followed = (protocol: typeof casPaxos, faults: 0 | 1, seeds: number) => {
   const rounds = faults === 0 ? [1] : [1, 2, 1001];
-  const constants = { nodes: 3, clients: [["put"], ["cas"]], ballots: rounds.flatMap(() => [1, 2]) } as const;
+  const constants = {
+    nodes: 3,
+    clients: [["put"], ["cas"]],
+    ballots: rounds.flatMap(() => [1, 2]),
+  } as const;
   const target = instance(casPaxosReplacement, constants);
   const paxos = casPaxosMapping(nodes, proposers, plan, rounds)(instance(paxosSpec, constants));
   const config = configOf(protocol, { nodes });
   const all = { a: config, b: config, c: config };
-  const system = losingDisk({ core: coreOf(protocol), nodes: all, requests, crashes: faults, timers: faults });
+  const system = losingDisk({
+    core: coreOf(protocol),
+    nodes: all,
+    requests,
+    crashes: faults,
+    timers: faults,
+  });
   return walked(target, system, replacementMapping(target, paxos, proposers, "b"), seeds);
 };
 
@@ -44,7 +59,9 @@ const { Recalled, Fenced } = casPaxos.receive;
 const mistakes = Object.entries({
   "counts before it has caught up": mutate(casPaxos, { apply: { Joining: () => {} } }),
   "keeps nothing of what it is told": mutate(casPaxos, {
-    receive: { Recalled: (node, message, from) => Recalled(node, { ...message, registers: [] }, from) },
+    receive: {
+      Recalled: (node, message, from) => Recalled(node, { ...message, registers: [] }, from),
+    },
   }),
   "answers to rounds from before the loss": mutate(casPaxos, {
     receive: { Fenced: (node, message, from) => Fenced(node, { ...message, round: 0 }, from) },

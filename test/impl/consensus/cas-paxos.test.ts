@@ -11,7 +11,11 @@ const requests = [
 ] as const;
 const plan = requests.map(([, { value }], i) => ({ session: `client${i}`, value }));
 const race = (nodes: number) =>
-  ({ nodes, requests, constants: { nodes, clients: [["put"], ["cas"]], ballots: [1, 2] } }) as const;
+  ({
+    nodes,
+    requests,
+    constants: { nodes, clients: [["put"], ["cas"]], ballots: [1, 2] },
+  }) as const;
 const module = new URL("./cas-paxos.mutants.ts", import.meta.url);
 
 conformance({
@@ -21,16 +25,33 @@ conformance({
   model: register,
   wrong: (states) => {
     const all = states.flatMap(({ registers }) => Object.entries(registers));
-    const votes = all.map(([key, { accepted, value }]) => [`${key} ${accepted.round} ${accepted.proposer}`, value] as const);
+    const votes = all.map(
+      ([key, { accepted, value }]) =>
+        [`${key} ${accepted.round} ${accepted.proposer}`, value] as const,
+    );
     const values = new Map(votes);
-    return votes.some(([ballot, value]) => values.get(ballot) !== value) ? "two values were accepted in one ballot" : undefined;
+    return votes.some(([ballot, value]) => values.get(ballot) !== value)
+      ? "two values were accepted in one ballot"
+      : undefined;
   },
-  explored: { "2 nodes": { ...race(2), states: 567 }, "2 nodes, one crash": { ...race(2), crashes: 1, states: 4_199 } },
+  explored: {
+    "2 nodes": { ...race(2), states: 567 },
+    "2 nodes, one crash": { ...race(2), crashes: 1, states: 4_199 },
+  },
   toured: {
     "2 nodes": { ...race(2), steps: [161, 174] },
     "3 nodes, one crash": { ...race(3), crashes: 1, steps: [6_139, 10_337], large: true },
   },
-  simulated: { nodes: 3, seeds: 100, next: (draw, count) => registerCommand(draw, count, `k${Math.floor(count / 6)}`) },
-  processes: { module, nodes: 3, next: (draw, count) => registerCommand(draw, count, `k${count % 8}`), large: true },
+  simulated: {
+    nodes: 3,
+    seeds: 100,
+    next: (draw, count) => registerCommand(draw, count, `k${Math.floor(count / 6)}`),
+  },
+  processes: {
+    module,
+    nodes: 3,
+    next: (draw, count) => registerCommand(draw, count, `k${count % 8}`),
+    large: true,
+  },
   mutants,
 });

@@ -23,7 +23,9 @@ const counter = replicated({
   apply: { add: (state) => ({ type: "total", total: ++state.total }) },
 });
 
-type Log = ReturnType<typeof multiPaxos<typeof counter.commands, typeof counter.results, { total: number }>>;
+type Log = ReturnType<
+  typeof multiPaxos<typeof counter.commands, typeof counter.results, { total: number }>
+>;
 const NAMES = ["a", "b", "c"] as const;
 type Name = (typeof NAMES)[number];
 
@@ -31,7 +33,11 @@ const filesWith = (beforeWrite: () => Promise<void> | undefined): Files => ({
   ...realGround.files,
   open: async (path, how) => {
     const file = await realGround.files.open(path, how);
-    return { ...file, write: (bytes, offset) => Promise.resolve(beforeWrite()).then(() => file.write(bytes, offset)) };
+    return {
+      ...file,
+      write: (bytes, offset) =>
+        Promise.resolve(beforeWrite()).then(() => file.write(bytes, offset)),
+    };
   },
 });
 
@@ -41,13 +47,26 @@ const clusterOf = async (protocol: Log, role: string) => {
   const disks = new Map<Name, () => Promise<void>>();
   const start = async (self: Name, initialise = false) => {
     const config = { keep: 500, election: [600, 1_200] };
-    const options = nodeOptions(protocol, { self, peers, data: join(home, self), initialise, config });
-    const node = await startNode(options, { ...realGround, files: filesWith(() => disks.get(self)?.()) });
+    const options = nodeOptions(protocol, {
+      self,
+      peers,
+      data: join(home, self),
+      initialise,
+      config,
+    });
+    const node = await startNode(options, {
+      ...realGround,
+      files: filesWith(() => disks.get(self)?.()),
+    });
     onTestFinished(() => node.stop());
     return node;
   };
   const nodes = { a: await start("a", true), b: await start("b", true), c: await start("c", true) };
-  await until("all know the leader", () => NAMES.every((name) => nodes[name].state.state.leader !== null), 60_000);
+  await until(
+    "all know the leader",
+    () => NAMES.every((name) => nodes[name].state.state.leader !== null),
+    60_000,
+  );
   const victim = NAMES.find((name) => nodes[name].state.state.role === role) as Name;
   const client = connect(protocol, {
     at: NAMES.filter((name) => name !== victim).map((name) => peers[name]),
@@ -74,7 +93,8 @@ const clusterOf = async (protocol: Log, role: string) => {
     },
     expectAllCountedOnce: async () => {
       expect(totals.toSorted((a, b) => a - b)).toEqual(totals.map((_, i) => i + 1));
-      const hasAll = (name: Name) => (nodes[name].state.state.machine as { total: number }).total === totals.length;
+      const hasAll = (name: Name) =>
+        (nodes[name].state.state.machine as { total: number }).total === totals.length;
       await until("all have caught up", () => NAMES.every(hasAll), 60_000);
     },
   };
@@ -87,7 +107,9 @@ for (const [name, protocol] of Object.entries(logs))
     test("whose disk is full stops, falls far behind, and catches up under load", async () => {
       const cluster = await clusterOf(protocol, role);
       await cluster.add(100);
-      cluster.beforeWrite(() => Promise.reject(Object.assign(new Error("ENOSPC"), { code: "ENOSPC" })));
+      cluster.beforeWrite(() =>
+        Promise.reject(Object.assign(new Error("ENOSPC"), { code: "ENOSPC" })),
+      );
       await cluster.add(3_000);
       expect(await cluster.node.ended).toMatchObject({ code: "disk-full" });
       await cluster.restart();

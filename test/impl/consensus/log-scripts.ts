@@ -28,7 +28,11 @@ interface Log<S> {
   readonly beats: number;
 }
 
-export const logScripts = <S>({ leads, done, beats }: Log<S>): Readonly<Record<string, Scripted<AnySchema, S>>> => ({
+export const logScripts = <S>({
+  leads,
+  done,
+  beats,
+}: Log<S>): Readonly<Record<string, Scripted<AnySchema, S>>> => ({
   "a node that comes back does not depose the leader": {
     ...{ nodes: 3, requests: [["a", put("x")]] },
     script: (run) => {
@@ -64,7 +68,11 @@ export const logScripts = <S>({ leads, done, beats }: Log<S>): Readonly<Record<s
   },
 
   "a node is so far behind that the others have dropped what it lacks": {
-    ...{ nodes: 3, config: { keep: 1 }, requests: ["v", "w", "x", "y", "z"].map((key) => ["a", put(key)] as const) },
+    ...{
+      nodes: 3,
+      config: { keep: 1 },
+      requests: ["v", "w", "x", "y", "z"].map((key) => ["a", put(key)] as const),
+    },
     script: (run) => {
       begin(run, "a");
       for (const request of [0, 1, 2, 3, 4]) {

@@ -23,7 +23,9 @@ const plan: Lost<typeof protocol.schema> = {
   steps: 1_000,
   config: { keep: 2 },
   next: (random, count) =>
-    random(3) === 0 ? { type: "get", key: "k" } : { type: "cas", key: "k", expected: null, value: `${count}` },
+    random(3) === 0
+      ? { type: "get", key: "k" }
+      : { type: "cas", key: "k", expected: null, value: `${count}` },
 };
 
 const SEEDS = isLarge ? 50_000 : 300;
@@ -39,12 +41,15 @@ test(`${SEEDS} seeds: histories are linearizable`, { timeout: 3_600_000 }, () =>
 });
 
 const { receive } = protocol;
-const mistakes: Readonly<Record<string, Parameters<typeof mutate<typeof protocol.schema, MultiPaxosState>>[1]>> = {
+const mistakes: Readonly<
+  Record<string, Parameters<typeof mutate<typeof protocol.schema, MultiPaxosState>>[1]>
+> = {
   "the node counts at once": { apply: { Joining: () => {} } },
   "the promise of one other node is enough": {
     receive: {
       Promise: (node, message, from) => {
-        if (node.state.joining !== null) for (const id of ["a", "c"]) receive.Promise(node, { ...message, votes: [] }, id);
+        if (node.state.joining !== null)
+          for (const id of ["a", "c"]) receive.Promise(node, { ...message, votes: [] }, id);
         else receive.Promise(node, message, from);
       },
     },
@@ -53,18 +58,27 @@ const mistakes: Readonly<Record<string, Parameters<typeof mutate<typeof protocol
 test.each(Object.entries(mistakes))("so they are not if %s", { timeout: 600_000 }, (_, mistake) => {
   const wrong = mutate(protocol, mistake);
   const seeds = Array.from({ length: 5_000 }, (_each, seed) => seed);
-  expect(seeds.some((seed) => !isLinearizable(historyOf(wrong, seed, plan).history, model))).toBe(true);
+  expect(seeds.some((seed) => !isLinearizable(historyOf(wrong, seed, plan).history, model))).toBe(
+    true,
+  );
 });
 
 test("the votes of the others are in its log before it counts", () => {
   const core = liveCoreOf(protocol);
-  let { state } = core.boot(configOf(protocol, { nodes: ["a", "b"] }), "b", { lsn: 1, records: [{ type: "Joining" }] });
-  const entry = { request: { session: "s", seq: 1 }, command: { type: "put", key: "k", value: "x" } };
+  let { state } = core.boot(configOf(protocol, { nodes: ["a", "b"] }), "b", {
+    lsn: 1,
+    records: [{ type: "Joining" }],
+  });
+  const entry = {
+    request: { session: "s", seq: 1 },
+    command: { type: "put", key: "k", value: "x" },
+  };
   const records: string[] = [];
   const hear = (message: Parameters<typeof core.step>[1] & { kind: "message" }) => {
     const step = core.step(state, message);
     ({ state } = step);
-    for (const effect of step.effects) if (effect.kind === "append") records.push(...effect.records.map(({ type }) => type));
+    for (const effect of step.effects)
+      if (effect.kind === "append") records.push(...effect.records.map(({ type }) => type));
   };
   const ballot = { round: 1, leader: "b" };
   hear({ kind: "message", from: "a", message: { type: "Welcome" } });
@@ -73,7 +87,9 @@ test("the votes of the others are in its log before it counts", () => {
   expect(records.slice(0, 3)).toEqual(["Promised", "Accepted", "Joined"]);
 });
 
-test("a node on a new disk takes its place when it has heard all others", { timeout: 120_000 }, async () => {
+test("a node on a new disk takes its place when it has heard all others", {
+  timeout: 120_000,
+}, async () => {
   const home = temporaryFolder();
   const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
   const open = (id: keyof typeof peers, more = {}) =>

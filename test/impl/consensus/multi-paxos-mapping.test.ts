@@ -17,12 +17,20 @@ describe("Multi-Paxos follows its spec, step by step", () => {
   const nodes = ["a", "b"];
   const right = multiPaxos(keyValue) as unknown as Protocol<Schema, MultiPaxosState>;
   const held = (protocol: typeof right, elections: number) => {
-    const target = instance(spec, { acceptors: 2, replicas: 2, commands: 1, slots: 1, ballots: 2 * elections });
+    const target = instance(spec, {
+      acceptors: 2,
+      replicas: 2,
+      commands: 1,
+      slots: 1,
+      ballots: 2 * elections,
+    });
     const whole = system({
       core: coreOf(protocol),
       nodes: Object.fromEntries(nodes.map((node) => [node, configOf(protocol, { nodes })])),
       timers: elections,
-      requests: [{ session: "one", seq: 1, to: "a", command: { type: "put", key: "k", value: "x" } }],
+      requests: [
+        { session: "one", seq: 1, to: "a", command: { type: "put", key: "k", value: "x" } },
+      ],
     });
     return conforms(target, whole, multiPaxosMapping(right, nodes, ["one"])(target));
   };
@@ -39,7 +47,12 @@ describe("Multi-Paxos follows its spec, step by step", () => {
 
   test.runIf(isLarge)("not if a node votes in spite of a later promise", async () => {
     const Accept: typeof right.receive.Accept = (node, message, from) => {
-      node.append({ type: "Accepted", ballot: message.ballot, slot: message.slot, entry: message.entry });
+      node.append({
+        type: "Accepted",
+        ballot: message.ballot,
+        slot: message.slot,
+        entry: message.entry,
+      });
       node.send(from, { type: "Accepted", ballot: message.ballot, slot: message.slot });
     };
     expect((await held(mutate(right, { receive: { Accept } }), 2)).verdict).toBe("diverges");

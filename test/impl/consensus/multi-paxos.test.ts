@@ -19,9 +19,13 @@ const wrong = (states: readonly MultiPaxosState[]): string | undefined => {
       for (const [slot, { ballot, entry }] of Object.entries(one.votes)) {
         const vote = other.votes[Number(slot)];
         if (vote === undefined || JSON.stringify(vote.entry) === JSON.stringify(entry)) continue;
-        if (JSON.stringify(vote.ballot) === JSON.stringify(ballot)) return `two entries in slot ${slot} in one ballot`;
+        if (JSON.stringify(vote.ballot) === JSON.stringify(ballot))
+          return `two entries in slot ${slot} in one ballot`;
       }
-      if (one.executed === other.executed && JSON.stringify(one.machine) !== JSON.stringify(other.machine))
+      if (
+        one.executed === other.executed &&
+        JSON.stringify(one.machine) !== JSON.stringify(other.machine)
+      )
         return `state machines differ after ${one.executed} slots`;
     }
   }
@@ -42,9 +46,20 @@ conformance(protocol, {
         [0, { type: "get", key }],
       ],
     },
-    "2 nodes, one election": { nodes: 2, timers: 1, requests: [[0, { type: "put", key, value: "a" }]], states: 60 },
+    "2 nodes, one election": {
+      nodes: 2,
+      timers: 1,
+      requests: [[0, { type: "put", key, value: "a" }]],
+      states: 60,
+    },
     "2 nodes, one election, one crash": {
-      ...{ nodes: 2, timers: 1, crashes: 1, requests: [[0, { type: "put", key, value: "a" }]], states: 410 },
+      ...{
+        nodes: 2,
+        timers: 1,
+        crashes: 1,
+        requests: [[0, { type: "put", key, value: "a" }]],
+        states: 410,
+      },
     },
   },
   alsoSimulated: {
@@ -56,16 +71,27 @@ conformance(protocol, {
     next: anyCommand,
   },
   scripted: {
-    ...logScripts<MultiPaxosState>({ leads: (state) => state?.role === "leader", done: (state) => state?.executed, beats: 2 }),
+    ...logScripts<MultiPaxosState>({
+      leads: (state) => state?.role === "leader",
+      done: (state) => state?.executed,
+      beats: 2,
+    }),
     [together]: {
-      ...{ nodes: 3, gathers: true, requests: [..."xyz"].map((key) => ["a", { type: "put", key, value: key }] as const) },
+      ...{
+        nodes: 3,
+        gathers: true,
+        requests: [..."xyz"].map((key) => ["a", { type: "put", key, value: key }] as const),
+      },
       script: (run) => {
         begin(run, "a");
         for (const request of [0, 1, 2]) run.ask(request);
         run.fire("a", "gathered");
         run.require("b is sent one message", run.deliver("a", "b") && !run.deliver("a", "b"));
         run.settle(["a", "b"], () => false, /./, ["a"]);
-        run.require("nothing is chosen while only a has it on disk", run.stateOf("a")?.chosen === 0);
+        run.require(
+          "nothing is chosen while only a has it on disk",
+          run.stateOf("a")?.chosen === 0,
+        );
         run.settle(["a", "b"]);
         run.require("each has a slot of its own", run.stateOf("a")?.chosen === 3);
         run.fire("a", "chosen");
@@ -85,7 +111,10 @@ conformance(protocol, {
     },
     "a new leader does not look at the votes": {
       mistake: {
-        receive: { Promise: (node, message, from) => protocol.receive.Promise(node, { ...message, votes: [] }, from) },
+        receive: {
+          Promise: (node, message, from) =>
+            protocol.receive.Promise(node, { ...message, votes: [] }, from),
+        },
       },
       foundBy: "simulated",
     },
@@ -127,6 +156,10 @@ conformance(protocol, {
       mistake: { early: ["AcceptedAll"] },
       foundBy: together,
     },
-    "Accepted is sent before it is on disk": { mistake: { early: ["Accepted"] }, foundBy: "simulated", large: true },
+    "Accepted is sent before it is on disk": {
+      mistake: { early: ["Accepted"] },
+      foundBy: "simulated",
+      large: true,
+    },
   },
 });

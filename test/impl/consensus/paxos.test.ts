@@ -11,7 +11,10 @@ const writtenOnce: Model<string | null> = {
   initial: null,
   apply: (before, command) => {
     const value = before ?? (command as Command).value ?? null;
-    return { state: value, result: value === null ? { type: "undecided" } : { type: "chosen", value } };
+    return {
+      state: value,
+      result: value === null ? { type: "undecided" } : { type: "chosen", value },
+    };
   },
   open: [],
   partOf: (command) => (command as Command).name,
@@ -37,7 +40,9 @@ conformance({
     seeds: 5,
     next: (draw, count) => {
       const name = `n${Math.floor(count / 4)}`;
-      return draw.chance(0.3) ? { type: "learn", name } : { type: "propose", name, value: `v${count}` };
+      return draw.chance(0.3)
+        ? { type: "learn", name }
+        : { type: "propose", name, value: `v${count}` };
     },
   },
   spec,
@@ -57,6 +62,10 @@ conformance({
       mistake: { receive: { Promise: ownValue } },
       foundBy: ["explored", "followed", "simulated"],
     },
-    "an acceptor forgets what it promised": { mistake: { apply: { Promised: () => {} } }, foundBy: "simulated", large: true },
+    "an acceptor forgets what it promised": {
+      mistake: { apply: { Promised: () => {} } },
+      foundBy: "simulated",
+      large: true,
+    },
   },
 });

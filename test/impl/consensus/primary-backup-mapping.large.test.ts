@@ -4,7 +4,11 @@ import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-ba
 import type { ServerNode } from "../../../impl/consensus/primary-backup/words.ts";
 import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { primaryBackupMapping, type Types, viewServerOf } from "../../../impl/services/key-value/primary-backup.mapping.ts";
+import {
+  primaryBackupMapping,
+  type Types,
+  viewServerOf,
+} from "../../../impl/services/key-value/primary-backup.mapping.ts";
 import { primaryBackup as spec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
 
@@ -18,7 +22,9 @@ const isSpecified = (step: Event<Types>, before: Cluster<Types>): boolean => {
   const { view, isAcknowledged } = viewServerOf(before);
   const next = viewServerOf((step as Event<Types> & { state: Cluster<Types> }).state).view;
   if (next.number === view.number) return true;
-  return next.number === 1 ? next.primary === "a" && next.backup === "b" : isAcknowledged && next.number <= VIEWS;
+  return next.number === 1
+    ? next.primary === "a" && next.backup === "b"
+    : isAcknowledged && next.number <= VIEWS;
 };
 
 /** Node c leads the view group. After the first answer, the group no longer reaches this node. Its other links work. */
@@ -38,11 +44,17 @@ const without = (lost: string) => ({
   walks: 30,
   allows: (step: Event<Types>, before: Cluster<Types>): boolean => {
     const { view } = viewServerOf(before);
-    if (step.action === "crash" && (step.args.node !== lost || before.replies.length === 0)) return false;
+    if (step.action === "crash" && (step.args.node !== lost || before.replies.length === 0))
+      return false;
     // A primary that comes back in its view renews it, which the spec does not have.
     if (step.action === "restart" && step.args.node === view.primary) return false;
     if (step.action === "request" && step.args.seq > 2 && view.number < 2) return false;
-    if (step.action === "deliver" && step.args.to === lost && step.args.message.type === "views" && before.replies.length > 0)
+    if (
+      step.action === "deliver" &&
+      step.args.to === lost &&
+      step.args.message.type === "views" &&
+      before.replies.length > 0
+    )
       return false;
     if (step.action === "timer" && JSON.stringify(step.args.timer).includes("election"))
       return step.args.node === "c" && before.nodes.c.disk.lsn === 0;
@@ -77,14 +89,18 @@ conformance({
       mistake: {
         receive: {
           Forward: (node, message, from) => {
-            if (message.number === node.state.view.number) store.receive.Forward(node, message, from);
+            if (message.number === node.state.view.number)
+              store.receive.Forward(node, message, from);
             else node.send(from, { type: "Accepted", number: message.number, at: message.at });
           },
         },
       },
       foundBy: "followed",
     },
-    "Accepted is sent before it is on disk": { mistake: { early: ["Accepted"] }, foundBy: "followed" },
+    "Accepted is sent before it is on disk": {
+      mistake: { early: ["Accepted"] },
+      foundBy: "followed",
+    },
     "a new backup takes the view without the state": {
       mistake: {
         receive: {

@@ -48,7 +48,10 @@ const goOnWithoutA = (run: Run): void => {
   beat(run, "b", ["b", "c"], DOWN);
   change(run, "b", ["b", "c"]);
   const b = run.stateOf("b");
-  run.require("b is the primary, and c its backup", b !== undefined && serves(b) && b.view.backup === "c");
+  run.require(
+    "b is the primary, and c its backup",
+    b !== undefined && serves(b) && b.view.backup === "c",
+  );
 };
 
 export const scripts: Readonly<Record<string, Scripted<Schema, ServerState>>> = {

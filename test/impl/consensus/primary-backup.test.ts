@@ -21,7 +21,10 @@ const wrong = (states: readonly ServerState[]): string | undefined => {
     const backup = states.find(({ self }) => self === primary.view.backup);
     if (backup === undefined) continue;
     if (backup.done < primary.done) return "the backup lacks what the primary has done";
-    if (backup.done === primary.done && JSON.stringify(backup.machine) !== JSON.stringify(primary.machine))
+    if (
+      backup.done === primary.done &&
+      JSON.stringify(backup.machine) !== JSON.stringify(primary.machine)
+    )
       return `state machines differ after ${primary.done} operations`;
   }
   return undefined;
@@ -91,6 +94,10 @@ conformance(protocol, {
       },
       foundBy: "simulated",
     },
-    "Accepted is sent before it is on disk": { mistake: { early: ["Accepted"] }, foundBy: "simulated", large: true },
+    "Accepted is sent before it is on disk": {
+      mistake: { early: ["Accepted"] },
+      foundBy: "simulated",
+      large: true,
+    },
   },
 });

@@ -25,7 +25,11 @@ export const batchScripts: Readonly<Record<string, Scripted<Schema, RaftState>>>
 
   "a follower is elected before it has applied a bundle": {
     ...{ nodes: 3, gathers: true, config: { keep: 20 } },
-    requests: [...[..."0123"].map((key) => ["a", put(key)] as const), ["b", get("1")], ["b", put("1")]],
+    requests: [
+      ...[..."0123"].map((key) => ["a", put(key)] as const),
+      ["b", get("1")],
+      ["b", put("1")],
+    ],
     script: (run) => {
       const together = (node: string, requests: readonly number[]): void => {
         for (const request of requests) run.ask(request);

@@ -42,11 +42,22 @@ const clusterOf = (make: typeof coreOf, config: object) => {
   const [replies, deaf] = [new Map<string, unknown>(), new Set(["c"])];
   const perform = (node: string, effect: Effect<Protocol>): void => {
     if (effect.kind === "append")
-      queue.push([node, { kind: "durable", lsn: disks[node].push(...effect.records.map((record) => packed(record))) }]);
-    if (effect.kind === "setTimer" && effect.milliseconds[1] === 0) queue.push([node, { kind: "timer", timer: effect.timer }]);
-    if (effect.kind === "reply") replies.set(`${effect.session} ${effect.seq}`, unpacked(packed(effect.result)));
+      queue.push([
+        node,
+        {
+          kind: "durable",
+          lsn: disks[node].push(...effect.records.map((record) => packed(record))),
+        },
+      ]);
+    if (effect.kind === "setTimer" && effect.milliseconds[1] === 0)
+      queue.push([node, { kind: "timer", timer: effect.timer }]);
+    if (effect.kind === "reply")
+      replies.set(`${effect.session} ${effect.seq}`, unpacked(packed(effect.result)));
     if (effect.kind !== "send" || deaf.has(effect.to)) return;
-    queue.push([effect.to, { kind: "message", from: node, message: messages.parse(unpacked(packed(effect.message))) }]);
+    queue.push([
+      effect.to,
+      { kind: "message", from: node, message: messages.parse(unpacked(packed(effect.message))) },
+    ]);
   };
   const settle = (node: string, { state, effects }: Step): void => {
     memory[node] = state;
@@ -61,12 +72,23 @@ const clusterOf = (make: typeof coreOf, config: object) => {
   const start = (): void => {
     for (const node of nodes) {
       const records = disks[node].map((bytes) => unpacked(bytes)) as never[];
-      settle(node, core.boot(configOf(protocol, { nodes, ...config }), node, { lsn: records.length, records }));
+      settle(
+        node,
+        core.boot(configOf(protocol, { nodes, ...config }), node, { lsn: records.length, records }),
+      );
     }
     fire("election");
   };
   start();
-  return { give, fire, start, replies, deaf, disks, states: () => nodes.map((node) => memory[node].state) };
+  return {
+    give,
+    fire,
+    start,
+    replies,
+    deaf,
+    disks,
+    states: () => nodes.map((node) => memory[node].state),
+  };
 };
 
 const asked = fc.record({
@@ -79,54 +101,70 @@ const requestOf = ({ session, seq, word }: { session: string; seq: number; word:
   command: { type: "add", words: [word] },
 });
 
-test.for([liveCoreOf, coreOf])("each request is done once and in order, also by a node that lags or restarts", (make) => {
-  const config = fc.record({ batch: fc.constantFrom(1, 3, 1_000), keep: fc.constantFrom(0, 4, 1_000) });
-  const property = fc.property(fc.array(fc.array(asked)), config, (bursts, config) => {
-    const cluster = clusterOf(make, config);
-    for (const burst of bursts) cluster.give(burst.map(requestOf));
-    const [words, replies] = [[] as string[], new Map<string, unknown>()];
-    for (const { session, seq, word } of bursts.flat())
-      if (!replies.has(`${session} ${seq}`))
-        replies.set(`${session} ${seq}`, { type: "all", words: words.slice(0, words.push(word)) });
-    expect(cluster.replies).toEqual(replies);
-    for (const change of [() => cluster.deaf.clear(), cluster.start]) {
-      change();
-      for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
-      for (const { machine, kept, log } of cluster.states()) {
-        expect(machine).toEqual({ words });
-        expect(kept).toBe(log.entries.reduce((sum, { count = 1 }) => sum + count, 0));
-      }
-    }
-  });
-  fc.assert(property, { numRuns: isLarge ? 1_000 : 15 });
-});
-
-test.for([liveCoreOf, coreOf])("a busy session is answered once, and is stored as earlier releases read it", (make) => {
-  const cluster = clusterOf(make, { keep: 50 });
-  const add = (seq: number) => ({
-    ...{ kind: "request", session: "~x", seq },
-    command: { type: "add", words: seq % 100 === 0 ? [`${seq}`] : [] },
-  });
-  const words = (count: number) => Array.from({ length: count }, (_, i) => `${100 * (i + 1)}`);
-  const askAgain = () => {
-    cluster.replies.clear();
-    cluster.give([500, 501, 1_400].map(add));
-    expect(Object.fromEntries(cluster.replies)).toEqual({
-      "~x 501": { type: "all", words: words(5) },
-      "~x 1400": { type: "all", words: words(14) },
+test.for([liveCoreOf, coreOf])(
+  "each request is done once and in order, also by a node that lags or restarts",
+  (make) => {
+    const config = fc.record({
+      batch: fc.constantFrom(1, 3, 1_000),
+      keep: fc.constantFrom(0, 4, 1_000),
     });
-    for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
-    for (const { machine } of cluster.states()) expect(machine).toEqual({ words: words(15) });
-  };
-  for (let first = 1; first <= 1_500; first += 20) cluster.give(Array.from({ length: 20 }, (_, i) => add(first + i)));
-  expect(cluster.states()[0].answered["~x"]).toHaveProperty("ring");
-  cluster.deaf.clear();
-  askAgain();
-  const stored = Buffer.concat(cluster.disks.a).toString();
-  expect([stored.includes('"1400":{"type":"all"'), stored.includes('"ring"')]).toEqual([true, false]);
-  cluster.start();
-  askAgain();
-});
+    const property = fc.property(fc.array(fc.array(asked)), config, (bursts, config) => {
+      const cluster = clusterOf(make, config);
+      for (const burst of bursts) cluster.give(burst.map(requestOf));
+      const [words, replies] = [[] as string[], new Map<string, unknown>()];
+      for (const { session, seq, word } of bursts.flat())
+        if (!replies.has(`${session} ${seq}`))
+          replies.set(`${session} ${seq}`, {
+            type: "all",
+            words: words.slice(0, words.push(word)),
+          });
+      expect(cluster.replies).toEqual(replies);
+      for (const change of [() => cluster.deaf.clear(), cluster.start]) {
+        change();
+        for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
+        for (const { machine, kept, log } of cluster.states()) {
+          expect(machine).toEqual({ words });
+          expect(kept).toBe(log.entries.reduce((sum, { count = 1 }) => sum + count, 0));
+        }
+      }
+    });
+    fc.assert(property, { numRuns: isLarge ? 1_000 : 15 });
+  },
+);
+
+test.for([liveCoreOf, coreOf])(
+  "a busy session is answered once, and is stored as earlier releases read it",
+  (make) => {
+    const cluster = clusterOf(make, { keep: 50 });
+    const add = (seq: number) => ({
+      ...{ kind: "request", session: "~x", seq },
+      command: { type: "add", words: seq % 100 === 0 ? [`${seq}`] : [] },
+    });
+    const words = (count: number) => Array.from({ length: count }, (_, i) => `${100 * (i + 1)}`);
+    const askAgain = () => {
+      cluster.replies.clear();
+      cluster.give([500, 501, 1_400].map(add));
+      expect(Object.fromEntries(cluster.replies)).toEqual({
+        "~x 501": { type: "all", words: words(5) },
+        "~x 1400": { type: "all", words: words(14) },
+      });
+      for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
+      for (const { machine } of cluster.states()) expect(machine).toEqual({ words: words(15) });
+    };
+    for (let first = 1; first <= 1_500; first += 20)
+      cluster.give(Array.from({ length: 20 }, (_, i) => add(first + i)));
+    expect(cluster.states()[0].answered["~x"]).toHaveProperty("ring");
+    cluster.deaf.clear();
+    askAgain();
+    const stored = Buffer.concat(cluster.disks.a).toString();
+    expect([stored.includes('"1400":{"type":"all"'), stored.includes('"ring"')]).toEqual([
+      true,
+      false,
+    ]);
+    cluster.start();
+    askAgain();
+  },
+);
 
 test("a script may still give a node its own `Commit`", () => {
   const core = liveCoreOf(protocol, { gathers: true });
@@ -139,24 +177,41 @@ test("a script may still give a node its own `Commit`", () => {
 
 test("`keep` counts requests, not bundles", () => {
   const cluster = clusterOf(liveCoreOf, { keep: 10 });
-  for (const session of "abcdefg") cluster.give([1, 2, 3, 4, 5].map((seq) => requestOf({ session, seq, word: "" })));
+  for (const session of "abcdefg")
+    cluster.give([1, 2, 3, 4, 5].map((seq) => requestOf({ session, seq, word: "" })));
   expect(cluster.states()[0].log.entries.map(({ count }) => count)).toEqual([5, 5]);
 });
 
 test("the leader applies what the others read in a bundle, and may edit it", () => {
-  const odd = fc.constantFrom(-0, Number.NaN, undefined, new Date(0), new Map(), new Array(2), Object.create(null));
+  const odd = fc.constantFrom(
+    -0,
+    Number.NaN,
+    undefined,
+    new Date(0),
+    new Map(),
+    new Array(2),
+    Object.create(null),
+  );
   const value = fc.oneof(fc.jsonValue(), odd, fc.array(odd), fc.anything());
   const objectsIn = (whole: unknown): unknown[] =>
     whole === Object(whole) ? [whole, ...Object.values(whole as object).flatMap(objectsIn)] : [];
-  const property = fc.property(fc.array(value, { minLength: 2, maxLength: 3 }), fc.boolean(), (values, isAhead) => {
-    const entries = values.map((value, seq) => ({ term: 1, request: { session: "s", seq }, command: { type: "set", value } }));
-    const [{ bundle = "" }] = bundled(entries, 10);
-    if (isAhead) readAhead(bundle);
-    const requests = requestsIn(bundle);
-    expect(isDeepStrictEqual(requests, JSON.parse(bundle))).toBe(true);
-    const waiting = new Set(objectsIn(entries));
-    expect(objectsIn(requests).filter((part) => waiting.has(part))).toEqual([]);
-  });
+  const property = fc.property(
+    fc.array(value, { minLength: 2, maxLength: 3 }),
+    fc.boolean(),
+    (values, isAhead) => {
+      const entries = values.map((value, seq) => ({
+        term: 1,
+        request: { session: "s", seq },
+        command: { type: "set", value },
+      }));
+      const [{ bundle = "" }] = bundled(entries, 10);
+      if (isAhead) readAhead(bundle);
+      const requests = requestsIn(bundle);
+      expect(isDeepStrictEqual(requests, JSON.parse(bundle))).toBe(true);
+      const waiting = new Set(objectsIn(entries));
+      expect(objectsIn(requests).filter((part) => waiting.has(part))).toEqual([]);
+    },
+  );
   fc.assert(property, { numRuns: 1_000 });
 });
 
@@ -174,12 +229,23 @@ test.for([
   ['[["x",[[1,{"type":"drop"}]]]]', false],
   ["[[", false],
 ] as const)("a follower takes the bundle %s: %s", ([bundle, isTaken]) => {
-  const message = { type: "AppendEntriesRequest", term: 1, round: 1, prevLogIndex: 0, prevLogTerm: 0, commitIndex: 0 };
-  expect(z.validate(messages, { ...message, entries: [{ term: 1, count: 1, bundle }] })).toBe(isTaken);
+  const message = {
+    type: "AppendEntriesRequest",
+    term: 1,
+    round: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    commitIndex: 0,
+  };
+  expect(z.validate(messages, { ...message, entries: [{ term: 1, count: 1, bundle }] })).toBe(
+    isTaken,
+  );
 });
 
 test("a table of requests is a Map, and equal tables are equal data", () => {
-  const steps = fc.array(fc.tuple(fc.boolean(), fc.constantFrom(0, 1, 31, 32, 70, 2 ** 40)), { size: "medium" });
+  const steps = fc.array(fc.tuple(fc.boolean(), fc.constantFrom(0, 1, 31, 32, 70, 2 ** 40)), {
+    size: "medium",
+  });
   const property = fc.property(steps, (steps) => {
     const [table, fresh]: ByRequest<number>[] = [{}, {}];
     const map = new Map<number, number>();

@@ -51,7 +51,11 @@ describe("Raft follows its spec, step by step", () => {
     ["one election, and a follower that crashes", 1],
   ] as const;
   test.each(sizes.slice(0, isLarge ? 2 : 1))("%s", { timeout: 600_000 }, async (_, crashes) => {
-    const { verdict, divergence } = await conforms(targetOf(crashes), systemOf(right, crashes), mapped(targetOf(crashes)));
+    const { verdict, divergence } = await conforms(
+      targetOf(crashes),
+      systemOf(right, crashes),
+      mapped(targetOf(crashes)),
+    );
     expect(divergence).toBeUndefined();
     expect(verdict).toBe("conforms");
   });
@@ -60,7 +64,8 @@ describe("Raft follows its spec, step by step", () => {
     const Ask: typeof right.receive.Ask = (node, message, from) => {
       right.receive.Ask(node, message, from);
       const { state } = node as unknown as RaftNode;
-      if (state.role === "leader") commit(node as unknown as RaftNode, keyValue, lastIndex(state.log));
+      if (state.role === "leader")
+        commit(node as unknown as RaftNode, keyValue, lastIndex(state.log));
     };
     const wrong = systemOf(mutate(right, { receive: { Ask } }), 0);
     expect((await conforms(targetOf(0), wrong, mapped(targetOf(0)))).verdict).toBe("diverges");

@@ -35,11 +35,22 @@ const cluster = async () => {
     await Promise.all(Object.values(nodes).map(({ close }) => close()));
     rmSync(home, { recursive: true, force: true });
   });
-  const run = async (id: string, known: readonly string[], options: { join?: boolean; folder?: string } = {}) => {
+  const run = async (
+    id: string,
+    known: readonly string[],
+    options: { join?: boolean; folder?: string } = {},
+  ) => {
     const peers = Object.fromEntries(known.map((peer) => [peer, places[peer]]));
     const { folder = id, ...rest } = options;
     const config = { keep: 10, piece: 20_000 };
-    nodes[id] = await start(counter, { id, peers, data: join(home, folder), config, timeoutMs: 60_000, ...rest });
+    nodes[id] = await start(counter, {
+      id,
+      peers,
+      data: join(home, folder),
+      config,
+      timeoutMs: 60_000,
+      ...rest,
+    });
     return nodes[id];
   };
   const first = ["a", "b", "c"];
@@ -59,23 +70,30 @@ test("members join, replace one another, leave and come back with an empty disk,
   })();
 
   await run("d", ["a", "b", "c", "d"], { join: true });
-  expect(await client["add-member"]({ id: "d", address: places.d })).toMatchObject({ members: members("a", "b", "c", "d") });
+  expect(await client["add-member"]({ id: "d", address: places.d })).toMatchObject({
+    members: members("a", "b", "c", "d"),
+  });
   await run("e", ["a", "b", "c", "e"], { join: true });
   const replaced = await client["replace-member"]({ id: "c", by: "e", address: places.e });
   expect(replaced).toMatchObject({ type: "members", members: members("a", "b", "d", "e") });
   await nodes.c.close();
 
-  expect(await client["remove-member"]({ id: "b" })).toMatchObject({ members: members("a", "d", "e") });
+  expect(await client["remove-member"]({ id: "b" })).toMatchObject({
+    members: members("a", "d", "e"),
+  });
   await nodes.b.close();
   await run("b", ["a", "b", "d", "e"], { join: true, folder: "b-2" });
-  expect(await client["add-member"]({ id: "b", address: places.b })).toMatchObject({ members: members("a", "d", "e", "b") });
+  expect(await client["add-member"]({ id: "b", address: places.b })).toMatchObject({
+    members: members("a", "d", "e", "b"),
+  });
 
   expect(await client["transfer-leadership"]({ to: "b" })).toEqual({ type: "leader", id: "b" });
   expect(await client.members()).toMatchObject({ leader: "b" });
   over = true;
   await counting;
   expect(counted).toBeGreaterThan(0);
-  for (const id of ["a", "b", "d", "e"]) expect(await nodes[id].read()).toEqual({ type: "total", total: counted });
+  for (const id of ["a", "b", "d", "e"])
+    expect(await nodes[id].read()).toEqual({ type: "total", total: counted });
 });
 
 test("a change of the members that makes no sense is refused, and nothing changes", async () => {
@@ -90,8 +108,12 @@ test("a change of the members that makes no sense is refused, and nothing change
   expect(await client["replace-member"]({ id: "x", by: "d", address: places.d })).toEqual(
     refused("x is no member; those are a, b, c"),
   );
-  expect(await client["transfer-leadership"]({ to: "x" })).toEqual(refused("x has no vote; those who do are a, b, c"));
-  expect(await client.members()).toMatchObject({ members: ["a", "b", "c"].map((id) => ({ id, address: places[id] })) });
+  expect(await client["transfer-leadership"]({ to: "x" })).toEqual(
+    refused("x has no vote; those who do are a, b, c"),
+  );
+  expect(await client.members()).toMatchObject({
+    members: ["a", "b", "c"].map((id) => ({ id, address: places[id] })),
+  });
 });
 
 test("a node that has left, though nobody told it, serves no clients", async () => {

@@ -36,18 +36,24 @@ const but = (node: RaftNode, changes: Partial<Pick<RaftNode, "send" | "append">>
 });
 
 /** Handlers of messages, each with something before or after it that should not be there. */
-const receiving = (wrong: Readonly<Record<string, (node: RaftNode, message: Message, from: string, go: Receive) => void>>) =>
+const receiving = (
+  wrong: Readonly<
+    Record<string, (node: RaftNode, message: Message, from: string, go: Receive) => void>
+  >,
+) =>
   ({
     receive: Object.fromEntries(
       Object.entries(wrong).map(([type, handle]) => [
         type,
-        (node: RaftNode, message: Message, from: string) => handle(node, message, from, receive[type]),
+        (node: RaftNode, message: Message, from: string) =>
+          handle(node, message, from, receive[type]),
       ]),
     ),
   }) as unknown as Mistake<Schema, RaftState>;
 
 const commitUpTo = (node: RaftNode, index: number): void => {
-  if (node.state.role === "leader" && index <= lastIndex(node.state.log)) commit(node, keyValue, index);
+  if (node.state.role === "leader" && index <= lastIndex(node.state.log))
+    commit(node, keyValue, index);
 };
 
 /** What the so many that have most have stored. */
@@ -75,7 +81,8 @@ export const bugs: Readonly<Record<string, Bug>> = {
   "a refusal's hint counts as stored": {
     source: "CCF #5325",
     mistake: receiving({
-      AppendEntriesResponse: (node, message, from, go) => go(node, { ...message, success: true } as never, from),
+      AppendEntriesResponse: (node, message, from, go) =>
+        go(node, { ...message, success: true } as never, from),
     }),
     foundBy: "simulated",
     large: true,
@@ -91,7 +98,11 @@ export const bugs: Readonly<Record<string, Bug>> = {
           entries: never[];
         };
         const { log, currentTerm } = node.state;
-        if (term === currentTerm && prevLogIndex >= log.base.index && termAt(log, prevLogIndex) === prevLogTerm)
+        if (
+          term === currentTerm &&
+          prevLogIndex >= log.base.index &&
+          termAt(log, prevLogIndex) === prevLogTerm
+        )
           node.append({ type: "Entries", prevLogIndex, entries });
         go(node, message as never, from);
       },
@@ -104,7 +115,11 @@ export const bugs: Readonly<Record<string, Bug>> = {
       AppendEntriesRequest: (node, message, from, go) => {
         const send: RaftNode["send"] = (to, said, options) => {
           const isMore = said.type === "AppendEntriesResponse" && said.success;
-          node.send(to, isMore ? { ...said, matchIndex: lastIndex(node.state.log) } : said, options);
+          node.send(
+            to,
+            isMore ? { ...said, matchIndex: lastIndex(node.state.log) } : said,
+            options,
+          );
         };
         go(but(node, { send }), message as never, from);
       },
@@ -145,7 +160,8 @@ export const bugs: Readonly<Record<string, Bug>> = {
     mistake: receiving({
       Ask: (node, message, from, go) => {
         const { firstIndex } = node.state;
-        if (keyValue.reads.includes((message.command as Tagged).type as "get")) node.state.firstIndex = 0;
+        if (keyValue.reads.includes((message.command as Tagged).type as "get"))
+          node.state.firstIndex = 0;
         go(node, message as never, from);
         node.state.firstIndex = firstIndex;
       },
@@ -233,7 +249,8 @@ export const bugs: Readonly<Record<string, Bug>> = {
       expire: {
         election: (node) => {
           const { log } = node.state as RaftState;
-          if (votersOf(latest(log)).includes(node.self)) right.expire.election(node, { type: "election" } as never);
+          if (votersOf(latest(log)).includes(node.self))
+            right.expire.election(node, { type: "election" } as never);
         },
       },
     },

@@ -15,9 +15,14 @@ const wrong = (states: readonly RaftState[]): string | undefined => {
       if (one === other) continue;
       if (one.role === "leader" && other.role === "leader" && one.currentTerm === other.currentTerm)
         return "two leaders in a term";
-      for (let index = one.log.base.index + 1; index <= Math.min(one.commitIndex, other.commitIndex); index++) {
+      for (
+        let index = one.log.base.index + 1;
+        index <= Math.min(one.commitIndex, other.commitIndex);
+        index++
+      ) {
         const [a, b] = [one, other].map(({ log }) => log.entries[index - log.base.index - 1]);
-        if (a && b && JSON.stringify(a) !== JSON.stringify(b)) return `entry ${index} is committed twice`;
+        if (a && b && JSON.stringify(a) !== JSON.stringify(b))
+          return `entry ${index} is committed twice`;
       }
     }
   }
@@ -49,7 +54,12 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
         [0, { type: "get", key }],
       ],
     },
-    "2 nodes, one election": { nodes: 2, timers: 1, requests: [[0, { type: "put", key, value: "a" }]], states: 137 },
+    "2 nodes, one election": {
+      nodes: 2,
+      timers: 1,
+      requests: [[0, { type: "put", key, value: "a" }]],
+      states: 137,
+    },
   },
   simulated: {
     nodes: 3,
@@ -60,7 +70,14 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
     "leaders that change all the time": {
       ...{ nodes: 3, seeds: 3, gathers: true, next: anyCommand, requests: 12 },
       config: { election: [60, 90], heartbeat: [30, 30], batch: 1 },
-      faults: { latency: 60, loss: 0.2, delay: 0.2, crashes: 10, partitions: 5, crashesOnAppend: 0.1 },
+      faults: {
+        latency: 60,
+        loss: 0.2,
+        delay: 0.2,
+        crashes: 10,
+        partitions: 5,
+        crashesOnAppend: 0.1,
+      },
     },
     "changes of the members": {
       ...{ nodes: 4, joining: 1, seeds: 10 },
@@ -72,7 +89,9 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
           { type: "remove-member", id },
           { type: "transfer-leadership", ...(draw.choose(2) === 0 && { to: id }) },
         ];
-        return draw.choose(2) === 0 ? anyCommand(draw, count) : commands[draw.choose(commands.length)];
+        return draw.choose(2) === 0
+          ? anyCommand(draw, count)
+          : commands[draw.choose(commands.length)];
       },
     },
   },

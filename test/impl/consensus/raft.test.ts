@@ -10,10 +10,19 @@ conformance(right, { ...table, mutants: bugs });
 test("the table of bugs", () => {
   const wayOf = (foundBy: string): string => {
     if (foundBy in (table.explored ?? {})) return `every interleaving of ${foundBy}`;
-    return foundBy in (table.scripted ?? {}) ? `a run by script: ${foundBy}` : "random runs with faults";
+    return foundBy in (table.scripted ?? {})
+      ? `a run by script: ${foundBy}`
+      : "random runs with faults";
   };
-  const rows = Object.entries(bugs).map(([name, { source, foundBy }]) => [name, source, wayOf(foundBy)]);
-  expectTable("raft-bugs", `${INTRODUCTION}\n${markdownTable(["mistake", "where it was", "found by"], rows)}`);
+  const rows = Object.entries(bugs).map(([name, { source, foundBy }]) => [
+    name,
+    source,
+    wayOf(foundBy),
+  ]);
+  expectTable(
+    "raft-bugs",
+    `${INTRODUCTION}\n${markdownTable(["mistake", "where it was", "found by"], rows)}`,
+  );
 });
 
 const INTRODUCTION = `# Bugs of Raft, made anew

@@ -40,14 +40,18 @@ conformance({
       ],
     },
   },
-  followed: { "3 nodes": allAsk([..."abc"]), "4 nodes, one loss": { ...allAsk([..."abcd"]), losses: 1, large: true } },
+  followed: {
+    "3 nodes": allAsk([..."abc"]),
+    "4 nodes, one loss": { ...allAsk([..."abcd"]), losses: 1, large: true },
+  },
   simulated: { nodes: 3, seeds: 10, next: () => elect },
   mutants: {
     "a node sends its own name again for every lower one": {
       mistake: {
         receive: {
           Election: (node, message, from) => {
-            if (message.highest < node.self && node.state.leader === null) node.state.passedOn = null;
+            if (message.highest < node.self && node.state.leader === null)
+              node.state.passedOn = null;
             receive.Election(node, message, from);
           },
         },
@@ -58,7 +62,11 @@ conformance({
       mistake: {
         receive: {
           Election: (node, message, from) =>
-            receive.Election(node, { ...message, highest: node.state.waiting.length > 0 ? node.self : message.highest }, from),
+            receive.Election(
+              node,
+              { ...message, highest: node.state.waiting.length > 0 ? node.self : message.highest },
+              from,
+            ),
         },
       },
       foundBy: "3 nodes, all ask",

@@ -16,9 +16,11 @@ const counter = replicated({
 
 type State = Parameters<typeof applied>[0];
 const fresh = (): State => ({ machine: counter.initial(), answered: {} });
-const add = (state: State, session: string, seq: number) => applied(state, counter, { session, seq }, { type: "add" });
+const add = (state: State, session: string, seq: number) =>
+  applied(state, counter, { session, seq }, { type: "add" });
 const comeAndGo = (state: State, from: number, to: number) => {
-  for (let client = from; client < to; client++) for (let seq = 1; seq <= 500; seq++) add(state, `~${client}`, seq);
+  for (let client = from; client < to; client++)
+    for (let seq = 1; seq <= 500; seq++) add(state, `~${client}`, seq);
 };
 const answersIn = ({ answered }: State) => JSON.stringify(answered).split('"type"').length - 1;
 
@@ -50,7 +52,10 @@ test("a client that goes on keeps its answers, and so does one of an earlier rel
     add(state, "~steady", seq);
     comeAndGo(state, 30 * seq, 30 * seq + 30);
   }
-  expect([add(state, "earlier", 1), add(state, "~steady", 1)]).toMatchObject([{ count: 1 }, { count: 2 }]);
+  expect([add(state, "earlier", 1), add(state, "~steady", 1)]).toMatchObject([
+    { count: 1 },
+    { count: 2 },
+  ]);
 });
 
 test("a node that starts from a snapshot forgets the same", () => {
@@ -65,7 +70,10 @@ test("a session with a ring answers and forgets as one without", () => {
   const step = fc.record({
     what: fc.constantFrom("add", "add", "add", "begin", "ring", "ring", "restore"),
     session: fc.constantFrom("~a", "~a", "~b", "earlier"),
-    by: fc.oneof(fc.constantFrom(-1_001, -1_000, -999, -1, 0, 1, 999, 1_000, 1_001), fc.integer({ min: -1_200, max: 2_500 })),
+    by: fc.oneof(
+      fc.constantFrom(-1_001, -1_000, -999, -1, 0, 1, 999, 1_000, 1_001),
+      fc.integer({ min: -1_200, max: 2_500 }),
+    ),
     count: fc.constantFrom(1, 1, 3, 400, 1_100),
   });
   let rings = 0;
@@ -76,12 +84,17 @@ test("a session with a ring answers and forgets as one without", () => {
       const first = Math.max(0, (highest[session] ?? 0) + by);
       const seqs = Array.from({ length: what === "add" ? count : 1 }, (_, i) => first + i);
       if (what === "ring") useRing(ringed.answered, session);
-      if (what === "restore") ringed.answered = JSON.parse(JSON.stringify(withoutRings(ringed.answered)));
-      if (what === "begin") for (const state of [plain, ringed]) begun(state, { session, seq: first });
+      if (what === "restore")
+        ringed.answered = JSON.parse(JSON.stringify(withoutRings(ringed.answered)));
+      if (what === "begin")
+        for (const state of [plain, ringed]) begun(state, { session, seq: first });
       if (what === "add") highest[session] = Math.max(highest[session] ?? 0, first + count - 1);
       const [expected, found] = [plain, ringed].map((state) =>
         JSON.stringify([
-          seqs.map((seq) => [answerTo(state.answered, { session, seq }), what === "add" && add(state, session, seq)]),
+          seqs.map((seq) => [
+            answerTo(state.answered, { session, seq }),
+            what === "add" && add(state, session, seq),
+          ]),
           state.machine,
         ]),
       );

@@ -16,7 +16,11 @@ import { lockService } from "../../../impl/transactions/lock-service.ts";
 type Called = Readonly<Record<string, (command?: object) => Promise<unknown>>>;
 
 /** Starts a node on a copy of the folder, twice: the second time on what the first has made of it. */
-const reopened = async (name: string, protocol: unknown, ask: (node: Called) => Promise<void>): Promise<void> => {
+const reopened = async (
+  name: string,
+  protocol: unknown,
+  ask: (node: Called) => Promise<void>,
+): Promise<void> => {
   const data = mkdtempSync(join(tmpdir(), "quorate-stored-"));
   onTestFinished(() => rmSync(data, { recursive: true, force: true }));
   cpSync(join(import.meta.dirname, "stored", name), data, { recursive: true });
@@ -31,7 +35,11 @@ test.each([
   ["multi-paxos", multiPaxos(keyValue)],
 ])("%s opens the log of a key-value store that its first version wrote", (name, protocol) =>
   reopened(name, protocol, async ({ get, put, list }) => {
-    expect(await get({ key: "key 9" })).toEqual({ type: "value", value: "value 99 é😀", version: 100 });
+    expect(await get({ key: "key 9" })).toEqual({
+      type: "value",
+      value: "value 99 é😀",
+      version: 100,
+    });
     expect(await get({ key: "constructor" })).toMatchObject({ value: "value 97 é😀" });
     expect(await list()).toMatchObject({ keys: expect.objectContaining({ length: 10 }) });
     expect(await put({ key: "key 0", value: "new" })).toMatchObject({ value: "new" });

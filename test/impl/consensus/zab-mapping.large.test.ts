@@ -22,9 +22,16 @@ conformance({
       walks: 200,
       // Node a may lead the first epoch, and b the second.
       allows: (step, before) => {
-        const records = step.effects.flatMap((effect) => (effect.kind === "append" ? effect.records : []));
-        const epochs = records.flatMap((record) => (record as { readonly epoch?: Ballot }).epoch ?? []);
-        return recordByRecord(step, before) && epochs.every(({ round, leader }) => leader === "ab"[round - 1]);
+        const records = step.effects.flatMap((effect) =>
+          effect.kind === "append" ? effect.records : [],
+        );
+        const epochs = records.flatMap(
+          (record) => (record as { readonly epoch?: Ballot }).epoch ?? [],
+        );
+        return (
+          recordByRecord(step, before) &&
+          epochs.every(({ round, leader }) => leader === "ab"[round - 1])
+        );
       },
       takes: ["newEpoch", "ackEpoch", "newLeader", "writeHistory", "writeEpoch", "propose", "ack"],
     },

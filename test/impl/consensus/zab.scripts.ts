@@ -10,7 +10,8 @@ type Run = Script<AnySchema, ZabState>;
 /** After so many a node that was away has caught up. */
 const BEATS = 7;
 
-const historyOf = (run: Run, node: string): number => lastOf((run.stateOf(node) as ZabState).history).at;
+const historyOf = (run: Run, node: string): number =>
+  lastOf((run.stateOf(node) as ZabState).history).at;
 
 export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = {
   ...logScripts<ZabState>({
@@ -41,7 +42,10 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
       run.requireAnswer(1);
       run.restart("a");
       beat(run, "b", BEATS);
-      run.require("a has taken over the history", run.stateOf("a")?.delivered === 1 && historyOf(run, "a") === 1);
+      run.require(
+        "a has taken over the history",
+        run.stateOf("a")?.delivered === 1 && historyOf(run, "a") === 1,
+      );
     },
   },
 

@@ -18,13 +18,23 @@ const wrong = (states: readonly ZabState[]): string | undefined => {
     for (const other of states) {
       const both = Math.min(one.delivered, other.delivered);
       for (let at = Math.max(one.history.base.at, other.history.base.at) + 1; at <= both; at++) {
-        const [a, b] = [one, other].map(({ history }) => history.transactions[at - history.base.at - 1]);
-        if (JSON.stringify(a) !== JSON.stringify(b)) return `two transactions are delivered as number ${at}`;
+        const [a, b] = [one, other].map(
+          ({ history }) => history.transactions[at - history.base.at - 1],
+        );
+        if (JSON.stringify(a) !== JSON.stringify(b))
+          return `two transactions are delivered as number ${at}`;
       }
-      if (one.delivered === other.delivered && JSON.stringify(one.machine) !== JSON.stringify(other.machine))
+      if (
+        one.delivered === other.delivered &&
+        JSON.stringify(one.machine) !== JSON.stringify(other.machine)
+      )
         return `state machines differ after ${one.delivered} transactions`;
       const leads = one.phase === "broadcast" && Object.keys(one.followers).length > 0;
-      if (leads && one.currentEpoch.round >= other.acceptedEpoch.round && lastOf(one.history).at < other.delivered)
+      if (
+        leads &&
+        one.currentEpoch.round >= other.acceptedEpoch.round &&
+        lastOf(one.history).at < other.delivered
+      )
         return "a leader lacks what was delivered before";
     }
   }
@@ -45,9 +55,20 @@ conformance(protocol, {
         [0, { type: "get", key }],
       ],
     },
-    "2 nodes, one election": { nodes: 2, timers: 1, requests: [[0, { type: "put", key, value: "a" }]], states: 104 },
+    "2 nodes, one election": {
+      nodes: 2,
+      timers: 1,
+      requests: [[0, { type: "put", key, value: "a" }]],
+      states: 104,
+    },
     "2 nodes, one election, one crash": {
-      ...{ nodes: 2, timers: 1, crashes: 1, requests: [[0, { type: "put", key, value: "a" }]], states: 750 },
+      ...{
+        nodes: 2,
+        timers: 1,
+        crashes: 1,
+        requests: [[0, { type: "put", key, value: "a" }]],
+        states: 750,
+      },
     },
   },
   simulated: {
@@ -86,7 +107,8 @@ conformance(protocol, {
           Looking: (node, _, from) => {
             if (node.state.phase === "election") node.send(from, { type: "Vote" });
           },
-          AckEpoch: (node, message, from) => protocol.receive.AckEpoch(node, { ...message, currentEpoch: first }, from),
+          AckEpoch: (node, message, from) =>
+            protocol.receive.AckEpoch(node, { ...message, currentEpoch: first }, from),
         },
       },
       foundBy: "simulated",
@@ -123,6 +145,10 @@ conformance(protocol, {
       },
       foundBy: "simulated",
     },
-    "Ack is sent before it is on disk": { mistake: { early: ["Ack"] }, foundBy: "simulated", large: true },
+    "Ack is sent before it is on disk": {
+      mistake: { early: ["Ack"] },
+      foundBy: "simulated",
+      large: true,
+    },
   },
 });

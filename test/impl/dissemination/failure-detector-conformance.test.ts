@@ -5,7 +5,10 @@ import { tours } from "../../../checker/conform/tours.ts";
 import { toursText } from "../../../checker/index.ts";
 import { failureDetector } from "../../../impl/dissemination/failure-detector.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
-import { type FailureDetector, failureDetector as spec } from "../../../specs/dissemination/failure-detector.ts";
+import {
+  type FailureDetector,
+  failureDetector as spec,
+} from "../../../specs/dissemination/failure-detector.ts";
 import { instance, unobserved } from "../../../specs/language/index.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
 
@@ -18,7 +21,11 @@ const toured = (protocol: typeof failureDetector, constants: FailureDetector) =>
   const longest = constants.delay + 1;
   // The spec suspects one tick after its timeout.
   const started = (timeout: number) =>
-    timedCluster(protocol, ["a", "b"], { heartbeat: [TICK, TICK], timeout: (timeout + 1) * TICK, longer: TICK });
+    timedCluster(protocol, ["a", "b"], {
+      heartbeat: [TICK, TICK],
+      timeout: (timeout + 1) * TICK,
+      longer: TICK,
+    });
   let cluster = started(0);
   const timeout = () => cluster.stateOf("a")!.timeouts.b / TICK - 1;
   const result = replayTours(tours(target), {
@@ -34,7 +41,8 @@ const toured = (protocol: typeof failureDetector, constants: FailureDetector) =>
         cluster.network.splice(1);
       },
       hear: () => {
-        if (timeout() === longest && cluster.stateOf("a")!.suspects.length > 0) return "not offered: timeouts have no bound";
+        if (timeout() === longest && cluster.stateOf("a")!.suspects.length > 0)
+          return "not offered: timeouts have no bound";
         return cluster.settle();
       },
       suspect: () => cluster.fire("a", silence),
@@ -44,7 +52,10 @@ const toured = (protocol: typeof failureDetector, constants: FailureDetector) =>
     view: () => {
       const suspects = cluster.stateOf("a")!.suspects.includes("b");
       // Read from the timer, so that it is due exactly when the spec may suspect.
-      const silent = Math.max(0, Math.min(timeout() + 1 - cluster.dueIn("a", silence) / TICK, longest + 1));
+      const silent = Math.max(
+        0,
+        Math.min(timeout() + 1 - cluster.dueIn("a", silence) / TICK, longest + 1),
+      );
       return {
         process: { up: cluster.stateOf("b") !== undefined },
         heartbeat: cluster.network.length === 0 ? null : unobserved,
@@ -72,9 +83,13 @@ test("leaves the spec: the timer is set to the first timeout, though that has gr
     failureDetector.receive.Heartbeat(node, message, from);
     node.expireIn(silence, [node.config.timeout, node.config.timeout]);
   };
-  expect(toured(mutate(failureDetector, { receive: { Heartbeat } }), growing).verdict).toBe("diverges");
+  expect(toured(mutate(failureDetector, { receive: { Heartbeat } }), growing).verdict).toBe(
+    "diverges",
+  );
 });
 
 test("leaves the spec: heartbeats stop", () => {
-  expect(toured(mutate(failureDetector, { expire: { heartbeat: () => {} } }), growing).verdict).toBe("diverges");
+  expect(
+    toured(mutate(failureDetector, { expire: { heartbeat: () => {} } }), growing).verdict,
+  ).toBe("diverges");
 });

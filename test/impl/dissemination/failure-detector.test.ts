@@ -1,12 +1,23 @@
-import { type FailureDetectorState, failureDetector } from "../../../impl/dissemination/failure-detector.ts";
+import {
+  type FailureDetectorState,
+  failureDetector,
+} from "../../../impl/dissemination/failure-detector.ts";
 import { conformance } from "../kit/conformance.ts";
 
 const ask = { type: "suspects" } as const;
 
 conformance<typeof failureDetector.schema, FailureDetectorState, null>(failureDetector, {
   // Suspicions come and go. `unsettled` says what must hold at last.
-  model: { initial: null, apply: () => ({ state: null, result: ask }), open: ["suspects"], partOf: () => "" },
-  unsettled: (states) => (states.some(({ suspects }) => suspects.length > 0) ? "a node that is up is suspected" : undefined),
+  model: {
+    initial: null,
+    apply: () => ({ state: null, result: ask }),
+    open: ["suspects"],
+    partOf: () => "",
+  },
+  unsettled: (states) =>
+    states.some(({ suspects }) => suspects.length > 0)
+      ? "a node that is up is suspected"
+      : undefined,
   explored: { "2 nodes": { nodes: 2, timers: 3, states: 446, requests: [[0, ask]] } },
   simulated: { nodes: 3, seeds: 10, next: () => ask },
   scripted: {

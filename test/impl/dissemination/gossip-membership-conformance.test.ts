@@ -3,7 +3,10 @@ import { expect, test } from "vitest";
 import { replayTours } from "../../../checker/conform/replay-tours.ts";
 import { tours } from "../../../checker/conform/tours.ts";
 import { toursText } from "../../../checker/index.ts";
-import { type GossipMembershipState, gossipMembership } from "../../../impl/dissemination/gossip-membership.ts";
+import {
+  type GossipMembershipState,
+  gossipMembership,
+} from "../../../impl/dissemination/gossip-membership.ts";
 import { type Mistake, mutate } from "../../../impl/kit/protocol.ts";
 import { gossipMembership as spec } from "../../../specs/dissemination/gossip-membership.ts";
 import { type Id, instance, unobserved } from "../../../specs/language/index.ts";
@@ -40,14 +43,21 @@ const toured = (protocol: typeof gossipMembership) => {
       suspect,
       suspectSlow: suspect,
       declareDead: ({ o }) =>
-        cluster.fire(nameOf(o), { type: "suspicion", id: "m", incarnation: newsAt(nameOf(o))!.incarnation }),
+        cluster.fire(nameOf(o), {
+          type: "suspicion",
+          id: "m",
+          incarnation: newsAt(nameOf(o))!.incarnation,
+        }),
       // The one that knows less speaks first, and must be ignored.
       tell: ({ from, to }) => ping(nameOf(to), nameOf(from)),
       refute: ({ o }) => ping(nameOf(o), "m"),
       crash: () => cluster.crash("m"),
     },
     view: () => ({
-      member: { up: newsAt("m") !== undefined, incarnation: newsAt("m")?.incarnation ?? unobserved },
+      member: {
+        up: newsAt("m") !== undefined,
+        incarnation: newsAt("m")?.incarnation ?? unobserved,
+      },
       observer: (id) => {
         const { status, incarnation } = newsAt(nameOf(id))!;
         return { says: status as Exclude<typeof status, "left">, incarnation };
@@ -59,7 +69,10 @@ const toured = (protocol: typeof gossipMembership) => {
 
 test("takes every step of the spec", () => {
   const result = toured(gossipMembership);
-  expect(result, toursText(target, result)).toMatchObject({ verdict: "conforms", replayed: all.edges });
+  expect(result, toursText(target, result)).toMatchObject({
+    verdict: "conforms",
+    replayed: all.edges,
+  });
 });
 
 const { receive, expire } = gossipMembership;
@@ -67,14 +80,16 @@ const mistakes: Record<string, Mistake<typeof gossipMembership.schema, GossipMem
   "old news is believed": {
     receive: {
       Ping: (node, message, from) => {
-        for (const one of message.members) if (one.id !== node.self) node.append({ type: "Learned", ...one });
+        for (const one of message.members)
+          if (one.id !== node.self) node.append({ type: "Learned", ...one });
         receive.Ping(node, message, from);
       },
     },
   },
   "the timer of an earlier suspicion counts": {
     expire: {
-      suspicion: (node, timer) => expire.suspicion(node, { ...timer, incarnation: node.state.members[timer.id].incarnation }),
+      suspicion: (node, timer) =>
+        expire.suspicion(node, { ...timer, incarnation: node.state.members[timer.id].incarnation }),
     },
   },
 };
@@ -90,7 +105,8 @@ test.each([
   [["a", "b", "m"], { period: [20, 30] }],
 ])("all of %j notice a crash, with %j", (nodes, config) => {
   const cluster = timedCluster(gossipMembership, nodes, config);
-  const said = () => new Set(nodes.flatMap((node) => cluster.stateOf(node)?.members.m.status ?? []));
+  const said = () =>
+    new Set(nodes.flatMap((node) => cluster.stateOf(node)?.members.m.status ?? []));
   for (let round = 0; round < 2; round++) {
     cluster.run(1_000);
     expect(said()).toEqual(new Set(["alive"]));

@@ -3,7 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { type GossipMembershipState, gossipMembership } from "../../../impl/dissemination/gossip-membership.ts";
+import {
+  type GossipMembershipState,
+  gossipMembership,
+} from "../../../impl/dissemination/gossip-membership.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { conformance } from "../kit/conformance.ts";
@@ -23,10 +26,16 @@ const wrong = (states: readonly GossipMembershipState[]): string | undefined => 
 conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipMembership, {
   config: { suspicion: [500, 500] },
   // Who is up changes by itself. `unsettled` says what must hold at last.
-  model: { initial: null, apply: () => ({ state: null, result: ask }), open: ["members"], partOf: () => "" },
+  model: {
+    initial: null,
+    apply: () => ({ state: null, result: ask }),
+    open: ["members"],
+    partOf: () => "",
+  },
   wrong,
   unsettled: (states) => {
-    const isAlive = ({ members }: GossipMembershipState) => Object.values(members).every(({ status }) => status === "alive");
+    const isAlive = ({ members }: GossipMembershipState) =>
+      Object.values(members).every(({ status }) => status === "alive");
     return states.every(isAlive) ? undefined : "a node that is up is suspected, or taken for dead";
   },
   explored: { "2 nodes": { nodes: 2, timers: 3, states: 1042, requests: [[0, ask]] } },
@@ -62,7 +71,8 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
     "a member does not increase its incarnation": {
       mistake: {
         apply: {
-          Learned: (state, news) => apply.Learned(state, news.id === state.self ? { ...news, incarnation: 0 } : news),
+          Learned: (state, news) =>
+            apply.Learned(state, news.id === state.self ? { ...news, incarnation: 0 } : news),
         },
       },
       foundBy: "simulated",
@@ -71,13 +81,20 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
       mistake: {
         expire: {
           silence: (node, { id }) =>
-            node.append({ type: "Learned", ...node.state.members[id], status: "suspect", incarnation: 1 }),
+            node.append({
+              type: "Learned",
+              ...node.state.members[id],
+              status: "suspect",
+              incarnation: 1,
+            }),
         },
       },
       foundBy: "a crash becomes known",
     },
     "nobody is asked to help": {
-      mistake: { expire: { patience: (node, { id }) => expire.silence(node, { type: "silence", id }) } },
+      mistake: {
+        expire: { patience: (node, { id }) => expire.silence(node, { type: "silence", id }) },
+      },
       foundBy: "a node that one other cannot reach",
     },
   },
@@ -90,7 +107,11 @@ test("a node joins by a seed, and is known to all", { timeout: 60_000 }, async (
   const config = { period: [20, 30] as [number, number] };
   const run = (id: string, peers: object, joins = false) =>
     start(gossipMembership, { id, peers: { ...peers }, data: join(home, id), join: joins, config });
-  const nodes = [await run("a", { a, b }), await run("b", { a, b }), await run("c", { a, c }, true)];
+  const nodes = [
+    await run("a", { a, b }),
+    await run("b", { a, b }),
+    await run("c", { a, c }, true),
+  ];
   await nodes[0]["add-member"]({ id: "c", address: addressText(c) });
   for (const node of nodes)
     await expect

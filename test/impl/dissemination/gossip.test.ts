@@ -11,11 +11,18 @@ const KEYS = ["x", "y", "constructor"];
 const put = (key: string, now = 1) => ({ type: "put", key, value: `v${now}`, now }) as const;
 const next = (draw: Draw, count: number) => {
   const key = KEYS[draw.choose(KEYS.length)];
-  return draw.chance(0.2) ? ({ type: "delete", key } as const) : ({ type: "put", key, value: `v${count}` } as const);
+  return draw.chance(0.2)
+    ? ({ type: "delete", key } as const)
+    : ({ type: "put", key, value: `v${count}` } as const);
 };
-const knows = (run: Script<Words, GossipState>, node: string, key: string) => itemOf(run.stateOf(node)!, key) !== undefined;
+const knows = (run: Script<Words, GossipState>, node: string, key: string) =>
+  itemOf(run.stateOf(node)!, key) !== undefined;
 
-const compares = (antiEntropy: string, gives: boolean, takes: boolean): Scripted<Words, GossipState> => ({
+const compares = (
+  antiEntropy: string,
+  gives: boolean,
+  takes: boolean,
+): Scripted<Words, GossipState> => ({
   nodes: 2,
   config: { antiEntropy },
   requests: [
@@ -27,7 +34,10 @@ const compares = (antiEntropy: string, gives: boolean, takes: boolean): Scripted
     run.ask(1);
     run.fire("a", "compare");
     run.settle(["a", "b"]);
-    run.require("news goes in the chosen direction", knows(run, "b", "x") === gives && knows(run, "a", "y") === takes);
+    run.require(
+      "news goes in the chosen direction",
+      knows(run, "b", "x") === gives && knows(run, "a", "y") === takes,
+    );
   },
 });
 
@@ -35,7 +45,9 @@ conformance({
   protocol: gossip,
   model: noObject,
   unsettled: (states) =>
-    KEYS.some((key) => new Set(states.map((state) => itemOf(state, key)?.value)).size > 1) ? "nodes differ" : undefined,
+    KEYS.some((key) => new Set(states.map((state) => itemOf(state, key)?.value)).size > 1)
+      ? "nodes differ"
+      : undefined,
   simulated: { nodes: 4, seeds: 1, next },
   alsoSimulated: {
     push: { nodes: 3, seeds: 1, next, config: { antiEntropy: "push", rumour: 0 } },
@@ -90,7 +102,14 @@ conformance({
       mistake: { receive: { Rumour: (node, { item }) => node.append({ type: "Stored", item }) } },
       foundBy: "followed",
     },
-    "rumours alone": { mistake: { expire: { compare: () => {} } }, foundBy: "simulated", large: true },
-    "what is wanted is not sent": { mistake: { receive: { Want: () => {} } }, foundBy: "push and pull" },
+    "rumours alone": {
+      mistake: { expire: { compare: () => {} } },
+      foundBy: "simulated",
+      large: true,
+    },
+    "what is wanted is not sent": {
+      mistake: { receive: { Want: () => {} } },
+      foundBy: "push and pull",
+    },
   },
 });

@@ -31,18 +31,23 @@ test.each([
   ["quorum-store", store],
   ["two-phase-commit-abort", commit],
   ["two-phase-commit-commit", commit],
-])("%s: nodes say, write and answer the same, also from its disks", (name, { core: own, wire, configured }) => {
-  const core = own as unknown as Core<Protocol>;
-  const [options, ...steps] = linesOf(`${name}.jsonl`).map((line) => JSON.parse(line));
-  const states = new Map<string, unknown>();
-  for (const { node, disk, input, effects } of steps) {
-    if (input?.kind === "request") expect(input.command).toSatisfy(wire.isCommand);
-    const step = disk ? core.boot(configured(options), node, disk) : core.step(states.get(node), input);
-    states.set(node, step.state);
-    expect(step.effects.map(withoutId)).toEqual(effects);
-    for (const effect of effects as Effect<Protocol>[]) {
-      if (effect.kind === "send") expect(effect.message).toSatisfy(wire.isMessage);
-      if (effect.kind === "reply") expect(effect.result).toSatisfy(wire.isResult);
+])(
+  "%s: nodes say, write and answer the same, also from its disks",
+  (name, { core: own, wire, configured }) => {
+    const core = own as unknown as Core<Protocol>;
+    const [options, ...steps] = linesOf(`${name}.jsonl`).map((line) => JSON.parse(line));
+    const states = new Map<string, unknown>();
+    for (const { node, disk, input, effects } of steps) {
+      if (input?.kind === "request") expect(input.command).toSatisfy(wire.isCommand);
+      const step = disk
+        ? core.boot(configured(options), node, disk)
+        : core.step(states.get(node), input);
+      states.set(node, step.state);
+      expect(step.effects.map(withoutId)).toEqual(effects);
+      for (const effect of effects as Effect<Protocol>[]) {
+        if (effect.kind === "send") expect(effect.message).toSatisfy(wire.isMessage);
+        if (effect.kind === "reply") expect(effect.result).toSatisfy(wire.isResult);
+      }
     }
-  }
-});
+  },
+);

@@ -27,14 +27,24 @@ test("a turn of the store does what its core does", () => {
   checkpointIfDue(turn);
   expect(turn.step()).toEqual(quorumStore().step(before, { kind: "message", from: "b", message }));
   store.send(turn, "a", message, store.append(turn, [{ type: "Started", start: 9 }]));
-  expect(turn.step().state).toMatchObject({ keys: 1, start: 4, discarded: 5, loopback: [{ message, after: 8 }] });
+  expect(turn.step().state).toMatchObject({
+    keys: 1,
+    start: 4,
+    discarded: 5,
+    loopback: [{ message, after: 8 }],
+  });
   expect([before.copies, before.loopback]).toEqual([{}, []]);
 });
 
 test("a turn of two-phase commit does what its core does", () => {
   const config = commitConfig({ coordinator: "c", participants: ["a"], limits: { log: 1 } });
   const disk = { lsn: 1, records: [{ type: "opened", account: "x", amount: 1 }] } as const;
-  const request = { kind: "request", session: "s", seq: 1, command: { type: "open", account: "y", amount: 2 } } as const;
+  const request = {
+    kind: "request",
+    session: "s",
+    seq: 1,
+    command: { type: "open", account: "y", amount: 2 },
+  } as const;
   const turn = new site.Turn(blank(config, "a", disk) as ParticipantState, commitRules);
   bootParticipant(turn, disk.records);
   onStoreRequest(turn, request);

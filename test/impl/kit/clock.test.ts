@@ -7,7 +7,9 @@ const commands = { put: { key: natural, now: clock }, get: { key: natural } };
 test("the node that is asked says what time it is, whatever the client gives", () => {
   const taken: unknown[] = [];
   const core = timed(
-    { step: (state: null, input: unknown) => ({ state, effects: [], count: taken.push(input) }) } as never,
+    {
+      step: (state: null, input: unknown) => ({ state, effects: [], count: taken.push(input) }),
+    } as never,
     commands,
     () => 7,
   );

@@ -7,11 +7,16 @@ import type { Schema } from "../../../impl/kit/schema.ts";
 
 export type Mutant<W extends Schema, S> = AnyMutant<W, S> & { readonly foundBy: string };
 
-export type Conformance<W extends Schema, S, State> = Omit<Table<W, S, State>, "protocol" | "simulated" | "mutants"> & {
+export type Conformance<W extends Schema, S, State> = Omit<
+  Table<W, S, State>,
+  "protocol" | "simulated" | "mutants"
+> & {
   readonly model: NonNullable<Table<W, S, State>["model"]>;
   readonly simulated: Simulated<W>;
   readonly mutants: Readonly<Record<string, Mutant<W, S>>>;
 };
 
-export const conformance = <W extends Schema, S, State>(protocol: Protocol<W, S>, table: Conformance<W, S, State>): void =>
-  tested({ protocol, ...table });
+export const conformance = <W extends Schema, S, State>(
+  protocol: Protocol<W, S>,
+  table: Conformance<W, S, State>,
+): void => tested({ protocol, ...table });

@@ -20,13 +20,18 @@ const doubling = protocol(
   { name: "doubling", version: 1, schema: words },
   {
     ...{ initial: () => ({}), apply: {}, checkpoint: () => [], receive: {}, expire: {} },
-    serve: { double: (node, { of }, request) => node.reply(request, { type: "total", total: 2 * of }) },
+    serve: {
+      double: (node, { of }, request) => node.reply(request, { type: "total", total: 2 * of }),
+    },
   },
 );
 
 test("what a command leaves out has its default", () => {
   const core = coreOf(doubling);
-  const { state } = core.boot(configOf(doubling, { nodes: ["a"] }), "a", { lsn: 0, records: [] } as never);
+  const { state } = core.boot(configOf(doubling, { nodes: ["a"] }), "a", {
+    lsn: 0,
+    records: [],
+  } as never);
   const command = { type: "double" } as never;
   const { effects } = core.step(state, { kind: "request", session: "s", seq: 1, command });
   expect(effects).toMatchObject([{ kind: "reply", result: { type: "total", total: 42 } }]);
@@ -48,7 +53,10 @@ test("so it has in the calls of a state machine, and a wrong value is named", as
   expect(await client.scale({ of: 4 })).toEqual({ type: "total", total: 8 });
   // @ts-expect-error: this field has no default.
   expect(await client.scale({ by: 4 })).toMatchObject({ type: "refused" });
-  expect(await client.scale({ of: -4 })).toEqual({ type: "refused", why: "of: Too small: expected number to be >=0 (got -4)" });
+  expect(await client.scale({ of: -4 })).toEqual({
+    type: "refused",
+    why: "of: Too small: expected number to be >=0 (got -4)",
+  });
   await client.close();
   await node.close();
 });

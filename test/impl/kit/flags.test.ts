@@ -8,8 +8,12 @@ test("text is read as what the field's type allows", () => {
 });
 
 test("what is not allowed is refused with the reason", () => {
-  expect(() => valueOf("leaseTime", natural.min(1), "0")).toThrow(/^--lease-time: "0" is not allowed: Too small.*>=1$/);
-  expect(() => valueOf("most", natural, "many")).toThrow(/^--most: "many" is not allowed: .*expected number/);
+  expect(() => valueOf("leaseTime", natural.min(1), "0")).toThrow(
+    /^--lease-time: "0" is not allowed: Too small.*>=1$/,
+  );
+  expect(() => valueOf("most", natural, "many")).toThrow(
+    /^--most: "many" is not allowed: .*expected number/,
+  );
 });
 
 test.each([
@@ -19,6 +23,9 @@ test.each([
   [interval(1, 2), "9,x", "expected tuple"],
   [interval(1, 2), "-5,3", "Too small"],
   [interval(1, 2), "900,100", "expected the shorter time first"],
-])("a field that may be left out does not take its default for a wrong value: %#", (type, text, why) => {
-  expect(() => valueOf("w", type, text)).toThrow(why);
-});
+])(
+  "a field that may be left out does not take its default for a wrong value: %#",
+  (type, text, why) => {
+    expect(() => valueOf("w", type, text)).toThrow(why);
+  },
+);

@@ -36,18 +36,26 @@ const named = (timer: string): string => {
 
 /** The kit also joins records that follow each other into one effect. */
 const comparable = (effect: Effect<Protocol>): object[] => {
-  if (effect.kind === "append") return effect.records.map((record, i) => ({ lsn: effect.lsn + i, record }));
+  if (effect.kind === "append")
+    return effect.records.map((record, i) => ({ lsn: effect.lsn + i, record }));
   return ["timer" in effect ? { ...effect, timer: named(effect.timer) } : effect];
 };
 
-const compare = <P extends Protocol>(simulation: Simulation<P>, [other, flat]: Twin<P>, seed: number): void => {
+const compare = <P extends Protocol>(
+  simulation: Simulation<P>,
+  [other, flat]: Twin<P>,
+  seed: number,
+): void => {
   const { core: pure } = simulation;
   const live = other as Core<P>;
   const twins = new Map<P["state"], P["state"]>();
   const [wanted, done]: Effect<P>[][] = [[], []];
   const both = (step: Step<P>, twin: Step<P>): Step<P> => {
     deepStrictEqual(flat(twin.state as never), step.state);
-    deepStrictEqual(twin.effects.flatMap(comparable).length, step.effects.flatMap(comparable).length);
+    deepStrictEqual(
+      twin.effects.flatMap(comparable).length,
+      step.effects.flatMap(comparable).length,
+    );
     twins.set(step.state, twin.state);
     wanted.push(...step.effects);
     done.push(...twin.effects);
@@ -57,7 +65,8 @@ const compare = <P extends Protocol>(simulation: Simulation<P>, [other, flat]: T
     ...pure,
     boot: (...given) => both(pure.boot(...given), live.boot(...given)),
     step: (state, input) => {
-      const same = input.kind === "timer" && flat !== itself ? { ...input, timer: named(input.timer) } : input;
+      const same =
+        input.kind === "timer" && flat !== itself ? { ...input, timer: named(input.timer) } : input;
       return both(pure.step(state, input), live.step(twins.get(state), same));
     },
   };
@@ -74,11 +83,16 @@ test.each([
   for (let seed = 0; seed < SEEDS; seed++) {
     const shape = store.shapeOf(seed);
     const limits = { ...shape.options.limits, operations: 2 + (seed % 3) };
-    const simulation = store.simulationOf({ ...shape, options: { ...shape.options, limits } }, quorumRules);
+    const simulation = store.simulationOf(
+      { ...shape, options: { ...shape.options, limits } },
+      quorumRules,
+    );
     let count = 0;
     const next: typeof simulation.workload.next = (draw, client) => ({
       to: simulation.workload.next(draw, client).to,
-      command: draw.chance(0.1) ? { type: "list" } : registerCommand(draw, count++, `k${draw.choose(2)}`),
+      command: draw.chance(0.1)
+        ? { type: "list" }
+        : registerCommand(draw, count++, `k${draw.choose(2)}`),
     });
     compare({ ...simulation, workload: { ...simulation.workload, clients: 4, next } }, twin, seed);
   }

@@ -15,7 +15,14 @@ export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): Syste
   const whole = system(options);
   const first = options.core.replacing!(7);
   const disk = { ...emptyDisk, lsn: 1, records: [first] };
-  const b = deepFreeze<DownHost<P>>({ up: false, core: undefined, disk, held: [], timers: {} as Timers<P>, choice: undefined });
+  const b = deepFreeze<DownHost<P>>({
+    up: false,
+    core: undefined,
+    disk,
+    held: [],
+    timers: {} as Timers<P>,
+    choice: undefined,
+  });
   return {
     ...whole,
     *successors(state) {
@@ -42,14 +49,19 @@ export const walked = <P extends Protocol, D extends AnySpec>(
     const watched = watch(target, mapping);
     let [state] = whole.initial();
     watched.start(state);
-    for (let steps = [...whole.successors(state)]; steps.length > 0; steps = [...whole.successors(state)]) {
+    for (
+      let steps = [...whole.successors(state)];
+      steps.length > 0;
+      steps = [...whole.successors(state)]
+    ) {
       // Or requests and faults would all come at the beginning.
       const usual = steps.filter(({ action }) => ["deliver", "sync", "restart"].includes(action));
       const some = usual.length > 0 && draw.chance(0.8) ? usual : steps;
       const step = some[draw.choose(some.length)];
       state = step.state;
       const { verdict } = watched.step(step, state);
-      if (verdict !== "conforms") return { wrong: `${verdict} with seed ${seed}: ${runText(target, watched.report(0))}` };
+      if (verdict !== "conforms")
+        return { wrong: `${verdict} with seed ${seed}: ${runText(target, watched.report(0))}` };
     }
     const { neverMatched } = watched.report(0);
     never = never.filter((action) => neverMatched.includes(action));

@@ -43,17 +43,22 @@ class World<P extends Types> {
     let lsn = 0;
     for (const effect of effects) {
       if (effect.kind === "append") lsn = effect.lsn + effect.records.length - 1;
-      if (effect.kind === "send") this.#flying.push({ from: node, to: effect.to, message: effect.message });
+      if (effect.kind === "send")
+        this.#flying.push({ from: node, to: effect.to, message: effect.message });
       if (effect.kind === "setTimer") this.#timers.set(`${node} ${effect.timer}`, node);
       if (effect.kind === "cancelTimer") this.#timers.delete(`${node} ${effect.timer}`);
       if (effect.kind === "reply")
-        this.history = this.history.map((one) => (one.id === effect.session ? { ...one, result: effect.result } : one));
+        this.history = this.history.map((one) =>
+          one.id === effect.session ? { ...one, result: effect.result } : one,
+        );
     }
     if (lsn > 0) this.#take(node, { kind: "durable", lsn });
   }
 
   ask(id: string, command: P["command"]): void {
-    const after = new Set(this.history.filter(({ result }) => result !== undefined).map((one) => one.id));
+    const after = new Set(
+      this.history.filter(({ result }) => result !== undefined).map((one) => one.id),
+    );
     this.history = [...this.history, { id, client: id, call: command, result: undefined, after }];
     this.#take(["a", "b", "c"][this.#random(3)], { kind: "request", session: id, seq: 1, command });
   }
@@ -105,10 +110,15 @@ export const historyOf = <W extends Schema, S extends Joining>(
   seed: number,
   { next, config = {}, steps }: Lost<W>,
 ): { readonly history: readonly Seen[]; readonly isJoined: boolean } => {
-  const { history, state } = runOf(liveCoreOf(protocol), configOf(protocol, { nodes: ["a", "b", "c"], ...config }), seed, {
-    next,
-    steps,
-  });
+  const { history, state } = runOf(
+    liveCoreOf(protocol),
+    configOf(protocol, { nodes: ["a", "b", "c"], ...config }),
+    seed,
+    {
+      next,
+      steps,
+    },
+  );
   return { history, isJoined: state.state.joining === null };
 };
 
@@ -120,7 +130,10 @@ export const runOf = <P extends Types>(
   {
     next,
     steps,
-  }: { readonly next: (random: (below: number) => number, count: number) => P["command"]; readonly steps: number },
+  }: {
+    readonly next: (random: (below: number) => number, count: number) => P["command"];
+    readonly steps: number;
+  },
 ): { readonly history: readonly Seen[]; readonly state: P["state"] } => {
   const random = randomFrom(seed);
   const world = new World(random, core, config);

@@ -14,7 +14,13 @@ const started = async <W extends Schema, S>(protocol: Protocol<W, S>, config: ob
   const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
   const nodes = await Promise.all(
     Object.entries(peers).map(([id, own]) =>
-      start(protocol, { id, peers: { [id]: own, ...peers }, data: join(home, id), config: config as never, timeoutMs: 60_000 }),
+      start(protocol, {
+        id,
+        peers: { [id]: own, ...peers },
+        data: join(home, id),
+        config: config as never,
+        timeoutMs: 60_000,
+      }),
     ),
   );
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.close()))));
@@ -27,7 +33,10 @@ test("a ring has all nodes", async () => {
 });
 
 test("three-phase commit has one coordinator", async () => {
-  const nodes = await started(threePhaseCommit, { patience: [30_000, 30_000], silence: [30_000, 30_000] });
+  const nodes = await started(threePhaseCommit, {
+    patience: [30_000, 30_000],
+    silence: [30_000, 30_000],
+  });
   expect(await Promise.all(nodes.map((node) => node.prepare({ transaction: "t" })))).toEqual(
     Array(3).fill({ type: "committed" }),
   );

@@ -4,11 +4,15 @@ import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
 
 type Value = string | null;
 
-export const register: Model<Value, { type: string; key: string; value?: Value; expected?: Value }> = {
+export const register: Model<
+  Value,
+  { type: string; key: string; value?: Value; expected?: Value }
+> = {
   initial: null,
   apply: (current, { type, expected, value = null }) => {
     if (type === "get") return { state: current, result: { type: "value", value: current } };
-    if (type === "cas" && expected !== current) return { state: current, result: { type: "different", value: current } };
+    if (type === "cas" && expected !== current)
+      return { state: current, result: { type: "different", value: current } };
     return { state: value, result: { type: "value", value } };
   },
   open: ["unknown"],

@@ -13,9 +13,14 @@ test("while its disk stalls a node answers that nothing is known", async () => {
     const file = await realFiles.open(path, how);
     return { ...file, sync: () => stall.then(file.sync) };
   };
-  const options = nodeOptions(casPaxos, { ...placed({ data: temporaryFolder() }), config: { retry: [1, 1] } });
+  const options = nodeOptions(casPaxos, {
+    ...placed({ data: temporaryFolder() }),
+    config: { retry: [1, 1] },
+  });
   const node = await startNode(options, { files: { ...realFiles, open }, lock: lockDirectory });
   onTestFinished(node.stop);
   stall = new Promise((resume) => onTestFinished(() => resume()));
-  expect(await node.request({ type: "put", key: "k", value: "x" }, 30_000)).toEqual({ type: "unknown" });
+  expect(await node.request({ type: "put", key: "k", value: "x" }, 30_000)).toEqual({
+    type: "unknown",
+  });
 });

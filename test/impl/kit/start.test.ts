@@ -19,12 +19,18 @@ test("a node inside a program is asked without a connection, and keeps what it a
   const data = join(folder(), "data");
   const config = { election: [5, 10] as [number, number] };
   const before = await start(raft(keyValue), { data, config });
-  expect(await before.put({ key: "colour", value: "blue" })).toEqual({ type: "value", value: "blue", version: 1 });
+  expect(await before.put({ key: "colour", value: "blue" })).toEqual({
+    type: "value",
+    value: "blue",
+    version: 1,
+  });
   const client = connect(raft(keyValue), { at: [before.node.address] });
   expect(await client.list()).toEqual({ type: "keys", keys: ["colour"] });
   await client.close();
   await before.close();
-  await expect(before.get({ key: "colour" })).rejects.toThrow("the node has stopped: it was not sent, so it was not done");
+  await expect(before.get({ key: "colour" })).rejects.toThrow(
+    "the node has stopped: it was not sent, so it was not done",
+  );
 
   const after = await start(raft(keyValue), { data, config });
   expect(await after.get({ key: "colour" })).toEqual({ type: "value", value: "blue", version: 1 });
@@ -37,12 +43,20 @@ test("three nodes of one program", async () => {
   // On a busy machine an answer may take long.
   const config = { retry: [20_000, 30_000] as [number, number] };
   const [a, b, c] = await Promise.all(
-    (["a", "b", "c"] as const).map((id) => start(casPaxos, { id, peers, data: join(home, id), config })),
+    (["a", "b", "c"] as const).map((id) =>
+      start(casPaxos, { id, peers, data: join(home, id), config }),
+    ),
   );
   expect(await a.put({ key: "colour", value: "blue" })).toEqual({ type: "value", value: "blue" });
-  expect(await b.cas({ key: "colour", expected: "blue", value: "green" })).toEqual({ type: "value", value: "green" });
+  expect(await b.cas({ key: "colour", expected: "blue", value: "green" })).toEqual({
+    type: "value",
+    value: "green",
+  });
   expect(await c.get({ key: "colour" })).toEqual({ type: "value", value: "green" });
-  expect(await c.get({ key: "" })).toMatchObject({ type: "refused", why: expect.stringContaining("key") });
+  expect(await c.get({ key: "" })).toMatchObject({
+    type: "refused",
+    why: expect.stringContaining("key"),
+  });
   await Promise.all([a, b, c].map((node) => node.close()));
 });
 

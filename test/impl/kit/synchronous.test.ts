@@ -19,7 +19,8 @@ const handlers = {
   serve: { ask: () => {} },
   expire: {},
 };
-const declare = (changes: object = {}) => protocol({ name: "p", version: 1, schema: words }, { ...handlers, ...changes });
+const declare = (changes: object = {}) =>
+  protocol({ name: "p", version: 1, schema: words }, { ...handlers, ...changes });
 const machine = {
   name: "m",
   commands: { add: {} },
@@ -32,30 +33,46 @@ const promise = () => Promise.reject(new Error("too late"));
 test("an async function is rejected where it is declared", () => {
   const receive = { Ping: async () => {} };
   expect(() => declare({ receive })).toThrow("p: receive.Ping is an async function");
-  expect(() => declare({ checkpoint: async function* () {} })).toThrow("p: checkpoint is an async function");
+  expect(() => declare({ checkpoint: async function* () {} })).toThrow(
+    "p: checkpoint is an async function",
+  );
   expect(() => mutate(declare(), { receive })).toThrow("p: receive.Ping is an async function");
-  expect(() => replicated({ ...machine, apply: { add: async () => ({}) } } as never)).toThrow("m: apply.add is an async");
+  expect(() => replicated({ ...machine, apply: { add: async () => ({}) } } as never)).toThrow(
+    "m: apply.add is an async",
+  );
   const snapshot = { save: () => ({}), load: async () => ({}) };
-  expect(() => replicated({ ...machine, snapshot } as never)).toThrow("m: snapshot.load is an async");
+  expect(() => replicated({ ...machine, snapshot } as never)).toThrow(
+    "m: snapshot.load is an async",
+  );
 });
 
-test.each([coreOf, liveCoreOf])("a handler that returns a promise is rejected when it runs", (makeCore) => {
-  const run = (changes: object, input?: object) => () => {
-    const core = makeCore(declare(changes));
-    const { state } = core.boot({ nodes: ["a", "b"] }, "a", { lsn: 1, records: [{ type: "Noted" }] } as never);
-    return input && core.step(state, input as never);
-  };
-  const message = { kind: "message", from: "b", message: { type: "Ping" } };
-  const request = { kind: "request", session: "s", seq: 1, command: { type: "ask" } };
-  expect(run({}, message)).not.toThrow();
-  expect(run({ initial: promise })).toThrow("p: initial returned a promise");
-  expect(run({ apply: { Noted: promise } })).toThrow("p: apply.Noted returned a promise");
-  expect(run({ receive: { Ping: promise } }, message)).toThrow("p: receive.Ping returned a promise");
-  expect(run({ serve: promise }, request)).toThrow("p: serve returned a promise");
-});
+test.each([coreOf, liveCoreOf])(
+  "a handler that returns a promise is rejected when it runs",
+  (makeCore) => {
+    const run = (changes: object, input?: object) => () => {
+      const core = makeCore(declare(changes));
+      const { state } = core.boot({ nodes: ["a", "b"] }, "a", {
+        lsn: 1,
+        records: [{ type: "Noted" }],
+      } as never);
+      return input && core.step(state, input as never);
+    };
+    const message = { kind: "message", from: "b", message: { type: "Ping" } };
+    const request = { kind: "request", session: "s", seq: 1, command: { type: "ask" } };
+    expect(run({}, message)).not.toThrow();
+    expect(run({ initial: promise })).toThrow("p: initial returned a promise");
+    expect(run({ apply: { Noted: promise } })).toThrow("p: apply.Noted returned a promise");
+    expect(run({ receive: { Ping: promise } }, message)).toThrow(
+      "p: receive.Ping returned a promise",
+    );
+    expect(run({ serve: promise }, request)).toThrow("p: serve returned a promise");
+  },
+);
 
 test("a state machine that returns a promise is rejected", () => {
-  expect(() => replicated({ ...machine, initial: promise } as never)).toThrow("m: initial returned a promise");
+  expect(() => replicated({ ...machine, initial: promise } as never)).toThrow(
+    "m: initial returned a promise",
+  );
   const late = replicated({ ...machine, apply: { add: promise } } as never);
   expect(() => resultOf(late as never, {}, { type: "add" })).toThrow("apply returned a promise");
 });

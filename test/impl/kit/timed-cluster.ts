@@ -7,7 +7,11 @@ import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Envelope } from "../../../impl/runtime/cluster.ts";
 import type { Input, Step } from "../../../impl/runtime/core.ts";
 
-export const timedCluster = <W extends Schema, S>(protocol: Protocol<W, S>, nodes: readonly string[], given: object = {}) => {
+export const timedCluster = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  nodes: readonly string[],
+  given: object = {},
+) => {
   type Types = Words<W, S>;
   const core = liveCoreOf(protocol);
   const config = configOf(protocol, { nodes, ...given });
@@ -20,9 +24,11 @@ export const timedCluster = <W extends Schema, S>(protocol: Protocol<W, S>, node
   const perform = (node: string, { state, effects }: Step<Types>): void => {
     up.set(node, state);
     for (const effect of effects) {
-      if (effect.kind === "send") network.push({ from: node, to: effect.to, message: effect.message });
+      if (effect.kind === "send")
+        network.push({ from: node, to: effect.to, message: effect.message });
       else if (effect.kind === "append") disks[node].push(...effect.records);
-      else if (effect.kind === "setTimer") deadlines[node].set(effect.timer, now + effect.milliseconds[0]);
+      else if (effect.kind === "setTimer")
+        deadlines[node].set(effect.timer, now + effect.milliseconds[0]);
       else if (effect.kind === "cancelTimer") deadlines[node].delete(effect.timer);
     }
     if (state.durable < state.lsn) take(node, { kind: "durable", lsn: state.lsn });
@@ -36,10 +42,12 @@ export const timedCluster = <W extends Schema, S>(protocol: Protocol<W, S>, node
   };
   const start = (node: string): void =>
     perform(node, core.boot(config, node, { lsn: disks[node].length, records: disks[node] }));
-  const deliver = ({ from, to, message }: Envelope<Types>): void => take(to, { kind: "message", from, message });
+  const deliver = ({ from, to, message }: Envelope<Types>): void =>
+    take(to, { kind: "message", from, message });
   /** Until nothing is in flight. What does not arrive is lost. */
   const settle = (arrives: (envelope: Envelope<Types>) => boolean = () => true): void => {
-    for (let next = network.shift(); next !== undefined; next = network.shift()) if (arrives(next)) deliver(next);
+    for (let next = network.shift(); next !== undefined; next = network.shift())
+      if (arrives(next)) deliver(next);
   };
 
   for (const node of nodes) start(node);
@@ -61,7 +69,8 @@ export const timedCluster = <W extends Schema, S>(protocol: Protocol<W, S>, node
     /** Timers fire when they are due, and messages take no time. */
     run: (milliseconds: number, arrives?: (envelope: Envelope<Types>) => boolean): void => {
       for (const end = now + milliseconds; now < end; now++) {
-        for (const node of nodes) for (const [timer, due] of deadlines[node]) if (due <= now) expire(node, timer);
+        for (const node of nodes)
+          for (const [timer, due] of deadlines[node]) if (due <= now) expire(node, timer);
         settle(arrives);
       }
     },

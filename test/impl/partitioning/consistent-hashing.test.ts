@@ -12,13 +12,23 @@ test("the replicas are those of the spec", () => {
   const position = (text: string) =>
     text.includes("#") ? text.charCodeAt(0) * 37 + Number(text.split("#")[1]) * 101 : Number(text);
   const positionsOf = (node: string) => [0, 1, 2].map((i) => position(`${node}#${i}`));
-  const positions = Object.fromEntries(["a", "b", "c", "d", "e"].map((node) => [node, positionsOf(node)]));
+  const positions = Object.fromEntries(
+    ["a", "b", "c", "d", "e"].map((node) => [node, positionsOf(node)]),
+  );
   expect(new Set(Object.values(positions).flat()).size).toBe(15);
   fc.assert(
-    fc.property(names, fc.integer({ min: 3_500, max: 4_100 }), fc.integer({ min: 1, max: 6 }), (nodes, key, count) => {
-      const ours = hashRing(nodes, { virtualNodes: 3, hash: position }).replicasOf(String(key), count);
-      expect(ours).toEqual(replicasOf(ringOf(positions, nodes), key, count));
-    }),
+    fc.property(
+      names,
+      fc.integer({ min: 3_500, max: 4_100 }),
+      fc.integer({ min: 1, max: 6 }),
+      (nodes, key, count) => {
+        const ours = hashRing(nodes, { virtualNodes: 3, hash: position }).replicasOf(
+          String(key),
+          count,
+        );
+        expect(ours).toEqual(replicasOf(ringOf(positions, nodes), key, count));
+      },
+    ),
   );
 });
 
@@ -32,7 +42,8 @@ test("when a node joins, keys move only to it, and about its share of them", () 
 
 test("when a node leaves, its keys go to their next replicas", () => {
   const after = ring.without("b");
-  for (const key of keys) expect(after.ownerOf(key)).toBe(ring.replicasOf(key, 2).find((node) => node !== "b"));
+  for (const key of keys)
+    expect(after.ownerOf(key)).toBe(ring.replicasOf(key, 2).find((node) => node !== "b"));
 });
 
 test("each node has its share of the keys, and the order of the nodes does not matter", () => {
@@ -47,7 +58,11 @@ test("each node has its share of the keys, and the order of the nodes does not m
 describe("refuses", () => {
   test.each([
     ["a ring without nodes", () => hashRing([]).ownerOf("x"), "the ring has no nodes"],
-    ["no virtual nodes", () => hashRing(["a"], { virtualNodes: 0 }), "the number of virtual nodes is 0"],
+    [
+      "no virtual nodes",
+      () => hashRing(["a"], { virtualNodes: 0 }),
+      "the number of virtual nodes is 0",
+    ],
     ["half a replica", () => ring.replicasOf("x", 0.5), "the number of replicas is 0.5"],
     ["one text for the nodes", () => hashRing("abc"), "the nodes are the text"],
   ])("%s", (_, act, message) => {

@@ -3,7 +3,12 @@ import { expect, onTestFinished, test } from "vitest";
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
-import { connectRouter, hashPartitioning, slotOf, start } from "../../../impl/entries/hash-partitioning.ts";
+import {
+  connectRouter,
+  hashPartitioning,
+  slotOf,
+  start,
+} from "../../../impl/entries/hash-partitioning.ts";
 import { hashPartitioningMapping } from "../../../impl/partitioning/hash-partitioning/hash-partitioning.mapping.ts";
 import { placeOf } from "../../../impl/partitioning/hash-partitioning/words.ts";
 import { hashPartitioning as spec } from "../../../specs/partitioning/hash-partitioning.ts";
@@ -67,7 +72,9 @@ conformance({
       if (draw.chance(0.2)) return move("abc"[draw.choose(3)]);
       const key = KEYS[draw.choose(KEYS.length)];
       // The last redirection of this key, however old.
-      const told = history.findLast(({ call, result }) => result?.type === "ask" && (call as Command).key === key)?.result;
+      const told = history.findLast(
+        ({ call, result }) => result?.type === "ask" && (call as Command).key === key,
+      )?.result;
       const command = [
         get(key),
         get(key),
@@ -75,7 +82,10 @@ conformance({
         put(key, `v${count}`),
         { ...get(key), type: "delete" } as const,
       ][draw.choose(5)];
-      return { ...command, ...(told && { redirected: (told as Tagged & { redirected: number }).redirected }) };
+      return {
+        ...command,
+        ...(told && { redirected: (told as Tagged & { redirected: number }).redirected }),
+      };
     },
   },
   spec,
@@ -97,13 +107,27 @@ conformance({
         ],
       ],
       allows: ({ action, args }, { replies }) =>
-        action !== "request" || !("redirected" in args.command) || replies.some(({ result }) => result.type === "ask"),
-      takes: ["beginImport", "beginExport", "moveKey", "endImport", "endExport", "write", "redirect", "writeRedirected"],
+        action !== "request" ||
+        !("redirected" in args.command) ||
+        replies.some(({ result }) => result.type === "ask"),
+      takes: [
+        "beginImport",
+        "beginExport",
+        "moveKey",
+        "endImport",
+        "endExport",
+        "write",
+        "redirect",
+        "writeRedirected",
+      ],
       large: true,
     },
   },
   mutants: {
-    "a write that was not redirected is taken during a move": { mistake: { serve: { put: unasked } }, foundBy: "followed" },
+    "a write that was not redirected is taken during a move": {
+      mistake: { serve: { put: unasked } },
+      foundBy: "followed",
+    },
     "the new owner takes writes that were not redirected": {
       mistake: { serve: { put: unasked } },
       foundBy: "simulated",
@@ -113,28 +137,48 @@ conformance({
       mistake: {
         receive: {
           Key: (node, message, from) =>
-            receive.Key(node, { ...message, partition: message.partition && { ...message.partition, rows: [] } }, from),
+            receive.Key(
+              node,
+              { ...message, partition: message.partition && { ...message.partition, rows: [] } },
+              from,
+            ),
         },
       },
       foundBy: "a move, one crash",
     },
-    "a key is confirmed before it is on disk": { mistake: { early: ["Imported"] }, foundBy: "simulated", large: true },
+    "a key is confirmed before it is on disk": {
+      mistake: { early: ["Imported"] },
+      foundBy: "simulated",
+      large: true,
+    },
   },
 });
 
 test("a router finds rows while their range is split and merged", async () => {
   const home = temporaryFolder();
   const peers = { a: await freeAddress(), b: await freeAddress() };
-  const nodes = await Promise.all(["a", "b"].map((id) => start(hashPartitioning, { id, peers, data: join(home, id) })));
-  const [router, operator] = [peers.b, peers.a].map((at) => connectRouter({ at: [at], timeoutMs: 120_000 }));
-  onTestFinished(async () => void (await Promise.all([router, operator, ...nodes].map((one) => one.close()))));
+  const nodes = await Promise.all(
+    ["a", "b"].map((id) => start(hashPartitioning, { id, peers, data: join(home, id) })),
+  );
+  const [router, operator] = [peers.b, peers.a].map((at) =>
+    connectRouter({ at: [at], timeoutMs: 120_000 }),
+  );
+  onTestFinished(
+    async () => void (await Promise.all([router, operator, ...nodes].map((one) => one.close()))),
+  );
   const write = async (key: string) => {
-    for (const sort of "3142") expect(await router.put({ key, sort, value: key })).toEqual({ type: "written" });
+    for (const sort of "3142")
+      expect(await router.put({ key, sort, value: key })).toEqual({ type: "written" });
   };
-  const ranges = async () => (await operator.slots()).ranges.map(({ first, last, owner }) => `${first}-${last} ${owner}`);
+  const ranges = async () =>
+    (await operator.slots()).ranges.map(({ first, last, owner }) => `${first}-${last} ${owner}`);
 
   await write(x);
-  await Promise.all([operator.move({ first: 0, last: 1, to: "b" }), ...KEYS.map(write), write("__proto__")]);
+  await Promise.all([
+    operator.move({ first: 0, last: 1, to: "b" }),
+    ...KEYS.map(write),
+    write("__proto__"),
+  ]);
   expect(await ranges()).toEqual(["0-1 b", "2-127 a", "128-255 b"]);
   expect(await operator.move({ first: 0, last: 1, to: "a" })).toEqual({ type: "arrived" });
   expect(await ranges()).toEqual(["0-127 a", "128-255 b"]);
@@ -144,10 +188,15 @@ test("a router finds rows while their range is split and merged", async () => {
       rows: [..."23"].map((sort) => ({ sort, value: key })),
     });
 
-  expect(await operator.move({ first: 0, to: "z" })).toEqual({ type: "refused", why: 'to: "z" is none of the nodes: a, b' });
+  expect(await operator.move({ first: 0, to: "z" })).toEqual({
+    type: "refused",
+    why: 'to: "z" is none of the nodes: a, b',
+  });
   expect(await operator.move({ first: 256, to: "a" })).toMatchObject({ type: "refused" });
   const large = await Promise.all(
-    [..."0123456789abcdef"].map((sort) => router.put({ key: "large", sort, value: "v".repeat(65_536) })),
+    [..."0123456789abcdef"].map((sort) =>
+      router.put({ key: "large", sort, value: "v".repeat(65_536) }),
+    ),
   );
   expect(large.filter(({ type }) => type === "refused")).toEqual([
     { type: "refused", why: expect.stringContaining("it is full") },

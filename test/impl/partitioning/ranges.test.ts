@@ -20,13 +20,21 @@ test("tables change as those of the spec", () => {
       for (const { kind, key, owner } of changes) {
         const range = spec.rangeOf(theirs, key);
         const [name, isFirst] = [nameOf(key), range.from === key];
-        if (kind === "split") [ours, theirs] = [rangeTable.split(ours, name), spec.split(theirs, key)];
+        if (kind === "split")
+          [ours, theirs] = [rangeTable.split(ours, name), spec.split(theirs, key)];
         else if (kind === "move" && isFirst && range.owner !== owner)
           [ours, theirs] = [rangeTable.move(ours, name, owner), spec.move(theirs, key, owner)];
-        else if (kind === "merge" && isFirst && key > 0 && spec.rangeOf(theirs, key - 1).owner === range.owner)
+        else if (
+          kind === "merge" &&
+          isFirst &&
+          key > 0 &&
+          spec.rangeOf(theirs, key - 1).owner === range.owner
+        )
           [ours, theirs] = [rangeTable.merge(ours, name), spec.merge(theirs, key)];
         expect(ours).toEqual(theirs.map(({ from, ...rest }) => ({ from: nameOf(from), ...rest })));
-        expect(rangeTable.rangeOf(ours, name)).toMatchObject({ from: nameOf(spec.rangeOf(theirs, key).from) });
+        expect(rangeTable.rangeOf(ours, name)).toMatchObject({
+          from: nameOf(spec.rangeOf(theirs, key).from),
+        });
       }
     }),
   );
@@ -59,7 +67,10 @@ test("what has come back is not dropped as left over", () => {
   ownedRanges.close(ranges, all, 2);
   ownedRanges.leave(ranges, all, 2);
   ownedRanges.expect(ranges, end);
-  expect([ownedRanges.stateOf(ranges, end), ownedRanges.hasLeft(ranges, end, 2)]).toEqual(["away", false]);
+  expect([ownedRanges.stateOf(ranges, end), ownedRanges.hasLeft(ranges, end, 2)]).toEqual([
+    "away",
+    false,
+  ]);
   expect(ownedRanges.hasLeft(ranges, { from: "", until: "m" }, 2)).toBe(true);
 });
 

@@ -37,9 +37,14 @@ export interface Bank {
 }
 
 export const bankAt = async (addresses: Readonly<Record<Site, Address>>): Promise<Bank> => {
-  const clients = { bank: bankClient(addresses.bank), east: bankClient(addresses.east), west: bankClient(addresses.west) };
+  const clients = {
+    bank: bankClient(addresses.bank),
+    east: bankClient(addresses.east),
+    west: bankClient(addresses.west),
+  };
   const told = new Map<string, { outcome: Outcome; amount: number }>();
-  const command = (id: string, amount: number) => ({ type: "transfer", id, from: alice, to: bob, amount }) as const;
+  const command = (id: string, amount: number) =>
+    ({ type: "transfer", id, from: alice, to: bob, amount }) as const;
 
   const balanceOf = async (site: "east" | "west", account: string): Promise<number> => {
     for (;;) {
@@ -49,8 +54,12 @@ export const bankAt = async (addresses: Readonly<Record<Site, Address>>): Promis
     }
   };
 
-  expect(await clients.east.request({ type: "open", account: "alice", amount: OPENED })).toEqual({ type: "opened" });
-  expect(await clients.west.request({ type: "open", account: "bob", amount: OPENED })).toEqual({ type: "opened" });
+  expect(await clients.east.request({ type: "open", account: "alice", amount: OPENED })).toEqual({
+    type: "opened",
+  });
+  expect(await clients.west.request({ type: "open", account: "bob", amount: OPENED })).toEqual({
+    type: "opened",
+  });
   return {
     told,
     transfer: async (id, amount) => {
@@ -69,7 +78,10 @@ export const bankAt = async (addresses: Readonly<Record<Site, Address>>): Promis
         (sum, { outcome, amount }) => sum + (outcome.type === "committed" ? amount : 0),
         0,
       );
-      expect([await balanceOf("east", "alice"), await balanceOf("west", "bob")]).toEqual([OPENED - moved, OPENED + moved]);
+      expect([await balanceOf("east", "alice"), await balanceOf("west", "bob")]).toEqual([
+        OPENED - moved,
+        OPENED + moved,
+      ]);
     },
   };
 };

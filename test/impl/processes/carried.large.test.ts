@@ -6,18 +6,27 @@ import { kill } from "./processes.ts";
 import { operated, said } from "./quorate-run.ts";
 
 const NAMES = ["a", "b", "c"] as const;
-const machine = ["--machine", resolve(import.meta.dirname, "../../../impl/transactions/lock-service.ts")];
+const machine = [
+  "--machine",
+  resolve(import.meta.dirname, "../../../impl/transactions/lock-service.ts"),
+];
 
-test.for(["zab", "primary-backup"])("%s keeps a lock that was granted, whichever node is killed", async (protocol) => {
-  const { nodes, addresses, start } = await operated(NAMES, protocol, ...machine);
-  const at = ["--at", Object.values(addresses).map(addressText).join()];
-  const ask = (...words: string[]) => said("ask", protocol, ...machine, ...words, ...at);
-  for (const name of NAMES) {
-    expect(await ask("acquire", "--name", name)).toEqual([0, expect.stringContaining("granted")]);
-    await kill(nodes[name]);
-    for (const held of NAMES.slice(0, NAMES.indexOf(name) + 1))
-      expect(await ask("holder", "--name", held)).toEqual([0, expect.stringContaining("held")]);
-    await start(name);
-  }
-  expect(await said("status", ...at)).toEqual([0, expect.stringMatching(/role +(leader|primary)/)]);
-});
+test.for(["zab", "primary-backup"])(
+  "%s keeps a lock that was granted, whichever node is killed",
+  async (protocol) => {
+    const { nodes, addresses, start } = await operated(NAMES, protocol, ...machine);
+    const at = ["--at", Object.values(addresses).map(addressText).join()];
+    const ask = (...words: string[]) => said("ask", protocol, ...machine, ...words, ...at);
+    for (const name of NAMES) {
+      expect(await ask("acquire", "--name", name)).toEqual([0, expect.stringContaining("granted")]);
+      await kill(nodes[name]);
+      for (const held of NAMES.slice(0, NAMES.indexOf(name) + 1))
+        expect(await ask("holder", "--name", held)).toEqual([0, expect.stringContaining("held")]);
+      await start(name);
+    }
+    expect(await said("status", ...at)).toEqual([
+      0,
+      expect.stringMatching(/role +(leader|primary)/),
+    ]);
+  },
+);

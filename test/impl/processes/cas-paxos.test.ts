@@ -6,10 +6,14 @@ import { suffer } from "./faults.ts";
 import { linked } from "./linked.ts";
 import { registerClients } from "./register-clients.ts";
 
-test("a killed node, a suspended one and cut links: nothing acknowledged is lost", { timeout: 300_000 }, async () => {
+test("a killed node, a suspended one and cut links: nothing acknowledged is lost", {
+  timeout: 300_000,
+}, async () => {
   const cluster = await linked("cas-paxos", ["a", "b", "c"]);
   const clients = registerClients(
-    cluster.names.map((name) => connect(casPaxos, { at: [cluster.addresses[name]], timeoutMs: 1_000 }) as never),
+    cluster.names.map(
+      (name) => connect(casPaxos, { at: [cluster.addresses[name]], timeoutMs: 1_000 }) as never,
+    ),
   );
   await suffer(cluster, clients, "kill", "a", 0);
   await suffer(cluster, clients, "suspend", "b", 0);

@@ -3,7 +3,11 @@
 import { existsSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type CommitNodeOptions, type ResourceManager, startCommitNode } from "../../../impl/entries/two-phase-commit.ts";
+import {
+  type CommitNodeOptions,
+  type ResourceManager,
+  startCommitNode,
+} from "../../../impl/entries/two-phase-commit.ts";
 
 const options: CommitNodeOptions = JSON.parse(process.argv[2]);
 const folder = process.argv[3];
@@ -23,7 +27,8 @@ const resource: ResourceManager = {
   },
   commit: finish("commit"),
   abort: finish("abort"),
-  recover: () => readdirSync(folder).flatMap((file) => (file.endsWith(".prepared") ? [parse(file).name] : [])),
+  recover: () =>
+    readdirSync(folder).flatMap((file) => (file.endsWith(".prepared") ? [parse(file).name] : [])),
 };
 
 await startCommitNode({ ...options, ...(options.id === "shop" && { resource }) });

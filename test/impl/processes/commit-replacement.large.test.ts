@@ -17,7 +17,11 @@ const market = async () => {
   const [home, orders] = [folder(), folder()];
   const peers = { till: await freeAddress(), bank: await freeAddress(), shop: await freeAddress() };
   // Nobody gives up, however slow the machine is.
-  const config = { cooperative: false, takesOverAfter: null, milliseconds: { votes: [600_000, 600_000] } };
+  const config = {
+    cooperative: false,
+    takesOverAfter: null,
+    milliseconds: { votes: [600_000, 600_000] },
+  };
   const nodes = {} as Record<Name, Process>;
   const at = (id: Name) => ["--at", addressText(peers[id])];
   const launch = (id: Name, data: string, replace = false): Process => {
@@ -43,14 +47,17 @@ const market = async () => {
     return nodes[id];
   };
   await Promise.all([start("till"), start("bank"), start("shop")]);
-  for (const account of ["ann", "bob"]) await said("account", "open", account, "--amount", "100", ...at("bank"));
+  for (const account of ["ann", "bob"])
+    await said("account", "open", account, "--amount", "100", ...at("bank"));
   const till = connectCommit({ at: [peers.till], timeoutMs: 100_000 });
   onTestFinished(till.close);
   const [from, to] = ["ann", "bob"].map((account) => ({ store: "bank", account }));
   return {
     ...{ home, nodes, at, launch, start, run, till },
-    buy: (id: string) => till.transaction({ id, from, to, amount: 30, work: [{ store: "shop", work: "lamp" }] }),
-    pay: (...more: string[]) => said("transfer", "--from=bank/ann", "--to=bank/bob", "--amount=1", ...more, ...at("till")),
+    buy: (id: string) =>
+      till.transaction({ id, from, to, amount: 30, work: [{ store: "shop", work: "lamp" }] }),
+    pay: (...more: string[]) =>
+      said("transfer", "--from=bank/ann", "--to=bank/bob", "--amount=1", ...more, ...at("till")),
     ann: async () => (await said("account", "balance", "ann", ...at("bank")))[1],
     orders: () => readdirSync(orders).filter((file) => !file.startsWith("hold")),
     hold: (gate: string) => {
@@ -71,7 +78,9 @@ test.each([
   await soon(ann).toContain("locked");
   await kill(nodes.till);
   release();
-  await soon(async () => (await said("status", "--json", ...at("shop")))[1]).toContain('"transactions":1');
+  await soon(async () => (await said("status", "--json", ...at("shop")))[1]).toContain(
+    '"transactions":1',
+  );
 
   const empty = run("till", "new");
   expect((await empty.ended).status).toBe(2);
@@ -79,16 +88,26 @@ test.each([
   await ready(run("till", "new", "--replace"));
   expect(await bought).toMatchObject({ type: "refused", outcome: "unknown" });
   const inDoubt = (...args: string[]) => said("in-doubt", ...args, ...at("till"));
-  const line = '1.1  id "lamp"  prepared at bank, shop  "bank/ann" -30  "bank/bob" +30\nids of new transfers must begin with r';
+  const line =
+    '1.1  id "lamp"  prepared at bank, shop  "bank/ann" -30  "bank/bob" +30\nids of new transfers must begin with r';
   await soon(() => inDoubt("list")).toEqual([0, expect.stringContaining(line)]);
   await kill(nodes.till);
   await start("till", "new");
-  expect(await inDoubt("resolve", "1.1", "maybe")).toEqual([2, expect.stringContaining("expected commit or abort")]);
-  expect(await inDoubt("resolve", "1.2", outcome)).toEqual([1, expect.stringContaining("is not in doubt")]);
+  expect(await inDoubt("resolve", "1.1", "maybe")).toEqual([
+    2,
+    expect.stringContaining("expected commit or abort"),
+  ]);
+  expect(await inDoubt("resolve", "1.2", outcome)).toEqual([
+    1,
+    expect.stringContaining("is not in doubt"),
+  ]);
   expect(await inDoubt("resolve", "1.1", outcome)).toEqual([0, "resolved"]);
   await soon(orders).toEqual([`1.1.${outcome}`]);
   await soon(ann).toBe(`${left}`);
-  expect(await pay("--id=lamp")).toEqual([3, expect.stringContaining("before the coordinator was replaced")]);
+  expect(await pay("--id=lamp")).toEqual([
+    3,
+    expect.stringContaining("before the coordinator was replaced"),
+  ]);
   expect(await pay()).toEqual([0, expect.stringContaining("committed")]);
   await soon(ann).toBe(`${left - 1}`);
 });
@@ -104,7 +123,10 @@ test.each<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]])(
     for (const id of lost) await start(id, `new-${id}`, true);
     await soon(till.inDoubt).toMatchObject({ transactions: [] });
     const { prefix } = (await till.inDoubt()) as { prefix: string };
-    await soon(() => said("account", "open", "x", "--amount=0", ...at("shop"))).toEqual([0, "opened x"]);
+    await soon(() => said("account", "open", "x", "--amount=0", ...at("shop"))).toEqual([
+      0,
+      "opened x",
+    ]);
     // Neither a later transaction nor a restart may make the store forget the first.
     expect(await buy(`${prefix}sofa`)).toEqual({ type: "committed" });
     await kill(nodes.shop);
@@ -116,19 +138,28 @@ test.each<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]])(
   },
 );
 
-test.each<Name>(["till", "bank", "shop"])("an older copy of %s stops, names --replace and undoes nothing", async (id) => {
-  const { home, nodes, launch, start, run, buy, orders, hold } = await market();
-  await kill(nodes[id]);
-  cpSync(join(home, id), join(home, "backup"), { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
-  await start(id);
-  hold("commit");
-  expect(await buy("lamp")).toEqual({ type: "committed" });
-  const reached = () => JSON.parse(readFileSync(join(home, id === "till" ? "bank" : "till", ".reached.json"), "utf8"))[id][1];
-  // The copy has no record, but for the bank's two accounts.
-  await soon(reached).toBeGreaterThan(id === "bank" ? 2 : 0);
-  await kill(nodes[id]);
-  const older = id === "shop" ? launch(id, "backup") : run(id, "backup");
-  expect((await older.ended).status).toBeGreaterThan(0);
-  expect(older.stderr()).toMatch(/older copy.*start it once on an empty folder with --replace/);
-  expect(orders()).toEqual(["1.1.prepared"]);
-});
+test.each<Name>(["till", "bank", "shop"])(
+  "an older copy of %s stops, names --replace and undoes nothing",
+  async (id) => {
+    const { home, nodes, launch, start, run, buy, orders, hold } = await market();
+    await kill(nodes[id]);
+    cpSync(join(home, id), join(home, "backup"), {
+      recursive: true,
+      filter: (path) => !lstatSync(path).isSocket(),
+    });
+    await start(id);
+    hold("commit");
+    expect(await buy("lamp")).toEqual({ type: "committed" });
+    const reached = () =>
+      JSON.parse(
+        readFileSync(join(home, id === "till" ? "bank" : "till", ".reached.json"), "utf8"),
+      )[id][1];
+    // The copy has no record, but for the bank's two accounts.
+    await soon(reached).toBeGreaterThan(id === "bank" ? 2 : 0);
+    await kill(nodes[id]);
+    const older = id === "shop" ? launch(id, "backup") : run(id, "backup");
+    expect((await older.ended).status).toBeGreaterThan(0);
+    expect(older.stderr()).toMatch(/older copy.*start it once on an empty folder with --replace/);
+    expect(orders()).toEqual(["1.1.prepared"]);
+  },
+);

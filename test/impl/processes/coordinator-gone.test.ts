@@ -13,7 +13,10 @@ test.each(isLarge ? PRESUMED : PRESUMED.slice(0, 1))(
     const bank = await bankAt(cluster.addresses);
     await cluster.kill("west");
     // East is asked, and says yes to a coordinator that is no longer there.
-    await cluster.crashAt("bank", { record: variants[presumed].collects ? "collecting" : "started", moment: "left" });
+    await cluster.crashAt("bank", {
+      record: variants[presumed].collects ? "collecting" : "started",
+      moment: "left",
+    });
     const outcome = bank.transfer("t", 1);
     await cluster.ended("bank");
     const east = bankClient(cluster.addresses.east);
@@ -27,7 +30,9 @@ test.each(isLarge ? PRESUMED : PRESUMED.slice(0, 1))(
     for (const store of [east, bankClient(cluster.addresses.west)])
       expect(await store.request(later)).toEqual({ type: "opened" });
     await Promise.all([cluster.kill("east"), cluster.kill("west")]);
-    expect(await decisionsIn(cluster.folderOf)).toEqual({ "1.1": { east: "abort", west: "abort" } });
+    expect(await decisionsIn(cluster.folderOf)).toEqual({
+      "1.1": { east: "abort", west: "abort" },
+    });
 
     // The client goes on asking: it is told of an abort, or what was aborted unknown to the coordinator is begun anew.
     await cluster.killAll();
@@ -39,6 +44,8 @@ test.each(isLarge ? PRESUMED : PRESUMED.slice(0, 1))(
     expect(taken.bank).not.toBe("commit");
     // A busy machine may take so long to vote that the coordinator aborts it.
     const decisions = Object.values(anew).flatMap((sites) => Object.values(sites));
-    expect(new Set(decisions)).toEqual(new Set(type === "committed" ? ["commit"] : decisions.length > 0 ? ["abort"] : []));
+    expect(new Set(decisions)).toEqual(
+      new Set(type === "committed" ? ["commit"] : decisions.length > 0 ? ["abort"] : []),
+    );
   },
 );

@@ -48,14 +48,22 @@ export const crashingCluster = async <N extends NodeId>(
   });
 
   const start = async (node: N, initialise: boolean): Promise<void> => {
-    const setup: Setup = { self: node, peers: addresses, data: folderOf(node), initialise, ...(presumed && { presumed }) };
+    const setup: Setup = {
+      self: node,
+      peers: addresses,
+      data: folderOf(node),
+      initialise,
+      ...(presumed && { presumed }),
+    };
     running[node] = started(process.execPath, [program, JSON.stringify(setup)]);
     await heard(node, "ready");
   };
-  const heard = (node: N, what: string) => running[node].says(({ sent }) => (sent as Told[]).find((told) => what in told));
+  const heard = (node: N, what: string) =>
+    running[node].says(({ sent }) => (sent as Told[]).find((told) => what in told));
   const ended = async (node: N): Promise<void> => {
     const { signal, status } = await within(20_000, `the end of ${node}`, running[node].ended);
-    if (signal !== "SIGKILL") throw new Error(`${node} ended with ${status ?? signal}: ${running[node].stderr()}`);
+    if (signal !== "SIGKILL")
+      throw new Error(`${node} ended with ${status ?? signal}: ${running[node].stderr()}`);
   };
 
   const restart = async (node: N): Promise<void> => {

@@ -27,7 +27,9 @@ const setup: Setup = JSON.parse(process.argv[2]);
 const { self, peers, data, initialise, presumed } = setup;
 const nodes = Object.keys(peers);
 
-const run = <P extends Protocol>(protocol: Pick<RunOptions<P>, "core" | "config" | "isMessage" | "isCommand">) => {
+const run = <P extends Protocol>(
+  protocol: Pick<RunOptions<P>, "core" | "config" | "isMessage" | "isCommand">,
+) => {
   const { crashAt, onEvent, ground } = selfKilling<P>();
   const tell = (told: Told) => process.send?.(told);
   process.on("message", (told: Tell) => {
@@ -47,13 +49,29 @@ const runCommit = (what: Presumed) => {
   // Shorter than usual, since much is waited for here.
   const milliseconds = { votes: [300, 500], again: [30, 60], inDoubt: [30, 60] } as const;
   // Who is in doubt takes over at once: so it does so more often.
-  const config = commitConfig({ coordinator, participants, presumed: what, milliseconds, takesOverAfter: 0 });
-  return run({ core: twoPhaseCommit(), config, isMessage: commitWire.isMessage, isCommand: commitWire.isCommand });
+  const config = commitConfig({
+    coordinator,
+    participants,
+    presumed: what,
+    milliseconds,
+    takesOverAfter: 0,
+  });
+  return run({
+    core: twoPhaseCommit(),
+    config,
+    isMessage: commitWire.isMessage,
+    isCommand: commitWire.isCommand,
+  });
 };
 
 const runStore = () => {
   const config = quorumStoreConfig({ nodes, retry: { milliseconds: [50, 100], times: 20 } });
-  return run({ core: quorumStore(), config, isMessage: storeWire.isMessage, isCommand: storeWire.isCommand });
+  return run({
+    core: quorumStore(),
+    config,
+    isMessage: storeWire.isMessage,
+    isCommand: storeWire.isCommand,
+  });
 };
 
 process.exitCode = await (presumed === undefined ? runStore() : runCommit(presumed));

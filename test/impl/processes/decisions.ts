@@ -14,13 +14,19 @@ export const decisionsIn = async (folderOf: (site: Site) => string): Promise<Dec
   const decisions: Record<string, Partial<Record<Site, "commit" | "abort">>> = {};
   for (const node of SITES) {
     const { name, version } = twoPhaseCommit();
-    const { log, durable } = await openLog<TwoPhaseCommit>(folderOf(node), { cluster: CLUSTER, node, protocol: name, version });
+    const { log, durable } = await openLog<TwoPhaseCommit>(folderOf(node), {
+      cluster: CLUSTER,
+      node,
+      protocol: name,
+      version,
+    });
     await log.close();
     for (const record of durable.records) {
       const decision = decisionIn(record);
       if (decision === undefined || !("tx" in record)) continue;
       const sites = (decisions[keyOf(record.tx)] ??= {});
-      if ((sites[node] ?? decision) !== decision) throw new Error(`${node} decided ${keyOf(record.tx)} twice`);
+      if ((sites[node] ?? decision) !== decision)
+        throw new Error(`${node} decided ${keyOf(record.tx)} twice`);
       sites[node] = decision;
     }
   }

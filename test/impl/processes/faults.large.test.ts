@@ -23,23 +23,42 @@ const FAULTS: readonly Fault[] = ["kill", "suspend", "cut", "freeze"];
 /** Longer than others wait before they give up a node that is silent. */
 const LONG = 7_000;
 
-test.each(Object.keys(services))("%s: 24 faults, and nothing acknowledged is lost", { timeout: 3_600_000 }, async (name) => {
-  // Five nodes of Raft, with a change of members, are in raft.large.test.ts.
-  const cluster = await linked(name, name === "multi-paxos" ? ["a", "b", "c", "d", "e"] : ["a", "b", "c"]);
-  const addresses = cluster.names.flatMap((node) => [cluster.addresses[node], cluster.addresses[node]]);
-  const clients = registerClients(addresses.map((address) => services[name](address) as Registers));
-  for (let i = 0; i < 24; i++) {
-    const node = cluster.names[i % cluster.names.length];
-    await suffer(cluster, clients, FAULTS[i % 4], node, i % 8 < 4 ? 0 : LONG);
-  }
-  const result = await clients.judge();
-  expect({ verdict: result.verdict, violations: result.violations }).toEqual({ verdict: "holds", violations: [] });
-  expect(result.operations).toBeGreaterThan(1_000);
-});
+test.each(Object.keys(services))(
+  "%s: 24 faults, and nothing acknowledged is lost",
+  { timeout: 3_600_000 },
+  async (name) => {
+    // Five nodes of Raft, with a change of members, are in raft.large.test.ts.
+    const cluster = await linked(
+      name,
+      name === "multi-paxos" ? ["a", "b", "c", "d", "e"] : ["a", "b", "c"],
+    );
+    const addresses = cluster.names.flatMap((node) => [
+      cluster.addresses[node],
+      cluster.addresses[node],
+    ]);
+    const clients = registerClients(
+      addresses.map((address) => services[name](address) as Registers),
+    );
+    for (let i = 0; i < 24; i++) {
+      const node = cluster.names[i % cluster.names.length];
+      await suffer(cluster, clients, FAULTS[i % 4], node, i % 8 < 4 ? 0 : LONG);
+    }
+    const result = await clients.judge();
+    expect({ verdict: result.verdict, violations: result.violations }).toEqual({
+      verdict: "holds",
+      violations: [],
+    });
+    expect(result.operations).toBeGreaterThan(1_000);
+  },
+);
 
-test("a replica that was suspended catches up with what it has missed", { timeout: 600_000 }, async () => {
+test("a replica that was suspended catches up with what it has missed", {
+  timeout: 600_000,
+}, async () => {
   const { addresses, signal } = await linked("quorum-store", ["a", "b", "c"], "--no-read-repair");
-  const [store, suspended] = [addresses.a, addresses.c].map((address) => connectStore({ at: [address], timeoutMs: 60_000 }));
+  const [store, suspended] = [addresses.a, addresses.c].map((address) =>
+    connectStore({ at: [address], timeoutMs: 60_000 }),
+  );
   const keys = Array.from({ length: 50 }, (_, i) => `k${i}`);
   const putAll = (value: string) => Promise.all(keys.map((key) => store.put({ key, value })));
   await putAll("old");

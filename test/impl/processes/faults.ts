@@ -6,10 +6,17 @@ import type { Clients } from "./register-clients.ts";
 
 export type Fault = "kill" | "suspend" | "cut" | "freeze";
 
-export const suffer = async (cluster: Linked, clients: Clients, fault: Fault, node: string, holdMs: number): Promise<void> => {
+export const suffer = async (
+  cluster: Linked,
+  clients: Clients,
+  fault: Fault,
+  node: string,
+  holdMs: number,
+): Promise<void> => {
   const more = async (when: string): Promise<void> => {
     const before = clients.done();
-    const what = () => `more is done ${when} ${fault} of ${node}; last answers: ${clients.last()}\n${cluster.logs()}`;
+    const what = () =>
+      `more is done ${when} ${fault} of ${node}; last answers: ${clients.last()}\n${cluster.logs()}`;
     await until(what, () => clients.done() > before + 20, 120_000);
   };
   const links = cluster.links(node);

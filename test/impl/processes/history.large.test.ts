@@ -13,7 +13,8 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
   "what clients of %s see is linearizable while each node is killed in turn",
   async (protocol) => {
     const { nodes, start } = await operated(NAMES, protocol, "--redis", "0");
-    const portOf = (name: (typeof NAMES)[number]) => Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
+    const portOf = (name: (typeof NAMES)[number]) =>
+      Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
     const history: HistoryEvent[] = [];
     let [value, client, isOver] = [0, 0, false];
     const answered = () => history.filter(({ type }) => type === "ok").length;
@@ -22,17 +23,27 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
     const work = async (first: number): Promise<void> => {
       for (let at = first; !isOver; at++) {
         const process = ++client;
-        const redis = new Redis(portOf(NAMES[at % 3]), { lazyConnect: true, retryStrategy: () => null });
+        const redis = new Redis(portOf(NAMES[at % 3]), {
+          lazyConnect: true,
+          retryStrategy: () => null,
+        });
         redis.on("error", () => undefined);
         let asked: HistoryEvent | undefined;
         try {
           await redis.connect();
           for (let turn = 0; !isOver; turn++) {
             const key = KEYS[(turn + first) % KEYS.length];
-            asked = { process, f: turn % 2 === 0 ? "write" : "read", key, value: turn % 2 === 0 ? `${++value}` : null };
+            asked = {
+              process,
+              f: turn % 2 === 0 ? "write" : "read",
+              key,
+              value: turn % 2 === 0 ? `${++value}` : null,
+            };
             history.push({ ...asked, type: "invoke" });
             const found =
-              asked.f === "write" ? await redis.set(key, asked.value as string).then(() => asked?.value) : await redis.get(key);
+              asked.f === "write"
+                ? await redis.set(key, asked.value as string).then(() => asked?.value)
+                : await redis.get(key);
             history.push({ ...asked, type: "ok", value: found ?? null });
             asked = undefined;
           }
@@ -59,7 +70,11 @@ test.for(["raft", "multi-paxos", "zab", "primary-backup"])(
     expect(result.operations).toBeGreaterThan(600);
 
     // One read that is late would have been noticed.
-    const late = history.findLastIndex(({ f, type, value: found }) => f === "read" && type === "ok" && Number(found) > 300);
-    expect(checkHistory(history.with(late, { ...history[late], value: "1" })).verdict).toBe("violated");
+    const late = history.findLastIndex(
+      ({ f, type, value: found }) => f === "read" && type === "ok" && Number(found) > 300,
+    );
+    expect(checkHistory(history.with(late, { ...history[late], value: "1" })).verdict).toBe(
+      "violated",
+    );
   },
 );

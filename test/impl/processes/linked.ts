@@ -19,15 +19,23 @@ export interface Linked {
   logs(): string;
 }
 
-export const linked = async (protocol: string, names: readonly string[], ...args: string[]): Promise<Linked> => {
+export const linked = async (
+  protocol: string,
+  names: readonly string[],
+  ...args: string[]
+): Promise<Linked> => {
   const home = folder();
   const addresses: Record<string, Address> = {};
   for (const name of names) addresses[name] = await freeAddress();
   const relays = new Map<string, Relay>();
-  for (const from of names) for (const to of names) if (from !== to) relays.set(`${from} ${to}`, await relay(addresses[to]));
+  for (const from of names)
+    for (const to of names)
+      if (from !== to) relays.set(`${from} ${to}`, await relay(addresses[to]));
   const processes: Record<string, Process> = {};
   const start = async (node: string, ...more: string[]): Promise<void> => {
-    const peers = names.map((name) => `${name}=${addressText(relays.get(`${node} ${name}`)?.address ?? addresses[name])}`);
+    const peers = names.map(
+      (name) => `${name}=${addressText(relays.get(`${node} ${name}`)?.address ?? addresses[name])}`,
+    );
     const place = ["--id", node, "--peers", peers.join(), "--data", join(home, node)];
     processes[node] = quorate("run", protocol, ...args, ...place, ...more);
     await ready(processes[node]);
@@ -41,7 +49,9 @@ export const linked = async (protocol: string, names: readonly string[], ...args
       await start(node);
     },
     signal: (node, signal) => void processes[node].child.kill(signal),
-    logs: () => names.map((name) => processes[name].stderr().split("\n").slice(-15).join("\n")).join("\n\n"),
-    links: (node) => [...relays].flatMap(([ends, link]) => (ends.split(" ").includes(node) ? [link] : [])),
+    logs: () =>
+      names.map((name) => processes[name].stderr().split("\n").slice(-15).join("\n")).join("\n\n"),
+    links: (node) =>
+      [...relays].flatMap(([ends, link]) => (ends.split(" ").includes(node) ? [link] : [])),
   };
 };

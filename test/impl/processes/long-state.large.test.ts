@@ -23,12 +23,26 @@ test.for([
   const at = [await freeAddress(), await freeAddress(), await freeAddress()];
   const peers = at.map((address, i) => `n${i}=${addressText(address)}`).join();
   const start = async (i: number, ...more: string[]) => {
-    const node = quorate("run", name, "--id", `n${i}`, "--peers", peers, "--data", join(home, `n${i}`), ...flags, ...more);
+    const node = quorate(
+      "run",
+      name,
+      "--id",
+      `n${i}`,
+      "--peers",
+      peers,
+      "--data",
+      join(home, `n${i}`),
+      ...flags,
+      ...more,
+    );
     await ready(node);
     return node;
   };
   const nodes = await Promise.all(at.map((_, i) => start(i, "--initialise")));
-  const client = connect((carrying as typeof zab)(keyValue), { at: at.toReversed(), timeoutMs: 120_000 });
+  const client = connect((carrying as typeof zab)(keyValue), {
+    at: at.toReversed(),
+    timeoutMs: 120_000,
+  });
   onTestFinished(() => client.close());
 
   await client.get({ key: "0" });
@@ -40,5 +54,6 @@ test.for([
 
   await Promise.all([kill(nodes[0]), kill(nodes[2])]);
   await Promise.all(at.map((_, i) => start(i)));
-  for (let key = 0; key < KEYS; key++) expect(await client.get({ key: `${key}` })).toMatchObject({ value: valueAt(key) });
+  for (let key = 0; key < KEYS; key++)
+    expect(await client.get({ key: `${key}` })).toMatchObject({ value: valueAt(key) });
 });

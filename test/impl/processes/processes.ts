@@ -12,10 +12,16 @@ export interface Process {
   stdout(): string;
   stderr(): string;
   /** Waits for what it says on stdout, or by `send`; rejects if the process ends before that. */
-  says<T>(look: (said: { readonly stdout: string; readonly sent: readonly unknown[] }) => T | undefined): Promise<T>;
+  says<T>(
+    look: (said: { readonly stdout: string; readonly sent: readonly unknown[] }) => T | undefined,
+  ): Promise<T>;
 }
 
-export const started = (command: string, args: readonly string[], options: SpawnOptions = {}): Process => {
+export const started = (
+  command: string,
+  args: readonly string[],
+  options: SpawnOptions = {},
+): Process => {
   const child = spawn(command, args, { stdio: ["ignore", "pipe", "pipe", "ipc"], ...options });
   let [stdout, stderr] = ["", ""];
   const sent: unknown[] = [];
@@ -48,7 +54,10 @@ export const started = (command: string, args: readonly string[], options: Spawn
         const found = look({ stdout, sent });
         if (found === undefined && !isOver) return;
         watchers.delete(watcher);
-        if (found === undefined) reject(new Error(`process ${child.pid} ended before it said what was waited for: ${stderr}`));
+        if (found === undefined)
+          reject(
+            new Error(`process ${child.pid} ended before it said what was waited for: ${stderr}`),
+          );
         else resolve(found);
       };
       watchers.add(watcher);
@@ -67,7 +76,10 @@ export const kill = async ({ child, ended }: Process): Promise<Ended> => {
 export const within = <T>(milliseconds: number, what: string, promise: Promise<T>): Promise<T> => {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`waited ${milliseconds} ms in vain for ${what}`)), milliseconds);
+    timer = setTimeout(
+      () => reject(new Error(`waited ${milliseconds} ms in vain for ${what}`)),
+      milliseconds,
+    );
   });
   return Promise.race([promise, late]).finally(() => clearTimeout(timer));
 };

@@ -12,20 +12,44 @@ import { kill } from "./processes.ts";
 import { operated, said } from "./quorate-run.ts";
 
 test("of three replicas one is killed: puts and gets go on, and it catches up when it is started again", async () => {
-  const { nodes, addresses, folderOf, start } = await operated(["a", "b", "c"], "quorum-store", "--max-value", "70000");
+  const { nodes, addresses, folderOf, start } = await operated(
+    ["a", "b", "c"],
+    "quorum-store",
+    "--max-value",
+    "70000",
+  );
   const all = ["--at", Object.values(addresses).map(addressText).join()];
   const onlyC = ["--at", addressText(addresses.c)];
-  expect(await said("put", "colour", "blue", ...all)).toEqual([0, expect.stringMatching(/^written, as version 1 by [abc]$/)]);
-  expect(await said("put", "long", "x".repeat(70_000), ...all)).toEqual([0, expect.stringMatching(/^written/)]);
-  expect(await said("put", "long", "x".repeat(70_001), ...all)).toEqual([1, expect.stringContaining("at most 70000")]);
+  expect(await said("put", "colour", "blue", ...all)).toEqual([
+    0,
+    expect.stringMatching(/^written, as version 1 by [abc]$/),
+  ]);
+  expect(await said("put", "long", "x".repeat(70_000), ...all)).toEqual([
+    0,
+    expect.stringMatching(/^written/),
+  ]);
+  expect(await said("put", "long", "x".repeat(70_001), ...all)).toEqual([
+    1,
+    expect.stringContaining("at most 70000"),
+  ]);
   await kill(nodes.c);
   expect(await said("get", "colour", ...all)).toEqual([0, "blue"]);
-  expect(await said("put", "colour", "green", ...all)).toEqual([0, expect.stringMatching(/^written, as version 2 by [ab]$/)]);
-  expect(await said("put", "shape", "round", ...all)).toEqual([0, expect.stringMatching(/^written, as version 1 by [ab]$/)]);
+  expect(await said("put", "colour", "green", ...all)).toEqual([
+    0,
+    expect.stringMatching(/^written, as version 2 by [ab]$/),
+  ]);
+  expect(await said("put", "shape", "round", ...all)).toEqual([
+    0,
+    expect.stringMatching(/^written, as version 1 by [ab]$/),
+  ]);
 
   await start("c");
   expect(await said("get", "colour", ...onlyC)).toEqual([0, "green"]);
-  const status = ["status", "--at", `${addressText(addresses.c)},${addressText(await freeAddress())}`];
+  const status = [
+    "status",
+    "--at",
+    `${addressText(addresses.c)},${addressText(await freeAddress())}`,
+  ];
   expect(await said(...status)).toEqual([
     3,
     expect.stringMatching(/^c at .*: quorum-store 2, cluster quorate\n {2}role +replica/),
@@ -41,19 +65,35 @@ test("of three replicas one is killed: puts and gets go on, and it catches up wh
   const alone = [...onlyC, "--read", "1", "--no-write-back"];
   expect(await said("get", "colour", ...alone)).toEqual([0, "green"]);
   expect(await said("get", "shape", ...alone)).toEqual([0, "round"]);
-  expect(await said("get", "colour", ...onlyC)).toEqual([3, expect.stringContaining("1 of the 2 replicas")]);
-  expect(await said("put", "colour", "red", ...onlyC)).toEqual([1, expect.stringContaining("not written: 1 of the 2")]);
+  expect(await said("get", "colour", ...onlyC)).toEqual([
+    3,
+    expect.stringContaining("1 of the 2 replicas"),
+  ]);
+  expect(await said("put", "colour", "red", ...onlyC)).toEqual([
+    1,
+    expect.stringContaining("not written: 1 of the 2"),
+  ]);
 });
 
 test("transfers go on while the coordinator and the stores are killed in turn; no money is lost", async () => {
-  const { nodes, addresses, folderOf, start } = await operated(SITES, "two-phase-commit", "--coordinator", "bank");
+  const { nodes, addresses, folderOf, start } = await operated(
+    SITES,
+    "two-phase-commit",
+    "--coordinator",
+    "bank",
+  );
   const bank = await bankAt(addresses);
   let over = false;
   const clients = [1, 2, 3].map(async (client) => {
     for (let i = 1; !over; i++) await bank.transfer(`${client}.${i}`, 1);
   });
-  const committed = () => [...bank.told.values()].filter(({ outcome }) => outcome.type === "committed").length;
-  const killed = ["bank", "east", ...(isLarge ? (["west", "west", "bank", "east"] as const) : [])] as const;
+  const committed = () =>
+    [...bank.told.values()].filter(({ outcome }) => outcome.type === "committed").length;
+  const killed = [
+    "bank",
+    "east",
+    ...(isLarge ? (["west", "west", "bank", "east"] as const) : []),
+  ] as const;
   for (const site of killed) {
     const before = committed();
     await until("more is committed", () => committed() > before + 5);

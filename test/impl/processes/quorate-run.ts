@@ -34,7 +34,9 @@ export const ready = (node: Process): Promise<Address> =>
   });
 
 /** A command's exit status, and what it said: on stdout, or else on stderr. */
-export const said = async (...args: string[]): Promise<readonly [status: number | null, text: string]> => {
+export const said = async (
+  ...args: string[]
+): Promise<readonly [status: number | null, text: string]> => {
   const { status, stdout, stderr } = await called(tmpdir(), ...args);
   return [status, (stdout || stderr).trimEnd()];
 };
@@ -48,7 +50,10 @@ export interface Operated<N extends string> {
 }
 
 /** A cluster of nodes that are started for the first time by these arguments, and their own. */
-export const operated = async <N extends string>(names: readonly N[], ...args: string[]): Promise<Operated<N>> => {
+export const operated = async <N extends string>(
+  names: readonly N[],
+  ...args: string[]
+): Promise<Operated<N>> => {
   const home = folder();
   const addresses = {} as Record<N, Address>;
   for (const name of names) addresses[name] = await freeAddress();
@@ -56,7 +61,17 @@ export const operated = async <N extends string>(names: readonly N[], ...args: s
   const nodes = {} as Record<N, Process>;
   const folderOf = (node: N) => join(home, node);
   const start = async (node: N, ...more: string[]): Promise<void> => {
-    nodes[node] = quorate("run", ...args, "--id", node, "--peers", peers, "--data", folderOf(node), ...more);
+    nodes[node] = quorate(
+      "run",
+      ...args,
+      "--id",
+      node,
+      "--peers",
+      peers,
+      "--data",
+      folderOf(node),
+      ...more,
+    );
     await ready(nodes[node]);
   };
   await Promise.all(names.map((name) => start(name, "--initialise")));

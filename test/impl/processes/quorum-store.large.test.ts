@@ -49,10 +49,16 @@ test("what was put is there when that was answered; what was not answered is the
     // A replica writes `Started` when it coordinates for the first time since it booted.
     if (point.record === "Started") await cluster.restart("a");
     await cluster.crashAt(node, point);
-    const put = a.request({ type: "put", key: "k", value }, { once: true }).catch((error: Error) => error);
+    const put = a
+      .request({ type: "put", key: "k", value }, { once: true })
+      .catch((error: Error) => error);
     await cluster.crashed(node);
     const answer = await put;
-    if (answer instanceof Error && !(answer instanceof RequestFailed && answer.outcome === "unknown")) throw answer;
+    if (
+      answer instanceof Error &&
+      !(answer instanceof RequestFailed && answer.outcome === "unknown")
+    )
+      throw answer;
     if (!(answer instanceof Error) && answer.type === "written") {
       told.push(value);
       last = value;
@@ -61,7 +67,9 @@ test("what was put is there when that was answered; what was not answered is the
   }
   // A put that one replica is lost to needs the other two.
   expect(told).toEqual(
-    expect.arrayContaining(POINTS.flatMap(({ node, moment }, i) => (node === "b" ? [`${i}: b Copy ${moment}`] : []))),
+    expect.arrayContaining(
+      POINTS.flatMap(({ node, moment }, i) => (node === "b" ? [`${i}: b Copy ${moment}`] : [])),
+    ),
   );
   await cluster.killAll();
   for (const client of [a, b, c]) await look(client);
@@ -78,7 +86,9 @@ test("a put that is asked for again, since its coordinator was killed, is one wr
     history.push({ command, called, returned: performance.now(), result });
   };
 
-  for (const { record, moment } of POINTS.filter(({ node, record }) => node === "a" && record !== "Started")) {
+  for (const { record, moment } of POINTS.filter(
+    ({ node, record }) => node === "a" && record !== "Started",
+  )) {
     const key = `${record} ${moment}`;
     const get = { type: "get", key } as const;
     await cluster.crashAt("a", { record, moment });
@@ -91,7 +101,9 @@ test("a put that is asked for again, since its coordinator was killed, is one wr
     await put;
     for (const client of [c, a, b]) await asked(client, get);
   }
-  expect(history.filter(({ result }) => result?.type !== "written" && result?.type !== "value")).toEqual([]);
+  expect(
+    history.filter(({ result }) => result?.type !== "written" && result?.type !== "value"),
+  ).toEqual([]);
   expect(notLinearizable(history)).toBe(undefined);
   expect(await cluster.stopAll()).toEqual([0, 0, 0]);
 });
@@ -99,12 +111,18 @@ test("a put that is asked for again, since its coordinator was killed, is one wr
 test("a put that one replica alone has stored is not answered, and need not be there", async () => {
   const cluster = await crashingCluster(REPLICAS);
   const [a, b, c] = REPLICAS.map((node) => storeClient(cluster.addresses[node]));
-  expect(await a.request({ type: "put", key: "k", value: "old" })).toMatchObject({ type: "written" });
-  for (const node of ["b", "c"] as const) await cluster.crashAt(node, { record: "Copy", moment: "wanted" });
-  const put = a.request({ type: "put", key: "k", value: "new" }, { once: true }).catch((error: Error) => error);
+  expect(await a.request({ type: "put", key: "k", value: "old" })).toMatchObject({
+    type: "written",
+  });
+  for (const node of ["b", "c"] as const)
+    await cluster.crashAt(node, { record: "Copy", moment: "wanted" });
+  const put = a
+    .request({ type: "put", key: "k", value: "new" }, { once: true })
+    .catch((error: Error) => error);
   await Promise.all([cluster.ended("b"), cluster.ended("c")]);
   await cluster.kill("a");
   expect(await put).toMatchObject({ outcome: "unknown" });
   await Promise.all([cluster.restart("b"), cluster.restart("c")]);
-  for (const client of [b, c]) expect(valueOf(await client.request({ type: "get", key: "k" }))).toBe("old");
+  for (const client of [b, c])
+    expect(valueOf(await client.request({ type: "get", key: "k" }))).toBe("old");
 });

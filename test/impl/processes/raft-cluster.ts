@@ -17,7 +17,9 @@ const store = raft(keyValue);
 
 export interface RaftCluster {
   readonly addresses: Readonly<Record<string, Address>>;
-  readonly client: ReturnType<typeof connect<typeof store.schema, ReturnType<typeof store.initial>>>;
+  readonly client: ReturnType<
+    typeof connect<typeof store.schema, ReturnType<typeof store.initial>>
+  >;
   start(node: string, ...flags: string[]): Promise<void>;
   /** With kill -9. */
   kill(...nodes: string[]): Promise<void>;
@@ -30,21 +32,29 @@ export interface RaftCluster {
 }
 
 /** Those after the `first` run only once they are started. */
-export const raftCluster = async (names: readonly string[], first = names.length): Promise<RaftCluster> => {
+export const raftCluster = async (
+  names: readonly string[],
+  first = names.length,
+): Promise<RaftCluster> => {
   const home = folder();
   const addresses: Record<string, Address> = {};
   for (const name of names) addresses[name] = await freeAddress();
   const links = new Map<string, Cuttable>();
-  for (const from of names) for (const to of names) if (from !== to) links.set(`${from} ${to}`, await cuttable(addresses[to]));
+  for (const from of names)
+    for (const to of names)
+      if (from !== to) links.set(`${from} ${to}`, await cuttable(addresses[to]));
   onTestFinished(async () => {
     await Promise.all([...links.values()].map((link) => link.close()));
   });
-  const linksOf = (node: string) => [...links].flatMap(([ends, link]) => (ends.split(" ").includes(node) ? [link] : []));
+  const linksOf = (node: string) =>
+    [...links].flatMap(([ends, link]) => (ends.split(" ").includes(node) ? [link] : []));
 
   const nodes: Record<string, Process> = {};
   const start = async (node: string, ...flags: string[]): Promise<void> => {
     const known = [...new Set([...names.slice(0, first), node])];
-    const peers = known.map((to) => `${to}=${addressText(links.get(`${node} ${to}`)?.at ?? addresses[to])}`).join();
+    const peers = known
+      .map((to) => `${to}=${addressText(links.get(`${node} ${to}`)?.at ?? addresses[to])}`)
+      .join();
     const listen = addressText(addresses[node]);
     const place = ["--id", node, "--peers", peers, "--listen", listen, "--data", join(home, node)];
     nodes[node] = quorate("run", "raft", ...place, "--keep", "200", ...flags);
@@ -80,26 +90,43 @@ export interface Clients {
   /** Waits until so many more operations have been answered. */
   serve(more: number): Promise<void>;
   /** Ends them, reads all once more, and says what is wrong with what they saw. */
-  judge(): Promise<{ readonly verdict: string; readonly answered: number; readonly violations: readonly unknown[] }>;
+  judge(): Promise<{
+    readonly verdict: string;
+    readonly answered: number;
+    readonly violations: readonly unknown[];
+  }>;
 }
 
 const KEYS = ["k0", "k1", "k2"];
 
 /** Each reads and writes by a connection of its own, which begins at another node. */
-export const clientsOf = ({ addresses }: Pick<RaftCluster, "addresses">, count: number): Clients => {
+export const clientsOf = (
+  { addresses }: Pick<RaftCluster, "addresses">,
+  count: number,
+): Clients => {
   const events: HistoryEvent[] = [];
   const all = Object.values(addresses);
   let [over, answered, next] = [false, 0, 0];
 
-  const work = async (first: number, isOver: () => boolean, commands: () => { key: string; value?: string }): Promise<void> => {
+  const work = async (
+    first: number,
+    isOver: () => boolean,
+    commands: () => { key: string; value?: string },
+  ): Promise<void> => {
     const at = [...all.slice(first % all.length), ...all.slice(0, first % all.length)];
     const client = connect(store, { at, timeoutMs: 15_000 });
     for (let turn = 0; !isOver(); turn++) {
       const { key, value } = commands();
-      const operation = { process: `${first}.${turn}`, f: value === undefined ? "read" : "write", key };
+      const operation = {
+        process: `${first}.${turn}`,
+        f: value === undefined ? "read" : "write",
+        key,
+      };
       events.push({ ...operation, type: "invoke", value: value ?? null });
       try {
-        const answer = await (value === undefined ? client.get({ key }) : client.put({ key, value }));
+        const answer = await (value === undefined
+          ? client.get({ key })
+          : client.put({ key, value }));
         if (answer.type !== "value") throw new Error(JSON.stringify(answer));
         events.push({ ...operation, type: "ok", value: answer.value });
         answered++;
@@ -129,7 +156,10 @@ export const clientsOf = ({ addresses }: Pick<RaftCluster, "addresses">, count: 
         () => left.length === 0,
         () => ({ key: left.pop() as string }),
       );
-      const { verdict, violations } = checkHistory(events, { model: "register", consistency: "linearizable" });
+      const { verdict, violations } = checkHistory(events, {
+        model: "register",
+        consistency: "linearizable",
+      });
       return { verdict, answered, violations };
     },
   };

@@ -3,7 +3,9 @@ import { expect, test } from "vitest";
 import { addressText } from "../../../impl/runtime/tcp/address.ts";
 import { clientsOf, raftCluster } from "./raft-cluster.ts";
 
-test("nodes are killed, suspended, cut off and replaced: what clients see is linearizable", { timeout: 900_000 }, async () => {
+test("nodes are killed, suspended, cut off and replaced: what clients see is linearizable", {
+  timeout: 900_000,
+}, async () => {
   const names = ["a", "b", "c", "d", "e", "f"];
   const cluster = await raftCluster(names, 5);
   const clients = clientsOf(cluster, 8);

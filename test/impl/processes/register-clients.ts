@@ -14,7 +14,11 @@ interface Told {
 export interface Registers {
   get(asked: { readonly key: string }): Promise<Told>;
   put(asked: { readonly key: string; readonly value: string }): Promise<Told>;
-  cas(asked: { readonly key: string; readonly expected: string | null; readonly value: string }): Promise<Told>;
+  cas(asked: {
+    readonly key: string;
+    readonly expected: string | null;
+    readonly value: string;
+  }): Promise<Told>;
   close(): Promise<void>;
 }
 
@@ -35,11 +39,20 @@ export const registerClients = (all: readonly Registers[], seed = 1): Clients =>
   const last: string[] = [];
   let [isOver, done, written] = [false, 0, 0];
 
-  const record = async (client: number, f: string, key: string, value: Json, asked: () => Promise<Told>) => {
+  const record = async (
+    client: number,
+    f: string,
+    key: string,
+    value: Json,
+    asked: () => Promise<Told>,
+  ) => {
     const common = { process: client, key, start: performance.now() };
     const result = await asked().catch((error: unknown): Told => {
       if (!(error instanceof RequestFailed)) throw error;
-      return { type: error.outcome === "unknown" ? "unknown" : "unavailable", value: error.message };
+      return {
+        type: error.outcome === "unknown" ? "unknown" : "unavailable",
+        value: error.message,
+      };
     });
     last[client] = `${client}: ${f} ${result.type} ${result.value ?? ""}`;
     if (["unavailable", "refused"].includes(result.type)) return undefined;
@@ -50,7 +63,11 @@ export const registerClients = (all: readonly Registers[], seed = 1): Clients =>
     done++;
     const end = performance.now();
     const isRead = f === "read" || result.type === "different";
-    events.push(isRead ? { ...common, f: "read", value: result.value ?? null, end } : { ...common, f, value, end });
+    events.push(
+      isRead
+        ? { ...common, f: "read", value: result.value ?? null, end }
+        : { ...common, f, value, end },
+    );
     return result.value;
   };
 
@@ -63,8 +80,12 @@ export const registerClients = (all: readonly Registers[], seed = 1): Clients =>
       const value = `${client}.${++written}`;
       const expected = seen.get(key) ?? null;
       const kind = random(4);
-      if (kind === 0) await record(client, "write", key, value, () => registers.put({ key, value }));
-      else if (kind === 1) await record(client, "cas", key, [expected, value], () => registers.cas({ key, expected, value }));
+      if (kind === 0)
+        await record(client, "write", key, value, () => registers.put({ key, value }));
+      else if (kind === 1)
+        await record(client, "cas", key, [expected, value], () =>
+          registers.cas({ key, expected, value }),
+        );
       else {
         const found = await record(client, "read", key, null, () => registers.get({ key }));
         if (found !== undefined) seen.set(key, found);
@@ -80,7 +101,10 @@ export const registerClients = (all: readonly Registers[], seed = 1): Clients =>
       isOver = true;
       await Promise.all(working);
       for (const key of KEYS)
-        while ((await record(all.length, "read", key, null, () => all[0].get({ key }))) === undefined) await undefined;
+        while (
+          (await record(all.length, "read", key, null, () => all[0].get({ key }))) === undefined
+        )
+          await undefined;
       await Promise.all(all.map((registers) => registers.close()));
       return checkHistory(events, { consistency: "linearizable" });
     },

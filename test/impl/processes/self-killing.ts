@@ -22,7 +22,8 @@ export const selfKilling = <P extends Protocol>(): SelfKilling<P> => {
   /** Where the record stands in the log. */
   let lsn: number | undefined;
   const isAt = (moment: CrashPoint["moment"]) => point?.moment === moment;
-  const holdsIt = (bytes: Uint8Array) => point !== undefined && Buffer.from(bytes).includes(packedType(point.record));
+  const holdsIt = (bytes: Uint8Array) =>
+    point !== undefined && Buffer.from(bytes).includes(packedType(point.record));
 
   const watched = (file: OpenFile): OpenFile => {
     let unsynced = false;
@@ -46,7 +47,10 @@ export const selfKilling = <P extends Protocol>(): SelfKilling<P> => {
       close: file.close,
     };
   };
-  const files: Files = { ...realFiles, open: async (path, how) => watched(await realFiles.open(path, how)) };
+  const files: Files = {
+    ...realFiles,
+    open: async (path, how) => watched(await realFiles.open(path, how)),
+  };
 
   const wanted = (effects: Extract<NodeEvent<P>, { kind: "step" }>["effects"]): void => {
     for (const effect of effects) {
@@ -65,7 +69,8 @@ export const selfKilling = <P extends Protocol>(): SelfKilling<P> => {
     onEvent: (event) => {
       if (event.kind !== "step") return;
       wanted(event.effects);
-      const isDurable = event.input?.kind === "durable" && lsn !== undefined && event.input.lsn >= lsn;
+      const isDurable =
+        event.input?.kind === "durable" && lsn !== undefined && event.input.lsn >= lsn;
       // What leaves is written to its sockets at the end of this turn of the event loop.
       if (isDurable && isAt("left")) setImmediate(() => setImmediate(die));
     },
@@ -75,4 +80,6 @@ export const selfKilling = <P extends Protocol>(): SelfKilling<P> => {
 
 /** A record's type as MessagePack has it: two short texts. */
 const packedType = (type: string): Buffer =>
-  Buffer.concat(["type", type].flatMap((text) => [Buffer.of(0xa0 + text.length), Buffer.from(text)]));
+  Buffer.concat(
+    ["type", type].flatMap((text) => [Buffer.of(0xa0 + text.length), Buffer.from(text)]),
+  );

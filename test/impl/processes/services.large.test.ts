@@ -119,16 +119,26 @@ test.each(Object.entries(stories))("%s", async (command, story) => {
   ];
   const answer = (at: Name, line: string) => said(...call(at, line));
   await story({
-    ask: async (at, line, text) => expect(await answer(at, line)).toEqual([0, expect.stringContaining(text)]),
+    ask: async (at, line, text) =>
+      expect(await answer(at, line)).toEqual([0, expect.stringContaining(text)]),
     atLast: async (at, line, text) =>
-      await expect.poll(() => answer(at, line), { timeout: 60_000, interval: 250 }).toEqual([0, expect.stringContaining(text)]),
+      await expect
+        .poll(() => answer(at, line), { timeout: 60_000, interval: 250 })
+        .toEqual([0, expect.stringContaining(text)]),
     together: (line, text) =>
-      Promise.all(NAMES.map((at) => quorate(...call(at, line)).says(({ stdout }) => stdout.includes(text) || undefined))),
+      Promise.all(
+        NAMES.map((at) =>
+          quorate(...call(at, line)).says(({ stdout }) => stdout.includes(text) || undefined),
+        ),
+      ),
     kill: (node) => kill(nodes[node]),
     blackOut: async () => {
       await Promise.all(NAMES.map((node) => kill(nodes[node])));
       await Promise.all(NAMES.map(start));
     },
   });
-  expect(await said("status", "--at", addressText(addresses.c))).toEqual([0, expect.stringMatching(/role +\w/)]);
+  expect(await said("status", "--at", addressText(addresses.c))).toEqual([
+    0,
+    expect.stringMatching(/role +\w/),
+  ]);
 });

@@ -2,7 +2,11 @@
 // One point in a few is taken with two of the three presumptions; `CRASHES=all npx vitest run --config test/vitest.config.ts
 // test/impl/processes` takes them all.
 import { expect, test } from "vitest";
-import { PRESUMED, type Presumed, variants } from "../../../impl/commit/two-phase-commit/variants.ts";
+import {
+  PRESUMED,
+  type Presumed,
+  variants,
+} from "../../../impl/commit/two-phase-commit/variants.ts";
 import { bankAt, OPENED, SITES, type Site } from "./bank.ts";
 import { type CrashPoint, MOMENTS } from "./crash-point.ts";
 import { crashingCluster } from "./crashing-cluster.ts";
@@ -17,7 +21,9 @@ const DOABLE = 1;
 const TOO_MUCH = 2 * OPENED;
 
 /** What each site writes in a transfer that commits, and in one that east refuses. */
-const recordsOf = (presumed: Presumed): Readonly<Record<number, Readonly<Record<Site, readonly string[]>>>> => {
+const recordsOf = (
+  presumed: Presumed,
+): Readonly<Record<number, Readonly<Record<Site, readonly string[]>>>> => {
   const { collects, acknowledged } = variants[presumed];
   const begin = ["started", ...(collects ? ["collecting"] : [])];
   const end = (decision: "commit" | "abort") => (acknowledged.includes(decision) ? ["end"] : []);
@@ -48,7 +54,10 @@ const single = (presumed: Presumed): Disturbed[] =>
 const DOUBLE: readonly Disturbed[] = (["east", "west"] as const).flatMap((site) =>
   (["wanted", "written"] as const).map((moment) => ({
     amount: DOABLE,
-    at: [{ site: "bank", record: "decided", moment: "left" } as const, { site, record: "carriedOut", moment }],
+    at: [
+      { site: "bank", record: "decided", moment: "left" } as const,
+      { site, record: "carriedOut", moment },
+    ],
   })),
 );
 

@@ -1,7 +1,11 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { consistencyLevelsMapping } from "../../../impl/replication/sloppy-quorum/consistency-levels.mapping.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
-import { type ConsistencyLevels, consistencyLevels, type Level } from "../../../specs/replication/consistency-levels.ts";
+import {
+  type ConsistencyLevels,
+  consistencyLevels,
+  type Level,
+} from "../../../specs/replication/consistency-levels.ts";
 
 const NAMES = { ONE: "one", LOCAL_QUORUM: "local-quorum", QUORUM: "quorum", ALL: "all" } as const;
 const LEVELS = Object.keys(NAMES) as Level[];
@@ -35,9 +39,14 @@ conformance({
   protocol: sloppyQuorum,
   config: { centres: "a=east,b=east,c=east,d=west,e=west,f=west", sloppy: false },
   // Weak levels break the invariants, in the spec as here. The steps must be the spec's all the same.
-  spec: (constants: ConsistencyLevels) => ({ ...consistencyLevels(constants), invariants: {} as never }),
+  spec: (constants: ConsistencyLevels) => ({
+    ...consistencyLevels(constants),
+    invariants: {} as never,
+  }),
   mapping: consistencyLevelsMapping,
-  followed: Object.fromEntries(LEVELS.flatMap((write) => LEVELS.map((read) => [`${write} ${read}`, row(write, read)]))),
+  followed: Object.fromEntries(
+    LEVELS.flatMap((write) => LEVELS.map((read) => [`${write} ${read}`, row(write, read)])),
+  ),
   mutants: {
     "a copy in the other data centre counts as local": {
       mistake: {

@@ -31,6 +31,11 @@ for (const [mode, named] of [
     },
     mutants:
       mode === "sync"
-        ? { "an entry is confirmed before it is on disk": { mistake: { early: ["Stored"] }, foundBy: "followed" } }
+        ? {
+            "an entry is confirmed before it is on disk": {
+              mistake: { early: ["Stored"] },
+              foundBy: "followed",
+            },
+          }
         : {},
   });

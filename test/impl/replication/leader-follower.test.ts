@@ -8,7 +8,10 @@ import { connect } from "../../../impl/kit/client.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
-import type { LeaderFollowerState, wordsOf } from "../../../impl/replication/leader-follower/words.ts";
+import type {
+  LeaderFollowerState,
+  wordsOf,
+} from "../../../impl/replication/leader-follower/words.ts";
 import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { anyCommand } from "../consensus/any-command.ts";
@@ -23,10 +26,12 @@ const wrong = (states: readonly LeaderFollowerState[]): string | undefined => {
   for (const one of states)
     for (const other of states) {
       if (one === other) continue;
-      if (one.role === "leader" && other.role === "leader" && one.epoch === other.epoch) return "two leaders in an epoch";
+      if (one.role === "leader" && other.role === "leader" && one.epoch === other.epoch)
+        return "two leaders in an epoch";
       for (const [i, entry] of one.log.entries.entries()) {
         const same = other.log.entries[one.log.base.index + i - other.log.base.index];
-        if (same?.term === entry.term && JSON.stringify(same) !== JSON.stringify(entry)) return "logs differ within an epoch";
+        if (same?.term === entry.term && JSON.stringify(same) !== JSON.stringify(entry))
+          return "logs differ within an epoch";
       }
     }
   return undefined;
@@ -34,7 +39,8 @@ const wrong = (states: readonly LeaderFollowerState[]): string | undefined => {
 
 const put = { type: "put", key: "k", value: "a" } as const;
 const get = { type: "get", key: "k" } as const;
-const orPromote = (draw: Draw, count: number) => (draw.choose(4) === 0 ? { type: "promote" } : anyCommand(draw, count));
+const orPromote = (draw: Draw, count: number) =>
+  draw.choose(4) === 0 ? { type: "promote" } : anyCommand(draw, count);
 const all = ["a", "b", "c"];
 
 conformance<Words, LeaderFollowerState, unknown>(protocol, {
@@ -130,7 +136,8 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
     "any follower takes over": {
       mistake: {
         receive: {
-          Claimed: (node, message, from) => receive.Claimed(node, { ...message, last: { index: 0, epoch: 0 } }, from),
+          Claimed: (node, message, from) =>
+            receive.Claimed(node, { ...message, last: { index: 0, epoch: 0 } }, from),
         },
       },
       foundBy: "the follower that has the write takes over",

@@ -13,7 +13,8 @@ const wrong = (states: readonly MultiLeaderState[]): string | undefined => {
     for (const held of Object.values(keys)) {
       const { seen, versions } = held.unread ?? { seen: {}, versions: [] };
       const written = Object.values(seen).reduce((sum, count) => sum + count, 0);
-      if (written !== versions.length) return `of ${written} concurrent writes ${versions.length} are kept`;
+      if (written !== versions.length)
+        return `of ${written} concurrent writes ${versions.length} are kept`;
     }
   return undefined;
 };
@@ -46,7 +47,12 @@ const anyOf = (draw: Draw, count: number) => {
 };
 
 // Nodes may answer differently at any time. `wrong` says what must hold, and `unsettled` that they agree at last.
-const model = { initial: null, apply: () => ({ state: null, result: { type: "" } }), open: ["values"], partOf: () => "" };
+const model = {
+  initial: null,
+  apply: () => ({ state: null, result: { type: "" } }),
+  open: ["values"],
+  partOf: () => "",
+};
 
 conformance<Words, MultiLeaderState, null>(multiLeader, {
   ...{ model, wrong, unsettled },
@@ -71,14 +77,18 @@ conformance<Words, MultiLeaderState, null>(multiLeader, {
         run.ask(0);
         run.ask(1);
         run.settle(["a", "b"]);
-        for (const node of ["a", "b"]) run.require(`${node} holds both`, valuesOf(run.stateOf(node)) === "milk,eggs");
+        for (const node of ["a", "b"])
+          run.require(`${node} holds both`, valuesOf(run.stateOf(node)) === "milk,eggs");
       },
     },
   },
   mutants: {
     "a write replaces what its client has not read": {
       mistake: {
-        serve: { put: (node, { seen: _, ...command }, request) => (serve as Serve).put(node, command, request) },
+        serve: {
+          put: (node, { seen: _, ...command }, request) =>
+            (serve as Serve).put(node, command, request),
+        },
       },
       foundBy: "simulated",
     },
@@ -87,7 +97,12 @@ conformance<Words, MultiLeaderState, null>(multiLeader, {
       foundBy: "two concurrent carts are kept",
     },
     "what a comparison finds is not sent": {
-      mistake: { receive: { Seen: () => undefined, Held: (node, message, from) => receive.Held(node, message, from) } },
+      mistake: {
+        receive: {
+          Seen: () => undefined,
+          Held: (node, message, from) => receive.Held(node, message, from),
+        },
+      },
       foundBy: "simulated",
     },
   },
@@ -96,7 +111,9 @@ conformance<Words, MultiLeaderState, null>(multiLeader, {
 describe("last writer wins", () => {
   conformance<Words, MultiLeaderState, null>(multiLeader, {
     ...{ model, unsettled, config: { conflicts: "last-writer-wins" } },
-    explored: { "1 node": { nodes: 1, states: 3, requests: [[0, { type: "put", key: "k", value: "a" }]] } },
+    explored: {
+      "1 node": { nodes: 1, states: 3, requests: [[0, { type: "put", key: "k", value: "a" }]] },
+    },
     simulated: { nodes: 3, seeds: 10, next: anyOf },
     scripted: {
       "one of two concurrent writes is lost": {
@@ -109,7 +126,8 @@ describe("last writer wins", () => {
           run.ask(0);
           run.ask(1);
           run.settle(["a", "b"]);
-          for (const node of ["a", "b"]) run.require(`${node} holds the later write`, valuesOf(run.stateOf(node)) === "later");
+          for (const node of ["a", "b"])
+            run.require(`${node} holds the later write`, valuesOf(run.stateOf(node)) === "later");
         },
       },
     },

@@ -1,13 +1,22 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
-import { type TextServer, type TextSite, textServer, textSite } from "../../../impl/replication/operational-transform.ts";
+import {
+  type TextServer,
+  type TextSite,
+  textServer,
+  textSite,
+} from "../../../impl/replication/operational-transform.ts";
 import { apply, composed, splice, transformed } from "../../../impl/replication/text-change.ts";
 import { instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { Letter } from "../../../specs/replication/operational-transform/edit.ts";
 import { operationalTransformServer } from "../../../specs/replication/operational-transform/operational-transform-server.ts";
 
-const edits = fc.record({ at: fc.nat(9), count: fc.nat(3), inserted: fc.constantFrom("", "x", "yz") });
+const edits = fc.record({
+  at: fc.nat(9),
+  count: fc.nat(3),
+  inserted: fc.constantFrom("", "x", "yz"),
+});
 type Edit = typeof edits extends fc.Arbitrary<infer E> ? E : never;
 /** An edit that fits the text. */
 const fitting = (text: string, { at, count, inserted }: Edit) => {
@@ -26,7 +35,10 @@ const changeOf = (text: string, edits: readonly Edit[]) => {
 test("changes put together do what they do one after the other", () => {
   fc.assert(
     fc.property(fc.string({ maxLength: 6 }), fc.array(edits, { maxLength: 4 }), (text, edits) => {
-      const inTurn = edits.reduce((now, edit) => apply(now, splice(now, ...fitting(now, edit))), text);
+      const inTurn = edits.reduce(
+        (now, edit) => apply(now, splice(now, ...fitting(now, edit))),
+        text,
+      );
       expect(apply(text, changeOf(text, edits))).toBe(inTurn);
     }),
   );
@@ -44,8 +56,17 @@ test("two changes come to the same text in both orders", () => {
 });
 
 test("all sites come to the server's text, whatever is lost, late or repeated", () => {
-  const does = fc.constantFrom("edit", "edit", "submit", "submit again", "receive", "receive again");
-  const steps = fc.array(fc.record({ does, site: fc.nat(2), edit: edits, old: fc.nat(20) }), { maxLength: 30 });
+  const does = fc.constantFrom(
+    "edit",
+    "edit",
+    "submit",
+    "submit again",
+    "receive",
+    "receive again",
+  );
+  const steps = fc.array(fc.record({ does, site: fc.nat(2), edit: edits, old: fc.nat(20) }), {
+    maxLength: 30,
+  });
   fc.assert(
     fc.property(steps, (steps) => {
       let server = textServer.start("abc");
@@ -58,10 +79,15 @@ test("all sites come to the server's text, whatever is lost, late or repeated", 
           sent.push(site.sent);
           server = textServer.submit(server, site.sent);
         }
-        if (does === "submit again" && sent.length > 0) server = textServer.submit(server, sent[old % sent.length]);
-        if (does === "receive") sites[i] = textSite.receive(site, textServer.since(server, site.revision));
+        if (does === "submit again" && sent.length > 0)
+          server = textServer.submit(server, sent[old % sent.length]);
+        if (does === "receive")
+          sites[i] = textSite.receive(site, textServer.since(server, site.revision));
         if (does === "receive again")
-          sites[i] = textSite.receive(site, textServer.since(server, old % (server.changes.length + 1)));
+          sites[i] = textSite.receive(
+            site,
+            textServer.since(server, old % (server.changes.length + 1)),
+          );
       }
       // Each has two changes left at most: the one on its way, and what waits.
       for (let round = 0; round < 3; round++) {
@@ -70,7 +96,9 @@ test("all sites come to the server's text, whatever is lost, late or repeated", 
           sites[i] = textSite.receive(sites[i], textServer.since(server, sites[i].revision));
         }
       }
-      expect(sites.map(({ text, sent }) => ({ text, sent }))).toEqual(sites.map(() => ({ text: server.text, sent: null })));
+      expect(sites.map(({ text, sent }) => ({ text, sent }))).toEqual(
+        sites.map(() => ({ text: server.text, sent: null })),
+      );
     }),
   );
 });
@@ -81,7 +109,10 @@ describe("follows the spec, step by step", () => {
     readonly sites: readonly TextSite[];
     readonly made: number;
   }
-  type Step = { readonly action: "edit" | "submit" | "receive"; readonly args: { readonly i: number } };
+  type Step = {
+    readonly action: "edit" | "submit" | "receive";
+    readonly args: { readonly i: number };
+  };
   const EDITS = 2;
   const target = instance(operationalTransformServer, { sites: 2, length: 1, edits: EDITS });
   const { values: ids } = target.spec.state.site.keys;
@@ -101,13 +132,24 @@ describe("follows the spec, step by step", () => {
         const [next] = server.changes.slice(revision);
         if (next !== undefined) {
           const received = textSite.receive(site, { revision, changes: [next] });
-          yield { action: "receive", args, state: { server, sites: sites.with(i, received), made } };
+          yield {
+            action: "receive",
+            args,
+            state: { server, sites: sites.with(i, received), made },
+          };
         }
         if (site.count > 0 || made === EDITS) continue;
         for (let at = 0; at <= text.length; at++) {
-          const edited = [textSite.edit(site, at, 0, "xy"[i]), ...(at < text.length ? [textSite.edit(site, at, 1)] : [])];
+          const edited = [
+            textSite.edit(site, at, 0, "xy"[i]),
+            ...(at < text.length ? [textSite.edit(site, at, 1)] : []),
+          ];
           for (const site of edited)
-            yield { action: "edit", args, state: { server, sites: sites.with(i, site), made: made + 1 } };
+            yield {
+              action: "edit",
+              args,
+              state: { server, sites: sites.with(i, site), made: made + 1 },
+            };
         }
       }
     },
@@ -118,12 +160,20 @@ describe("follows the spec, step by step", () => {
       server: { edits: { length: server.changes.length } },
       site: (id) => {
         const { text, revision, pending } = sites[ids.indexOf(id)];
-        return { text: [...text] as Letter[], revision, pending: { length: pending === null ? 0 : 1 }, sent: unobserved };
+        return {
+          text: [...text] as Letter[],
+          revision,
+          pending: { length: pending === null ? 0 : 1 },
+          sent: unobserved,
+        };
       },
       made,
     }),
     actions: {
-      edit: ({ i }) => ({ action: "siteEdits", args: { site: ids[i], does: unobserved, at: unobserved } }),
+      edit: ({ i }) => ({
+        action: "siteEdits",
+        args: { site: ids[i], does: unobserved, at: unobserved },
+      }),
       submit: ({ i }) => ({ action: "serverReceives", args: { site: ids[i] } }),
       receive: ({ i }) => ({ action: "siteReceives", args: { site: ids[i] } }),
     },
@@ -134,7 +184,10 @@ describe("follows the spec, step by step", () => {
   });
 
   test("not if the server takes a change as it was made", async () => {
-    const untransformed: typeof textServer.submit = ({ text, changes }, { by, number, change }) => ({
+    const untransformed: typeof textServer.submit = (
+      { text, changes },
+      { by, number, change },
+    ) => ({
       text,
       changes: [...changes, { by, number, change }],
     });
@@ -143,7 +196,11 @@ describe("follows the spec, step by step", () => {
 });
 
 test.each([
-  ["a place beyond the end", () => textSite.edit(textSite.join(textServer.start("ab"), "a"), 3, 0, "x"), "the place is 3"],
+  [
+    "a place beyond the end",
+    () => textSite.edit(textSite.join(textServer.start("ab"), "a"), 3, 0, "x"),
+    "the place is 3",
+  ],
   ["a site without a name", () => textSite.join(textServer.start(), ""), "the site has no name"],
   [
     "a name that was used",

@@ -10,7 +10,12 @@ import { recordByRecord } from "../kit/record-by-record.ts";
 
 const store = leaderFollower(keyValue);
 type Row = Followed<typeof store.schema, LeaderFollowerState, ReadConcerns>;
-const STORIES = ["one leader", "an election during the write", "the write is lost", "a leader is replaced unawares"] as const;
+const STORIES = [
+  "one leader",
+  "an election during the write",
+  "the write is lost",
+  "a leader is replaced unawares",
+] as const;
 type Story = (typeof STORIES)[number];
 
 const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: Story): Row => {
@@ -37,7 +42,9 @@ const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: St
     walks: 20,
     allows: (step, before) => {
       const [a, b] = ["a", "b"].map((node) => before.nodes[node].core!.state);
-      const hasWritten = [a, b].some(({ log }) => log.entries.some(({ command }) => command?.type === "put"));
+      const hasWritten = [a, b].some(({ log }) =>
+        log.entries.some(({ command }) => command?.type === "put"),
+      );
       const { action, args } = step;
       if (action === "request") {
         if (args.command.type === "put") return (isUnawares ? b : a).role === "leader";
@@ -46,13 +53,27 @@ const row = (write: ReadConcerns["write"], read: ReadConcerns["read"], story: St
       }
       // As in the spec, a majority elects. The mode async would be content with less.
       if (action === "timer")
-        return args.node === "b" && args.timer.includes("claim") && b.claim?.appointed === null && "c" in b.claim.positions;
+        return (
+          args.node === "b" &&
+          args.timer.includes("claim") &&
+          b.claim?.appointed === null &&
+          "c" in b.claim.positions
+        );
       if (action !== "deliver") return recordByRecord(step, before);
       // The spec writes once. A node would ask the next leader again for a write that was lost.
-      if (args.message.type === "Ask") return (args.message.command as { type: string }).type !== "put";
+      if (args.message.type === "Ask")
+        return (args.message.command as { type: string }).type !== "put";
       if (isLost && args.from === "a" && args.message.type === "Append") return b.role === "leader";
-      if (isUnawares && args.to === "a" && a.role === "leader" && b.epoch > a.epoch && args.message.type !== "Claim")
-        return [...before.requests, ...before.replies].some(({ session, seq }) => session === "client0" && seq === 2);
+      if (
+        isUnawares &&
+        args.to === "a" &&
+        a.role === "leader" &&
+        b.epoch > a.epoch &&
+        args.message.type !== "Claim"
+      )
+        return [...before.requests, ...before.replies].some(
+          ({ session, seq }) => session === "client0" && seq === 2,
+        );
       // The first leader hears nothing of the election.
       return args.to !== "a" || args.message.type !== "Claim";
     },
@@ -74,10 +95,18 @@ const CONCERNS = [
 ] as const;
 
 /** A node that believes that it leads reads with this concern, whichever was asked for. */
-const leaderReads = (readConcern: ReadConcerns["read"]): Mistake<typeof store.schema, LeaderFollowerState> => {
+const leaderReads = (
+  readConcern: ReadConcerns["read"],
+): Mistake<typeof store.schema, LeaderFollowerState> => {
   const serve = store.serve as Extract<typeof store.serve, (...args: never) => void>;
   const weaker: typeof serve = (node, command, request) =>
-    serve(node, command.type === "get" && node.state.role === "leader" ? { ...command, readConcern } : command, request);
+    serve(
+      node,
+      command.type === "get" && node.state.role === "leader"
+        ? { ...command, readConcern }
+        : command,
+      request,
+    );
   return { serve: weaker };
 };
 
@@ -87,10 +116,15 @@ conformance({
   spec: (constants: ReadConcerns) => ({ ...readConcerns(constants), invariants: {} as never }),
   mapping: readConcernsMapping,
   followed: Object.fromEntries(
-    CONCERNS.flatMap(([write, read]) => STORIES.map((story) => [`${write} ${read}, ${story}`, row(write, read, story)])),
+    CONCERNS.flatMap(([write, read]) =>
+      STORIES.map((story) => [`${write} ${read}, ${story}`, row(write, read, story)]),
+    ),
   ),
   mutants: {
-    "a leader reads what only it has": { mistake: leaderReads("local"), foundBy: "majority majority, one leader" },
+    "a leader reads what only it has": {
+      mistake: leaderReads("local"),
+      foundBy: "majority majority, one leader",
+    },
     "a leader does not confirm that it leads": {
       mistake: leaderReads("majority"),
       foundBy: "majority linearizable, a leader is replaced unawares",

@@ -13,7 +13,12 @@ const ALL = ["a", "b", "c"];
 const put = (value: string) => ({ type: "put", key: "k", value });
 
 /** "old" is written at the leader a, and then the story happens. What does a node answer while only `among` can talk? */
-const seen = (at: string, among: readonly string[], story: (run: Run) => void, mode = "majority"): unknown[] => {
+const seen = (
+  at: string,
+  among: readonly string[],
+  story: (run: Run) => void,
+  mode = "majority",
+): unknown[] => {
   const reads = ["local", "majority", "linearizable"].map(
     (readConcern) => [at, { type: "get", key: "k", readConcern }] as const,
   );
@@ -24,14 +29,22 @@ const seen = (at: string, among: readonly string[], story: (run: Run) => void, m
     {
       nodes: 3,
       config: { mode },
-      requests: [["a", put("old")], ["a", put("new")], ["b", { type: "promote" }], ["b", put("new")], ...reads],
+      requests: [
+        ["a", put("old")],
+        ["a", put("new")],
+        ["b", { type: "promote" }],
+        ["b", put("new")],
+        ...reads,
+      ],
       script: (run) => {
         run.ask(0);
         run.settle(ALL);
         story(run);
         for (const i of [4, 5, 6]) run.ask(i);
         run.settle(among);
-        answers = run.history.slice(-3).map(({ result }) => (result as Said | undefined)?.value ?? result?.type ?? "waits");
+        answers = run.history
+          .slice(-3)
+          .map(({ result }) => (result as Said | undefined)?.value ?? result?.type ?? "waits");
       },
     },
   );

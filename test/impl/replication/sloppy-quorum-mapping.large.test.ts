@@ -4,7 +4,9 @@ import { sloppyQuorumMapping } from "../../../impl/replication/sloppy-quorum/slo
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import { sloppyQuorum as spec } from "../../../specs/replication/sloppy-quorum.ts";
 
-const key = [..."klmnopqrstuvwxyz"].find((one) => !hashRing(["a", "b", "c"]).replicasOf(one, 2).includes("c")) as string;
+const key = [..."klmnopqrstuvwxyz"].find(
+  (one) => !hashRing(["a", "b", "c"]).replicasOf(one, 2).includes("c"),
+) as string;
 
 conformance({
   protocol: sloppyQuorum,
@@ -21,5 +23,10 @@ conformance({
       takes: ["replicaStores", "fallbackStores", "fallbackHandsOff", "clientIsAcknowledged"],
     },
   },
-  mutants: { "a copy is confirmed before it is on disk": { mistake: { early: ["Stored"] }, foundBy: "followed" } },
+  mutants: {
+    "a copy is confirmed before it is on disk": {
+      mistake: { early: ["Stored"] },
+      foundBy: "followed",
+    },
+  },
 });

@@ -13,7 +13,9 @@ type Serve = Exclude<typeof serve, (...args: never) => unknown>;
 const key = "k";
 const level = "quorum";
 const anyOf = (draw: Draw, count: number) =>
-  draw.choose(2) === 0 ? ({ type: "get", key, level } as const) : ({ type: "put", key, value: `v${count}`, level } as const);
+  draw.choose(2) === 0
+    ? ({ type: "get", key, level } as const)
+    : ({ type: "put", key, value: `v${count}`, level } as const);
 
 const register: Model<string | null> = {
   initial: null,
@@ -66,13 +68,19 @@ describe("strict quorums", () => {
     mutants: {
       "a write waits for one replica": {
         mistake: {
-          serve: { put: (node, command, request) => (serve as Serve).put(node, { ...command, level: "one" }, request) },
+          serve: {
+            put: (node, command, request) =>
+              (serve as Serve).put(node, { ...command, level: "one" }, request),
+          },
         },
         foundBy: "simulated",
       },
       "a local quorum counts all data centres": {
         mistake: {
-          serve: { put: (node, command, request) => (serve as Serve).put(node, { ...command, level: "quorum" }, request) },
+          serve: {
+            put: (node, command, request) =>
+              (serve as Serve).put(node, { ...command, level: "quorum" }, request),
+          },
         },
         foundBy: "levels in two data centres",
       },
@@ -99,7 +107,14 @@ describe("sloppy quorums", () => {
       states.some(({ hints }) => Object.values(hints).some((some) => Object.keys(some).length > 0))
         ? "a copy is not handed off"
         : undefined,
-    explored: { "1 node": { nodes: 1, timers: 0, states: 3, requests: [[0, { type: "put", key, value: "a", level }]] } },
+    explored: {
+      "1 node": {
+        nodes: 1,
+        timers: 0,
+        states: 3,
+        requests: [[0, { type: "put", key, value: "a", level }]],
+      },
+    },
     simulated: { nodes: 5, seeds: 5, next: anyOf },
     scripted: {
       "others stand in for two replicas": {
@@ -119,7 +134,8 @@ describe("sloppy quorums", () => {
           for (const node of down) run.restart(node);
           for (const node of [asked, other]) run.fire(node, "handoff");
           run.settle(nodes);
-          for (const node of down) run.require(`${node} has the value`, run.stateOf(node)?.copies[key]?.value === "a");
+          for (const node of down)
+            run.require(`${node} has the value`, run.stateOf(node)?.copies[key]?.value === "a");
         },
       },
     },
@@ -129,7 +145,9 @@ describe("sloppy quorums", () => {
         foundBy: "others stand in for two replicas",
       },
       "nothing is handed off": {
-        mistake: { expire: { handoff: (node) => node.expireIn({ type: "handoff" }, node.config.handoff) } },
+        mistake: {
+          expire: { handoff: (node) => node.expireIn({ type: "handoff" }, node.config.handoff) },
+        },
         foundBy: "others stand in for two replicas",
       },
     },

@@ -27,7 +27,8 @@ const compared = async <P extends Protocol>(
   for (const life of lives) {
     const moments = await livedOnEngine(host, wire, life, runsOut);
     expect(moments).toEqual(life.moments);
-    for (const { input } of moments) told.set(input?.kind ?? "boot", (told.get(input?.kind ?? "boot") ?? 0) + 1);
+    for (const { input } of moments)
+      told.set(input?.kind ?? "boot", (told.get(input?.kind ?? "boot") ?? 0) + 1);
   }
 };
 
@@ -56,10 +57,20 @@ describe("the same inputs, the same effects, in the same order", () => {
 test("another core would be noticed, and so would an input that is left out", async () => {
   const simulation = (rules = quorumRules) => store.simulationOf(store.shapeOf(0), rules);
   const [life] = livesOf(simulation(), 0);
-  const moments = await livedOnEngine(simulation(rulesWith("acknowledgesEarly")), storeWire, life, runsOut);
+  const moments = await livedOnEngine(
+    simulation(rulesWith("acknowledgesEarly")),
+    storeWire,
+    life,
+    runsOut,
+  );
   expect(moments).not.toEqual(life.moments);
-  const without = { ...life, moments: life.moments.filter(({ input }, i) => i === 0 || input?.kind !== "message") };
+  const without = {
+    ...life,
+    moments: life.moments.filter(({ input }, i) => i === 0 || input?.kind !== "message"),
+  };
   await expect(
-    livedOnEngine(simulation(), storeWire, without, runsOut).then((lived) => expect(lived).toEqual(life.moments)),
+    livedOnEngine(simulation(), storeWire, without, runsOut).then((lived) =>
+      expect(lived).toEqual(life.moments),
+    ),
   ).rejects.toThrow();
 });

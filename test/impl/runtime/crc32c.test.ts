@@ -4,11 +4,18 @@ import { expect, test } from "vitest";
 import { crc32c, viewOf } from "../../../impl/runtime/crc32c.ts";
 
 test("the checksum of any range is the library's", () => {
-  const property = fc.property(fc.uint8Array({ minLength: 20, size: "large" }), fc.nat(9), fc.nat(9), (whole, start, cut) => {
-    const bytes = whole.subarray(1);
-    const end = bytes.length - cut;
-    expect(crc32c(viewOf(bytes), start, end)).toBe(library.buf(bytes.subarray(start, end)));
-    expect(crc32c(viewOf(bytes), start, end, 0xfedcba98)).toBe(library.buf(bytes.subarray(start, end), 0xfedcba98));
-  });
+  const property = fc.property(
+    fc.uint8Array({ minLength: 20, size: "large" }),
+    fc.nat(9),
+    fc.nat(9),
+    (whole, start, cut) => {
+      const bytes = whole.subarray(1);
+      const end = bytes.length - cut;
+      expect(crc32c(viewOf(bytes), start, end)).toBe(library.buf(bytes.subarray(start, end)));
+      expect(crc32c(viewOf(bytes), start, end, 0xfedcba98)).toBe(
+        library.buf(bytes.subarray(start, end), 0xfedcba98),
+      );
+    },
+  );
   fc.assert(property);
 });

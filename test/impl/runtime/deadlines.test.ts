@@ -6,7 +6,12 @@ test("each request is late at its own time, unless it is settled before", () => 
   onTestFinished(() => void vi.useRealTimers());
   const [pending, late, start] = [new Map<string, Timed>(), [] as string[], performance.now()];
   const clock = deadlines(() => pending.values());
-  for (const [name, milliseconds] of Object.entries({ slow: 300, settled: 50, quick: 100, last: 900 })) {
+  for (const [name, milliseconds] of Object.entries({
+    slow: 300,
+    settled: 50,
+    quick: 100,
+    last: 900,
+  })) {
     const fail = () => {
       pending.delete(name);
       late.push(`${name} ${performance.now() - start}`);

@@ -2,7 +2,9 @@ import { match } from "ts-pattern";
 import { expect, test } from "vitest";
 import { decided } from "../../../impl/runtime/decided.ts";
 
-type Shape = { readonly type: "circle"; readonly radius: number } | { readonly type: "square"; readonly side: number };
+type Shape =
+  | { readonly type: "circle"; readonly radius: number }
+  | { readonly type: "square"; readonly side: number };
 
 test("what depends on the type alone is chosen once for each", () => {
   const chosen: string[] = [];

@@ -16,14 +16,26 @@ describe("a core that is no function of its arguments is found out", () => {
       withStep((s) => ({ state: { ...s, seen: [String(calls++)] }, effects: [] })),
       "gave two results for the same arguments",
     ],
-    ["it edits its state", withStep((s) => ({ state: push(s, "x"), effects: [] })), "changes what it was given"],
-    ["it edits a message", withStep((s, i) => ({ state: rename(i, s), effects: [] })), "changes what it was given"],
+    [
+      "it edits its state",
+      withStep((s) => ({ state: push(s, "x"), effects: [] })),
+      "changes what it was given",
+    ],
+    [
+      "it edits a message",
+      withStep((s, i) => ({ state: rename(i, s), effects: [] })),
+      "changes what it was given",
+    ],
     [
       "it keeps a Map",
       withStep((s) => ({ state: { ...s, map: new Map() }, effects: [] })),
       "state.map is a Map, which is no plain data",
     ],
-    ["it keeps a function", withStep((s) => ({ state: { ...s, run: () => {} }, effects: [] })), "state.run is a function"],
+    [
+      "it keeps a function",
+      withStep((s) => ({ state: { ...s, run: () => {} }, effects: [] })),
+      "state.run is a function",
+    ],
   ];
   const push = (s: Scripted["state"], text: string) => {
     (s.seen as string[]).push(text);

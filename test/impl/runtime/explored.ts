@@ -8,7 +8,8 @@ import type { SystemState } from "../../../impl/runtime/system-state.ts";
 export const explored = <P extends Protocol>(
   options: SystemOptions<P>,
   wrongState?: (state: SystemState<P>) => string | undefined,
-): Exploration<SystemState<P>, unknown> => explore<SystemState<P>, unknown>(system(options), wrongState ? { wrongState } : {});
+): Exploration<SystemState<P>, unknown> =>
+  explore<SystemState<P>, unknown>(system(options), wrongState ? { wrongState } : {});
 
 /** The steps from a state, as text: `crash {"node":"a","lsn":0}`. */
 export const stepsOf = (steps: Iterable<SystemTransition<Protocol>>): string[] =>
@@ -28,11 +29,15 @@ export const walk = <P extends Protocol>(
         (step) =>
           step.action === action &&
           Object.entries(args).every(
-            ([name, value]) => JSON.stringify((step.args as Record<string, unknown>)[name]) === JSON.stringify(value),
+            ([name, value]) =>
+              JSON.stringify((step.args as Record<string, unknown>)[name]) ===
+              JSON.stringify(value),
           ),
       );
       if (steps.length !== 1)
-        throw new Error(`${steps.length} steps ${JSON.stringify(want)} in ${stepsOf(successors(state)).join(", ")}`);
+        throw new Error(
+          `${steps.length} steps ${JSON.stringify(want)} in ${stepsOf(successors(state)).join(", ")}`,
+        );
       return steps[0].state;
     },
     first as SystemState<P>,

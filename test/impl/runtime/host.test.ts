@@ -7,11 +7,14 @@ import { append, ask, reply, type Script, type Scripted, scripted, send } from "
 
 const node = (script: Script) => {
   const driver = checkedDriver(scripted, { a: script, b: {} });
-  const request = (moved: Moved<Scripted>, what: string) => handle(driver, "a", moved.host, { kind: "request", ...ask(what) });
+  const request = (moved: Moved<Scripted>, what: string) =>
+    handle(driver, "a", moved.host, { kind: "request", ...ask(what) });
   return { driver, booted: start(driver, "a", emptyDisk), request };
 };
 const textsOf = (moved: Moved<Scripted>) =>
-  moved.leaving.map((effect) => (effect.kind === "send" ? effect.message.text : effect.result.what));
+  moved.leaving.map((effect) =>
+    effect.kind === "send" ? effect.message.text : effect.result.what,
+  );
 const write = [
   append(1, "one", "two"),
   send("b", "now", 0),
@@ -35,23 +38,38 @@ describe("what leaves a node waits for its disk", () => {
   });
 
   test("the rest leaves as the disk goes on, before what the core says to that", () => {
-    const { driver, booted, request } = node({ "do write": write, "durable 2": [send("b", "heard of it", 2)] });
+    const { driver, booted, request } = node({
+      "do write": write,
+      "durable 2": [send("b", "heard of it", 2)],
+    });
     const one = sync(driver, "a", request(booted, "write").host, 1);
     expect(textsOf(one)).toEqual(["after one"]);
     const two = sync(driver, "a", one.host, 2);
     expect(textsOf(two)).toEqual(["after two", "heard of it"]);
     expect(two.host.core.seen).toEqual(["do write", "durable 1", "durable 2"]);
-    expect(two.host.disk).toMatchObject({ lsn: 2, records: [{ text: "one" }, { text: "two" }], pending: [{ text: "three" }] });
+    expect(two.host.disk).toMatchObject({
+      lsn: 2,
+      records: [{ text: "one" }, { text: "two" }],
+      pending: [{ text: "three" }],
+    });
   });
 
-  test.each([0, 1, 2, 3])("a crash that keeps %i records keeps just those, and nothing that was held back", (lsn) => {
-    const { driver, booted, request } = node({ "do write": write });
-    const down = crash(request(booted, "write").host, lsn);
-    expect(down).toMatchObject({ up: false, core: undefined, held: [], disk: { lsn, pending: [] } });
-    const again = start(driver, "a", down.disk);
-    expect(again.host.core.seen).toEqual(["one", "two", "three"].slice(0, lsn));
-    expect(again.leaving).toEqual([]);
-  });
+  test.each([0, 1, 2, 3])(
+    "a crash that keeps %i records keeps just those, and nothing that was held back",
+    (lsn) => {
+      const { driver, booted, request } = node({ "do write": write });
+      const down = crash(request(booted, "write").host, lsn);
+      expect(down).toMatchObject({
+        up: false,
+        core: undefined,
+        held: [],
+        disk: { lsn, pending: [] },
+      });
+      const again = start(driver, "a", down.disk);
+      expect(again.host.core.seen).toEqual(["one", "two", "three"].slice(0, lsn));
+      expect(again.leaving).toEqual([]);
+    },
+  );
 });
 
 describe("what was discarded", () => {
@@ -76,12 +94,15 @@ describe("what was discarded", () => {
     const { driver, booted, request } = node(script);
     const down = crash(sync(driver, "a", request(booted, "write").host, 3).host, 3);
     expect(start(driver, "a", down.disk, forgotten).host.core.seen).toEqual(records);
-    expect(() => start(driver, "a", down.disk, 3)).toThrow("Records up to 3 are not all discarded: 2 is the last.");
+    expect(() => start(driver, "a", down.disk, 3)).toThrow(
+      "Records up to 3 are not all discarded: 2 is the last.",
+    );
   });
 });
 
 test("timers are armed, set anew, cancelled, and gone when they have fired", () => {
-  const set = (timer: "first" | "second", most: number) => ({ kind: "setTimer", timer, milliseconds: [10, most] }) as const;
+  const set = (timer: "first" | "second", most: number) =>
+    ({ kind: "setTimer", timer, milliseconds: [10, most] }) as const;
   const cancel: Effect<Scripted> = { kind: "cancelTimer", timer: "first" };
   const { driver, booted, request } = node({
     boot: [set("first", 20), set("second", 20), set("first", 30)],
@@ -97,23 +118,43 @@ test("timers are armed, set anew, cancelled, and gone when they have fired", () 
 });
 
 test("a choice is answered before anything else happens", () => {
-  const { driver, booted, request } = node({ "do toss": [{ kind: "choose", label: "coin", of: 2 }, append(1, "tossed")] });
+  const { driver, booted, request } = node({
+    "do toss": [{ kind: "choose", label: "coin", of: 2 }, append(1, "tossed")],
+  });
   const { host } = request(booted, "toss");
   expect(host.choice).toEqual({ label: "coin", of: 2 });
-  expect(() => handle(driver, "a", host, { kind: "request", ...ask("toss") })).toThrow('waits for the choice "coin" of 2');
+  expect(() => handle(driver, "a", host, { kind: "request", ...ask("toss") })).toThrow(
+    'waits for the choice "coin" of 2',
+  );
   expect(() => sync(driver, "a", host, 1)).toThrow('waits for the choice "coin"');
-  expect(() => handle(driver, "a", host, { kind: "choice", label: "coin", index: 2 })).toThrow("waits for the choice");
+  expect(() => handle(driver, "a", host, { kind: "choice", label: "coin", index: 2 })).toThrow(
+    "waits for the choice",
+  );
   const chosen = handle(driver, "a", host, { kind: "choice", label: "coin", index: 1 });
   expect(chosen.host).toMatchObject({ choice: undefined, core: { seen: ["do toss", "choice 1"] } });
-  expect(() => handle(driver, "a", chosen.host, { kind: "choice", label: "coin", index: 1 })).toThrow("asked for no choice");
+  expect(() =>
+    handle(driver, "a", chosen.host, { kind: "choice", label: "coin", index: 1 }),
+  ).toThrow("asked for no choice");
 });
 
 describe("effects that make no sense", () => {
   const impossible: [what: string, effects: readonly unknown[], message: string][] = [
-    ["a gap in the log", [append(2, "x")], "`append` numbers its records from 2, but the log goes on at 1."],
-    ["the same number twice", [append(1, "x"), append(1, "y")], "numbers its records from 1, but the log goes on at 2."],
+    [
+      "a gap in the log",
+      [append(2, "x")],
+      "`append` numbers its records from 2, but the log goes on at 1.",
+    ],
+    [
+      "the same number twice",
+      [append(1, "x"), append(1, "y")],
+      "numbers its records from 1, but the log goes on at 2.",
+    ],
     ["nothing to append", [append(1)], "`append` appends no record; leave the effect out."],
-    ["a record that is not there", [send("b", "x", 1)], "`send` waits for record 1, but the last one appended before it is 0."],
+    [
+      "a record that is not there",
+      [send("b", "x", 1)],
+      "`send` waits for record 1, but the last one appended before it is 0.",
+    ],
     [
       "a record that comes later",
       [reply("x", 1), append(1, "x")],
@@ -121,8 +162,16 @@ describe("effects that make no sense", () => {
     ],
     ["no position at all", [reply("x", Number.NaN)], "waits for record NaN"],
     ["a stranger", [send("c", "x", 0)], '`send` goes to "c", who is none of the nodes a, b.'],
-    ["discarding too much", [append(1, "x"), { kind: "discard", upTo: 2, after: 1 }], "discards up to 2, beyond its `after` 1"],
-    ["a strange interval", [{ kind: "setTimer", timer: "first", milliseconds: [20, 10] }], "has the interval 20 to 10"],
+    [
+      "discarding too much",
+      [append(1, "x"), { kind: "discard", upTo: 2, after: 1 }],
+      "discards up to 2, beyond its `after` 1",
+    ],
+    [
+      "a strange interval",
+      [{ kind: "setTimer", timer: "first", milliseconds: [20, 10] }],
+      "has the interval 20 to 10",
+    ],
     ["no possibility", [{ kind: "choose", label: "coin", of: 0 }], "`choose` has 0 possibilities"],
     [
       "two choices",
@@ -144,7 +193,9 @@ describe("effects that make no sense", () => {
   test("a disk cannot sync or keep what is not there", () => {
     const { driver, booted, request } = node({ "do write": [append(1, "x")] });
     const { host } = request(booted, "write");
-    expect(() => sync(driver, "a", host, 2)).toThrow("Node a cannot sync up to 2: pending are 1 to 1.");
+    expect(() => sync(driver, "a", host, 2)).toThrow(
+      "Node a cannot sync up to 2: pending are 1 to 1.",
+    );
     expect(() => crash(sync(driver, "a", host, 1).host, 0)).toThrow("not up to 0");
     expect(() => crash(crash(host, 0), 0)).toThrow("A node that is down cannot crash.");
   });

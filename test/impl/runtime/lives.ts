@@ -27,7 +27,10 @@ export interface Life<P extends Protocol> {
 }
 
 /** All lives of a simulated run. */
-export const livesOf = <P extends Protocol>(simulation: Simulation<P>, seed: number): readonly Life<P>[] => {
+export const livesOf = <P extends Protocol>(
+  simulation: Simulation<P>,
+  seed: number,
+): readonly Life<P>[] => {
   const lives: Life<P>[] = [];
   const current = new Map<NodeId, Life<P>>();
   const born = (node: NodeId, disk: Durable<P>) => {
@@ -38,10 +41,21 @@ export const livesOf = <P extends Protocol>(simulation: Simulation<P>, seed: num
   const observe = () => ({
     begin: ({ nodes, network }: Cluster<P>) => {
       for (const node of Object.keys(nodes)) {
-        const { effects } = simulation.core.boot(simulation.nodes[node], node, { lsn: 0, records: [] });
-        const sent = network.flatMap(({ from, to, message }) => (from === node ? [[to, message] as const] : []));
+        const { effects } = simulation.core.boot(simulation.nodes[node], node, {
+          lsn: 0,
+          records: [],
+        });
+        const sent = network.flatMap(({ from, to, message }) =>
+          from === node ? [[to, message] as const] : [],
+        );
         born(node, { lsn: 0, records: [] });
-        current.get(node)?.moments.push({ input: undefined, effects, sent, replied: [], state: textOf(nodes[node].core) });
+        current.get(node)?.moments.push({
+          input: undefined,
+          effects,
+          sent,
+          replied: [],
+          state: textOf(nodes[node].core),
+        });
       }
       return undefined;
     },
@@ -52,9 +66,13 @@ export const livesOf = <P extends Protocol>(simulation: Simulation<P>, seed: num
       const { core, disk } = step.after.nodes[node];
       if (input === undefined) born(node, { lsn: disk.lsn, records: disk.records });
       const before = new Set(step.before.network);
-      const sent = step.after.network.filter((one) => !before.has(one)).map(({ to, message }) => [to, message] as const);
+      const sent = step.after.network
+        .filter((one) => !before.has(one))
+        .map(({ to, message }) => [to, message] as const);
       const replied = repliesThatLeft(node, step);
-      current.get(node)?.moments.push({ input, effects: step.effects, sent, replied, state: textOf(core) });
+      current
+        .get(node)
+        ?.moments.push({ input, effects: step.effects, sent, replied, state: textOf(core) });
       return undefined;
     },
   });
@@ -64,10 +82,15 @@ export const livesOf = <P extends Protocol>(simulation: Simulation<P>, seed: num
 };
 
 /** Those that are held no more, or were not: the simulator's ledger does not tell of an answer that was given before. */
-const repliesThatLeft = <P extends Protocol>(node: NodeId, { before, after, effects }: Observed<P>) => {
+const repliesThatLeft = <P extends Protocol>(
+  node: NodeId,
+  { before, after, effects }: Observed<P>,
+) => {
   const held = new Set<unknown>(after.nodes[node].held);
   const wanted = [...before.nodes[node].held, ...effects];
-  return wanted.flatMap((one) => (one.kind === "reply" && !held.has(one) ? [[one.session, one.seq, one.result] as const] : []));
+  return wanted.flatMap((one) =>
+    one.kind === "reply" && !held.has(one) ? [[one.session, one.seq, one.result] as const] : [],
+  );
 };
 
 /** Which node was told what; a node that boots is told nothing. */
@@ -77,7 +100,10 @@ const toldIn = <P extends Protocol>({
 }: Observed<P>): { node: NodeId; input: Input<P> | undefined } | undefined => {
   switch (action) {
     case "request":
-      return { node: args.node, input: { kind: "request", session: args.session, seq: args.seq, command: args.command } };
+      return {
+        node: args.node,
+        input: { kind: "request", session: args.session, seq: args.seq, command: args.command },
+      };
     case "deliver":
       return { node: args.to, input: { kind: "message", from: args.from, message: args.message } };
     case "timer":
@@ -111,7 +137,9 @@ export const livedOnEngine = async <P extends Protocol>(
   const lived: Growing<P>[] = [];
   let synced: ((lsn: number) => void) | undefined;
   let failure: unknown;
-  const records = disk.records.flatMap((record) => decodeRecords(encodeRecord(record)) as P["record"][]);
+  const records = disk.records.flatMap(
+    (record) => decodeRecords(encodeRecord(record)) as P["record"][],
+  );
   const here = engine<P>(
     plainDriver(core, nodes),
     node,
@@ -125,13 +153,15 @@ export const livedOnEngine = async <P extends Protocol>(
       send: (to, message) => void lived.at(-1)?.sent.push([to, message]),
       reply: (session, seq, result) => void lived.at(-1)?.replied.push([session, seq, result]),
       rejected: () => undefined,
-      stepped: (input, effects, state) => void lived.push({ input, effects, sent: [], replied: [], state: textOf(state) }),
+      stepped: (input, effects, state) =>
+        void lived.push({ input, effects, sent: [], replied: [], state: textOf(state) }),
       failed: (error) => void (failure = error),
     },
   );
   for (const { input } of moments.slice(1)) {
     if (input?.kind === "message") here.take({ ...input, message: over(input.message, isMessage) });
-    else if (input?.kind === "request") here.take({ ...input, command: over(input.command, isCommand) });
+    else if (input?.kind === "request")
+      here.take({ ...input, command: over(input.command, isCommand) });
     else if (input?.kind === "timer") runsOut(input.timer);
     else if (input?.kind === "durable") synced?.(input.lsn);
     // A sync that has ended is told when the promise of it is heard.

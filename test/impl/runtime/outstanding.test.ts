@@ -7,6 +7,15 @@ test("requests that wait while thousands come and go are kept, in their order", 
     requests.add(seq, `request ${seq}`);
     if (seq % 2_500 !== 0) requests.delete(seq);
   }
-  expect([...requests.values()]).toEqual(["request 10000", "request 7500", "request 5000", "request 2500"]);
-  expect([requests.size, requests.get(7_500), requests.get(7_499)]).toEqual([4, "request 7500", undefined]);
+  expect([...requests.values()]).toEqual([
+    "request 10000",
+    "request 7500",
+    "request 5000",
+    "request 2500",
+  ]);
+  expect([requests.size, requests.get(7_500), requests.get(7_499)]).toEqual([
+    4,
+    "request 7500",
+    undefined,
+  ]);
 });

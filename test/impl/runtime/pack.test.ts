@@ -5,26 +5,33 @@ import { expect, test } from "vitest";
 import { NotPlain, pack } from "../../../impl/runtime/pack.ts";
 import { Unreadable, unpack } from "../../../impl/runtime/unpack.ts";
 
-const around = (powers: readonly number[]) => powers.flatMap((power) => [2 ** power - 1, 2 ** power, 2 ** power + 1]);
+const around = (powers: readonly number[]) =>
+  powers.flatMap((power) => [2 ** power - 1, 2 ** power, 2 ** power + 1]);
 
 const edges = [
   ...around([1, 5, 7, 8, 15, 16, 31, 32, 53]).flatMap((number) => [number, -number]),
   ...around([4, 5, 7, 8, 14, 16, 17]).flatMap((length) => ["x".repeat(length), "é".repeat(length)]),
   ...around([4, 16]).map((length) => Array.from({ length }, () => 1)),
-  ...around([4]).map((length) => Object.fromEntries(Array.from({ length }, (_, i) => [`k${i}`, i]))),
+  ...around([4]).map((length) =>
+    Object.fromEntries(Array.from({ length }, (_, i) => [`k${i}`, i])),
+  ),
   // These share a place among the texts that are kept.
   ["axbxc", "aybxc", "axbyc", "axbxc"],
 ];
 
 test("the bytes are the library's, stay as they are while others are written, and come back", () => {
   const any = fc.oneof(fc.jsonValue({ maxDepth: 4, stringUnit: "binary" }), fc.maxSafeInteger());
-  const values = [...edges, ...fc.sample(any, 500)].filter((value) => !JSON.stringify(value).includes("__proto__"));
+  const values = [...edges, ...fc.sample(any, 500)].filter(
+    (value) => !JSON.stringify(value).includes("__proto__"),
+  );
   const all = values.map((value) => {
     expect(() => pack(["begun", Number.NaN], 8)).toThrow(NotPlain);
     return pack(value, 8, 3).subarray(3);
   });
   expect(values.filter((value, i) => !all[i].equals(encode(value)))).toEqual([]);
-  expect(values.filter((value, i) => JSON.stringify(unpack(all[i], 8)) !== JSON.stringify(value))).toEqual([]);
+  expect(
+    values.filter((value, i) => JSON.stringify(unpack(all[i], 8)) !== JSON.stringify(value)),
+  ).toEqual([]);
 });
 
 test("whatever is read, the library reads alike", () => {

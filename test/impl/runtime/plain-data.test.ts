@@ -79,11 +79,14 @@ test("everything in it is frozen, what was frozen outside only included", () => 
 });
 
 test("a bag is the same list whatever the order in which it was filled", async () => {
-  const items = fc.array(fc.record({ a: fc.nat(3), b: fc.constantFrom("x", "y") }), { maxLength: 8 });
+  const items = fc.array(fc.record({ a: fc.nat(3), b: fc.constantFrom("x", "y") }), {
+    maxLength: 8,
+  });
   await fc.assert(
     fc.property(items, (all) => {
       const texts = new Texts();
-      const filled = (from: readonly object[]) => from.reduce<readonly object[]>((bag, item) => texts.with(bag, item), []);
+      const filled = (from: readonly object[]) =>
+        from.reduce<readonly object[]>((bag, item) => texts.with(bag, item), []);
       expect(filled(all)).toEqual(filled([...all].reverse()));
       expect(filled(all)).toHaveLength(all.length);
     }),

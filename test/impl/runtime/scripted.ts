@@ -33,7 +33,10 @@ const nameOf = (input: Input<Scripted>): string => {
 export const scripted: Core<Scripted> = {
   name: "scripted",
   version: 1,
-  boot: (script, _, disk) => ({ state: { script, seen: disk.records.map(({ text }) => text) }, effects: script.boot ?? [] }),
+  boot: (script, _, disk) => ({
+    state: { script, seen: disk.records.map(({ text }) => text) },
+    effects: script.boot ?? [],
+  }),
   step: ({ script, seen }, input) => {
     const name = nameOf(input);
     return { state: { script, seen: [...seen, name] }, effects: script[name] ?? [] };
@@ -58,4 +61,8 @@ export const reply = (what: string, after: number): Effect<Scripted> => ({
   result: { type: "done", what },
   after,
 });
-export const ask = (what: string) => ({ session: "s", seq: 1, command: { type: "do", what } as const });
+export const ask = (what: string) => ({
+  session: "s",
+  seq: 1,
+  command: { type: "do", what } as const,
+});

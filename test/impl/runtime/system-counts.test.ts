@@ -20,31 +20,66 @@ const ping: Core<Ping> = {
   boot: ({ peer }) => ({ state: { peer, got: 0 }, effects: [] }),
   step: (state, input) => {
     if (input.kind === "request")
-      return { state, effects: [{ kind: "send", to: state.peer, message: { type: "ping" }, after: 0 }] };
+      return {
+        state,
+        effects: [{ kind: "send", to: state.peer, message: { type: "ping" }, after: 0 }],
+      };
     if (input.kind !== "message") return { state, effects: [] };
     const after = { ...state, got: state.got + 1 };
     if (input.message.type === "pong") return { state: after, effects: [] };
-    return { state: after, effects: [{ kind: "send", to: input.from, message: { type: "pong" }, after: 0 }] };
+    return {
+      state: after,
+      effects: [{ kind: "send", to: input.from, message: { type: "pong" }, after: 0 }],
+    };
   },
 };
 
 /** The same by numbers alone: requests made, pings and pongs in flight, pings and pongs got, losses and duplicates left, crashes. */
 const counted = (requests: number, losses: number, duplicates: number, crashes: number) => {
-  type State = Record<"made" | "pings" | "pongs" | "a" | "b" | "losses" | "duplicates" | "crashes" | "aDown" | "bDown", number>;
+  type State = Record<
+    | "made"
+    | "pings"
+    | "pongs"
+    | "a"
+    | "b"
+    | "losses"
+    | "duplicates"
+    | "crashes"
+    | "aDown"
+    | "bDown",
+    number
+  >;
   const next = (s: State): State[] => [
     ...(s.made < requests && !s.aDown ? [{ ...s, made: s.made + 1, pings: s.pings + 1 }] : []),
-    ...(s.pings > 0 && !s.bDown ? [{ ...s, pings: s.pings - 1, b: s.b + 1, pongs: s.pongs + 1 }] : []),
+    ...(s.pings > 0 && !s.bDown
+      ? [{ ...s, pings: s.pings - 1, b: s.b + 1, pongs: s.pongs + 1 }]
+      : []),
     ...(s.pongs > 0 && !s.aDown ? [{ ...s, pongs: s.pongs - 1, a: s.a + 1 }] : []),
     ...(s.losses > 0 && s.pings > 0 ? [{ ...s, pings: s.pings - 1, losses: s.losses - 1 }] : []),
     ...(s.losses > 0 && s.pongs > 0 ? [{ ...s, pongs: s.pongs - 1, losses: s.losses - 1 }] : []),
-    ...(s.duplicates > 0 && s.pings > 0 ? [{ ...s, pings: s.pings + 1, duplicates: s.duplicates - 1 }] : []),
-    ...(s.duplicates > 0 && s.pongs > 0 ? [{ ...s, pongs: s.pongs + 1, duplicates: s.duplicates - 1 }] : []),
+    ...(s.duplicates > 0 && s.pings > 0
+      ? [{ ...s, pings: s.pings + 1, duplicates: s.duplicates - 1 }]
+      : []),
+    ...(s.duplicates > 0 && s.pongs > 0
+      ? [{ ...s, pongs: s.pongs + 1, duplicates: s.duplicates - 1 }]
+      : []),
     ...(s.crashes > 0 && !s.aDown ? [{ ...s, a: 0, aDown: 1, crashes: s.crashes - 1 }] : []),
     ...(s.crashes > 0 && !s.bDown ? [{ ...s, b: 0, bDown: 1, crashes: s.crashes - 1 }] : []),
     ...(s.aDown ? [{ ...s, aDown: 0 }] : []),
     ...(s.bDown ? [{ ...s, bDown: 0 }] : []),
   ];
-  const first: State = { made: 0, pings: 0, pongs: 0, a: 0, b: 0, losses, duplicates, crashes, aDown: 0, bDown: 0 };
+  const first: State = {
+    made: 0,
+    pings: 0,
+    pongs: 0,
+    a: 0,
+    b: 0,
+    losses,
+    duplicates,
+    crashes,
+    aDown: 0,
+    bDown: 0,
+  };
   const seen = new Set([JSON.stringify(first)]);
   let generated = 1;
   for (const text of seen) {
@@ -58,7 +93,9 @@ const counted = (requests: number, losses: number, duplicates: number, crashes: 
 
 describe("as many states and steps as there are by counting", () => {
   const bounds = [0, 1, 2].flatMap((losses) =>
-    [0, 1].flatMap((duplicates) => [0, 1].map((crashes) => [3, losses, duplicates, crashes] as const)),
+    [0, 1].flatMap((duplicates) =>
+      [0, 1].map((crashes) => [3, losses, duplicates, crashes] as const),
+    ),
   );
 
   test.each([...bounds, [2, 1, 2, 2] as const])(
@@ -80,7 +117,9 @@ describe("as many states and steps as there are by counting", () => {
         duplicates,
         crashes,
       });
-      expect({ states: found.states, generated: found.generated }).toEqual(counted(count, losses, duplicates, crashes));
+      expect({ states: found.states, generated: found.generated }).toEqual(
+        counted(count, losses, duplicates, crashes),
+      );
       expect(found.ended).toBe("exhausted");
     },
   );
@@ -104,8 +143,17 @@ describe("the sample protocol, whole", () => {
   });
 
   test("it is, if the backup answers before its disk, in as few steps as can be", () => {
-    const found = explored({ ...bounds, nodes: pair("backup answers before its disk") }, lostNumber);
+    const found = explored(
+      { ...bounds, nodes: pair("backup answers before its disk") },
+      lostNumber,
+    );
     expect(found.wrong?.what).toBe("number 1 was told to x, and is lost");
-    expect(found.wrong?.steps.map(({ action }) => action)).toEqual(["request", "sync", "deliver", "deliver", "crash"]);
+    expect(found.wrong?.steps.map(({ action }) => action)).toEqual([
+      "request",
+      "sync",
+      "deliver",
+      "deliver",
+      "crash",
+    ]);
   });
 });

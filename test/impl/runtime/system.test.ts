@@ -5,13 +5,20 @@ import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
 import { explored, stepsOf, walk } from "./explored.ts";
 import { append, ask, reply, type Script, type Scripted, scripted, send } from "./scripted.ts";
 
-const alone = (script: Script, options: Partial<SystemOptions<Scripted>> = {}): SystemOptions<Scripted> => ({
+const alone = (
+  script: Script,
+  options: Partial<SystemOptions<Scripted>> = {},
+): SystemOptions<Scripted> => ({
   core: scripted,
   nodes: { a: script },
   requests: [{ ...ask("it"), to: "a" }],
   ...options,
 });
-const two = (a: Script, b: Script, options: Partial<SystemOptions<Scripted>> = {}): SystemOptions<Scripted> => ({
+const two = (
+  a: Script,
+  b: Script,
+  options: Partial<SystemOptions<Scripted>> = {},
+): SystemOptions<Scripted> => ({
   ...alone(a, options),
   nodes: { a, b },
 });
@@ -25,14 +32,22 @@ test("one node, one request, one record, one answer, one crash: 13 states in a t
   // asked                      6   crashed without the record 7, restarted 8; crashed with it 9, restarted 10
   // synced and answered       11   crashed 12, restarted 13
   const options = alone({ "do it": [append(1, "x"), reply("it", 1)] }, { crashes: 1 });
-  expect(explored(options)).toMatchObject({ ended: "exhausted", states: 13, generated: 13, depth: 5 });
+  expect(explored(options)).toMatchObject({
+    ended: "exhausted",
+    states: 13,
+    generated: 13,
+    depth: 5,
+  });
 });
 
 test("what clients were told, and what they still wait for", () => {
   const options = alone({ "do it": [append(1, "x"), reply("it", 1)] });
   const { session, seq, command } = ask("it");
   expect(walk(options)).toMatchObject({ requests: [], replies: [] });
-  expect(walk(options, "request")).toMatchObject({ requests: [{ session, seq, command }], replies: [] });
+  expect(walk(options, "request")).toMatchObject({
+    requests: [{ session, seq, command }],
+    replies: [],
+  });
   expect(walk(options, "request", "sync")).toMatchObject({
     requests: [],
     replies: [{ session, seq, command, result: { type: "done", what: "it" } }],
@@ -49,24 +64,43 @@ test("a disk syncs up to any record, and a crash keeps any prefix of what is pen
     'sync {"node":"a","lsn":3}',
     ...[2, 3].map((lsn) => `crash {"node":"a","lsn":${lsn}}`),
   ]);
-  const { state } = from(options, "request", ["sync", { lsn: 1 }], ["crash", { lsn: 2 }], "restart");
-  expect(state.nodes.a).toMatchObject({ up: true, core: { seen: ["x", "y"] }, disk: { lsn: 2, pending: [] } });
+  const { state } = from(
+    options,
+    "request",
+    ["sync", { lsn: 1 }],
+    ["crash", { lsn: 2 }],
+    "restart",
+  );
+  expect(state.nodes.a).toMatchObject({
+    up: true,
+    core: { seen: ["x", "y"] },
+    disk: { lsn: 2, pending: [] },
+  });
 });
 
 describe("messages", () => {
   const script = { "do it": [send("b", "x", 0), send("b", "x", 0), send("b", "y", 0)] };
 
   test("equal ones are one step, different ones each their own; faults as often as allowed", () => {
-    const [x, y] = ["x", "y"].map((text) => JSON.stringify({ from: "a", to: "b", message: { type: "note", text } }));
+    const [x, y] = ["x", "y"].map((text) =>
+      JSON.stringify({ from: "a", to: "b", message: { type: "note", text } }),
+    );
     expect(from(two(script, {}), "request").steps).toEqual([`deliver ${x}`, `deliver ${y}`]);
     const faulty = two(script, {}, { losses: 1, duplicates: 1 });
-    expect(from(faulty, "request").steps).toEqual([x, y].flatMap((m) => [`deliver ${m}`, `lose ${m}`, `duplicate ${m}`]));
-    expect(from(faulty, "request", ["lose", JSON.parse(x)], ["duplicate", JSON.parse(y)]).state.network).toHaveLength(3);
+    expect(from(faulty, "request").steps).toEqual(
+      [x, y].flatMap((m) => [`deliver ${m}`, `lose ${m}`, `duplicate ${m}`]),
+    );
+    expect(
+      from(faulty, "request", ["lose", JSON.parse(x)], ["duplicate", JSON.parse(y)]).state.network,
+    ).toHaveLength(3);
     expect(from(faulty, "request", ["lose", JSON.parse(x)]).steps).not.toContain(`lose ${y}`);
   });
 
   test("a node that is down gets none, and they wait", () => {
-    const { state, steps } = from(two(script, {}, { crashes: 1 }), "request", ["crash", { node: "b" }]);
+    const { state, steps } = from(two(script, {}, { crashes: 1 }), "request", [
+      "crash",
+      { node: "b" },
+    ]);
     expect(state.network).toHaveLength(3);
     expect(steps).toEqual(['restart {"node":"b","forgotten":0}']);
   });
@@ -107,7 +141,8 @@ describe("clients", () => {
       { "do it": [answer(1)] },
       { requests: [request("s", 1), request("s", 2, "more"), request("t", 1, "more")] },
     );
-    const asked = (steps: string[]) => steps.map((step) => step.replace(/.*"session":"(.)","seq":(.).*/, "$1$2"));
+    const asked = (steps: string[]) =>
+      steps.map((step) => step.replace(/.*"session":"(.)","seq":(.).*/, "$1$2"));
     expect(asked(from(options).steps)).toEqual(["s1", "t1"]);
     expect(asked(from(options, ["request", { session: "s" }]).steps)).toEqual(["s2", "t1"]);
   });
@@ -115,13 +150,20 @@ describe("clients", () => {
   test("asks any of its nodes, as often as it may, while there is no answer", () => {
     const options = two({}, {}, { requests: [{ ...ask("it"), to: ["a", "b"], attempts: 2 }] });
     expect(explored(options)).toMatchObject({ states: 1 + 2 + 3, generated: 1 + 2 + 4 });
-    const answered = two({ "do it": [reply("it", 0)] }, {}, { requests: [{ ...ask("it"), to: ["a", "b"], attempts: 2 }] });
+    const answered = two(
+      { "do it": [reply("it", 0)] },
+      {},
+      { requests: [{ ...ask("it"), to: ["a", "b"], attempts: 2 }] },
+    );
     expect(from(answered, ["request", { node: "a" }]).steps).toEqual([]);
   });
 
   test("the same answer twice is one, another answer another", () => {
     const script = { "do it": [reply("x", 0), reply("x", 0), reply("y", 0)] };
-    expect(walk(alone(script), "request").replies.map(({ result }) => result.what)).toEqual(["x", "y"]);
+    expect(walk(alone(script), "request").replies.map(({ result }) => result.what)).toEqual([
+      "x",
+      "y",
+    ]);
   });
 
   test("an answer to what nobody asked is a mistake of the core", () => {
@@ -140,7 +182,10 @@ test("timers fire at any time, as often as they may", () => {
 });
 
 test("while a node waits for a choice, only that and its crash can happen", () => {
-  const options = alone({ boot: [{ kind: "choose", label: "coin", of: 2 }, append(1, "x")] }, { crashes: 1 });
+  const options = alone(
+    { boot: [{ kind: "choose", label: "coin", of: 2 }, append(1, "x")] },
+    { crashes: 1 },
+  );
   expect(from(options).steps).toEqual([
     'choice {"node":"a","label":"coin","index":0}',
     'choice {"node":"a","label":"coin","index":1}',
@@ -151,12 +196,17 @@ test("while a node waits for a choice, only that and its crash can happen", () =
 });
 
 describe("what was discarded", () => {
-  const script: Script = { "do it": [append(1, "x", "y", "z"), { kind: "discard", upTo: 2, after: 3 }] };
+  const script: Script = {
+    "do it": [append(1, "x", "y", "z"), { kind: "discard", upTo: 2, after: 3 }],
+  };
   const steps = ["request", ["sync", { lsn: 3 }], "crash"] as const;
 
   test("is gone", () => {
     const options = alone(script, { crashes: 1 });
-    expect(walk(options, "request", ["sync", { lsn: 3 }]).nodes.a.disk).toMatchObject({ lsn: 3, records: [{ text: "z" }] });
+    expect(walk(options, "request", ["sync", { lsn: 3 }]).nodes.a.disk).toMatchObject({
+      lsn: 3,
+      records: [{ text: "z" }],
+    });
     expect(from(options, ...steps).steps).toEqual(['restart {"node":"a","forgotten":2}']);
   });
 
@@ -165,7 +215,10 @@ describe("what was discarded", () => {
     expect(from(options, ...steps).steps).toEqual(
       [0, 1, 2].map((forgotten) => `restart {"node":"a","forgotten":${forgotten}}`),
     );
-    expect(walk(options, ...steps, ["restart", { forgotten: 1 }]).nodes.a.core?.seen).toEqual(["y", "z"]);
+    expect(walk(options, ...steps, ["restart", { forgotten: 1 }]).nodes.a.core?.seen).toEqual([
+      "y",
+      "z",
+    ]);
   });
 });
 
@@ -178,7 +231,10 @@ test("states are frozen, and those that are equal have one key, whichever way le
     },
   );
   const { key } = system(options);
-  const [ab, ba] = [walk(options, ["request", { node: "a" }], "request"), walk(options, ["request", { node: "b" }], "request")];
+  const [ab, ba] = [
+    walk(options, ["request", { node: "a" }], "request"),
+    walk(options, ["request", { node: "b" }], "request"),
+  ];
   expect(ab).toEqual(ba);
   expect(ab.network.map(({ message }) => message.text)).toEqual(["x", "y"]);
   expect(key(ab)).toBe(key(ba));
@@ -190,8 +246,14 @@ test("states are frozen, and those that are equal have one key, whichever way le
 test.each([
   [{ nodes: {} }, "A system needs at least one node: `nodes` is empty."],
   [{ crashes: -1 }, "`crashes` is -1; it must be 0 or more."],
-  [{ requests: [{ ...ask("it"), to: "z" }] }, 'Request 1 of session "s" goes to "z"; the nodes are a.'],
-  [{ requests: [1, 2].map(() => ({ ...ask("it"), to: "a" })) }, 'Request 1 of session "s" is there twice.'],
+  [
+    { requests: [{ ...ask("it"), to: "z" }] },
+    'Request 1 of session "s" goes to "z"; the nodes are a.',
+  ],
+  [
+    { requests: [1, 2].map(() => ({ ...ask("it"), to: "a" })) },
+    'Request 1 of session "s" is there twice.',
+  ],
 ])("bounds that make no sense: %o", (options: Partial<SystemOptions<Scripted>>, message) => {
   expect(() => system(alone({}, options))).toThrow(new RangeError(message));
 });

@@ -7,7 +7,11 @@ import type { Core, Effect, Input, Lsn, NodeId, Step } from "../../../impl/runti
 import { lastLsn } from "../../../impl/runtime/host.ts";
 
 export interface Tally {
-  readonly config: { readonly primary: NodeId; readonly backup: NodeId; readonly mistake?: Mistake };
+  readonly config: {
+    readonly primary: NodeId;
+    readonly backup: NodeId;
+    readonly mistake?: Mistake;
+  };
   readonly state: State;
   readonly message:
     | { readonly type: "copy"; readonly number: Lsn; readonly entry: Entry }
@@ -50,7 +54,9 @@ export const tally: Core<Tally> = {
       .with({ kind: "message", message: { type: "copy" } }, ({ from, message }) =>
         store(state, from, message.number, message.entry),
       )
-      .with({ kind: "message", message: { type: "copied" } }, ({ message }) => acknowledged(state, message.number))
+      .with({ kind: "message", message: { type: "copied" } }, ({ message }) =>
+        acknowledged(state, message.number),
+      )
       .with({ kind: "timer" }, () => ({ state, effects: copyNext(state) }))
       .with({ kind: "durable" }, { kind: "choice" }, () => ({ state, effects: [] }))
       .exhaustive(),
@@ -59,13 +65,22 @@ export const tally: Core<Tally> = {
 const count = (state: State, entry: Entry): Step<Tally> => {
   if (state.self !== state.config.primary)
     return { state, effects: [{ kind: "reject", from: entry.session, why: "not the primary" }] };
-  const known = state.entries.findIndex(({ session, seq }) => session === entry.session && seq === entry.seq) + 1;
+  const known =
+    state.entries.findIndex(({ session, seq }) => session === entry.session && seq === entry.seq) +
+    1;
   if (known > 0) return { state, effects: known <= state.copied ? [answer(state, known)] : [] };
   const after = produce(state, (draft) => {
     draft.entries.push(entry);
   });
-  const append = { kind: "append", lsn: after.entries.length, records: [{ type: "entry", ...entry }] } as const;
-  return { state: after, effects: [append, ...(state.copied === state.entries.length ? copyNext(after) : [])] };
+  const append = {
+    kind: "append",
+    lsn: after.entries.length,
+    records: [{ type: "entry", ...entry }],
+  } as const;
+  return {
+    state: after,
+    effects: [append, ...(state.copied === state.entries.length ? copyNext(after) : [])],
+  };
 };
 
 const copyNext = (state: State): Effects => {
@@ -78,14 +93,18 @@ const copyNext = (state: State): Effects => {
 
 const store = (state: State, from: NodeId, number: Lsn, entry: Entry): Step<Tally> => {
   const has = state.entries.length;
-  if (number > has + 1) return { state, effects: [{ kind: "reject", from, why: `${number} comes after ${has}` }] };
+  if (number > has + 1)
+    return { state, effects: [{ kind: "reject", from, why: `${number} comes after ${has}` }] };
   const after = state.config.mistake === "backup answers before its disk" ? 0 : number;
   const send = { kind: "send", to: from, message: { type: "copied", number }, after } as const;
   if (number <= has) return { state, effects: [send] };
   const stored = produce(state, (draft) => {
     draft.entries.push(entry);
   });
-  return { state: stored, effects: [{ kind: "append", lsn: number, records: [{ type: "entry", ...entry }] }, send] };
+  return {
+    state: stored,
+    effects: [{ kind: "append", lsn: number, records: [{ type: "entry", ...entry }] }, send],
+  };
 };
 
 const acknowledged = (state: State, number: Lsn): Step<Tally> => {
@@ -93,7 +112,8 @@ const acknowledged = (state: State, number: Lsn): Step<Tally> => {
   const after = produce(state, (draft) => {
     draft.copied = number;
   });
-  const next: Effects = number < state.entries.length ? copyNext(after) : [{ kind: "cancelTimer", timer: "again" }];
+  const next: Effects =
+    number < state.entries.length ? copyNext(after) : [{ kind: "cancelTimer", timer: "again" }];
   return { state: after, effects: [answer(after, number), ...next] };
 };
 

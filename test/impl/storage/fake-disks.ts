@@ -24,7 +24,10 @@ export class FakeDisks implements Disks {
 
   constructor(files: ReadonlyMap<string, Buffer> = new Map()) {
     this.files = new Map(
-      [...files].map(([path, bytes]) => [path, { shown: Buffer.from(bytes), onDisk: Buffer.from(bytes), unsynced: [] }]),
+      [...files].map(([path, bytes]) => [
+        path,
+        { shown: Buffer.from(bytes), onDisk: Buffer.from(bytes), unsynced: [] },
+      ]),
     );
     this.died = new Promise((resolve) => {
       this.#die = () => {
@@ -57,7 +60,9 @@ export class FakeDisks implements Disks {
 
   async create(path: string): Promise<Disk> {
     this.broken.delete(path);
-    await this.#call(path, () => this.files.set(path, { shown: Buffer.alloc(SIZE), onDisk: Buffer.alloc(SIZE), unsynced: [] }));
+    await this.#call(path, () =>
+      this.files.set(path, { shown: Buffer.alloc(SIZE), onDisk: Buffer.alloc(SIZE), unsynced: [] }),
+    );
     return (await this.open(path))!;
   }
 

@@ -3,13 +3,17 @@ import { runText } from "../../../checker/report/conformance-text.ts";
 import type { AnySpec, Instance, Observation } from "../../../specs/language/index.ts";
 
 /** Follows runs in a spec, and remembers which actions none of them took. */
-export const observer = <D extends AnySpec>(target: Instance<D>, options: MatcherOptions<NoInfer<D>> = {}) => {
+export const observer = <D extends AnySpec>(
+  target: Instance<D>,
+  options: MatcherOptions<NoInfer<D>> = {},
+) => {
   const missed = new Set(Object.keys(target.spec.actions));
   /** @throws if the run leaves the spec. */
   const follow = (run: readonly (readonly [name: string, seen: Observation<D>])[]): void => {
     const matcher = new Matcher(target, options);
     matcher.start();
-    for (const [action, seen] of run) if (matcher.step(seen, { action }).verdict !== "conforms") break;
+    for (const [action, seen] of run)
+      if (matcher.step(seen, { action }).verdict !== "conforms") break;
     const report = matcher.report(0);
     if (report.outcome.verdict !== "conforms") throw new Error(runText(target, report));
     for (const action of missed) if (!report.neverMatched.includes(action)) missed.delete(action);

@@ -30,7 +30,10 @@ const changed = (disks: Disks, change: Change): Disks => {
 };
 
 const runOf = async ({ level, target, blocks }: Level, choose: Choose, mistake: Change) => {
-  const files = { disks: target.spec.state.disk.keys.values.map((d) => `disk${d}`), journal: "journal" };
+  const files = {
+    disks: target.spec.state.disk.keys.values.map((d) => `disk${d}`),
+    journal: "journal",
+  };
   const run: [string, Seen][] = [];
   let fake = new FakeDisks();
   await createRaid({ ...files, level, blocks, blockSize: 1 }, fake);
@@ -46,7 +49,8 @@ const runOf = async ({ level, target, blocks }: Level, choose: Choose, mistake: 
     run.push([name, { does, after: { disk: (d) => disk[d], ...more } }]);
   };
   const watched: Change = (disk, path) => ({
-    sync: () => disk.sync().then(() => see(`sync ${path}`, path === files.journal ? "begin" : "stutter")),
+    sync: () =>
+      disk.sync().then(() => see(`sync ${path}`, path === files.journal ? "begin" : "stutter")),
   });
   const open = () => openRaid(files, changed(changed(fake, watched), mistake));
   let raid = await open();
@@ -96,8 +100,16 @@ const runOf = async ({ level, target, blocks }: Level, choose: Choose, mistake: 
   return run;
 };
 
-const followed = async (level: Level, seeds: number, mistake: Change = () => ({})): Promise<string[]> => {
-  const { follow, missed } = observer(level.target, { hidden: ["writeDisk", "rebuild"], maxHidden: 4, eager: true });
+const followed = async (
+  level: Level,
+  seeds: number,
+  mistake: Change = () => ({}),
+): Promise<string[]> => {
+  const { follow, missed } = observer(level.target, {
+    hidden: ["writeDisk", "rebuild"],
+    maxHidden: 4,
+    eager: true,
+  });
   for (let seed = 0; seed < seeds; seed++) follow(await runOf(level, drawn(seed), mistake));
   return [...missed];
 };
@@ -112,9 +124,14 @@ test.each(isLarge ? LEVELS : LEVELS.slice(-1))(
 const nothing = async () => {};
 const mistakes: Record<string, Change> = {
   "the journal is not synced": (_, path) => (path === "journal" ? { sync: nothing } : {}),
-  "the journal is not read": (_, path) => (path === "journal" ? { read: async (_, length) => new Uint8Array(length) } : {}),
+  "the journal is not read": (_, path) =>
+    path === "journal" ? { read: async (_, length) => new Uint8Array(length) } : {},
   "a disk gets headers, but no blocks": (disk, path) =>
-    path === "disk2" ? { write: (bytes, offset) => (offset < HEADER_BYTES ? disk.write(bytes, offset) : nothing()) } : {},
+    path === "disk2"
+      ? {
+          write: (bytes, offset) => (offset < HEADER_BYTES ? disk.write(bytes, offset) : nothing()),
+        }
+      : {},
 };
 
 test.each(Object.entries(mistakes))("leaves the spec: %s", (_, mistake) =>

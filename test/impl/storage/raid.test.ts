@@ -18,10 +18,14 @@ const LEVELS = [
 
 const BLOCKS = 6;
 const blockSize = 32;
-const filesOf = (disks: number) => ({ disks: Array.from({ length: disks }, (_, i) => `disk${i}`), journal: "journal" });
+const filesOf = (disks: number) => ({
+  disks: Array.from({ length: disks }, (_, i) => `disk${i}`),
+  journal: "journal",
+});
 const contentOf = async (raid: Raid) => {
   const blocks: string[] = [];
-  for (let block = 0; block < BLOCKS; block++) blocks.push(Buffer.from(await raid.read(block)).toString("hex"));
+  for (let block = 0; block < BLOCKS; block++)
+    blocks.push(Buffer.from(await raid.read(block)).toString("hex"));
   return blocks;
 };
 const filled = (value: number) => Buffer.alloc(blockSize, value);
@@ -31,7 +35,10 @@ const crashAt = async (
   level: RaidLevel,
   disks: number,
   point: number,
-  { losesFirst = false, journal = true }: { readonly losesFirst?: boolean; readonly journal?: boolean } = {},
+  {
+    losesFirst = false,
+    journal = true,
+  }: { readonly losesFirst?: boolean; readonly journal?: boolean } = {},
 ) => {
   const files = filesOf(disks);
   const choose = drawn(point * 31 + disks);
@@ -66,7 +73,8 @@ const crashAt = async (
   const left = fake.powerFailed(choose);
   const raid = await openRaid(files, through(left));
   const content = await contentOf(raid);
-  for (const [block, found] of content.entries()) if (!expected[block].has(found)) wrong.push(`block ${block} after the crash`);
+  for (const [block, found] of content.entries())
+    if (!expected[block].has(found)) wrong.push(`block ${block} after the crash`);
   await raid.rebuild();
   await raid.close();
   for (const lost of files.disks) {
@@ -82,23 +90,29 @@ describe.each(LEVELS)("level %i", (level, layout, disks) => {
   test("blocks are where the spec has them", () => {
     const data = dataDisks(level, disks);
     expect(spec.disksNeeded(layout, data)).toBe(disks);
-    for (let block = 0; block < 40; block++) expect(placeOf(level, disks, block)).toEqual(spec.placeOf(layout, data, block));
-    for (let disk = 0; disk < disks; disk++) expect(othersOf(level, disks, disk)).toEqual(spec.othersOf(layout, data, disk));
+    for (let block = 0; block < 40; block++)
+      expect(placeOf(level, disks, block)).toEqual(spec.placeOf(layout, data, block));
+    for (let disk = 0; disk < disks; disk++)
+      expect(othersOf(level, disks, disk)).toEqual(spec.othersOf(layout, data, disk));
   });
 
-  test.each([false, true])("a crash at any call loses nothing, with a disk lost before: %s", async (losesFirst) => {
-    let points = 0;
-    for (let ended = ""; ended !== "done"; points++) {
-      const result = await crashAt(level, disks, points, { losesFirst });
-      expect(result.wrong, `at call ${points}`).toEqual([]);
-      ended = result.ended;
-    }
-    expect(points).toBeGreaterThan(30);
-  });
+  test.each([false, true])(
+    "a crash at any call loses nothing, with a disk lost before: %s",
+    async (losesFirst) => {
+      let points = 0;
+      for (let ended = ""; ended !== "done"; points++) {
+        const result = await crashAt(level, disks, points, { losesFirst });
+        expect(result.wrong, `at call ${points}`).toEqual([]);
+        ended = result.ended;
+      }
+      expect(points).toBeGreaterThan(30);
+    },
+  );
 
   test("without the journal, a crash can leave a stripe from which a lost disk is rebuilt with wrong data", async () => {
     const wrong: string[] = [];
-    for (let point = 0; point < 30; point++) wrong.push(...(await crashAt(level, disks, point, { journal: false })).wrong);
+    for (let point = 0; point < 30; point++)
+      wrong.push(...(await crashAt(level, disks, point, { journal: false })).wrong);
     expect(wrong).not.toEqual([]);
   });
 });
@@ -123,9 +137,13 @@ test("a disk that fails while the array is in use is left out, and does not come
 
 test("on real files, a lost one is rebuilt as it was", async () => {
   const folder = temporaryFolder();
-  const files = { disks: ["a", "b", "c"].map((name) => join(folder, name)), journal: join(folder, "journal") };
+  const files = {
+    disks: ["a", "b", "c"].map((name) => join(folder, name)),
+    journal: join(folder, "journal"),
+  };
   const raid = await createRaid({ ...files, level: 5, blocks: 10 });
-  for (let block = 0; block < 10; block++) await raid.write(block, Buffer.alloc(4096, `block ${block} `));
+  for (let block = 0; block < 10; block++)
+    await raid.write(block, Buffer.alloc(4096, `block ${block} `));
   await raid.close();
   const before = readFileSync(files.disks[1]).subarray(4096);
   rmSync(files.disks[1]);
@@ -144,9 +162,16 @@ test("on real files, a lost one is rebuilt as it was", async () => {
 
 describe("at the end of a rebuild", () => {
   /** One stripe, whose first disk is lost. `meanwhile` is called when its replacement is written at that place for the first time. */
-  const rebuilding = async (place: "block" | "header", meanwhile: (raid: Raid) => Promise<void>, failingWrite = 0) => {
+  const rebuilding = async (
+    place: "block" | "header",
+    meanwhile: (raid: Raid) => Promise<void>,
+    failingWrite = 0,
+  ) => {
     const fake = new FakeDisks();
-    await (await createRaid({ ...filesOf(3), level: 4, blocks: 2, blockSize }, fake)).write(0, filled(1));
+    await (await createRaid({ ...filesOf(3), level: 4, blocks: 2, blockSize }, fake)).write(
+      0,
+      filled(1),
+    );
     fake.files.delete("disk0");
     let other: Promise<void> | undefined;
     let writes = 0;

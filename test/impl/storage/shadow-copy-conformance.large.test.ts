@@ -30,7 +30,9 @@ const followed = async (through: (files: Files) => Files) => {
     const fault = () => (choose(2) === 1 ? "die" : undefined);
     let disk = new FakeDisk(fault);
     disk.edit(PATH, () => Buffer.from(CONTENTS[0]));
-    const found = async () => ({ folder: { cache: CONTENTS.indexOf(String(await disk.files.read(PATH))) } });
+    const found = async () => ({
+      folder: { cache: CONTENTS.indexOf(String(await disk.files.read(PATH))) },
+    });
 
     for (const content of CONTENTS.slice(1)) {
       const first = disk.calls.length;
@@ -42,7 +44,10 @@ const followed = async (through: (files: Files) => Files) => {
       run.push([died ?? "saved", { does: died ? "stutter" : "acknowledge", after: await found() }]);
       if (!died && choose(2) === 0) continue;
       disk = disk.powerFailed(choose, fault);
-      run.push(["power fails", { does: ["crash", { inOrder: ["writeBackFolder", "crash"] }], after: await found() }]);
+      run.push([
+        "power fails",
+        { does: ["crash", { inOrder: ["writeBackFolder", "crash"] }], after: await found() },
+      ]);
     }
     const text = JSON.stringify(run);
     if (!known.has(text)) follow(run);
@@ -62,7 +67,11 @@ const mistakes: Record<string, (files: Files) => Files> = {
     ...files,
     open: async (path, how) => ({ ...(await files.open(path, how)), sync: nothing }),
   }),
-  "the file is written in place": (files) => ({ ...files, open: (_, how) => files.open(PATH, how), rename: nothing }),
+  "the file is written in place": (files) => ({
+    ...files,
+    open: (_, how) => files.open(PATH, how),
+    rename: nothing,
+  }),
 };
 
 test.each(Object.entries(mistakes))("leaves the spec: %s", (_, mistake) =>

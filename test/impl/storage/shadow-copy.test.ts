@@ -1,6 +1,14 @@
 // Files that are replaced while the power fails: the invariants and witnesses of specs/storage/shadow-copy.ts, on a disk that keeps
 // of what was not synced whatever it likes.
-import { chmodSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
@@ -16,7 +24,9 @@ const [OLD, NEW] = [
 ];
 
 /** Stops at every call, with every subset of what was not synced, and returns what went wrong or happened at all. */
-const outcomes = async (through: (files: Files) => Files = (files) => files): Promise<ReadonlySet<string>> => {
+const outcomes = async (
+  through: (files: Files) => Files = (files) => files,
+): Promise<ReadonlySet<string>> => {
   const seen = new Set<string>();
   for (let point = 0, isOver = false; !isOver; point++) {
     await everyChoice(3_000, async (choose) => {
@@ -29,7 +39,10 @@ const outcomes = async (through: (files: Files) => Files = (files) => files): Pr
       const content = Buffer.from((await after.files.read(PATH)) ?? []).toString();
       if (content !== OLD && content !== NEW) seen.add("not whole");
       else if (ended === "saved" && content === OLD) seen.add("not durable");
-      else seen.add(ended === "saved" ? "replaced" : content === OLD ? "undone" : "done, and not reported");
+      else
+        seen.add(
+          ended === "saved" ? "replaced" : content === OLD ? "undone" : "done, and not reported",
+        );
     });
   }
   return seen;
@@ -37,11 +50,17 @@ const outcomes = async (through: (files: Files) => Files = (files) => files): Pr
 
 describe("whenever the power fails", () => {
   test("the file has its old content or the new one, and the new one once that is reported", async () => {
-    expect([...(await outcomes())].sort()).toEqual(["done, and not reported", "replaced", "undone"]);
+    expect([...(await outcomes())].sort()).toEqual([
+      "done, and not reported",
+      "replaced",
+      "undone",
+    ]);
   });
 
   test("without a sync of the folder, a save that was reported can be lost", async () => {
-    expect(await outcomes((files) => ({ ...files, syncFolder: async () => {} }))).toContain("not durable");
+    expect(await outcomes((files) => ({ ...files, syncFolder: async () => {} }))).toContain(
+      "not durable",
+    );
   });
 
   test("without a sync of the file, a reader can find half of it", async () => {
@@ -68,9 +87,9 @@ test("the file keeps its mode, and a link still leads to it", async () => {
   chmodSync(path, 0o600);
   symlinkSync(path, link);
   await replaceFile(link, "new");
-  expect([readFileSync(path, "utf8"), statSync(path).mode & 0o777, lstatSync(link).isSymbolicLink()]).toEqual([
-    "new",
-    0o600,
-    true,
-  ]);
+  expect([
+    readFileSync(path, "utf8"),
+    statSync(path).mode & 0o777,
+    lstatSync(link).isSymbolicLink(),
+  ]).toEqual(["new", 0o600, true]);
 });

@@ -2,13 +2,17 @@ import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Scripted } from "../../../checker/testing/protocol/scripts.ts";
 import type { Simulated } from "../../../checker/testing/protocol/trials.ts";
 import { deadlockDetectionMapping } from "../../../impl/transactions/deadlock-detection.mapping.ts";
-import { type DeadlockDetectionState, deadlockDetection } from "../../../impl/transactions/deadlock-detection.ts";
+import {
+  type DeadlockDetectionState,
+  deadlockDetection,
+} from "../../../impl/transactions/deadlock-detection.ts";
 import { lockManager } from "../../../impl/transactions/lock-manager.ts";
 import { deadlockDetection as spec } from "../../../specs/transactions/deadlock-detection.ts";
 import { noObject } from "../kit/no-object.ts";
 
 type Words = typeof deadlockDetection.schema;
-const lock = (transaction: string, key: string) => ({ type: "lock", transaction, key, mode: "exclusive" }) as const;
+const lock = (transaction: string, key: string) =>
+  ({ type: "lock", transaction, key, mode: "exclusive" }) as const;
 const release = (transaction: string) => ({ type: "release", transaction }) as const;
 
 const simulated = (detection: string): Simulated<Words> => ({
@@ -22,7 +26,10 @@ const simulated = (detection: string): Simulated<Words> => ({
 });
 
 /** t1 waits for t2, t2 for t3 and t3 for t1. t4 waits, too, but is in no cycle. */
-const threeOverTwoNodes = (detection: string, victims: string): Scripted<Words, DeadlockDetectionState> => ({
+const threeOverTwoNodes = (
+  detection: string,
+  victims: string,
+): Scripted<Words, DeadlockDetectionState> => ({
   nodes: 2,
   config: { detection },
   requests: [
@@ -41,8 +48,14 @@ const threeOverTwoNodes = (detection: string, victims: string): Scripted<Words, 
       run.fire(node, "search");
       run.settle(["a", "b"]);
     }
-    run.require(`the victims are ${victims}`, ["a", "b"].flatMap((node) => run.stateOf(node)?.victims).join() === victims);
-    run.require("t3 is told, and keeps its lock", run.history[5].result?.type === "victim" && !run.isAnswered(4));
+    run.require(
+      `the victims are ${victims}`,
+      ["a", "b"].flatMap((node) => run.stateOf(node)?.victims).join() === victims,
+    );
+    run.require(
+      "t3 is told, and keeps its lock",
+      run.history[5].result?.type === "victim" && !run.isAnswered(4),
+    );
     run.ask(7);
     run.settle(["a", "b"]);
     run.require("t2 goes on", run.history[4].result?.type === "granted");
@@ -57,14 +70,18 @@ conformance({
     const held = states.map(({ locks }) => locks.filter(({ isGranted }) => isGranted));
     const isShared = held.some((all) =>
       all.some(
-        (one) => one.isExclusive && all.some((other) => other.from === one.from && other.transaction !== one.transaction),
+        (one) =>
+          one.isExclusive &&
+          all.some((other) => other.from === one.from && other.transaction !== one.transaction),
       ),
     );
     return isShared ? "an exclusive lock is shared" : undefined;
   },
   unsettled: (states) => {
     const graph = states.flatMap(({ locks }) => lockManager.waits(locks));
-    return graph.some(({ from }) => lockManager.deadlockOf(graph, from).length > 0) ? "a deadlock stays" : undefined;
+    return graph.some(({ from }) => lockManager.deadlockOf(graph, from).length > 0)
+      ? "a deadlock stays"
+      : undefined;
   },
   // Every interleaving is followed in the spec, below.
   explored: {},
@@ -76,9 +93,17 @@ conformance({
     "a timeout aborts an innocent": threeOverTwoNodes("timeouts", "t3,t4"),
   },
   mutants: {
-    "probes are not passed on": { mistake: { receive: { Probe: () => {} } }, foundBy: "simulated", large: true },
+    "probes are not passed on": {
+      mistake: { receive: { Probe: () => {} } },
+      foundBy: "simulated",
+      large: true,
+    },
     "the centre keeps only the last report": {
-      mistake: { receive: { Report: (node, message) => deadlockDetection.receive.Report(node, message, "a") } },
+      mistake: {
+        receive: {
+          Report: (node, message) => deadlockDetection.receive.Report(node, message, "a"),
+        },
+      },
       foundBy: "the centre finds one victim",
     },
   },

@@ -22,9 +22,13 @@ const systemOf = (
   programs: readonly string[],
   acquire: Acquire,
 ): TransitionSystem<Run, LockingStep["args"], LockingStep["action"]> => {
-  const operations = programs.map((program) => program.split(" ").map(([kind, , key]) => ({ kind, key })));
+  const operations = programs.map((program) =>
+    program.split(" ").map(([kind, , key]) => ({ kind, key })),
+  );
   return {
-    initial: () => [{ locks: [], transactions: programs.map(() => ({ state: "running", used: [] })), store: {} }],
+    initial: () => [
+      { locks: [], transactions: programs.map(() => ({ state: "running", used: [] })), store: {} },
+    ],
     key: (run) => JSON.stringify(run),
     *successors(before) {
       let isStuck = before.transactions.some(({ state }) => state === "running");
@@ -58,11 +62,16 @@ const systemOf = (
           isStuck = false;
           yield { action: "wait", args: { transaction }, state: run };
         }
-        if (lockManager.victimOf(lockManager.deadlockOf(lockManager.waits(before.locks), name)) !== name) continue;
+        if (
+          lockManager.victimOf(lockManager.deadlockOf(lockManager.waits(before.locks), name)) !==
+          name
+        )
+          continue;
         isStuck = false;
         const aborted = structuredClone(before);
         aborted.transactions[transaction].state = "aborted";
-        for (const key in aborted.store) aborted.store[key] = aborted.store[key].filter((writer) => writer !== transaction);
+        for (const key in aborted.store)
+          aborted.store[key] = aborted.store[key].filter((writer) => writer !== transaction);
         lockManager.release(aborted.locks, name);
         yield { action: "abort", args: { transaction }, state: aborted };
       }
@@ -73,7 +82,11 @@ const systemOf = (
 
 const followed = (programs: readonly string[], acquire: Acquire = lockManager.acquire) => {
   const target = instance(twoPhaseLocking, { programs, aborts: true });
-  return conforms(target, systemOf(programs, acquire) as never, lockManagerMapping(target) as never);
+  return conforms(
+    target,
+    systemOf(programs, acquire) as never,
+    lockManagerMapping(target) as never,
+  );
 };
 
 test.each([
@@ -87,6 +100,7 @@ test.each([
 });
 
 test("not if reads lock nothing", async () => {
-  const careless: Acquire = (locks, name, span, isExclusive) => !isExclusive || lockManager.acquire(locks, name, span, true);
+  const careless: Acquire = (locks, name, span, isExclusive) =>
+    !isExclusive || lockManager.acquire(locks, name, span, true);
   expect((await followed(["r(x) w(x)", "r(x) w(x)"], careless)).verdict).toBe("diverges");
 });

@@ -80,7 +80,11 @@ describe("locks", () => {
     acquire(locks, "b", x, true);
     acquire(locks, "c", x, true);
     const graph = waits(locks);
-    expect(["a", "b", "c"].map((t) => victimOf(deadlockOf(graph, t)))).toEqual(["b", "b", undefined]);
+    expect(["a", "b", "c"].map((t) => victimOf(deadlockOf(graph, t)))).toEqual([
+      "b",
+      "b",
+      undefined,
+    ]);
   });
 });
 
@@ -92,5 +96,7 @@ test("random transactions are strictly serializable", () => {
 });
 
 test("they are not if locks are released early", () => {
-  expect(seeds(80).some((seed) => !serializable(randomHistory(twoPhaseLocking(false), seed)))).toBe(true);
+  expect(seeds(80).some((seed) => !serializable(randomHistory(twoPhaseLocking(false), seed)))).toBe(
+    true,
+  );
 });

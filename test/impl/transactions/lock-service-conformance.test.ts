@@ -22,7 +22,9 @@ interface Client {
 }
 const initial = () => ({
   service: lockService.initial(),
-  clients: ids.map((): Client => ({ state: "idle", token: 0, read: null, waited: undefined, isCurrent: false })),
+  clients: ids.map(
+    (): Client => ({ state: "idle", token: 0, read: null, waited: undefined, isCurrent: false }),
+  ),
   disk: { seen: 0, version: 0 },
   renewals: 1,
 });
@@ -62,7 +64,10 @@ const perform = (apply: Apply, world: World, client: Client, action: Action): vo
   }
 };
 
-const same = (action: "ask" | "read" | "write" | "giveUp") => (i: number) => ({ action, args: { c: ids[i] } });
+const same = (action: "ask" | "read" | "write" | "giveUp") => (i: number) => ({
+  action,
+  args: { c: ids[i] },
+});
 
 const mapping: Mapping<typeof target.spec, World, { action: Action; args: number }> = {
   view: ({ service, clients, disk }) => {
@@ -99,7 +104,11 @@ const followed = (apply: Apply) => {
         return { action, args: i, state };
       }),
     );
-  const system = { initial: () => [initial()], key: (world: World) => JSON.stringify(world), successors };
+  const system = {
+    initial: () => [initial()],
+    key: (world: World) => JSON.stringify(world),
+    successors,
+  };
   return conforms(target, system, mapping, { samples: 0 });
 };
 
@@ -107,13 +116,19 @@ const { apply } = lockService;
 
 test("every step is one of the spec, and every action happens", async () => {
   const result = await followed(apply);
-  expect(result, conformanceText(target, result)).toMatchObject({ verdict: "conforms", neverMatched: [] });
+  expect(result, conformanceText(target, result)).toMatchObject({
+    verdict: "conforms",
+    neverMatched: [],
+  });
 });
 
 const mistakes: Record<string, Partial<Apply>> = {
-  "a renewal is no new lease": { renew: (service, command) => apply.renew(structuredClone(service), command) },
+  "a renewal is no new lease": {
+    renew: (service, command) => apply.renew(structuredClone(service), command),
+  },
   "a former holder releases the lock": {
-    release: (service, command) => apply.release(service, { ...command, token: service.locks[name]?.token ?? 0 }),
+    release: (service, command) =>
+      apply.release(service, { ...command, token: service.locks[name]?.token ?? 0 }),
   },
   "tokens begin anew after a release": {
     release: (service, command) => apply.release(Object.assign(service, { lease: 0 }), command),

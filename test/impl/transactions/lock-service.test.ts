@@ -12,7 +12,9 @@ const acquire = { type: "acquire", name, milliseconds } as const;
 type Apply = typeof lockService.apply;
 /** Raft's handlers, with a state machine that has a mistake. */
 const carrying = (apply: Partial<Apply>) => {
-  const { receive } = raft(replicated({ ...lockService, apply: { ...lockService.apply, ...apply } }));
+  const { receive } = raft(
+    replicated({ ...lockService, apply: { ...lockService.apply, ...apply } }),
+  );
   return { receive };
 };
 
@@ -83,9 +85,21 @@ test("a lease ends for those who have waited for it, unless it was renewed meanw
   const { apply } = lockService;
   expect(apply.acquire(service, acquire)).toEqual({ type: "granted", token: 1, milliseconds });
   expect(apply.acquire(service, acquire)).toEqual({ type: "held", lease: 1, milliseconds });
-  expect(apply.renew(service, { type: "renew", name, token: 1 })).toEqual({ type: "granted", token: 1, milliseconds });
-  expect(apply.acquire(service, { ...acquire, waited: 1 })).toEqual({ type: "held", lease: 2, milliseconds });
-  expect(apply.acquire(service, { ...acquire, waited: 2 })).toEqual({ type: "granted", token: 3, milliseconds });
+  expect(apply.renew(service, { type: "renew", name, token: 1 })).toEqual({
+    type: "granted",
+    token: 1,
+    milliseconds,
+  });
+  expect(apply.acquire(service, { ...acquire, waited: 1 })).toEqual({
+    type: "held",
+    lease: 2,
+    milliseconds,
+  });
+  expect(apply.acquire(service, { ...acquire, waited: 2 })).toEqual({
+    type: "granted",
+    token: 3,
+    milliseconds,
+  });
   expect(apply.renew(service, { type: "renew", name, token: 1 })).toEqual({ type: "lost" });
   expect(apply.release(service, { type: "release", name, token: 1 })).toEqual({ type: "lost" });
   expect(apply.release(service, { type: "release", name, token: 3 })).toEqual({ type: "free" });

@@ -45,7 +45,13 @@ export const randomHistory = (
       kind: (["read", "write"] as const)[choose(2)],
       key: KEYS[choose(KEYS.length)],
     }));
-    running.push({ id, steps, reads: [], written: new Set(), after: new Set(committed.map((one) => one.id)) });
+    running.push({
+      id,
+      steps,
+      reads: [],
+      written: new Set(),
+      after: new Set(committed.map((one) => one.id)),
+    });
     scheduler.begin(id);
   };
   const ended = (one: Running) => void running.splice(running.indexOf(one), 1);
@@ -68,24 +74,28 @@ export const randomHistory = (
       ended(one);
       return answer;
     }
-    const answer = next.kind === "read" ? scheduler.read(one.id, next.key) : scheduler.write(one.id, next.key);
+    const answer =
+      next.kind === "read" ? scheduler.read(one.id, next.key) : scheduler.write(one.id, next.key);
     if (answer === "late" || answer === "waits") return answer;
     one.steps.shift();
     if (next.kind === "write") one.written.add(next.key);
-    else if (typeof answer === "object" && answer.value !== one.id) one.reads.push({ key: next.key, from: answer.value });
+    else if (typeof answer === "object" && answer.value !== one.id)
+      one.reads.push({ key: next.key, from: answer.value });
     return "done";
   };
 
   let waiting = 0;
   while (names.length + running.length > 0) {
-    if (running.length === 0 || (names.length > 0 && running.length < 4 && choose(3) === 0)) start(names.shift()!);
+    if (running.length === 0 || (names.length > 0 && running.length < 4 && choose(3) === 0))
+      start(names.shift()!);
     const one = running[choose(running.length)];
     const answer = step(one);
     if (answer === "late") abort(one);
     waiting = answer === "waits" ? waiting + 1 : 0;
     if (waiting < 50) continue;
     const victim = running.find(({ id }) => id === scheduler.victim?.());
-    if (victim === undefined) throw new Error(`everybody waits: ${running.map(({ id }) => id).join()}`);
+    if (victim === undefined)
+      throw new Error(`everybody waits: ${running.map(({ id }) => id).join()}`);
     abort(victim);
     waiting = 0;
   }

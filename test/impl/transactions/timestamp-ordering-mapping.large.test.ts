@@ -1,7 +1,10 @@
 // Every interleaving of three transactions on the library's table, followed in the spec.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
-import { type TimestampTable, timestampOrdering } from "../../../impl/transactions/timestamp-ordering.ts";
+import {
+  type TimestampTable,
+  timestampOrdering,
+} from "../../../impl/transactions/timestamp-ordering.ts";
 import { instance, unobserved } from "../../../specs/language/index.ts";
 import { programsOf, type Txn } from "../../../specs/transactions/programs.ts";
 import { timestampOrdering as spec } from "../../../specs/transactions/timestamp-ordering.ts";
@@ -14,34 +17,55 @@ const {
 
 interface State {
   readonly table: TimestampTable;
-  readonly txns: { state: "waiting" | "running" | "committed" | "aborted"; clock: number; done: number }[];
+  readonly txns: {
+    state: "waiting" | "running" | "committed" | "aborted";
+    clock: number;
+    done: number;
+  }[];
 }
 type Action = "begin" | "read" | "write" | "commit" | "abort";
 
 /** Says whether the step was possible. All clocks are equal, so that timestamps are in the order of the names. */
-const take = (library: typeof timestampOrdering, { table, txns }: State, i: number, action: Action): boolean => {
+const take = (
+  library: typeof timestampOrdering,
+  { table, txns }: State,
+  i: number,
+  action: Action,
+): boolean => {
   const txn = txns[i];
   if (action === "read" || action === "write") {
     const [key] = next(ids[i], txn.done++)!.keys;
-    return action === "read" ? library.read(table, i + 1, key).type === "value" : library.write(table, i + 1, key, "");
+    return action === "read"
+      ? library.read(table, i + 1, key).type === "value"
+      : library.write(table, i + 1, key, "");
   }
   if (action !== "begin") library[action](table, i + 1);
-  Object.assign(txn, { clock: 1, state: { begin: "running", commit: "committed", abort: "aborted" }[action] });
+  Object.assign(txn, {
+    clock: 1,
+    state: { begin: "running", commit: "committed", abort: "aborted" }[action],
+  });
   return true;
 };
 
 const followed = (library: typeof timestampOrdering) => {
   const system = {
-    initial: (): State[] => [{ table: library.initial(), txns: ids.map(() => ({ state: "waiting", clock: 0, done: 0 })) }],
+    initial: (): State[] => [
+      { table: library.initial(), txns: ids.map(() => ({ state: "waiting", clock: 0, done: 0 })) },
+    ],
     key: (state: State) => JSON.stringify(state),
-    *successors(before: State): Generator<{ action: "step"; args: { action: Action; t: Txn }; state: State }> {
+    *successors(
+      before: State,
+    ): Generator<{ action: "step"; args: { action: Action; t: Txn }; state: State }> {
       for (const [i, txn] of before.txns.entries()) {
         if (txn.state === "committed" || txn.state === "aborted") continue;
         const actions: Action[] =
-          txn.state === "waiting" ? ["begin"] : [(next(ids[i], txn.done)?.kind ?? "commit") as Action, "abort"];
+          txn.state === "waiting"
+            ? ["begin"]
+            : [(next(ids[i], txn.done)?.kind ?? "commit") as Action, "abort"];
         for (const action of actions) {
           const state = structuredClone(before);
-          if (take(library, state, i, action)) yield { action: "step", args: { action, t: ids[i] }, state };
+          if (take(library, state, i, action))
+            yield { action: "step", args: { action, t: ids[i] }, state };
         }
       }
     },
@@ -50,7 +74,10 @@ const followed = (library: typeof timestampOrdering) => {
     view: ({ table, txns }) => ({
       txn: (t) => txns[ids.indexOf(t)],
       // The library drops writes that no abort can bring back.
-      key: (key) => ({ reader: ids[(table.keys[key]?.reader ?? 0) - 1] ?? null, writers: unobserved }),
+      key: (key) => ({
+        reader: ids[(table.keys[key]?.reader ?? 0) - 1] ?? null,
+        writers: unobserved,
+      }),
       history: unobserved,
     }),
     actions: { step: ({ action, t }) => (action === "begin" ? action : { action, args: { t } }) },
@@ -58,10 +85,14 @@ const followed = (library: typeof timestampOrdering) => {
 };
 
 test("follows the spec", async () => {
-  expect(await followed(timestampOrdering)).toMatchObject({ verdict: "conforms", neverMatched: [] });
+  expect(await followed(timestampOrdering)).toMatchObject({
+    verdict: "conforms",
+    neverMatched: [],
+  });
 });
 
 test("not if a read does not wait for the writer", async () => {
-  const read: typeof timestampOrdering.read = (table, ...rest) => timestampOrdering.read({ ...table, running: {} }, ...rest);
+  const read: typeof timestampOrdering.read = (table, ...rest) =>
+    timestampOrdering.read({ ...table, running: {} }, ...rest);
   expect((await followed({ ...timestampOrdering, read })).divergence?.class).toBe("guard-false");
 });

@@ -30,7 +30,10 @@ test("random transactions have the result of running in the order of their times
   let aborted = 0;
   for (const seed of seeds(100)) {
     const history = randomHistory(ordering(), seed, precedes);
-    expect({ seed, holds: serializableInOrder(history, precedes) && readCommitted(history) }).toEqual({ seed, holds: true });
+    expect({
+      seed,
+      holds: serializableInOrder(history, precedes) && readCommitted(history),
+    }).toEqual({ seed, holds: true });
     aborted += history.aborted.size;
   }
   expect(aborted).toBeGreaterThan(0);

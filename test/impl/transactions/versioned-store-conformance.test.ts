@@ -30,14 +30,22 @@ const systemOf = (
     programs[transaction].split(" ").flatMap((word) => (word[0] === kind ? [word[2]] : []));
   return {
     initial: () => [
-      { store: [], commits: [], transactions: programs.map(() => ({ state: "waiting", snapshot: 0, found: [] })) },
+      {
+        store: [],
+        commits: [],
+        transactions: programs.map(() => ({ state: "waiting", snapshot: 0, found: [] })),
+      },
     ],
     key: (run) => JSON.stringify(run),
     *successors(before) {
       for (const [transaction, { state }] of before.transactions.entries()) {
         const run = structuredClone(before);
         const own = run.transactions[transaction];
-        const step = (action: SnapshotStep["action"]) => ({ action, args: { transaction }, state: run });
+        const step = (action: SnapshotStep["action"]) => ({
+          action,
+          args: { transaction },
+          state: run,
+        });
         if (state === "waiting") {
           Object.assign(own, { state: "running", snapshot: run.commits.length });
           yield step("begin");
@@ -57,8 +65,12 @@ const systemOf = (
         }
         own.state = "committed";
         const at = run.commits.push(transaction);
-        const oldest = Math.min(at, ...run.transactions.flatMap((one) => (one.state === "running" ? [one.snapshot] : [])));
-        for (const write of writes) versionedStore.write(run.store, write, { at, value: String(transaction) }, oldest);
+        const oldest = Math.min(
+          at,
+          ...run.transactions.flatMap((one) => (one.state === "running" ? [one.snapshot] : [])),
+        );
+        for (const write of writes)
+          versionedStore.write(run.store, write, { at, value: String(transaction) }, oldest);
         yield step("commit");
       }
     },
@@ -67,7 +79,11 @@ const systemOf = (
 
 const followed = (programs: readonly string[], isLate = versionedStore.isChanged) => {
   const target = instance(snapshotIsolationStore, { programs, nodes: 1, level: "snapshot" });
-  return conforms(target, systemOf(programs, isLate) as never, versionedStoreMapping(target) as never);
+  return conforms(
+    target,
+    systemOf(programs, isLate) as never,
+    versionedStoreMapping(target) as never,
+  );
 };
 
 test.each([

@@ -37,11 +37,15 @@ const snapshots = (rule = true): Scheduler => {
 test("random transactions keep snapshot isolation, and show write skew", () => {
   const histories = seeds(80).map((seed) => randomHistory(snapshots(), seed));
   expect(histories.findIndex((history) => !snapshotIsolation(history))).toBe(-1);
-  expect(histories.some((history) => !serializable(history) && !isFreeOf(history, "writeSkew"))).toBe(true);
+  expect(
+    histories.some((history) => !serializable(history) && !isFreeOf(history, "writeSkew")),
+  ).toBe(true);
 });
 
 test("updates are lost if any committer wins", () => {
-  expect(seeds(80).some((seed) => !isFreeOf(randomHistory(snapshots(false), seed), "lostUpdate"))).toBe(true);
+  expect(
+    seeds(80).some((seed) => !isFreeOf(randomHistory(snapshots(false), seed), "lostUpdate")),
+  ).toBe(true);
 });
 
 test("a snapshot does not change, and what no snapshot shows is dropped", () => {

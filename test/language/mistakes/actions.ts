@@ -1,6 +1,18 @@
 // Mistakes in what a spec does.
 import { crashes, loses, restarts, spec } from "../../../specs/language/index.ts";
-import { Index, Level, Place, RM, rm, sent, someone, somewhere, started, state, wire } from "./setting.ts";
+import {
+  Index,
+  Level,
+  Place,
+  RM,
+  rm,
+  sent,
+  someone,
+  somewhere,
+  started,
+  state,
+  wire,
+} from "./setting.ts";
 
 export const actions = spec({
   name: "actions",

@@ -1,5 +1,12 @@
 // Mistakes in what a spec promises.
-import { eventually, implies, leadsTo, refinement, spec, when } from "../../../specs/language/index.ts";
+import {
+  eventually,
+  implies,
+  leadsTo,
+  refinement,
+  spec,
+  when,
+} from "../../../specs/language/index.ts";
 import { RM, someone, started, state, two } from "./setting.ts";
 
 const yes = () => true;

@@ -29,8 +29,15 @@ export const sent = sentMessages({
   Answer: { granted: boolean },
   Log: { levels: listOf(Level, { atMost: 2 }) },
 });
-export const wire = unordered({ between: RM, messages: { Ask: { n: Index }, Answer: { granted: boolean } }, atMost: 2 });
-export const rm = mapOf(RM, record({ level: Level, known: setOf(RM), log: listOf(record({ level: Level }), { atMost: 2 }) }));
+export const wire = unordered({
+  between: RM,
+  messages: { Ask: { n: Index }, Answer: { granted: boolean } },
+  atMost: 2,
+});
+export const rm = mapOf(
+  RM,
+  record({ level: Level, known: setOf(RM), log: listOf(record({ level: Level }), { atMost: 2 }) }),
+);
 export const count = mapOf(RM, Index);
 export const pairs = setOf(tuple(RM, Index));
 
@@ -50,7 +57,11 @@ export const upper = (_constants: { managers: number }) =>
     state: { rm: mapOf(RM, record({ state: oneOf("working", "done") })) },
     init: { rm: { state: "working" } },
     actions: {
-      finish: { params: { rm: RM }, guard: { atWork: () => true }, effect: (s, { rm }) => void (s.rm[rm].state = "done") },
+      finish: {
+        params: { rm: RM },
+        guard: { atWork: () => true },
+        effect: (s, { rm }) => void (s.rm[rm].state = "done"),
+      },
     },
     invariants: { fine: () => true },
     witnesses: { finished: (s) => RM.every((rm) => s.rm[rm].state === "done") },

@@ -10,7 +10,11 @@ export type CommitCosts = Omit<Costs, "roundTrips">;
 const answer = { messages: 1, forced: 1 };
 
 export const twoPhaseCosts = async (participants: number): Promise<CommitCosts> => {
-  const { messages, forced, coordinatorForced } = await costRow({ presumed: "nothing", outcome: "commit", participants });
+  const { messages, forced, coordinatorForced } = await costRow({
+    presumed: "nothing",
+    outcome: "commit",
+    participants,
+  });
   return { messages, forced: forced + coordinatorForced };
 };
 

@@ -12,7 +12,9 @@ const rows: Row[] = PRESUMED.flatMap((presumed) =>
   (["commit", "abort"] as const).flatMap((outcome) =>
     [1, 2, 3].flatMap((participants) =>
       [0, 1, 2, 3]
-        .filter((readers) => readers < participants || (readers === participants && outcome === "commit"))
+        .filter(
+          (readers) => readers < participants || (readers === participants && outcome === "commit"),
+        )
         .map((readers) => ({ presumed, outcome, participants, readers })),
     ),
   ),
@@ -46,8 +48,12 @@ test.each(rows.map((row) => [titleOf(row), row] as const))("%s", async (_title, 
   });
 });
 
-test("the plain one needs 4N messages, of four participants as well", { timeout: 120_000 }, async () => {
-  expect(await costRow({ presumed: "nothing", outcome: "commit", participants: 4 })).toMatchObject({ messages: 16 });
+test("the plain one needs 4N messages, of four participants as well", {
+  timeout: 120_000,
+}, async () => {
+  expect(await costRow({ presumed: "nothing", outcome: "commit", participants: 4 })).toMatchObject({
+    messages: 16,
+  });
 });
 
 test("the table of costs", { timeout: 300_000 }, async () => {

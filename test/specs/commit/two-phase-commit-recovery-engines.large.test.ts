@@ -3,11 +3,25 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
-import { recoveredCoordinator, recoveredParticipant } from "../../../specs/commit/two-phase-commit-recovery/recovery.ts";
+import {
+  recoveredCoordinator,
+  recoveredParticipant,
+} from "../../../specs/commit/two-phase-commit-recovery/recovery.ts";
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { variantOf } from "../../../specs/commit/two-phase-commit-recovery/variants.ts";
 
-const facts = ({ verdict, states, generated, depth, cut, actions, properties, strength, stateHash, mismatches }: Result) => ({
+const facts = ({
+  verdict,
+  states,
+  generated,
+  depth,
+  cut,
+  actions,
+  properties,
+  strength,
+  stateHash,
+  mismatches,
+}: Result) => ({
   verdict,
   counts: [states, generated, depth],
   cut,
@@ -18,7 +32,13 @@ const facts = ({ verdict, states, generated, depth, cut, actions, properties, st
   mismatches,
 });
 
-test.each([recovery.nothing1, recovery.abort1, recovery.commit1, recovery.reader, recovery.oneTakesOver])(
+test.each([
+  recovery.nothing1,
+  recovery.abort1,
+  recovery.commit1,
+  recovery.reader,
+  recovery.oneTakesOver,
+])(
   "$target: both engines find the same states, and the counts that are recorded",
   { timeout: 120_000 },
   async (instance) => {
@@ -52,7 +72,10 @@ describe("what a site knows when it is back", () => {
     [["prepared", "commit"], false, "committed"],
     [["prepared", "abort"], true, "aborted"],
     [["abort"], false, "aborted"],
-  ] as const)("a participant with %j on disk, where some may have only read: %s", (stable, someHaveOnlyRead, state) => {
-    expect(recoveredParticipant(stable, someHaveOnlyRead)).toBe(state);
-  });
+  ] as const)(
+    "a participant with %j on disk, where some may have only read: %s",
+    (stable, someHaveOnlyRead, state) => {
+      expect(recoveredParticipant(stable, someHaveOnlyRead)).toBe(state);
+    },
+  );
 });

@@ -21,18 +21,37 @@ const transcript = async (title: string, of: typeof nothingFails, property: stri
 };
 
 test.each([
-  ["yes", "Both participants vote yes: the money is transferred.", nothingFails, "neverTransferred"],
+  [
+    "yes",
+    "Both participants vote yes: the money is transferred.",
+    nothingFails,
+    "neverTransferred",
+  ],
   ["no", "One votes no: what the other has prepared is undone.", nothingFails, "neverRefused"],
-  ["gone", "The coordinator is gone after both have voted: they ask, and nobody can answer.", coordinatorGone, "neverBlocked"],
+  [
+    "gone",
+    "The coordinator is gone after both have voted: they ask, and nobody can answer.",
+    coordinatorGone,
+    "neverBlocked",
+  ],
 ] as const)("a transfer, traced: %s", async (name, title, of, property) => {
   expectGolden(`two-phase-commit-recovery-${name}`, await transcript(title, of, property));
 });
 
 /** What can become of those who stand as given. */
 const ends = async (of: ReturnType<typeof situation>) => {
-  const questions = ["deadlock", "allAreBack", "blocked", "allDecide", "someoneCommits", "someoneAborts"];
+  const questions = [
+    "deadlock",
+    "allAreBack",
+    "blocked",
+    "allDecide",
+    "someoneCommits",
+    "someoneAborts",
+  ];
   const { properties } = await check(of, { properties: questions });
-  const [noDeadlock, back, blocked, decided, commit, abort] = questions.map((name) => properties[name].verdict === "verified");
+  const [noDeadlock, back, blocked, decided, commit, abort] = questions.map(
+    (name) => properties[name].verdict === "verified",
+  );
   return { noDeadlock, back, blocked, decided, commit, abort };
 };
 
@@ -59,9 +78,12 @@ describe("the coordinator is gone, and has asked for votes: blocked exactly when
     [["prepared", "working"], eitherWay],
     [["prepared", "prepared", "working"], eitherWay],
   ];
-  test.each(table.filter(([standings]) => isLarge || standings.length < 3))("%j", async (standings, expected) => {
-    expect(await ends(situation("down", standings, false))).toMatchObject(expected);
-  });
+  test.each(table.filter(([standings]) => isLarge || standings.length < 3))(
+    "%j",
+    async (standings, expected) => {
+      expect(await ends(situation("down", standings, false))).toMatchObject(expected);
+    },
+  );
 });
 
 const presumptions = isLarge ? PRESUMED : PRESUMED.slice(0, 1);
@@ -71,7 +93,9 @@ describe.each(presumptions.map((presumed) => ({ presumed })))(
   ({ presumed }) => {
     /** What can come out, once all are back. */
     const outcomes = async (coordinator: CoordinatorStanding, ...standings: Standing[]) => {
-      const { noDeadlock, back, commit, abort } = await ends(situation(coordinator, standings, true, { presumed }));
+      const { noDeadlock, back, commit, abort } = await ends(
+        situation(coordinator, standings, true, { presumed }),
+      );
       expect({ noDeadlock, back }).toEqual({ noDeadlock: true, back: true });
       return [...(commit ? ["commit"] : []), ...(abort ? ["abort"] : [])];
     };
@@ -83,7 +107,8 @@ describe.each(presumptions.map((presumed) => ({ presumed })))(
     test("who has crashed after its yes is in doubt, and does as the coordinator decides", async () => {
       expect(await outcomes("waiting", "downInDoubt", "prepared")).toEqual(["commit", "abort"]);
       expect(await outcomes("committed", "downInDoubt", "prepared")).toEqual(["commit"]);
-      if (presumed !== "commit") expect(await outcomes("aborted", "downInDoubt", "prepared")).toEqual(["abort"]);
+      if (presumed !== "commit")
+        expect(await outcomes("aborted", "downInDoubt", "prepared")).toEqual(["abort"]);
     });
 
     test("a coordinator that comes back without a decision aborts", async () => {

@@ -10,7 +10,10 @@ type Live = typeof recovery.liveAbort1;
 /** The properties that are broken when nothing but what is left has to happen at last. */
 const broken = async (instance: Live, fairness: object, properties: readonly string[]) => {
   const { expect: _counts, ...options } = instance.options;
-  const found = await check({ ...instance, spec: { ...instance.spec, fairness }, options }, { properties: [...properties] });
+  const found = await check(
+    { ...instance, spec: { ...instance.spec, fairness }, options },
+    { properties: [...properties] },
+  );
   expect(["verified", "violated"]).toContain(found.verdict);
   return properties.filter((name) => found.properties[name].verdict === "violated");
 };
@@ -36,7 +39,11 @@ describe("when all stay up at last, nearly nothing of what is fair can be left o
     ["liveAbort1", "coordinatorReceivesNo", ["forgets"]],
     ["liveAbort1", "coordinatorDecidesCommit", ["decides", "forgets"]],
     ["liveAbort1", "coordinatorSendsDecision", ["decides", "forgets"]],
-    ["liveAbort1", "participantReceivesDecision", ["decides", "forgets", "decidesWithoutCoordinator"]],
+    [
+      "liveAbort1",
+      "participantReceivesDecision",
+      ["decides", "forgets", "decidesWithoutCoordinator"],
+    ],
     ["liveAbort1", "participantAcknowledges", ["forgets"]],
     ["liveAbort1", "coordinatorReceivesAck", ["forgets"]],
     ["liveAbort1", "coordinatorEnds", ["forgets"]],
@@ -73,10 +80,15 @@ describe("though sites crash again and again", () => {
     ["coordinatorPresumes", true],
     ["coordinatorFlushes", false],
     ["participantFlushes", true],
-  ])("%s must happen at last, and when it could happen again and again: %s", async (action, isStrong) => {
-    expect(await broken(one, without(one, action), ["outOfDoubt"])).toEqual(["outOfDoubt"]);
-    expect(await broken(one, weakly(action), ["outOfDoubt"])).toEqual(isStrong ? ["outOfDoubt"] : []);
-  });
+  ])(
+    "%s must happen at last, and when it could happen again and again: %s",
+    async (action, isStrong) => {
+      expect(await broken(one, without(one, action), ["outOfDoubt"])).toEqual(["outOfDoubt"]);
+      expect(await broken(one, weakly(action), ["outOfDoubt"])).toEqual(
+        isStrong ? ["outOfDoubt"] : [],
+      );
+    },
+  );
 });
 
 test("both engines come to the same", { timeout: 120_000 }, async () => {
@@ -88,9 +100,12 @@ test("both engines come to the same", { timeout: 120_000 }, async () => {
 });
 
 test("two-phase commit blocks: both have voted yes, and ask, and the coordinator does not come back", async () => {
-  const { verdict, violations } = await check(recovery.coordinatorStaysDown, { properties: ["outOfDoubt"] });
+  const { verdict, violations } = await check(recovery.coordinatorStaysDown, {
+    properties: ["outOfDoubt"],
+  });
   expect(verdict).toBe("violated");
-  const title = "The coordinator goes down when both have voted, and never comes back: they ask for ever.";
+  const title =
+    "The coordinator goes down when both have voted, and never comes back: they ask for ever.";
   expectGolden(
     "two-phase-commit-recovery-blocked",
     [title, ...traceLines(violations[0], recovery.coordinatorStaysDown.spec), ""].join("\n"),

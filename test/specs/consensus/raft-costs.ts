@@ -9,7 +9,14 @@ A test compares all but the seconds: they are of the run that wrote this table, 
 UPDATE_GOLDEN=1 npm run conformance -- raft-mutants
 `;
 
-type Row = readonly [mutant: string, instance: string, property: string, actions: string, states: string, seconds: string];
+type Row = readonly [
+  mutant: string,
+  instance: string,
+  property: string,
+  actions: string,
+  states: string,
+  seconds: string,
+];
 
 const HEADINGS: Row = ["mutant", "instance", "property broken", "actions", "states", "seconds"];
 const NUMBERS = 3;
@@ -27,9 +34,14 @@ export const costTable = (results: readonly MutantResult[]): string => {
   const rows = [HEADINGS, ...results.map(rowOf)];
   const widths = HEADINGS.map((_, column) => Math.max(...rows.map((row) => row[column].length)));
   const line = (row: Row) =>
-    row.map((cell, column) => (column < NUMBERS ? cell.padEnd(widths[column]) : cell.padStart(widths[column]))).join("  ");
+    row
+      .map((cell, column) =>
+        column < NUMBERS ? cell.padEnd(widths[column]) : cell.padStart(widths[column]),
+      )
+      .join("  ");
   return `${HEAD}\n${rows.map(line).join("\n")}\n`;
 };
 
 /** The table without its last column, and without the room that this takes. */
-export const withoutSeconds = (table: string): string => table.replace(/ +\d+\.\d\d$/gm, "").replace(/ +seconds$/gm, "");
+export const withoutSeconds = (table: string): string =>
+  table.replace(/ +\d+\.\d\d$/gm, "").replace(/ +seconds$/gm, "");

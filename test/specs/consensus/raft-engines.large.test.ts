@@ -4,7 +4,18 @@ import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 
-const facts = ({ verdict, states, generated, depth, cut, actions, properties, strength, stateHash, mismatches }: Result) => ({
+const facts = ({
+  verdict,
+  states,
+  generated,
+  depth,
+  cut,
+  actions,
+  properties,
+  strength,
+  stateHash,
+  mismatches,
+}: Result) => ({
   verdict,
   counts: [states, generated, depth],
   cut,
@@ -27,11 +38,14 @@ test.each([
   [raft.readIndex, [39_403, 159_667, 20]],
   [raft.preVoteTwo, [3_011, 14_787, 37]],
   [raft.lease, [30_814, 199_805, 26]],
-] as const)("%#: both engines find the same states, and the counts given here", async (instance, counts) => {
-  const compiled = facts(await check(instance, { hash: true }));
-  expect(compiled).toMatchObject({ verdict: "verified", counts, mismatches: [] });
-  expect(compiled).toEqual(facts(await check(instance, { hash: true, engine: "reference" })));
-});
+] as const)(
+  "%#: both engines find the same states, and the counts given here",
+  async (instance, counts) => {
+    const compiled = facts(await check(instance, { hash: true }));
+    expect(compiled).toMatchObject({ verdict: "verified", counts, mismatches: [] });
+    expect(compiled).toEqual(facts(await check(instance, { hash: true, engine: "reference" })));
+  },
+);
 
 // Of the instances that a check of everything leaves out, those that take seconds.
 test.each([

@@ -13,7 +13,10 @@ const answer = async (property: Property, of = aStaysDown) => {
 
 describe("A leads term 3, an entry of that term stands on A, B and C, and A crashes for good", () => {
   test("something can go on: a leader is elected, and commits an entry of its own", async () => {
-    expect([await answer("succeeded"), await answer("committed")]).toEqual(["verified", "verified"]);
+    expect([await answer("succeeded"), await answer("committed")]).toEqual([
+      "verified",
+      "verified",
+    ]);
   });
 
   test.each([

@@ -17,7 +17,9 @@ interface Voter {
   readonly votes: Iterable<Vote>;
 }
 interface Messages {
-  where(fields: object): readonly { readonly acc: number; readonly mbal: number; readonly mval: number | null }[];
+  where(
+    fields: object,
+  ): readonly { readonly acc: number; readonly mbal: number; readonly mval: number | null }[];
 }
 
 const pairs = [
@@ -45,7 +47,10 @@ const waysToVote = (voters: readonly Voter[], ballots: number): number => {
       pairs
         .filter((quorum) => quorum.every((acc) => voters[acc].maxBal >= bal))
         .map((quorum) => {
-          const latest = Math.max(-1, ...upTo(bal).filter((lesser) => quorum.some((acc) => voted(acc, lesser))));
+          const latest = Math.max(
+            -1,
+            ...upTo(bal).filter((lesser) => quorum.some((acc) => voted(acc, lesser))),
+          );
           // A quorum whose latest vote was at c shows nothing at a lesser ballot, and one that never voted shows all by itself.
           return latest === -1 ? 1 : quorum.filter((acc) => voted(acc, latest, val)).length;
         }),
@@ -54,7 +59,9 @@ const waysToVote = (voters: readonly Voter[], ballots: number): number => {
     voters.flatMap(({ maxBal }, acc) =>
       upTo(ballots).map((bal) => {
         const open = maxBal <= bal && !voted(acc, bal);
-        const agreed = values.filter((val) => voters.every((_, other) => !voted(other, bal) || voted(other, bal, val)));
+        const agreed = values.filter((val) =>
+          voters.every((_, other) => !voted(other, bal) || voted(other, bal, val)),
+        );
         return (bal > maxBal ? 1 : 0) + (open ? sum(agreed.map((val) => ways(bal, val))) : 0);
       }),
     ),
@@ -69,14 +76,19 @@ test("voting with 3 ballots: 41,017 generated", async () => {
 const permutations = (size: number): number[][] =>
   size === 0
     ? [[]]
-    : permutations(size - 1).flatMap((each) => Array.from({ length: size }, (_, at) => each.toSpliced(at, 0, size - 1)));
+    : permutations(size - 1).flatMap((each) =>
+        Array.from({ length: size }, (_, at) => each.toSpliced(at, 0, size - 1)),
+      );
 
 /** The state with its acceptors and values renamed in every way, each written down; the least stands for all of them. */
 const representative = (voters: readonly Voter[]): string => {
   const renamed = permutations(3).flatMap((acceptor) =>
     permutations(2).map((value) =>
       JSON.stringify(
-        acceptor.map((acc) => [voters[acc].maxBal, [...voters[acc].votes].map(({ bal, val }) => [bal, value[val]]).sort()]),
+        acceptor.map((acc) => [
+          voters[acc].maxBal,
+          [...voters[acc].votes].map(({ bal, val }) => [bal, value[val]]).sort(),
+        ]),
       ),
     ),
   );
@@ -84,7 +96,9 @@ const representative = (voters: readonly Voter[]): string => {
 };
 
 test("voting with 2 ballots: 77 states up to the symmetry of acceptors and of values, 451 generated from them", async () => {
-  const states = (await searched(voting.twoBallots)).states.map(({ acceptor }) => acceptor as Voter[]);
+  const states = (await searched(voting.twoBallots)).states.map(
+    ({ acceptor }) => acceptor as Voter[],
+  );
   const orbits = new Map(states.map((voters) => [representative(voters), voters]));
   expect(states).toHaveLength(599);
   expect(orbits.size).toBe(77);
@@ -95,10 +109,14 @@ test("voting with 2 ballots: 77 states up to the symmetry of acceptors and of va
 const waysToPropose = (messages: Messages, bal: number, val: number): number =>
   sum(
     pairs.map((quorum) => {
-      const promises = messages.where({ type: "1b", bal }).filter(({ acc }) => quorum.includes(acc));
+      const promises = messages
+        .where({ type: "1b", bal })
+        .filter(({ acc }) => quorum.includes(acc));
       if (promises.length < quorum.length) return 0;
       const latest = Math.max(...promises.map(({ mbal }) => mbal));
-      return latest === -1 ? 1 : promises.filter(({ mbal, mval }) => mbal === latest && mval === val).length;
+      return latest === -1
+        ? 1
+        : promises.filter(({ mbal, mval }) => mbal === latest && mval === val).length;
     }),
   );
 

@@ -19,7 +19,11 @@ const hash = (key: number) => hashOf(String(key));
 
 /** Before the join, and after it. */
 const byRanges = (): readonly [NodeOf, NodeOf] => {
-  const before: RangeTable<number> = [0, 1, 2, 3].map((owner) => ({ from: (owner * KEYS) / NODES, owner, epoch: 1 }));
+  const before: RangeTable<number> = [0, 1, 2, 3].map((owner) => ({
+    from: (owner * KEYS) / NODES,
+    owner,
+    epoch: 1,
+  }));
   const middle = KEYS / NODES / 2;
   const after = move(split(before, middle), middle, NODES);
   return [(key) => rangeOf(before, key).owner, (key) => rangeOf(after, key).owner];
@@ -36,17 +40,28 @@ const onRing = (places: number): readonly [NodeOf, NodeOf] => {
   const positions = Object.fromEntries(
     names.map((name) => [
       name,
-      Array.from({ length: places }, (_, place) => toDegrees(hashOf(`node ${name}, place ${place}`))),
+      Array.from({ length: places }, (_, place) =>
+        toDegrees(hashOf(`node ${name}, place ${place}`)),
+      ),
     ]),
   );
   const [before, after] = [ringOf(positions, names.slice(0, NODES)), ringOf(positions, names)];
-  return [(key) => Number(ownerOf(before, toDegrees(hash(key)))), (key) => Number(ownerOf(after, toDegrees(hash(key))))];
+  return [
+    (key) => Number(ownerOf(before, toDegrees(hash(key)))),
+    (key) => Number(ownerOf(after, toDegrees(hash(key)))),
+  ];
 };
 
 const ways: Readonly<Record<string, () => readonly [NodeOf, NodeOf]>> = {
   "ranges of the key": byRanges,
-  "hash mod N": () => [(key) => byRemainder(hash(key), NODES), (key) => byRemainder(hash(key), NODES + 1)],
-  "N equal ranges of the hash": () => [(key) => bySlots(hash(key), NODES), (key) => bySlots(hash(key), NODES + 1)],
+  "hash mod N": () => [
+    (key) => byRemainder(hash(key), NODES),
+    (key) => byRemainder(hash(key), NODES + 1),
+  ],
+  "N equal ranges of the hash": () => [
+    (key) => bySlots(hash(key), NODES),
+    (key) => bySlots(hash(key), NODES + 1),
+  ],
   [`${SLOTS.toLocaleString("en")} slots of the hash`]: bySlotTable,
   "ring, 1 token per node": () => onRing(1),
   "ring, 100 tokens per node": () => onRing(100),

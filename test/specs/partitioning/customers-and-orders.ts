@@ -3,14 +3,17 @@ import { hashOf } from "../../../specs/partitioning/hash.ts";
 import type { Part, Query } from "../../../specs/partitioning/join-strategies.ts";
 import type { Sizes } from "../../../specs/partitioning/run-join.ts";
 
-export const upTo = (count: number): readonly number[] => Array.from({ length: count }, (_, i) => i);
+export const upTo = (count: number): readonly number[] =>
+  Array.from({ length: count }, (_, i) => i);
 
 const KB = 1_000;
 export const MB: number = 1_000 * KB;
 
 /** A row stands for a thousand, of 100 bytes each, with ids of 8 bytes. The filter has 16 bits for each customer, of which each sets 11. */
 export const sizes: Sizes = { customer: 100 * KB, id: 8 * KB, order: 100 * KB, filter: 400 * KB };
-const bits = upTo(4_000).map((customer) => upTo(11).map((bit) => hashOf(`${customer}/${bit}`) % (200 * 16)));
+const bits = upTo(4_000).map((customer) =>
+  upTo(11).map((bit) => hashOf(`${customer}/${bit}`) % (200 * 16)),
+);
 
 export const sites: readonly Part[] = [
   { customers: upTo(200), orders: [] },

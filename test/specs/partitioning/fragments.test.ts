@@ -33,7 +33,8 @@ const laws = (relation: Rows, fragments: readonly Rows[]) => ({
 });
 const ALL = { complete: true, disjoint: true, reconstructed: true };
 
-const departmentsIn = (city: string) => fragmentOf(departments, "id", { where: (row) => row.city === city });
+const departmentsIn = (city: string) =>
+  fragmentOf(departments, "id", { where: (row) => row.city === city });
 const employeesIn = (city: string) =>
   fragmentOf(employees, "id", { where: belongsTo(departmentsIn(city), "id", "department") });
 const pay = fragmentOf(employees, "id", { columns: ["salary"] });
@@ -42,12 +43,20 @@ const names = (rows: Rows) => rows.map(({ name }) => name);
 
 describe("employees and departments over New York, London and Tokyo", () => {
   test("departments by their city: horizontal", () => {
-    expect(CITIES.map((city) => names(departmentsIn(city)))).toEqual([["Sales", "Accounts"], ["Research"], ["Support"]]);
+    expect(CITIES.map((city) => names(departmentsIn(city)))).toEqual([
+      ["Sales", "Accounts"],
+      ["Research"],
+      ["Support"],
+    ]);
     expect(laws(departments, CITIES.map(departmentsIn))).toEqual(ALL);
   });
 
   test("employees where their department is: derived horizontal", () => {
-    expect(CITIES.map((city) => names(employeesIn(city)))).toEqual([["Ann", "Dora"], ["Ben", "Emil"], ["Chie"]]);
+    expect(CITIES.map((city) => names(employeesIn(city)))).toEqual([
+      ["Ann", "Dora"],
+      ["Ben", "Emil"],
+      ["Chie"],
+    ]);
     expect(laws(employees, CITIES.map(employeesIn))).toEqual(ALL);
   });
 
@@ -77,6 +86,9 @@ describe("each law is lost by a mistake of its own", () => {
   });
 
   test("reconstruction: a row that was deleted in the relation, and not in its fragment", () => {
-    expect(laws(employees.slice(1), CITIES.map(employeesIn))).toEqual({ ...ALL, reconstructed: false });
+    expect(laws(employees.slice(1), CITIES.map(employeesIn))).toEqual({
+      ...ALL,
+      reconstructed: false,
+    });
   });
 });

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { byRemainder, bySlots, fnv1a, hashOf, toDegrees } from "../../../specs/partitioning/hash.ts";
+import {
+  byRemainder,
+  bySlots,
+  fnv1a,
+  hashOf,
+  toDegrees,
+} from "../../../specs/partitioning/hash.ts";
 
 test("FNV-1a gives the hashes that its authors list", () => {
   expect(["", "a", "foobar"].map(fnv1a)).toEqual([0x811c9dc5, 0xe40c292c, 0xbf9cf968]);
@@ -15,6 +21,8 @@ test("10,000 successive keys are spread evenly over 10 nodes, either way", () =>
 });
 
 test("the least hash is in the first slot and the greatest in the last", () => {
-  expect([0, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1].map((hash) => bySlots(hash, 2))).toEqual([0, 0, 1, 1]);
+  expect([0, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1].map((hash) => bySlots(hash, 2))).toEqual([
+    0, 0, 1, 1,
+  ]);
   expect([0, 2 ** 30, 2 ** 31].map(toDegrees)).toEqual([0, 90, 180]);
 });

@@ -18,7 +18,8 @@ test("what a query asks for is where it looks", () => {
   for (const query of Object.values(queries)) {
     const wanted = posts.filter((row) => matches(query, row));
     expect(wanted).not.toEqual([]);
-    for (const key of names) expect(rowsRead(keys[key], query, posts)).toEqual(expect.arrayContaining(wanted));
+    for (const key of names)
+      expect(rowsRead(keys[key], query, posts)).toEqual(expect.arrayContaining(wanted));
   }
 });
 

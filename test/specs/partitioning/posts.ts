@@ -1,10 +1,19 @@
 // A table of posts under three keys, and three queries to it: 1,000 posts of 50 users, 100 a day for ten days, at four nodes.
-import { nodeOf, type Query, type Row, type TableKey } from "../../../specs/partitioning/table-key.ts";
+import {
+  nodeOf,
+  type Query,
+  type Row,
+  type TableKey,
+} from "../../../specs/partitioning/table-key.ts";
 
 export const NODES = 4;
 
 const write = (first: number, count: number): readonly Row[] =>
-  Array.from({ length: count }, (_, i) => ({ id: first + i, user: ((first + i) * 7) % 50, time: first + i }));
+  Array.from({ length: count }, (_, i) => ({
+    id: first + i,
+    user: ((first + i) * 7) % 50,
+    time: first + i,
+  }));
 
 export const posts: readonly Row[] = write(0, 1_000);
 /** Those of the eleventh day. */

@@ -43,10 +43,14 @@ test("on any ring, a key moves only to a node that joins, and only from the arcs
   fc.assert(
     fc.property(ring, fc.nat(359), (positions, key) => {
       const nodes = ["A", "B", "C"];
-      const at = Object.fromEntries(nodes.map((node, i) => [node, positions.filter((_, p) => p % 3 === i)]));
+      const at = Object.fromEntries(
+        nodes.map((node, i) => [node, positions.filter((_, p) => p % 3 === i)]),
+      );
       const after = ringOf(at, nodes);
       const [before, now] = [ownerOf(ringOf(at, ["A", "B"]), key), ownerOf(after, key)];
-      expect(now === "C").toBe(after.some((token) => token.node === "C" && isInArc(after, token, key)));
+      expect(now === "C").toBe(
+        after.some((token) => token.node === "C" && isInArc(after, token, key)),
+      );
       expect([before, "C"]).toContain(now);
     }),
   );

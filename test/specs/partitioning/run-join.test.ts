@@ -1,37 +1,51 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { join, type Part, type Query, type StrategyName, strategies } from "../../../specs/partitioning/join-strategies.ts";
+import {
+  join,
+  type Part,
+  type Query,
+  type StrategyName,
+  strategies,
+} from "../../../specs/partitioning/join-strategies.ts";
 import { runJoin } from "../../../specs/partitioning/run-join.ts";
 import { MB, query, sites, sizes, upTo } from "./customers-and-orders.ts";
 
 const names = Object.keys(strategies) as StrategyName[];
 
 describe("over any number of sites, and however the rows lie", () => {
-  test.each(names.filter((name) => name !== "collocated"))("%s returns what the query returns at one site", (name) => {
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 1, max: 5 }),
-        fc.array(fc.tuple(fc.nat(4), fc.boolean()), { maxLength: 12 }),
-        fc.array(fc.tuple(fc.nat(4), fc.nat(14)), { maxLength: 30 }),
-        (count, customers, orders) => {
-          const query: Query = {
-            customerOf: (order) => orders[order][1],
-            selects: (customer) => customers[customer][1],
-            bits: (customer) => [customer % 3, 3 + (customer % 2)],
-            site: (customer) => customer % count,
-          };
-          const at = (site: number, placed: readonly (readonly [number, unknown])[]) =>
-            upTo(placed.length).filter((row) => placed[row][0] % count === site);
-          const sites: readonly Part[] = upTo(count).map((site) => ({
-            customers: at(site, customers),
-            orders: at(site, orders),
-          }));
-          const whole = join(query, { customers: upTo(customers.length), orders: upTo(orders.length) });
-          expect([...runJoin(name, query, sites, 0, sizes).orders].sort((a, b) => a - b)).toEqual(whole.orders);
-        },
-      ),
-    );
-  });
+  test.each(names.filter((name) => name !== "collocated"))(
+    "%s returns what the query returns at one site",
+    (name) => {
+      fc.assert(
+        fc.property(
+          fc.integer({ min: 1, max: 5 }),
+          fc.array(fc.tuple(fc.nat(4), fc.boolean()), { maxLength: 12 }),
+          fc.array(fc.tuple(fc.nat(4), fc.nat(14)), { maxLength: 30 }),
+          (count, customers, orders) => {
+            const query: Query = {
+              customerOf: (order) => orders[order][1],
+              selects: (customer) => customers[customer][1],
+              bits: (customer) => [customer % 3, 3 + (customer % 2)],
+              site: (customer) => customer % count,
+            };
+            const at = (site: number, placed: readonly (readonly [number, unknown])[]) =>
+              upTo(placed.length).filter((row) => placed[row][0] % count === site);
+            const sites: readonly Part[] = upTo(count).map((site) => ({
+              customers: at(site, customers),
+              orders: at(site, orders),
+            }));
+            const whole = join(query, {
+              customers: upTo(customers.length),
+              orders: upTo(orders.length),
+            });
+            expect([...runJoin(name, query, sites, 0, sizes).orders].sort((a, b) => a - b)).toEqual(
+              whole.orders,
+            );
+          },
+        ),
+      );
+    },
+  );
 });
 
 describe("customers of 20 MB at one site, where the answer is wanted, and orders of 5,000 MB at another", () => {

@@ -1,9 +1,24 @@
 // Atomic commitment as ACP_SB.tla and ACP_NB.tla of tlaplus/Examples model it (Charpentier, Merz; after Babaoglu and Toueg,
 // "Non-Blocking Atomic Commitment", in Mullender, "Distributed Systems", 1993). With a simple broadcast, participants can wait for
 // ever when the coordinator dies. With a reliable one, each passes the decision on to all others before it decides.
-import { boolean, instance, mapOf, oneOf, range, record, spec, subsets } from "../../../specs/language/index.ts";
+import {
+  boolean,
+  instance,
+  mapOf,
+  oneOf,
+  range,
+  record,
+  spec,
+  subsets,
+} from "../../../specs/language/index.ts";
 
-const atomicCommitment = ({ participants, reliable }: { participants: number; reliable: boolean }) => {
+const atomicCommitment = ({
+  participants,
+  reliable,
+}: {
+  participants: number;
+  reliable: boolean;
+}) => {
   const Participant = range(1, participants);
   const Decision = oneOf("none", "commit", "abort");
   const params = { p: Participant };
@@ -79,9 +94,13 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
       },
       coordinatorDecides: {
         guard: ({ coordinator }) =>
-          coordinator.alive && coordinator.decision === "none" && Participant.every((p) => coordinator.votes[p] !== "none"),
+          coordinator.alive &&
+          coordinator.decision === "none" &&
+          Participant.every((p) => coordinator.votes[p] !== "none"),
         effect: (s) => {
-          s.coordinator.decision = Participant.every((p) => s.coordinator.votes[p] === "yes") ? "commit" : "abort";
+          s.coordinator.decision = Participant.every((p) => s.coordinator.votes[p] === "yes")
+            ? "commit"
+            : "abort";
         },
       },
       coordinatorTells: {
@@ -109,7 +128,10 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
       abortAfterNo: {
         params,
         guard: ({ participant }, { p }) =>
-          participant[p].alive && participant[p].decision === "none" && participant[p].voted && participant[p].vote === "no",
+          participant[p].alive &&
+          participant[p].decision === "none" &&
+          participant[p].voted &&
+          participant[p].vote === "no",
         effect: (s, { p }) => {
           s.participant[p].decision = "abort";
         },
@@ -117,7 +139,10 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
       abortUnasked: {
         params,
         guard: ({ coordinator, participant }, { p }) =>
-          participant[p].alive && participant[p].decision === "none" && !coordinator.alive && !coordinator.asked[p],
+          participant[p].alive &&
+          participant[p].decision === "none" &&
+          !coordinator.alive &&
+          !coordinator.asked[p],
         effect: (s, { p }) => {
           s.participant[p].decision = "abort";
         },
@@ -126,7 +151,9 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
         when: !reliable,
         params,
         guard: ({ coordinator, participant }, { p }) =>
-          participant[p].alive && participant[p].decision === "none" && coordinator.told[p] !== "none",
+          participant[p].alive &&
+          participant[p].decision === "none" &&
+          coordinator.told[p] !== "none",
         effect: (s, { p }) => {
           s.participant[p].decision = s.coordinator.told[p];
         },
@@ -143,7 +170,9 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
         when: reliable,
         params,
         guard: ({ coordinator, participant }, { p }) =>
-          participant[p].alive && participant[p].told[p] === "none" && coordinator.told[p] !== "none",
+          participant[p].alive &&
+          participant[p].told[p] === "none" &&
+          coordinator.told[p] !== "none",
         effect: (s, { p }) => {
           s.participant[p].told[p] = s.coordinator.told[p];
         },
@@ -152,7 +181,10 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
         when: reliable,
         params: pair,
         guard: ({ participant }, { p, q }) =>
-          p !== q && participant[p].alive && participant[p].told[p] === "none" && participant[q].told[p] !== "none",
+          p !== q &&
+          participant[p].alive &&
+          participant[p].told[p] === "none" &&
+          participant[q].told[p] !== "none",
         effect: (s, { p, q }) => {
           s.participant[p].told[p] = s.participant[q].told[p];
         },
@@ -161,7 +193,10 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
         when: reliable,
         params: pair,
         guard: ({ participant }, { p, q }) =>
-          p !== q && participant[p].alive && participant[p].told[p] !== "none" && participant[p].told[q] === "none",
+          p !== q &&
+          participant[p].alive &&
+          participant[p].told[p] !== "none" &&
+          participant[p].told[q] === "none",
         effect: (s, { p, q }) => {
           s.participant[p].told[q] = s.participant[p].told[p];
         },
@@ -169,7 +204,8 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
       decideAfterAll: {
         when: reliable,
         params,
-        guard: ({ participant }, { p }) => participant[p].alive && Participant.every((q) => participant[p].told[q] !== "none"),
+        guard: ({ participant }, { p }) =>
+          participant[p].alive && Participant.every((q) => participant[p].told[q] !== "none"),
         effect: (s, { p }) => {
           s.participant[p].decision = s.participant[p].told[p];
         },
@@ -185,7 +221,11 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
             participant[p].decision === "none" &&
             !coordinator.alive &&
             Participant.every((q) => !isAlive(q) || coordinator.told[q] === "none") &&
-            Participant.every((q) => isAlive(q) || Participant.every((r) => !isAlive(r) || participant[q].told[r] === "none"))
+            Participant.every(
+              (q) =>
+                isAlive(q) ||
+                Participant.every((r) => !isAlive(r) || participant[q].told[r] === "none"),
+            )
           );
         },
         effect: (s, { p }) => {
@@ -201,7 +241,10 @@ const atomicCommitment = ({ participants, reliable }: { participants: number; re
         !Participant.some((p) => participant[p].decision === "commit") ||
         Participant.every((p) => participant[p].vote === "yes"),
     },
-    witnesses: { committed: ({ participant }) => Participant.every((p) => participant[p].decision === "commit") },
+    witnesses: {
+      committed: ({ participant }) =>
+        Participant.every((p) => participant[p].decision === "commit"),
+    },
     terminal: () => true,
   });
 };

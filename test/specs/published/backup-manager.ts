@@ -1,6 +1,14 @@
 // Two-phase commit with a backup transaction manager, as 2PCwithBTM.tla of tlaplus/Examples models it (Demirbas). Managers read the
 // states of resource managers directly, and at most one resource manager fails.
-import { boolean, instance, mapOf, oneOf, range, record, spec } from "../../../specs/language/index.ts";
+import {
+  boolean,
+  instance,
+  mapOf,
+  oneOf,
+  range,
+  record,
+  spec,
+} from "../../../specs/language/index.ts";
 
 const backupManager = ({ resourceManagers }: { resourceManagers: number }) => {
   const RM = range(1, resourceManagers);
@@ -9,7 +17,13 @@ const backupManager = ({ resourceManagers }: { resourceManagers: number }) => {
   return spec({
     name: "backup-manager",
     state: {
-      rm: mapOf(RM, record({ state: oneOf("working", "prepared", "committed", "aborted", "failed"), done: boolean })),
+      rm: mapOf(
+        RM,
+        record({
+          state: oneOf("working", "prepared", "committed", "aborted", "failed"),
+          done: boolean,
+        }),
+      ),
       /** What resource managers can see of a decision: nothing after its manager has failed. */
       decision: oneOf("none", "commit", "abort", "hidden"),
       manager: mapOf(Manager, oneOf("waiting", "commit", "abort", "told", "done")),
@@ -25,14 +39,17 @@ const backupManager = ({ resourceManagers }: { resourceManagers: number }) => {
       },
       commit: {
         params: { rm: RM },
-        guard: (s, { rm }) => (s.rm[rm].state === "working" || s.rm[rm].state === "prepared") && s.decision === "commit",
+        guard: (s, { rm }) =>
+          (s.rm[rm].state === "working" || s.rm[rm].state === "prepared") &&
+          s.decision === "commit",
         effect: (s, { rm }) => {
           s.rm[rm].state = "committed";
         },
       },
       abort: {
         params: { rm: RM },
-        guard: (s, { rm }) => s.rm[rm].state === "working" || (s.rm[rm].state === "prepared" && s.decision === "abort"),
+        guard: (s, { rm }) =>
+          s.rm[rm].state === "working" || (s.rm[rm].state === "prepared" && s.decision === "abort"),
         effect: (s, { rm }) => {
           s.rm[rm].state = "aborted";
         },
@@ -47,7 +64,8 @@ const backupManager = ({ resourceManagers }: { resourceManagers: number }) => {
       },
       finish: {
         params: { rm: RM },
-        guard: (s, { rm }) => !s.rm[rm].done && s.rm[rm].state !== "working" && s.rm[rm].state !== "prepared",
+        guard: (s, { rm }) =>
+          !s.rm[rm].done && s.rm[rm].state !== "working" && s.rm[rm].state !== "prepared",
         effect: (s, { rm }) => {
           s.rm[rm].done = true;
         },
@@ -57,7 +75,8 @@ const backupManager = ({ resourceManagers }: { resourceManagers: number }) => {
         guard: (s, { m }) =>
           s.manager[m] === "waiting" &&
           (m === "first" || s.decision === "hidden") &&
-          (RM.every((rm) => s.rm[rm].state === "prepared") || RM.some((rm) => s.rm[rm].state === "committed")),
+          (RM.every((rm) => s.rm[rm].state === "prepared") ||
+            RM.some((rm) => s.rm[rm].state === "committed")),
         effect: (s, { m }) => {
           s.manager[m] = "commit";
         },
@@ -90,12 +109,17 @@ const backupManager = ({ resourceManagers }: { resourceManagers: number }) => {
       },
       /** TLC counts the last state's step to itself. */
       end: {
-        guard: (s) => RM.every((rm) => s.rm[rm].done) && s.manager.first === "done" && s.manager.backup === "done",
+        guard: (s) =>
+          RM.every((rm) => s.rm[rm].done) &&
+          s.manager.first === "done" &&
+          s.manager.backup === "done",
         effect: () => {},
       },
     },
     invariants: {
-      consistent: (s) => !RM.some((rm) => s.rm[rm].state === "aborted") || !RM.some((rm) => s.rm[rm].state === "committed"),
+      consistent: (s) =>
+        !RM.some((rm) => s.rm[rm].state === "aborted") ||
+        !RM.some((rm) => s.rm[rm].state === "committed"),
     },
     witnesses: { committed: (s) => RM.every((rm) => s.rm[rm].state === "committed") },
     terminal: () => true,

@@ -1,7 +1,17 @@
 // Reliable broadcast by a single round of echoes, as bcastByz.tla of tlaplus/Examples models it. Bracha's has two rounds.
 // Source: Srikanth and Toueg, "Simulating authenticated broadcasts to derive simple fault-tolerant algorithms", Distributed
 // Computing 2(2), 1987, figure 7.
-import { instance, mapOf, oneOf, range, record, setOf, spec, subsets, subsetsOfSize } from "../../../specs/language/index.ts";
+import {
+  instance,
+  mapOf,
+  oneOf,
+  range,
+  record,
+  setOf,
+  spec,
+  subsets,
+  subsetsOfSize,
+} from "../../../specs/language/index.ts";
 
 const broadcast = ({ processes, faulty }: { processes: number; faulty: number }) => {
   const Process = range(1, processes);
@@ -10,7 +20,10 @@ const broadcast = ({ processes, faulty }: { processes: number; faulty: number })
   const state = {
     correct: setOf(Process),
     /** "unheard" and "heard" say whether the sender's message has arrived. */
-    process: mapOf(Process, record({ state: oneOf("unheard", "heard", "echoed", "accepted"), received: setOf(Process) })),
+    process: mapOf(
+      Process,
+      record({ state: oneOf("unheard", "heard", "echoed", "accepted"), received: setOf(Process) }),
+    ),
     echoed: setOf(Process),
   };
 
@@ -23,8 +36,10 @@ const broadcast = ({ processes, faulty }: { processes: number; faulty: number })
         Some.filter((some) => some.every((p) => !s.correct.has(p) || s.echoed.has(p))),
     },
   };
-  const all = (received: { some(test: (p: number) => boolean): boolean }, arriving: readonly number[]) =>
-    Process.count((q) => arriving.includes(q) || received.some((p) => p === q));
+  const all = (
+    received: { some(test: (p: number) => boolean): boolean },
+    arriving: readonly number[],
+  ) => Process.count((q) => arriving.includes(q) || received.some((p) => p === q));
 
   return spec({
     name: "broadcast",
@@ -52,7 +67,12 @@ const broadcast = ({ processes, faulty }: { processes: number; faulty: number })
         guard: (s, { p, arriving }) => {
           const count = all(s.process[p].received, arriving);
           const isSilent = s.process[p].state === "unheard" || s.process[p].state === "heard";
-          return s.correct.has(p) && isSilent && count >= processes - 2 * faulty && count < processes - faulty;
+          return (
+            s.correct.has(p) &&
+            isSilent &&
+            count >= processes - 2 * faulty &&
+            count < processes - faulty
+          );
         },
         effect: (s, { p, arriving }) => {
           for (const q of arriving) s.process[p].received.add(q);
@@ -63,7 +83,9 @@ const broadcast = ({ processes, faulty }: { processes: number; faulty: number })
       accept: {
         params,
         guard: (s, { p, arriving }) =>
-          s.correct.has(p) && s.process[p].state !== "accepted" && all(s.process[p].received, arriving) >= processes - faulty,
+          s.correct.has(p) &&
+          s.process[p].state !== "accepted" &&
+          all(s.process[p].received, arriving) >= processes - faulty,
         effect: (s, { p, arriving }) => {
           for (const q of arriving) s.process[p].received.add(q);
           s.process[p].state = "accepted";
@@ -73,7 +95,9 @@ const broadcast = ({ processes, faulty }: { processes: number; faulty: number })
       /** TLC counts the step that changes nothing, which the model allows in every state. */
       nothing: { effect: () => {} },
     },
-    witnesses: { accepted: (s) => Process.every((p) => !s.correct.has(p) || s.process[p].state === "accepted") },
+    witnesses: {
+      accepted: (s) => Process.every((p) => !s.correct.has(p) || s.process[p].state === "accepted"),
+    },
   });
 };
 

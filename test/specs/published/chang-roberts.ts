@@ -1,6 +1,16 @@
 // Ring election as ChangRoberts.tla of tlaplus/Examples models it: the ids ascend along the ring, the least one wins, and any nodes
 // may start. In specs/consensus/leader-election/ring.ts the highest one wins, and tells the others.
-import { boolean, instance, mapOf, oneOf, range, record, setOf, spec, subsets } from "../../../specs/language/index.ts";
+import {
+  boolean,
+  instance,
+  mapOf,
+  oneOf,
+  range,
+  record,
+  setOf,
+  spec,
+  subsets,
+} from "../../../specs/language/index.ts";
 
 const changRoberts = ({ nodes }: { nodes: number }) => {
   const Node = range(1, nodes);
@@ -11,7 +21,12 @@ const changRoberts = ({ nodes }: { nodes: number }) => {
     state: {
       node: mapOf(
         Node,
-        record({ started: boolean, initiator: boolean, state: oneOf("candidate", "lost", "won"), messages: setOf(Node) }),
+        record({
+          started: boolean,
+          initiator: boolean,
+          state: oneOf("candidate", "lost", "won"),
+          messages: setOf(Node),
+        }),
       ),
     },
     init: {
@@ -19,7 +34,12 @@ const changRoberts = ({ nodes }: { nodes: number }) => {
       state: ({ initiators }) => ({
         node: (n) => {
           const initiator = initiators.includes(n);
-          return { started: false, initiator, state: initiator ? "candidate" : "lost", messages: [] };
+          return {
+            started: false,
+            initiator,
+            state: initiator ? "candidate" : "lost",
+            messages: [],
+          };
         },
       }),
     },
@@ -50,7 +70,9 @@ const changRoberts = ({ nodes }: { nodes: number }) => {
         Node.every(
           (n) =>
             s.node[n].state !== "won" ||
-            Node.every((m) => m === n || (s.node[m].state === "lost" && (!s.node[m].initiator || m > n))),
+            Node.every(
+              (m) => m === n || (s.node[m].state === "lost" && (!s.node[m].initiator || m > n)),
+            ),
         ),
     },
     witnesses: { elected: (s) => Node.some((n) => s.node[n].state === "won") },

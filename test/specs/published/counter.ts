@@ -47,7 +47,10 @@ const counter = ({ nodes, atMost }: { nodes: number; atMost: number }) => {
         },
       },
     },
-    invariants: { ownIsLatest: (s) => Node.every((n) => Node.every((other) => s.count[n][n] >= s.count[other][n])) },
+    invariants: {
+      ownIsLatest: (s) =>
+        Node.every((n) => Node.every((other) => s.count[n][n] >= s.count[other][n])),
+    },
     witnesses: { differs: (s) => s.count[1][1] > s.count[2][1] },
   });
 };

@@ -1,6 +1,17 @@
 // Snapshot isolation as KVsnap.tla of tlaplus/Examples models it (Demirbas): each transaction reads and writes any keys, and a
 // transaction that has missed a write to its keys does not commit.
-import { boolean, ids, instance, mapOf, oneOf, optional, record, setOf, spec, subsets } from "../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  mapOf,
+  oneOf,
+  optional,
+  record,
+  setOf,
+  spec,
+  subsets,
+} from "../../../specs/language/index.ts";
 
 const keyValueStore = ({ keys, transactions }: { keys: number; transactions: number }) => {
   const Key = ids("key", keys);
@@ -30,7 +41,15 @@ const keyValueStore = ({ keys, transactions }: { keys: number; transactions: num
     },
     init: {
       store: null,
-      txn: { next: "start", open: false, reads: [], writes: [], snapshot: null, found: null, missed: [] },
+      txn: {
+        next: "start",
+        open: false,
+        reads: [],
+        writes: [],
+        snapshot: null,
+        found: null,
+        missed: [],
+      },
     },
     actions: {
       start: {

@@ -23,7 +23,10 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
   const Slot = range(1, COMMANDS.length);
   const Command = oneOf(...COMMANDS);
   const Vote = tuple(Ballot, optional(Command));
-  const Event = variants({ Request: { command: Command }, Reply: { command: Command, found: oneOf("nothing", "written") } });
+  const Event = variants({
+    Request: { command: Command },
+    Reply: { command: Command, found: oneOf("nothing", "written") },
+  });
   const isMajority = (count: number) => 2 * count > replicas;
   type Voted = readonly [number, "write" | "read" | null];
 
@@ -93,8 +96,11 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
           node.leader = r;
           node.prepared = 0;
           node.ballot = ballot;
-          for (const slot of Slot) if (node.log[slot].status === "accepting") node.log[slot].status = "preparing";
-          const [first, second] = Slot.values.map((slot): Voted => [node.log[slot].votedIn, node.log[slot].votedFor]);
+          for (const slot of Slot)
+            if (node.log[slot].status === "accepting") node.log[slot].status = "preparing";
+          const [first, second] = Slot.values.map(
+            (slot): Voted => [node.log[slot].votedIn, node.log[slot].votedFor],
+          );
           s.messages.add({ type: "Prepare", from: r, ballot });
           s.messages.add({ type: "Promise", from: r, ballot, first, second });
         },
@@ -106,8 +112,11 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
           const node = s.node[r];
           node.leader = m.from;
           node.ballot = m.ballot;
-          for (const slot of Slot) if (node.log[slot].status === "accepting") node.log[slot].status = "preparing";
-          const [first, second] = Slot.values.map((slot): Voted => [node.log[slot].votedIn, node.log[slot].votedFor]);
+          for (const slot of Slot)
+            if (node.log[slot].status === "accepting") node.log[slot].status = "preparing";
+          const [first, second] = Slot.values.map(
+            (slot): Voted => [node.log[slot].votedIn, node.log[slot].votedFor],
+          );
           s.messages.add({ type: "Promise", from: r, ballot: m.ballot, first, second });
         },
       },
@@ -123,13 +132,17 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
           node.prepared = node.ballot;
           for (const slot of Slot) {
             let latest: Voted = [0, null];
-            for (const { first, second } of s.messages.where({ type: "Promise", ballot: node.ballot })) {
+            for (const { first, second } of s.messages.where({
+              type: "Promise",
+              ballot: node.ballot,
+            })) {
               const vote = slot === 1 ? first : second;
               if (vote[0] > latest[0]) latest = vote;
             }
             const [, command] = latest;
             const entry = node.log[slot];
-            if (entry.status === "preparing" || (entry.status === "empty" && command !== null)) entry.status = "accepting";
+            if (entry.status === "preparing" || (entry.status === "empty" && command !== null))
+              entry.status = "accepting";
             entry.command = command;
             if (entry.status === "accepting" && command !== null)
               s.messages.add({ type: "Accept", from: r, ballot: node.ballot, slot, command });
@@ -140,7 +153,8 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
         params: { r: Replica, slot: Slot, command: Command },
         guard: (s, { r, slot, command }) => {
           const { leader, prepared, ballot, log } = s.node[r];
-          const isNew = (other: "write" | "read") => s.pending.has(other) && !Slot.some((one) => log[one].command === other);
+          const isNew = (other: "write" | "read") =>
+            s.pending.has(other) && !Slot.some((one) => log[one].command === other);
           return (
             s.pending.size > 0 &&
             leader === r &&
@@ -164,7 +178,10 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
       },
       accept: {
         params: { r: Replica, m: state.messages.any("Accept") },
-        guard: (s, { r, m }) => s.pending.size > 0 && m.ballot >= s.node[r].ballot && m.ballot > s.node[r].log[m.slot].votedIn,
+        guard: (s, { r, m }) =>
+          s.pending.size > 0 &&
+          m.ballot >= s.node[r].ballot &&
+          m.ballot > s.node[r].log[m.slot].votedIn,
         effect: (s, { r, m }) => {
           s.node[r].leader = m.from;
           s.node[r].ballot = m.ballot;
@@ -199,7 +216,12 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
           s.messages.add({ type: "Commit", slot });
           if (command === null) return;
           s.pending.remove(command);
-          if (!s.events.some((event) => event.type === "Reply" && event.command === command && event.found === found))
+          if (
+            !s.events.some(
+              (event) =>
+                event.type === "Reply" && event.command === command && event.found === found,
+            )
+          )
             s.events.push({ type: "Reply", command, found });
         },
       },
@@ -207,7 +229,12 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
         params: { r: Replica, m: state.messages.any("Commit") },
         guard: (s, { r, m }) => {
           const { leader, committed, log } = s.node[r];
-          return s.pending.size > 0 && leader !== r && m.slot === committed + 1 && log[m.slot].status === "accepting";
+          return (
+            s.pending.size > 0 &&
+            leader !== r &&
+            m.slot === committed + 1 &&
+            log[m.slot].status === "accepting"
+          );
         },
         effect: (s, { r, m }) => {
           const node = s.node[r];
@@ -232,7 +259,10 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
         return (
           written === -1 ||
           written > position("Request", "read") ||
-          !events.some((event) => event.type === "Reply" && event.command === "read" && event.found === "nothing")
+          !events.some(
+            (event) =>
+              event.type === "Reply" && event.command === "read" && event.found === "nothing",
+          )
         );
       },
 
@@ -240,7 +270,9 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
       sameLog: (s) =>
         Slot.every((slot) => {
           const learnt = Replica.filter((r) => s.node[r].committed >= slot);
-          return learnt.every((r) => s.node[r].log[slot].command === s.node[learnt[0]].log[slot].command);
+          return learnt.every(
+            (r) => s.node[r].log[slot].command === s.node[learnt[0]].log[slot].command,
+          );
         }),
     },
     witnesses: { finished: (s) => Replica.every((r) => s.node[r].done === "yes") },

@@ -13,14 +13,22 @@ interface Row extends ConsistencyLevels, Decided {
 
 const runs = runsOfTable("consistency-levels");
 const rows: Row[] = [];
-for (const instance of protocolOf(levels).instances.filter(({ options }) => options.default !== false)) {
-  rows.push({ ...(instance.constants as ConsistencyLevels), instance, ...(await brokenPromises(runs, instance)) });
+for (const instance of protocolOf(levels).instances.filter(
+  ({ options }) => options.default !== false,
+)) {
+  rows.push({
+    ...(instance.constants as ConsistencyLevels),
+    instance,
+    ...(await brokenPromises(runs, instance)),
+  });
 }
 
 const tableOf = (repair: boolean) =>
   markdownTable(
     ["write", "read", "read your writes", "monotonic reads", "linearizable"],
-    rows.filter((row) => (row.repair ?? false) === repair).map(({ write, read, cells }) => [write, read, ...cells]),
+    rows
+      .filter((row) => (row.repair ?? false) === repair)
+      .map(({ write, read, cells }) => [write, read, ...cells]),
   );
 
 const page = () => `# What consistency levels promise
@@ -63,7 +71,10 @@ test("a client reads its own writes exactly where each W of the replicas meet ea
     ALL: ["ONE", "LOCAL_QUORUM", "QUORUM", "ALL"],
   };
   for (const { write, read, instance, broken } of rows) {
-    expect([instance.name, broken.readYourWrites === undefined]).toEqual([instance.name, meet[write].includes(read)]);
+    expect([instance.name, broken.readYourWrites === undefined]).toEqual([
+      instance.name,
+      meet[write].includes(read),
+    ]);
   }
 });
 

@@ -66,9 +66,15 @@ const shrinking = <E, U extends string>(type: StateBased<E, U>): string[] =>
 describe.each([
   [
     "PN-counter",
-    () => [broken(counterType({ ...sizes, decrements: true })), shrinking(counterType({ ...sizes, decrements: true }))],
+    () => [
+      broken(counterType({ ...sizes, decrements: true })),
+      shrinking(counterType({ ...sizes, decrements: true })),
+    ],
   ],
-  ["last-writer-wins register", () => [broken(registerType(sizes)), shrinking(registerType(sizes))]],
+  [
+    "last-writer-wins register",
+    () => [broken(registerType(sizes)), shrinking(registerType(sizes))],
+  ],
   ["observed-remove set", () => [broken(setType(sizes)), shrinking(setType(sizes))]],
   ["sequence", () => [broken(sequenceType(sizes)), shrinking(sequenceType(sizes))]],
 ])("%s", (_, laws) => {
@@ -96,7 +102,8 @@ describe("a sequence", () => {
     for (const { states } of runsOf(type)) {
       for (const one of states) {
         for (const other of states) {
-          const common = (text: Text, of: Text) => text.map(nameOf).filter((name) => of.map(nameOf).includes(name));
+          const common = (text: Text, of: Text) =>
+            text.map(nameOf).filter((name) => of.map(nameOf).includes(name));
           expect(common(one, other)).toEqual(common(other, one));
         }
       }
@@ -106,7 +113,8 @@ describe("a sequence", () => {
   test("shows at once what was edited, where it was edited", () => {
     for (const { replicas } of runsOf(type)) {
       const [{ state, count }] = replicas;
-      const edited = (does: (typeof type.updates)[number]) => shown(type.update(state, does, { by: 1, count: count + 1 }));
+      const edited = (does: (typeof type.updates)[number]) =>
+        shown(type.update(state, does, { by: 1, count: count + 1 }));
       expect(edited("insert first").slice(1)).toEqual(shown(state));
       expect(edited("insert last").slice(0, -1)).toEqual(shown(state));
       expect(edited("delete first")).toEqual(shown(state).slice(1));

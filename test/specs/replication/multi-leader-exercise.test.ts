@@ -11,7 +11,14 @@ const { init } = titlesByTime.options;
 /** The verdict on this: in every fair run, each replica holds the titles of these times at last, and no others. */
 const endsWith = async (constants: Partial<MultiLeader>, times: readonly number[]) => {
   const ending = (given: MultiLeader) => {
-    const { name, state, init, actions, fairness = {}, terminal = () => false } = multiLeader(given);
+    const {
+      name,
+      state,
+      init,
+      actions,
+      fairness = {},
+      terminal = () => false,
+    } = multiLeader(given);
     const isEnd = (versions: Iterable<{ readonly time: number }>) =>
       [...versions]
         .map(({ time }) => time)
@@ -24,10 +31,16 @@ const endsWith = async (constants: Partial<MultiLeader>, times: readonly number[
       actions,
       fairness: { ...fairness, clientWrites: "weak" },
       terminal,
-      liveness: { ends: eventuallyAlways((s) => state.replica.keys.every((r) => isEnd(s.replica[r].versions))) },
+      liveness: {
+        ends: eventuallyAlways((s) =>
+          state.replica.keys.every((r) => isEnd(s.replica[r].versions)),
+        ),
+      },
     });
   };
-  const { verdict, message } = await check(instance(ending, { ...titles, ...constants }, { init: init! }));
+  const { verdict, message } = await check(
+    instance(ending, { ...titles, ...constants }, { init: init! }),
+  );
   expect(message).toBeUndefined();
   return verdict;
 };

@@ -23,7 +23,8 @@ export const brokenPromises = async (runs: TableRuns, instance: AnyInstance): Pr
     const result = await check(instance, { properties: left, all: true });
     const { verdict, properties, message } = result;
     if (verdict === "verified") break;
-    if (verdict !== "violated") throw new Error(`${instance.target} is not decided: ${message ?? verdict}`);
+    if (verdict !== "violated")
+      throw new Error(`${instance.target} is not decided: ${message ?? verdict}`);
     for (const promise of left) {
       const { verdict, depth } = properties[promise];
       if (verdict !== "violated") continue;

@@ -5,10 +5,19 @@ import { instance } from "../../../specs/language/index.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
 
 test("all promises are kept", async () => {
-  const constants = { replicas: 2, write: 2, read: 2, readFirst: true, writeBack: true, late: true } as const;
+  const constants = {
+    replicas: 2,
+    write: 2,
+    read: 2,
+    readFirst: true,
+    writeBack: true,
+    late: true,
+  } as const;
   const clients = [["write"], ["write"], ["read"]] as const;
   const [one, other] = await Promise.all(
-    [false, true].map((forgets) => check(instance(quorumRegister, { ...constants, clients, forgets }))),
+    [false, true].map((forgets) =>
+      check(instance(quorumRegister, { ...constants, clients, forgets })),
+    ),
   );
   expect([one, other].map(({ verdict, violations }) => ({ verdict, violations }))).toEqual([
     { verdict: "verified", violations: [] },

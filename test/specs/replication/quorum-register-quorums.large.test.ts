@@ -8,7 +8,9 @@ import type { AnyInstance } from "../protocol-of.ts";
 /** A run, as one would tell it: each action with its arguments. */
 const told = ({ violations: [trace] }: Result): string[] =>
   trace.steps.slice(1).map(({ action, args }) => {
-    const names = Object.values(args).map((name) => String(name).replace("operation", "").replace("replica", "r"));
+    const names = Object.values(args).map((name) =>
+      String(name).replace("operation", "").replace("replica", "r"),
+    );
     return [action, ...names].join(" ");
   });
 
@@ -49,23 +51,39 @@ test.each<[AnyInstance, string, string[]]>([
   expect(told(result)).toEqual(run);
 });
 
-test.each([register.writeBack, register.severalWriters, register.severalWritersLate, register.crashes])(
-  "$target: with write-back the register is linearizable",
-  async (instance) => {
-    const { verdict, properties } = await check(instance);
-    expect(verdict).toBe("verified");
-    for (const name of ["linearizable", "sequentiallyConsistent", "monotonicReads", "readYourWrites"]) {
-      expect(properties[name]).toMatchObject({ verdict: "verified" });
-    }
-  },
-);
+test.each([
+  register.writeBack,
+  register.severalWriters,
+  register.severalWritersLate,
+  register.crashes,
+])("$target: with write-back the register is linearizable", async (instance) => {
+  const { verdict, properties } = await check(instance);
+  expect(verdict).toBe("verified");
+  for (const name of [
+    "linearizable",
+    "sequentiallyConsistent",
+    "monotonicReads",
+    "readYourWrites",
+  ]) {
+    expect(properties[name]).toMatchObject({ verdict: "verified" });
+  }
+});
 
 test("read repair makes nothing linearizable, and does not claim to", async () => {
   expect((await check(register.readRepair)).properties).not.toHaveProperty("linearizable");
 });
 
 describe("both engines find the same graph", () => {
-  const facts = ({ verdict, states, generated, depth, actions, properties, violations, stateHash }: Result) => ({
+  const facts = ({
+    verdict,
+    states,
+    generated,
+    depth,
+    actions,
+    properties,
+    violations,
+    stateHash,
+  }: Result) => ({
     verdict,
     states,
     generated,
@@ -89,6 +107,8 @@ describe("both engines find the same graph", () => {
     register.waitsForAll,
   ])("$target", async (instance: AnyInstance) => {
     const compiled = facts(await check(instance, { hash: true, all: true }));
-    expect(compiled).toEqual(facts(await check(instance, { hash: true, all: true, engine: "reference" })));
+    expect(compiled).toEqual(
+      facts(await check(instance, { hash: true, all: true, engine: "reference" })),
+    );
   });
 });

@@ -15,20 +15,23 @@ const rowOf = (sizes: Sizes): Promise<QuorumRow> => {
   return row;
 };
 
-test.each(all)("$replicas/$write/$read: quorums meet, and reads see, exactly when W + R > N", async (sizes) => {
-  const { replicas, write, read } = sizes;
-  expect(await rowOf(sizes)).toEqual({
-    ...sizes,
-    meets: write + read > replicas,
-    stale: write + read > replicas ? undefined : write + read + 4,
-    tolerated: {
-      read: replicas - read,
-      "write-back read": replicas - Math.max(read, write),
-      write: replicas - write,
-      "read-first write": replicas - Math.max(read, write),
-    },
-  });
-});
+test.each(all)(
+  "$replicas/$write/$read: quorums meet, and reads see, exactly when W + R > N",
+  async (sizes) => {
+    const { replicas, write, read } = sizes;
+    expect(await rowOf(sizes)).toEqual({
+      ...sizes,
+      meets: write + read > replicas,
+      stale: write + read > replicas ? undefined : write + read + 4,
+      tolerated: {
+        read: replicas - read,
+        "write-back read": replicas - Math.max(read, write),
+        write: replicas - write,
+        "read-first write": replicas - Math.max(read, write),
+      },
+    });
+  },
+);
 
 test("the table of quorums", { timeout: 300_000 }, async () => {
   const rows: QuorumRow[] = [];

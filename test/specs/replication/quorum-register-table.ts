@@ -42,25 +42,42 @@ const readers = ({ replicas }: Sizes): Omit<QuorumRegister, keyof Sizes> =>
 
 const decided = async (of: Parameters<typeof check>[0], properties: readonly string[]) => {
   const result = await check(of, { properties });
-  if (result.verdict === "verified" || result.verdict === "violated" || result.verdict === "unwitnessed") return result;
-  throw new Error(`${result.target}: ${properties.join(", ")} is not decided: ${result.message ?? result.verdict}`);
+  if (
+    result.verdict === "verified" ||
+    result.verdict === "violated" ||
+    result.verdict === "unwitnessed"
+  )
+    return result;
+  throw new Error(
+    `${result.target}: ${properties.join(", ")} is not decided: ${result.message ?? result.verdict}`,
+  );
 };
 
 const toleratedBy = async (sizes: Sizes, operation: keyof typeof OPERATIONS): Promise<number> => {
   for (let tolerated = 0; tolerated < sizes.replicas; tolerated++) {
     const of = instance(quorumRegister, { ...sizes, ...OPERATIONS[operation], tolerated });
-    if ((await decided(of, ["toleratesNoMore", "toleratesAsMany"])).verdict === "verified") return tolerated;
+    if ((await decided(of, ["toleratesNoMore", "toleratesAsMany"])).verdict === "verified")
+      return tolerated;
   }
-  throw new Error(`no number of replicas down is what a ${operation} of ${JSON.stringify(sizes)} tolerates`);
+  throw new Error(
+    `no number of replicas down is what a ${operation} of ${JSON.stringify(sizes)} tolerates`,
+  );
 };
 
 export const quorumRow = async (sizes: Sizes): Promise<QuorumRow> => {
   const overlap = await decided(instance(quorumOverlap, sizes), ["quorumsMeet", "bothChosen"]);
-  const reads = await decided(instance(quorumRegister, { ...sizes, ...readers(sizes) }), ["readsSeeAcknowledged"]);
+  const reads = await decided(instance(quorumRegister, { ...sizes, ...readers(sizes) }), [
+    "readsSeeAcknowledged",
+  ]);
   const tolerated = {} as Record<keyof typeof OPERATIONS, number>;
   for (const operation of operations) tolerated[operation] = await toleratedBy(sizes, operation);
   const [violation] = reads.violations;
-  return { ...sizes, meets: overlap.verdict === "verified", stale: violation && violation.steps.length - 1, tolerated };
+  return {
+    ...sizes,
+    meets: overlap.verdict === "verified",
+    stale: violation && violation.steps.length - 1,
+    tolerated,
+  };
 };
 
 /** One line for each row; the columns named by operations are how many replicas may be down. */
@@ -77,7 +94,9 @@ export const quorumTable = (rows: readonly QuorumRow[]): string => {
     "a read after an acknowledged write",
     ...operations.map((operation) => `down: ${operation}`),
   ];
-  const widths = headings.map((heading, i) => Math.max(heading.length, ...lines.map((line) => line[i].length)));
+  const widths = headings.map((heading, i) =>
+    Math.max(heading.length, ...lines.map((line) => line[i].length)),
+  );
   return [headings, ...lines]
     .map(
       (line) =>

@@ -10,7 +10,9 @@ import { type Broken, brokenPromises } from "./promises.ts";
 const runs = runsOfTable("read-concerns");
 const rows: string[][] = [];
 const broken = new Map<string, Broken>();
-for (const instance of protocolOf(concerns).instances.filter(({ options }) => options.default !== false)) {
+for (const instance of protocolOf(concerns).instances.filter(
+  ({ options }) => options.default !== false,
+)) {
   const { write, read, from } = instance.constants as ReadConcerns;
   const found = await brokenPromises(runs, instance);
   broken.set(instance.name, found.broken);
@@ -43,6 +45,8 @@ test("the table of read concerns", () => {
 });
 
 test("only linearizable reads of writes at majority keep all promises", () => {
-  const kept = [...broken].filter(([, promises]) => Object.keys(promises).length === 0).map(([name]) => name);
+  const kept = [...broken]
+    .filter(([, promises]) => Object.keys(promises).length === 0)
+    .map(([name]) => name);
   expect(kept).toEqual(["majority-linearizable"]);
 });

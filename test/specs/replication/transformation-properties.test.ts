@@ -1,6 +1,11 @@
 // The two properties of a transformation, tried on every pair and every triple of edits of a text of three characters.
 import { expect, test } from "vitest";
-import { type Edit, executed, original, transformed } from "../../../specs/replication/operational-transform/edit.ts";
+import {
+  type Edit,
+  executed,
+  original,
+  transformed,
+} from "../../../specs/replication/operational-transform/edit.ts";
 
 const text = original(3);
 const editsOf = (by: number): Edit[] => [

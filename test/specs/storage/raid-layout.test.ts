@@ -12,11 +12,14 @@ const writes = (layout: Layout, data: number, blocks: number) => {
   return counts;
 };
 
-test.each([1, 2, 4, 8])("for %i disks' worth of data, 2N disks are needed when mirrored, N + 1 with parity", (data) => {
-  expect(disksNeeded("mirrored", data)).toBe(2 * data);
-  expect(disksNeeded("fixed-parity", data)).toBe(data + 1);
-  expect(disksNeeded("rotating-parity", data)).toBe(data + 1);
-});
+test.each([1, 2, 4, 8])(
+  "for %i disks' worth of data, 2N disks are needed when mirrored, N + 1 with parity",
+  (data) => {
+    expect(disksNeeded("mirrored", data)).toBe(2 * data);
+    expect(disksNeeded("fixed-parity", data)).toBe(data + 1);
+    expect(disksNeeded("rotating-parity", data)).toBe(data + 1);
+  },
+);
 
 test("20 blocks on 4 disks' worth of data take 40 writes, and a parity disk of its own takes half of them", () => {
   expect(writes("mirrored", 4, 20)).toEqual([5, 5, 5, 5, 5, 5, 5, 5]);

@@ -2,7 +2,12 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
-import { circle, victim1, victim2, victim3 } from "../../../specs/transactions/deadlock-detection.instances.ts";
+import {
+  circle,
+  victim1,
+  victim2,
+  victim3,
+} from "../../../specs/transactions/deadlock-detection.instances.ts";
 import type { DeadlockDetection } from "../../../specs/transactions/deadlock-detection.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 
@@ -45,7 +50,8 @@ test("the page of the exercise", async () => {
   const edges = await waits();
   const victims = [victim1, victim2, victim3];
   const outcomes = await Promise.all(victims.map(async (victim) => outcomeOf(await check(victim))));
-  for (const outcome of outcomes) expect(outcome).toMatchObject({ verdict: "verified", deadlocksEnd: "verified" });
+  for (const outcome of outcomes)
+    expect(outcome).toMatchObject({ verdict: "verified", deadlocksEnd: "verified" });
 
   expectTable(
     "deadlock",

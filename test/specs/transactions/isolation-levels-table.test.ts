@@ -12,10 +12,16 @@ import { protocolOf } from "../protocol-of.ts";
 
 /** Each anomaly by the property that excludes it, with what it is. */
 const ANOMALIES = {
-  noDirtyWrite: ["dirty write", "two transactions overwrite each other, so that what is left is of both"],
+  noDirtyWrite: [
+    "dirty write",
+    "two transactions overwrite each other, so that what is left is of both",
+  ],
   noDirtyRead: ["dirty read", "a transaction commits after reading what is then undone"],
   noLostUpdate: ["lost update", "a transaction overwrites a version that it has not seen"],
-  noNonRepeatableRead: ["non-repeatable read", "a transaction reads a key twice and finds two versions"],
+  noNonRepeatableRead: [
+    "non-repeatable read",
+    "a transaction reads a key twice and finds two versions",
+  ],
   noReadSkew: [
     "read skew",
     "a transaction finds one key as it was before another transaction, and a second key as it is after",
@@ -33,7 +39,9 @@ type Excluded = keyof typeof ANOMALIES;
 const excluded = Object.keys(ANOMALIES) as Excluded[];
 
 const results = new Map<IsolationLevel, Result>();
-for (const instance of protocolOf(levels).instances.filter(({ options }) => options.default !== false)) {
+for (const instance of protocolOf(levels).instances.filter(
+  ({ options }) => options.default !== false,
+)) {
   const { level } = instance.constants as IsolationLevels;
   results.set(level, await check(instance, { keepGoing: true, all: true, properties: excluded }));
 }
@@ -47,7 +55,9 @@ const isAllowed = ({ target, properties, message }: Result, anomaly: Excluded): 
 const runs = runsOfTable("isolation-levels");
 const nameOf = ({ target }: Result) => target.split("/")[1];
 const cell = (result: Result, anomaly: Excluded): string =>
-  isAllowed(result, anomaly) ? `allowed: ${runs.link(instanceOfResult(result)!, result, anomaly)}` : "no";
+  isAllowed(result, anomaly)
+    ? `allowed: ${runs.link(instanceOfResult(result)!, result, anomaly)}`
+    : "no";
 
 const page = () => `# Which isolation level allows which anomaly
 
@@ -64,7 +74,10 @@ npx quorate check isolation-levels/snapshot-isolation --property noWriteSkew
 
 ${markdownTable(
   ["", ...[...results.values()].map((result) => nameOf(result).replaceAll("-", " "))],
-  excluded.map((anomaly) => [ANOMALIES[anomaly][0], ...[...results.values()].map((result) => cell(result, anomaly))]),
+  excluded.map((anomaly) => [
+    ANOMALIES[anomaly][0],
+    ...[...results.values()].map((result) => cell(result, anomaly)),
+  ]),
 )}
 The levels are those of Adya's thesis (1999), where read uncommitted excludes dirty writes, and of Cerone and Gotsman (2016). Repeatable
 read and snapshot isolation do not compare: each excludes an anomaly that the other allows. Only strict serializability keeps to the
@@ -78,7 +91,10 @@ test("the table of isolation levels", () => {
 
 test("each level allows what the literature says, and nothing else", () => {
   const allowed = Object.fromEntries(
-    [...results].map(([level, result]) => [level, excluded.filter((anomaly) => isAllowed(result, anomaly))]),
+    [...results].map(([level, result]) => [
+      level,
+      excluded.filter((anomaly) => isAllowed(result, anomaly)),
+    ]),
   );
   const always = ["noStaleRead"];
   const weak = [

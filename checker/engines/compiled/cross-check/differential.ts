@@ -58,13 +58,20 @@ export class Differential {
       for (const args of argumentsOf(this.#model, action, state)) {
         choices++;
         const taken = recorded[next];
-        const isTaken = taken?.action === action.index && this.#sameArguments(action, taken.args, args);
+        const isTaken =
+          taken?.action === action.index && this.#sameArguments(action, taken.args, args);
         const isEnabled = enabled(this.#model, action, state, args);
         // Guards cost little, and one that counts its calls may count alike in both engines.
         if (isEnabled !== enabled(this.#model, action, state, args))
-          this.#disagree(action, args, "the guard first held and then did not, or the other way round");
+          this.#disagree(
+            action,
+            args,
+            "the guard first held and then did not, or the other way round",
+          );
         this.#compareGuard(action, args, isEnabled, isTaken);
-        const after = isEnabled ? this.#compareStep(action, args, state, parent, taken.words) : undefined;
+        const after = isEnabled
+          ? this.#compareStep(action, args, state, parent, taken.words)
+          : undefined;
         if (this.#ghosts !== undefined) tried.push({ action, args, after });
         if (after !== undefined) {
           steps.push({ action: action.index, args, after, words: taken.words });
@@ -74,7 +81,11 @@ export class Differential {
     }
     if (next !== recorded.length) {
       const { action, args } = recorded[next];
-      this.#disagree(this.#model.actions[action], args, "one engine takes it, the other does not offer it");
+      this.#disagree(
+        this.#model.actions[action],
+        args,
+        "one engine takes it, the other does not offer it",
+      );
     }
     this.#ghosts?.check(state, tried);
     this.#properties.check(state, parent, steps);
@@ -83,25 +94,48 @@ export class Differential {
   }
 
   /** The same of one step when its recipe has run for the first time on the like of the state; `after` is undefined when it is disabled. */
-  compareLearned(action: ModelAction, args: Arguments, parent: Int32Array, after: Int32Array | undefined): void {
+  compareLearned(
+    action: ModelAction,
+    args: Arguments,
+    parent: Int32Array,
+    after: Int32Array | undefined,
+  ): void {
     const state = this.#decoded(parent);
     // Whether the state offers the arguments is not for the guard to say.
-    if (after === undefined && action.parameters.some(({ source }) => source.kind === "from")) return;
-    this.#compareGuard(action, args, enabled(this.#model, action, state, args), after !== undefined);
+    if (after === undefined && action.parameters.some(({ source }) => source.kind === "from"))
+      return;
+    this.#compareGuard(
+      action,
+      args,
+      enabled(this.#model, action, state, args),
+      after !== undefined,
+    );
     if (after !== undefined) this.#compareStep(action, args, state, parent, after);
   }
 
   #compareGuard(action: ModelAction, args: Arguments, one: boolean, other: boolean): void {
-    if (one !== other) this.#disagree(action, args, `one engine finds it ${one ? "enabled" : "disabled"}, the other does not`);
+    if (one !== other)
+      this.#disagree(
+        action,
+        args,
+        `one engine finds it ${one ? "enabled" : "disabled"}, the other does not`,
+      );
   }
 
   /** The state after the step. */
-  #compareStep(action: ModelAction, args: Arguments, state: PlainState, parent: Int32Array, words: Int32Array): PlainState {
+  #compareStep(
+    action: ModelAction,
+    args: Arguments,
+    state: PlainState,
+    parent: Int32Array,
+    words: Int32Array,
+  ): PlainState {
     const after = applied(this.#model, action, state, args);
     this.#words.set(parent);
     encodeChanges(this.#layout.root, state, after, this.#words);
     for (let i = 0; i < words.length; i++) {
-      if (words[i] !== this.#words[i]) this.#disagree(action, args, "run again, it leads to another state");
+      if (words[i] !== this.#words[i])
+        this.#disagree(action, args, "run again, it leads to another state");
     }
     return after;
   }

@@ -19,7 +19,10 @@ export interface Tried {
 
 const hasGhosts = (schema: Schema): boolean => {
   if (schema.kind === "map") return hasGhosts(schema.values);
-  return schema.kind === "ghost" || (schema.kind === "record" && Object.values(schema.fields).some(hasGhosts));
+  return (
+    schema.kind === "ghost" ||
+    (schema.kind === "record" && Object.values(schema.fields).some(hasGhosts))
+  );
 };
 
 /** The value with the ghosts of another. */
@@ -28,7 +31,11 @@ const withGhosts = (schema: Schema, value: Loose, other: Loose): Loose => {
   if (!hasGhosts(schema)) return value;
   if (schema.kind === "record") {
     const fields = Object.entries(schema.fields);
-    return plainRecord(Object.fromEntries(fields.map(([name, of]) => [name, withGhosts(of, value[name], other[name])])));
+    return plainRecord(
+      Object.fromEntries(
+        fields.map(([name, of]) => [name, withGhosts(of, value[name], other[name])]),
+      ),
+    );
   }
   if (schema.kind !== "map") return value;
   const { keys, values } = schema;
@@ -54,11 +61,16 @@ export class GhostCheck {
 
   constructor(model: Model) {
     this.#model = model;
-    this.#whole = { kind: "record", fields: Object.fromEntries(model.variables.map(({ name, schema }) => [name, schema])) };
+    this.#whole = {
+      kind: "record",
+      fields: Object.fromEntries(model.variables.map(({ name, schema }) => [name, schema])),
+    };
   }
 
   static of(model: Model): GhostCheck | undefined {
-    return model.variables.some(({ schema }) => hasGhosts(schema)) ? new GhostCheck(model) : undefined;
+    return model.variables.some(({ schema }) => hasGhosts(schema))
+      ? new GhostCheck(model)
+      : undefined;
   }
 
   /** Throws a SpecError that names the action. All that was tried from the state is given, in order. */
@@ -72,8 +84,10 @@ export class GhostCheck {
       const steps = tried.filter((step) => step.action === action);
       const again = this.#triedAgain(action, haunted);
       if (again === undefined) continue;
-      if (again.length !== steps.length) this.#depends(`${this.#model.spec.name}.${action.name}: what it can be given`);
-      for (const [i, { args, after }] of steps.entries()) this.#compare(action, args, after, again[i]);
+      if (again.length !== steps.length)
+        this.#depends(`${this.#model.spec.name}.${action.name}: what it can be given`);
+      for (const [i, { args, after }] of steps.entries())
+        this.#compare(action, args, after, again[i]);
     }
   }
 
@@ -91,18 +105,26 @@ export class GhostCheck {
       return argumentsOf(this.#model, action, state).map((args) => ({
         action,
         args,
-        after: enabled(this.#model, action, state, args) ? applied(this.#model, action, state, args) : undefined,
+        after: enabled(this.#model, action, state, args)
+          ? applied(this.#model, action, state, args)
+          : undefined,
       }));
     } catch {
       return undefined;
     }
   }
 
-  #compare(action: ModelAction, args: Arguments, after: PlainState | undefined, again: Tried): void {
+  #compare(
+    action: ModelAction,
+    args: Arguments,
+    after: PlainState | undefined,
+    again: Tried,
+  ): void {
     const step = stepText(this.#model, action, args);
     if (again.args !== args && stepText(this.#model, action, again.args) !== step)
       this.#depends(`${step}: what it can be given`);
-    if ((after === undefined) !== (again.after === undefined)) this.#depends(`${step}: whether it is enabled`);
+    if ((after === undefined) !== (again.after === undefined))
+      this.#depends(`${step}: whether it is enabled`);
     if (after === undefined || again.after === undefined) return;
     const back = withGhosts(this.#whole, again.after, after) as PlainState;
     if (this.#keyOf(back) !== this.#keyOf(after)) this.#depends(`${step}: what it does`);

@@ -1,6 +1,10 @@
 // Properties asked of plain values and of words alike: one that hangs on which object stands for a value would tell them apart.
 import type { Model, Refinement } from "../../../model/definition/model.ts";
-import { refinementsOf, statePredicates, stepPredicates } from "../../../model/definition/predicates.ts";
+import {
+  refinementsOf,
+  statePredicates,
+  stepPredicates,
+} from "../../../model/definition/predicates.ts";
 import { variablesOf } from "../../../model/definition/variables.ts";
 import { answered } from "../../../model/semantics/answered.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
@@ -45,7 +49,10 @@ export class PropertyCheck {
     this.#model = model;
     this.#ofStates = statePredicates(model);
     this.#ofSteps = stepPredicates(model);
-    this.#mappings = refinementsOf(model).map((refinement) => ({ name: refinement.name, of: mappedBy(refinement) }));
+    this.#mappings = refinementsOf(model).map((refinement) => ({
+      name: refinement.name,
+      of: mappedBy(refinement),
+    }));
     this.#view = facesOf(layout.root, current).view;
     this.#viewBefore = facesOf(layout.root, before).view;
   }
@@ -79,7 +86,8 @@ export class PropertyCheck {
   }
 
   #compare(name: string, holds: (seen: unknown) => unknown, state: PlainState): void {
-    if (answered(() => holds(state)) !== answered(() => holds(this.#view))) throw unsteady(this.#model, name, "of a state");
+    if (answered(() => holds(state)) !== answered(() => holds(this.#view)))
+      throw unsteady(this.#model, name, "of a state");
   }
 
   #checkStep(state: PlainState, { action, args, after }: Taken): void {
@@ -87,7 +95,11 @@ export class PropertyCheck {
     for (const { name, holds } of this.#ofSteps) {
       const plain = answered(() => holds(state, after, step));
       if (plain === answered(() => holds(this.#viewBefore, this.#view, step))) continue;
-      throw unsteady(this.#model, name, `of the step ${stepText(this.#model, this.#model.actions[action], args)}`);
+      throw unsteady(
+        this.#model,
+        name,
+        `of the step ${stepText(this.#model, this.#model.actions[action], args)}`,
+      );
     }
   }
 }

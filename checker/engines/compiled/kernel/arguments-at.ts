@@ -11,13 +11,18 @@ interface NetworkFace {
 }
 
 /** The messages that can now be received; undefined of a parameter that is not drawn from a network. */
-export const drawn = (parameter: Parameter, view: Readonly<Record<string, unknown>>): (() => unknown[]) | undefined => {
+export const drawn = (
+  parameter: Parameter,
+  view: Readonly<Record<string, unknown>>,
+): (() => unknown[]) | undefined => {
   if (parameter.source.kind !== "drawn") return undefined;
   const { variable, network, tag } = parameter.source;
   const held = view[variable] as NetworkFace;
   const query = { type: tag };
   if (network.discipline === "ordered") {
-    return tag === undefined ? () => held.heads() : () => held.heads().filter((message) => message.type === tag);
+    return tag === undefined
+      ? () => held.heads()
+      : () => held.heads().filter((message) => message.type === tag);
   }
   return tag === undefined ? () => held.members() : () => held.where(query);
 };
@@ -29,7 +34,8 @@ export const offeredBy = (model: Model) => {
     if (source.kind !== "from") return [];
     const given = source.from(view, earlier as Readonly<Record<string, unknown>>);
     const offered = new Set(Array.from(given, (value) => positionOf(source.of, value)));
-    if (offered.has(-1)) throw new Refusal(`parameter ${name} was offered a value outside its domain`);
+    if (offered.has(-1))
+      throw new Refusal(`parameter ${name} was offered a value outside its domain`);
     return source.of.values.filter((_, position) => offered.has(position));
   };
 };

@@ -5,13 +5,25 @@ import { checkedActions } from "../memo/checked-actions.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
 import { Frames } from "../memo/frames.ts";
 import type { SharedStep } from "../memo/shared-step.ts";
-import { decided, type Remembered, rememberedStep, tracedPredicate } from "../memo/traced-predicate.ts";
+import {
+  decided,
+  type Remembered,
+  rememberedStep,
+  tracedPredicate,
+} from "../memo/traced-predicate.ts";
 import { LOADED, writeBack } from "../state/accessors/array-faces.ts";
 import { facesOf } from "../state/accessors/faces.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { clearLosses, lossCounter } from "../state/encoding/losses.ts";
 import { rethrowingCaught, UNCATCHABLE } from "../state/encoding/uncatchable.ts";
-import { BEFORE, before, CURRENT, current, Refusal, refuseReturned } from "../state/encoding/words.ts";
+import {
+  BEFORE,
+  before,
+  CURRENT,
+  current,
+  Refusal,
+  refuseReturned,
+} from "../state/encoding/words.ts";
 import { tracing, tracingBefore } from "../state/tracer.ts";
 import { drawn, offeredBy } from "./arguments-at.ts";
 import type { Framed } from "./framed.ts";
@@ -26,7 +38,12 @@ export const bindingsOf = (
   equivariance?: Equivariance,
 ): { readonly bindings: Readonly<Record<string, unknown>>; readonly framed: Framed } => {
   const frames = new Frames();
-  const framed = { step: [] as number[], within: [] as number[], invariant: [] as number[], witness: [] as number[] };
+  const framed = {
+    step: [] as number[],
+    within: [] as number[],
+    invariant: [] as number[],
+    witness: [] as number[],
+  };
   const { view, draft, seen } = facesOf(layout.root, current);
   const { view: viewBefore } = facesOf(layout.root, before);
   const upon = (action: ModelAction, face: Readonly<Record<string, unknown>>) =>
@@ -53,10 +70,14 @@ export const bindingsOf = (
     DOMAINS: model.actions.map(({ parameters }) =>
       parameters.map(({ source }) => (source.kind === "domain" ? source.values : [])),
     ),
-    DRAWS: model.actions.map(({ parameters }) => parameters.map((parameter) => drawn(parameter, view))),
+    DRAWS: model.actions.map(({ parameters }) =>
+      parameters.map((parameter) => drawn(parameter, view)),
+    ),
     offered: offeredBy(model),
     notBoolean: (action: number, value: unknown) => {
-      throw new Refusal(`${name(action)}: the guard gave ${String(value)} instead of true or false`);
+      throw new Refusal(
+        `${name(action)}: the guard gave ${String(value)} instead of true or false`,
+      );
     },
     refuseReturned,
     disagree: () => {
@@ -76,8 +97,16 @@ export const bindingsOf = (
   const { view: tracingView } = facesOf(layout.root, tracing);
   const { terminal } = model;
   const terminalName = `${model.spec.name}: terminal`;
-  const isTerminal = tracedPredicate(terminalName, terminal ?? (() => false), tracingView, undefined, terminal && equivariance);
-  bindings.TERMINAL = equivariance ? isTerminal.holds : (state: unknown) => decided(rethrowingCaught(() => terminal!(state)));
+  const isTerminal = tracedPredicate(
+    terminalName,
+    terminal ?? (() => false),
+    tracingView,
+    undefined,
+    terminal && equivariance,
+  );
+  bindings.TERMINAL = equivariance
+    ? isTerminal.holds
+    : (state: unknown) => decided(rethrowingCaught(() => terminal!(state)));
   const ofState = { within: model.within, invariant: model.invariants, witness: model.witnesses };
   for (const kind of ["within", "invariant", "witness"] as const) {
     ofState[kind].forEach(({ name, holds }, i) => {
@@ -97,7 +126,14 @@ export const bindingsOf = (
   }
   const { view: tracingViewBefore } = facesOf(layout.root, tracingBefore);
   const ofStep = (step: StepProperty, learnt?: () => void) => {
-    const remembered = rememberedStep(model.spec.name, step, tracingViewBefore, tracingView, learnt, equivariance);
+    const remembered = rememberedStep(
+      model.spec.name,
+      step,
+      tracingViewBefore,
+      tracingView,
+      learnt,
+      equivariance,
+    );
     predicates.push(remembered);
     const untraced = (taken: SharedStep) => remembered.holds(viewBefore, view, taken);
     return Object.assign(remembered, { question: { ...remembered.question, untraced } });
@@ -117,7 +153,8 @@ export const bindingsOf = (
     questions.allow.push(question);
   });
   model.invariants.forEach(({ premise }, i) => {
-    bindings[`PREMISE${i}`] = premise && ((seen: unknown) => requireSync(premise(seen), "the premise"));
+    bindings[`PREMISE${i}`] =
+      premise && ((seen: unknown) => requireSync(premise(seen), "the premise"));
   });
   bindings.questions = questionsOf(model, questions, isTerminal.question, view);
   return { bindings: { ...bindings, FRAMES: frames, UNSURE: frames.unsure }, framed };

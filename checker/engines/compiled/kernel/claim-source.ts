@@ -21,7 +21,9 @@ interface Ways {
 /** Whether words of one array are those of another, an expression. */
 const sameSource = (words: number, one: string, i: string, other: string, j: string): string =>
   words <= UNROLLED_WORDS
-    ? Array.from({ length: words }, (_, k) => `${one}[${i} + ${k}] === ${other}[${j} + ${k}]`).join(" && ")
+    ? Array.from({ length: words }, (_, k) => `${one}[${i} + ${k}] === ${other}[${j} + ${k}]`).join(
+        " && ",
+      )
     : `same(${one}, ${i}, ${other}, ${j})`;
 
 const inlined = (words: number): Ways => {

@@ -3,7 +3,11 @@ import type { Kernel } from "./kernel.ts";
 type Counting = Pick<Kernel, "taken" | "withinCut" | "allowCut">;
 
 /** What a kernel counts as it takes steps. */
-export const countsOf = ({ taken, withinCut, allowCut }: Counting): readonly Float64Array[] => [taken, withinCut, allowCut];
+export const countsOf = ({ taken, withinCut, allowCut }: Counting): readonly Float64Array[] => [
+  taken,
+  withinCut,
+  allowCut,
+];
 
 export const clearCounts = (kernel: Counting): void => {
   for (const counts of countsOf(kernel)) counts.fill(0);

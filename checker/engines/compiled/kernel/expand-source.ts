@@ -4,7 +4,12 @@ import { differsSource } from "../state/store/words-source.ts";
 import type { Framed } from "./framed.ts";
 
 /** A loop over a parameter's values; drawn ones are drawn before any step is taken, since a step edits the state at hand. */
-const loopOver = (parameter: Parameter, action: number, i: number, earlier: string): { before: string; open: string } => {
+const loopOver = (
+  parameter: Parameter,
+  action: number,
+  i: number,
+  earlier: string,
+): { before: string; open: string } => {
   const loop = `l${i}: for (let i${i} = 0; i${i} < d${i}.length; i${i}++) { v${i} = d${i}[i${i}];`;
   switch (parameter.source.kind) {
     case "domain":
@@ -12,7 +17,10 @@ const loopOver = (parameter: Parameter, action: number, i: number, earlier: stri
     case "drawn":
       return { before: `const d${i} = DRAWS[${action}][${i}]();`, open: loop };
     case "from":
-      return { before: "", open: `const d${i} = offered(${action}, ${i}, SEEN, { ${earlier} }); ${loop}` };
+      return {
+        before: "",
+        open: `const d${i} = offered(${action}, ${i}, SEEN, { ${earlier} }); ${loop}`,
+      };
   }
 };
 
@@ -22,7 +30,8 @@ const argumentsSource = (parameters: readonly Parameter[]): string =>
 /** The arguments as a guard sees them, which tells the last of the parameters that it asked for. */
 const seenSource = (parameters: readonly Parameter[]): string => {
   const getters = parameters.map(
-    ({ name }, i) => `get ${JSON.stringify(name)}() { if (asked < ${i}) asked = ${i}; return v${i}; }`,
+    ({ name }, i) =>
+      `get ${JSON.stringify(name)}() { if (asked < ${i}) asked = ${i}; return v${i}; }`,
   );
   return `let asked = -1; const seen = { ${getters.join(", ")} };`;
 };
@@ -30,7 +39,9 @@ const seenSource = (parameters: readonly Parameter[]): string => {
 /** What a guard refuses without asking for the later parameters it refuses whatever these are: none of their values is tried. */
 const refusedSource = (parameters: readonly Parameter[]): string => {
   const cases = parameters.map((_, i) => `case ${i}: continue l${i};`).slice(0, -1);
-  return parameters.length === 0 ? "continue;" : `switch (asked) { case -1: break l0; ${cases.join(" ")} default: continue; }`;
+  return parameters.length === 0
+    ? "continue;"
+    : `switch (asked) { case -1: break l0; ${cases.join(" ")} default: continue; }`;
 };
 
 const guardSource = (action: ModelAction, firstCondition: number): string =>
@@ -55,12 +66,20 @@ const stepSource = (model: Model, framed: Framed): string => {
     .map((_, i) => `if (!ALLOW${i}(VIEW_BEFORE, VIEW, step)) { allowCut[${i}]++; stays = false; }`)
     .join(" else ");
   const steps = model.steps
-    .map((_, i) => `if (${ifAsked(framed.step[i])}!STEP${i}(VIEW_BEFORE, VIEW, step)) stepViolated(${i});`)
+    .map(
+      (_, i) =>
+        `if (${ifAsked(framed.step[i])}!STEP${i}(VIEW_BEFORE, VIEW, step)) stepViolated(${i});`,
+    )
     .join("\n");
   const within = model.within
-    .map((_, i) => `if (${ifAsked(framed.within[i])}!WITHIN${i}(VIEW)) { withinCut[${i}]++; stays = false; }`)
+    .map(
+      (_, i) =>
+        `if (${ifAsked(framed.within[i])}!WITHIN${i}(VIEW)) { withinCut[${i}]++; stays = false; }`,
+    )
     .join(" else ");
-  const outside = model.invariants.map((_, i) => `if (!INVARIANT${i}(VIEW)) outsideViolated(${i});`).join("\n");
+  const outside = model.invariants
+    .map((_, i) => `if (!INVARIANT${i}(VIEW)) outsideViolated(${i});`)
+    .join("\n");
   return `
     ${model.allow.length > 0 ? `${allow} if (!stays) { restore(); return; }` : ""}
     taken[$INDEX]++;
@@ -71,9 +90,15 @@ const stepSource = (model: Model, framed: Framed): string => {
 const RETHROW = "if (UNCATCHABLE.error !== undefined) throw UNCATCHABLE.error;";
 
 /** The action as a function `a0`, `a1`, ... of the kernel; the state at hand is the parent, and is so again at its end. */
-export const actionSource = (action: ModelAction, firstCondition: number, mayLose: boolean): string => {
+export const actionSource = (
+  action: ModelAction,
+  firstCondition: number,
+  mayLose: boolean,
+): string => {
   const { index, parameters } = action;
-  const loops = parameters.map((parameter, i) => loopOver(parameter, index, i, argumentsSource(parameters.slice(0, i))));
+  const loops = parameters.map((parameter, i) =>
+    loopOver(parameter, index, i, argumentsSource(parameters.slice(0, i))),
+  );
   return `
   function a${index}() {
     ${parameters.map((_, i) => `let v${i};`).join(" ")} ${seenSource(parameters)}
@@ -97,7 +122,12 @@ export const actionSource = (action: ModelAction, firstCondition: number, mayLos
 };
 
 /** What follows a step that leads to the state at hand: it is counted, asked, staged, and undone. */
-export const doneSource = (model: Model, action: ModelAction, words: number, framed: Framed): string => {
+export const doneSource = (
+  model: Model,
+  action: ModelAction,
+  words: number,
+  framed: Framed,
+): string => {
   const { index } = action;
   return `
   function done${index}(step, asked = -1) {

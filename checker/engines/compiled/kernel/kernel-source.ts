@@ -53,7 +53,13 @@ export const kernelSource = (
   model: Model,
   layout: Layout,
   framed: Framed,
-  { isIndexed, canonical, isShared = false, isCompressed = false, siftedFrom = Number.POSITIVE_INFINITY }: Table,
+  {
+    isIndexed,
+    canonical,
+    isShared = false,
+    isCompressed = false,
+    siftedFrom = Number.POSITIVE_INFINITY,
+  }: Table,
 ): string => {
   const { words } = layout;
   const lossy = lossyNetworksOf(model.variables).length;

@@ -98,7 +98,14 @@ export const kernelOf = (
 ): Kernel => {
   const { bindings: named, framed } = bindingsOf(model, layout, listener, equivariance);
   const space = table.isShared ? growingIntegers : integers;
-  const bindings = { ...named, canonical: table.canonical, space, lengthened, grownCapacity, CompressedArena };
+  const bindings = {
+    ...named,
+    canonical: table.canonical,
+    space,
+    lengthened,
+    grownCapacity,
+    CompressedArena,
+  };
   return new Function(...Object.keys(bindings), kernelSource(model, layout, framed, table))(
     ...Object.values(bindings),
   ) as Kernel;

@@ -14,7 +14,9 @@ export interface Questions {
   readonly terminal: Question;
 }
 
-export type ByKind = Readonly<Record<"allow" | "steps" | "within" | "invariant" | "witness", Question[]>>;
+export type ByKind = Readonly<
+  Record<"allow" | "steps" | "within" | "invariant" | "witness", Question[]>
+>;
 
 export const questionsOf = (
   { invariants }: Model,
@@ -31,8 +33,12 @@ export const questionsOf = (
     // An invariant reads all that its premise reads.
     ...invariant.map((question, i) => {
       const { premise } = invariants[i];
-      return premise && !premisesHeld[i] ? { ...question, holds: () => question.holds(undefined) && !premise(view) } : question;
+      return premise && !premisesHeld[i]
+        ? { ...question, holds: () => question.holds(undefined) && !premise(view) }
+        : question;
     }),
-    ...witness.filter((_, i) => !witnessed[i]).map((question) => ({ ...question, holds: () => !question.holds(undefined) })),
+    ...witness
+      .filter((_, i) => !witnessed[i])
+      .map((question) => ({ ...question, holds: () => !question.holds(undefined) })),
   ],
 });

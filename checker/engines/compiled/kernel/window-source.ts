@@ -17,7 +17,10 @@ export interface WindowSource {
 }
 
 /** A `window` to be returned by the kernel; `WindowKernel` in window-kernel.ts says what each part of it does. */
-export const windowSource = (layout: Layout, { isIndexed, isAsked, ofStates }: WindowSource): string => {
+export const windowSource = (
+  layout: Layout,
+  { isIndexed, isAsked, ofStates }: WindowSource,
+): string => {
   const { words } = layout;
   const ways = waysOf(layout, isIndexed);
   const perSlot = isInlined(layout, isIndexed) ? words : 1;

@@ -13,11 +13,21 @@ import { hasRead, tracing } from "../state/tracer.ts";
 import { EffectRunner } from "./effect-runner.ts";
 
 /** The model's actions, to be run on the faces over this store. */
-export const checkedActions = (model: Model, layout: Layout, store: Store): readonly ModelAction[] => {
+export const checkedActions = (
+  model: Model,
+  layout: Layout,
+  store: Store,
+): readonly ModelAction[] => {
   const ghostBits = ghostBitsOf(layout);
   return model.actions.map((action) => {
-    const checked = withIdentityCheck(model, action, new EffectRunner(layout.words, store === tracing));
-    return ghostBits === undefined ? checked : withGhostCheck(model, checked, layout, store, ghostBits);
+    const checked = withIdentityCheck(
+      model,
+      action,
+      new EffectRunner(layout.words, store === tracing),
+    );
+    return ghostBits === undefined
+      ? checked
+      : withGhostCheck(model, checked, layout, store, ghostBits);
   });
 };
 
@@ -39,7 +49,8 @@ const withGhostCheck = (
   const histories: Int32Array[] = [];
   const load = (history: Int32Array) => {
     for (let word = 0; word < ghostBits.length; word++)
-      if (ghostBits[word] !== 0) store.write(word, 0, ghostBits[word], history[word] & ghostBits[word]);
+      if (ghostBits[word] !== 0)
+        store.write(word, 0, ghostBits[word], history[word] & ghostBits[word]);
   };
   const effect: ModelAction["effect"] = (draft, args) => {
     GHOST_ACCESS.wasRead = false;
@@ -48,7 +59,9 @@ const withGhostCheck = (
     if (histories.length === 0) histories.push(initialWords(model, layout));
     for (const history of histories) {
       // The bare effect, because a rerun within a rerun would trace the other history as if it were the state's.
-      const other = runner.rerun(model.actions[action.index].effect, draft, args, () => load(history));
+      const other = runner.rerun(model.actions[action.index].effect, draft, args, () =>
+        load(history),
+      );
       if (other === undefined) continue;
       if (runner.agree(runner.outcome(), other, ghostBits)) return;
       throw dependsOnGhost(`${stepText(model, action, args)}: what it does`);
@@ -70,17 +83,26 @@ export const dependsOnGhost = (what: string): SpecError =>
   );
 
 /** A listed argument that was interned is no longer === the author's constant. An action that would notice is refused. */
-const withIdentityCheck = (model: Model, action: ModelAction, runner: EffectRunner): ModelAction => {
+const withIdentityCheck = (
+  model: Model,
+  action: ModelAction,
+  runner: EffectRunner,
+): ModelAction => {
   const replaced = action.parameters.flatMap(({ name, source }) =>
     source.kind === "domain" && source.originals ? [{ name, originals: source.originals }] : [],
   );
   if (replaced.length === 0) return action;
   const originalsOf = (args: Arguments): Arguments =>
     Object.fromEntries(
-      replaced.flatMap(({ name, originals }) => (originals.has(args[name]) ? [[name, originals.get(args[name])]] : [])),
+      replaced.flatMap(({ name, originals }) =>
+        originals.has(args[name]) ? [[name, originals.get(args[name])]] : [],
+      ),
     );
   const withOriginals = (args: Arguments): Arguments => ({ ...args, ...originalsOf(args) });
-  const withCopies = (args: Arguments): Arguments => ({ ...args, ...structuredClone(originalsOf(args)) });
+  const withCopies = (args: Arguments): Arguments => ({
+    ...args,
+    ...structuredClone(originalsOf(args)),
+  });
   const refuse = (args: Arguments): never => {
     throw new SpecError(
       `${stepText(model, action, args)} compares ${replaced.map(({ name }) => name).join(" or ")} by identity with an object from the parameter's array. The action is given the checker's own copy of that value, so compare with equal(a, b).`,
@@ -89,7 +111,11 @@ const withIdentityCheck = (model: Model, action: ModelAction, runner: EffectRunn
   const conditions = action.conditions.map(({ name, holds }) => ({
     name,
     holds: (seen: unknown, args: Arguments) => {
-      if (answered(() => holds(seen, withOriginals(args))) !== answered(() => holds(seen, withCopies(args)))) refuse(args);
+      if (
+        answered(() => holds(seen, withOriginals(args))) !==
+        answered(() => holds(seen, withCopies(args)))
+      )
+        refuse(args);
       return holds(seen, args);
     },
   }));

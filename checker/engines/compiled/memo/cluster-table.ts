@@ -17,7 +17,8 @@ const WALKED = -1;
 
 const findSource = (words: readonly number[]): string => {
   const n = words.length;
-  const each = (text: (i: number) => string, between: string) => words.map((_, i) => text(i)).join(between);
+  const each = (text: (i: number) => string, between: string) =>
+    words.map((_, i) => text(i)).join(between);
   const mix = (key: string) => `h = Math.imul(h ^ ${key}, 0x85ebca6b); h ^= h >>> 15;`;
   const probe = (isSame: string) => `
     for (let e = t.index[slot]; e !== 0; e = t.index[slot]) {
@@ -78,27 +79,35 @@ export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
     spares: number,
     numbers: Numbers<R>,
     onFull: (cluster: Cluster<R>) => void,
-    { most = MOST_ENTRIES, state = CURRENT }: { readonly most?: number; readonly state?: Int32Array } = {},
+    {
+      most = MOST_ENTRIES,
+      state = CURRENT,
+    }: { readonly most?: number; readonly state?: Int32Array } = {},
   ) {
     this.#most = most;
     this.#state = state;
     this.#clusters = clusters;
     this.#numbers = numbers;
     this.#onFull = onFull;
-    this.#words = [...new Set(clusters.flatMap(({ reads }) => [...reads.keys()]))].sort((a, b) => a - b);
-    this.#masks = Int32Array.from(clusters.flatMap(({ reads }) => this.#words.map((word) => reads.get(word) ?? 0)));
+    this.#words = [...new Set(clusters.flatMap(({ reads }) => [...reads.keys()]))].sort(
+      (a, b) => a - b,
+    );
+    this.#masks = Int32Array.from(
+      clusters.flatMap(({ reads }) => this.#words.map((word) => reads.get(word) ?? 0)),
+    );
     this.stride = clusters.reduce((most, { roots }) => Math.max(most, ...roots.values()), 0) + 1;
     this.#count = 1 + spares;
     const capacity = 1 << Math.ceil(Math.log2(this.#count + 64));
     this.keys = new Int32Array(capacity * (this.#words.length + 1));
     this.bits = new Int32Array(capacity);
     this.leaves = new Int16Array(capacity * this.stride);
-    this.find = new Function("t", "W", "M", "N", `"use strict"; return ${findSource(this.#words)};`)(
-      this,
-      state,
-      this.#masks,
-      Int32Array.from(this.#words),
-    );
+    this.find = new Function(
+      "t",
+      "W",
+      "M",
+      "N",
+      `"use strict"; return ${findSource(this.#words)};`,
+    )(this, state, this.#masks, Int32Array.from(this.#words));
   }
 
   /** Asks the recipes one by one, and keeps what they say in the free slot if it can be kept. */
@@ -134,7 +143,8 @@ export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
       const leaf = found === "beyond" ? undefined : found;
       if (leaf?.isEnabled === false) continue;
       bits |= 1 << bit;
-      this.leaves[entry * this.stride + bit] = (leaf && this.#numbers.get(root)?.get(leaf)) ?? WALKED;
+      this.leaves[entry * this.stride + bit] =
+        (leaf && this.#numbers.get(root)?.get(leaf)) ?? WALKED;
     }
     this.bits[entry] = bits;
     return isKept;

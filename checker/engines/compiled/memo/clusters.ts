@@ -16,19 +16,30 @@ export const FEWEST_ROOTS = 4;
 export const sizeOf = (reads: ReadonlyMap<number, number>): number =>
   [...reads.values()].reduce((sum, mask) => sum + popCount(mask), 0);
 
-export const inCommon = (one: ReadonlyMap<number, number>, other: ReadonlyMap<number, number>): number =>
+export const inCommon = (
+  one: ReadonlyMap<number, number>,
+  other: ReadonlyMap<number, number>,
+): number =>
   [...one].reduce((sum, [word, mask]) => sum + popCount(mask & (other.get(word) ?? 0)), 0);
 
-export const joined = (one: ReadonlyMap<number, number>, other: ReadonlyMap<number, number>): Map<number, number> => {
+export const joined = (
+  one: ReadonlyMap<number, number>,
+  other: ReadonlyMap<number, number>,
+): Map<number, number> => {
   const union = new Map(one);
   for (const [word, mask] of other) union.set(word, (union.get(word) ?? 0) | mask);
   return union;
 };
 
 /** The recipes of one look-up, whatever they read. */
-export const clusterOf = <R extends Pick<Root, "tree">>(roots: ReadonlyMap<R, number>): Cluster<R> => ({
+export const clusterOf = <R extends Pick<Root, "tree">>(
+  roots: ReadonlyMap<R, number>,
+): Cluster<R> => ({
   roots,
-  reads: [...roots.keys()].reduce((reads, { tree }) => joined(reads, tree.reads), new Map<number, number>()),
+  reads: [...roots.keys()].reduce(
+    (reads, { tree }) => joined(reads, tree.reads),
+    new Map<number, number>(),
+  ),
 });
 
 /** Recipes in declared order, each put where it has most in common: at least half of what it or what the others read. */

@@ -69,7 +69,9 @@ export class Branch {
   /** The values that lead somewhere, with where. */
   *known(): Iterable<readonly [value: number, to: Branch | Leaf]> {
     if (!this.few) yield* this.#many;
-    else for (let i = 0; i < this.few.length; i++) if (this.few[i]) yield [i << this.shift, this.few[i]!];
+    else
+      for (let i = 0; i < this.few.length; i++)
+        if (this.few[i]) yield [i << this.shift, this.few[i]!];
   }
 }
 

@@ -47,7 +47,8 @@ export class DrawnClusters {
       const drawings = byNetwork.get(from) ?? [];
       const last = drawings.at(-1);
       const firstBit = last === undefined ? 0 : last.firstBit + choices(last.drawn);
-      if (firstBit + choices(drawn) <= MOST_ROOTS) byNetwork.set(from, [...drawings, { action, drawn, firstBit }]);
+      if (firstBit + choices(drawn) <= MOST_ROOTS)
+        byNetwork.set(from, [...drawings, { action, drawn, firstBit }]);
     });
     return [...byNetwork]
       .filter(([, drawings]) => drawings.length >= FEWEST_ROOTS)
@@ -56,7 +57,9 @@ export class DrawnClusters {
   }
 
   #isScattered(traced: TracedActions): boolean {
-    return [...this.#clusters.values()].some(({ roots }) => [...roots.keys()].some((root) => traced.scattered.has(root)));
+    return [...this.#clusters.values()].some(({ roots }) =>
+      [...roots.keys()].some((root) => traced.scattered.has(root)),
+    );
   }
 
   /** The recipes for a message with their bits; undefined unless each action that can draw it has met it. */
@@ -89,7 +92,9 @@ export class DrawnClusters {
     const functions = [...this.#clusters.values()].flatMap(({ roots }, c) =>
       [...roots]
         .filter(([root]) => root.action === action)
-        .map(([root, bit]) => functionOf(`${name}_${bit}_${c}`, root, { text, numbers: this.#numbers, isEnvironment })),
+        .map(([root, bit]) =>
+          functionOf(`${name}_${bit}_${c}`, root, { text, numbers: this.#numbers, isEnvironment }),
+        ),
     );
     const tables = bits.map((bit) => {
       const entries = [...this.#clusters.values()].map(({ roots }, c) =>
@@ -100,7 +105,8 @@ export class DrawnClusters {
     const loops = Array.from({ length: drawn.before }, (_, b) => {
       const own = bits.slice(b * drawn.after, (b + 1) * drawn.after);
       const calls = own.map(
-        (bit) => `if ((x & ${1 << bit}) !== 0) ${name}_${bit}[${name}c[i]](${name}L[e * ${name}T.stride + ${bit}]);`,
+        (bit) =>
+          `if ((x & ${1 << bit}) !== 0) ${name}_${bit}[${name}c[i]](${name}L[e * ${name}T.stride + ${bit}]);`,
       );
       return `for (let i = 0; i < ${name}n; i++) {
         const x = ${name}b[i], e = ${name}e[i];
@@ -119,7 +125,9 @@ export class DrawnClusters {
   /** The messages at hand: how many, and of each its rank, its cluster, its entry and the entry's bits; all of those together. */
   get declared(): string {
     const { name } = this;
-    const arrays = ["r", "c", "e", "b"].map((kind) => `${name}${kind} = new Int32Array(${this.most})`);
+    const arrays = ["r", "c", "e", "b"].map(
+      (kind) => `${name}${kind} = new Int32Array(${this.most})`,
+    );
     return `const ${arrays.join(", ")}; ${this.#clusterOf.declared} let ${name}n = 0, ${name}a = 0, ${name}L;`;
   }
 

@@ -4,7 +4,13 @@ import { forget, writeBack } from "../state/accessors/array-faces.ts";
 import { LOSSES } from "../state/encoding/losses.ts";
 import { UNCATCHABLE } from "../state/encoding/uncatchable.ts";
 import { CURRENT, refuseReturned } from "../state/encoding/words.ts";
-import { changesSoFar, noteRead, type SlotsOperation, traceAlternative, Untraceable } from "../state/tracer.ts";
+import {
+  changesSoFar,
+  noteRead,
+  type SlotsOperation,
+  traceAlternative,
+  Untraceable,
+} from "../state/tracer.ts";
 
 /** What one run of an effect did. Only a traced run has `writes` and `operations`. */
 export interface EffectOutcome {
@@ -39,7 +45,12 @@ export class EffectRunner {
   }
 
   /** Runs it again after `prepare`, and undoes that. What it reads is added to the trace. Returns undefined if it throws. */
-  rerun(effect: ModelAction["effect"], draft: unknown, args: Arguments, prepare?: () => void): EffectOutcome | undefined {
+  rerun(
+    effect: ModelAction["effect"],
+    draft: unknown,
+    args: Arguments,
+    prepare?: () => void,
+  ): EffectOutcome | undefined {
     const after = this.#after;
     const losses = LOSSES.size === 0 ? undefined : [...LOSSES];
     const caught = UNCATCHABLE.error;
@@ -70,7 +81,12 @@ export class EffectRunner {
       const compared = ~(ignored?.[word] ?? 0);
       if (((a.words[word] ^ b.words[word]) & compared) !== 0) return false;
       // Where only one run wrote, they agree only because of what was there before.
-      if (this.#isTraced) noteRead(word, ((a.writes.get(word) ?? 0) ^ (b.writes.get(word) ?? 0)) & compared, this.before);
+      if (this.#isTraced)
+        noteRead(
+          word,
+          ((a.writes.get(word) ?? 0) ^ (b.writes.get(word) ?? 0)) & compared,
+          this.before,
+        );
     }
     const isCompared = ({ place }: SlotsOperation) => {
       const [{ word, shift }] = place.slots[0];
@@ -89,6 +105,10 @@ const runToEnd = (effect: ModelAction["effect"], draft: unknown, args: Arguments
 /** Operations on different members may come in any order. */
 const areSameOperations = (a: readonly SlotsOperation[], b: readonly SlotsOperation[]): boolean => {
   const verbsOf = (all: readonly SlotsOperation[], { place, value }: SlotsOperation) =>
-    all.flatMap((other) => (other.place === place && other.value === value ? [other.verb] : [])).join();
-  return a.length === b.length && a.every((operation) => verbsOf(a, operation) === verbsOf(b, operation));
+    all
+      .flatMap((other) => (other.place === place && other.value === value ? [other.verb] : []))
+      .join();
+  return (
+    a.length === b.length && a.every((operation) => verbsOf(a, operation) === verbsOf(b, operation))
+  );
 };

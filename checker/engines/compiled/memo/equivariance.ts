@@ -36,7 +36,12 @@ export interface Equivariance {
    * Of a mapping to a refined spec, by its name: the number of the state there; the words of the state here begin at `at`. What
    * comes of the other orders is told as well, each while its state is at hand.
    */
-  ofMapping(name: string, at: number, ask: () => Asked<number>, tell: (asked: Asked<number>) => void): () => Asked<number>;
+  ofMapping(
+    name: string,
+    at: number,
+    ask: () => Asked<number>,
+    tell: (asked: Asked<number>) => void,
+  ): () => Asked<number>;
   ofAction(root: Root, recipes: Recipes): Tried;
 }
 

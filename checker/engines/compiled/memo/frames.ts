@@ -38,7 +38,9 @@ export class Frames {
   /** The properties to ask after a step that writes these bits: masks by word. */
   asked(writes: Reads): number {
     return this.#frozen.reduce((asked, reads, i) => {
-      const isTouched = reads === undefined || [...writes].some(([word, mask]) => ((reads.get(word) ?? 0) & mask) !== 0);
+      const isTouched =
+        reads === undefined ||
+        [...writes].some(([word, mask]) => ((reads.get(word) ?? 0) & mask) !== 0);
       return isTouched ? asked | (1 << i) : asked;
     }, 0);
   }
@@ -50,7 +52,11 @@ export class Frames {
     const reads = this.#properties[at]?.().reads;
     const frozen = this.#frozen[at];
     const isSure =
-      reads && frozen && [...reads].every(([word, mask]) => word >= MOST_WORDS || (mask & ~(frozen.get(word) ?? 0)) === 0);
+      reads &&
+      frozen &&
+      [...reads].every(
+        ([word, mask]) => word >= MOST_WORDS || (mask & ~(frozen.get(word) ?? 0)) === 0,
+      );
     if (!isSure) this.unsure[0] |= bit;
   }
 }

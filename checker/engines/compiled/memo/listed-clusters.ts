@@ -54,7 +54,8 @@ export class ListedClusters {
       };
     });
     const masks = new Map<number, number>();
-    for (const { cluster, bit } of parts) masks.set(cluster, (masks.get(cluster) ?? 0) | (1 << bit));
+    for (const { cluster, bit } of parts)
+      masks.set(cluster, (masks.get(cluster) ?? 0) | (1 << bit));
     const any = [...masks].map(([cluster, mask]) => `(b${cluster} & ${mask})`).join(" | ");
     return {
       functions: `${parts.map(({ step }) => step).join("\n")} function ${name}() { ${parts.map(({ call }) => call).join(" ")} }`,

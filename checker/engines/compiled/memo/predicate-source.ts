@@ -39,5 +39,8 @@ export const codeOf = (tree: DecisionTree): Coded | undefined => {
   if (tree.top === undefined || tree.size > MOST_NODES) return undefined;
   const source = new Source();
   const { text } = source.node(tree.top);
-  return new Function("W", `"use strict"; ${source.functions.join("\n")} return () => { ${text} };`)(WORDS);
+  return new Function(
+    "W",
+    `"use strict"; ${source.functions.join("\n")} return () => { ${text} };`,
+  )(WORDS);
 };

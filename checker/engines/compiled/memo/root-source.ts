@@ -44,16 +44,24 @@ export class Text {
   root(root: Root): string {
     const { top, size } = root.tree;
     const at = this.roots.push(root) - 1;
-    const met = top === undefined || size > MOST_NODES ? `step(R[${at}]);` : this.#node(top, at, root);
-    return root.present.reduceRight((text, { word, bit }) => `if ((${this.#word(word)} & ${bit}) !== 0) { ${text} }`, met);
+    const met =
+      top === undefined || size > MOST_NODES ? `step(R[${at}]);` : this.#node(top, at, root);
+    return root.present.reduceRight(
+      (text, { word, bit }) => `if ((${this.#word(word)} & ${bit}) !== 0) { ${text} }`,
+      met,
+    );
   }
 
   /** What the root does at each of its leaves that takes a step, by a number for each; at others the tree is walked. */
   taken(root: Root): { readonly text: string; readonly numbers: ReadonlyMap<Leaf, number> } {
     const at = this.roots.push(root) - 1;
-    const numbers = new Map([...root.tree.leaves()].filter(({ isEnabled }) => isEnabled).map((leaf, i) => [leaf, i]));
+    const numbers = new Map(
+      [...root.tree.leaves()].filter(({ isEnabled }) => isEnabled).map((leaf, i) => [leaf, i]),
+    );
     for (const [leaf, number] of numbers) if (number >= MOST_LEAVES) numbers.delete(leaf);
-    const cases = [...numbers].map(([leaf, number]) => `case ${number}: ${this.#leaf(leaf, at, root)} break;`);
+    const cases = [...numbers].map(
+      ([leaf, number]) => `case ${number}: ${this.#leaf(leaf, at, root)} break;`,
+    );
     return { text: `switch (leaf) { ${cases.join("\n")} default: step(R[${at}]); }`, numbers };
   }
 
@@ -74,13 +82,16 @@ export class Text {
   }
 
   #leaf(leaf: Leaf, at: number, root: Root): string {
-    const mayLose = leaf.losses !== undefined || leaf.operations.some(({ verb, losesNewest }) => losesNewest && verb === "put");
+    const mayLose =
+      leaf.losses !== undefined ||
+      leaf.operations.some(({ verb, losesNewest }) => losesNewest && verb === "put");
     if (mayLose || leaf.operations.some(({ rank }) => rank === undefined))
       return `apply(L[${this.leaves.push(leaf) - 1}], R[${at}]);`;
     if (this.#plainWords !== undefined && leaf.operations.length === 0)
       return this.#plainLeaf(leaf, root, at, this.#plainWords);
     const writes = leaf.writes.map(
-      ({ word, mask, value }) => `W[${word}] = ${mask === -1 ? value : `${this.#word(word)} & ${~mask} | ${value}`};`,
+      ({ word, mask, value }) =>
+        `W[${word}] = ${mask === -1 ? value : `${this.#word(word)} & ${~mask} | ${value}`};`,
     );
     return `${writes.join(" ")} ${leaf.operations.map((operation) => this.#operation(operation)).join(" ")} done${root.action}(R[${at}].step, ${this.#asked(leaf)});`;
   }
@@ -96,12 +107,18 @@ export class Text {
         mask === -1 ? String(value) : `${this.#word(word)} & ${~mask} | ${value}`,
       ]),
     );
-    const each = (text: (word: number) => string, between: string) => [...changed.keys()].map(text).join(between);
-    const isChanged = changed.size === 0 ? "false" : each((word) => `x${word} !== ${this.#word(word)}`, " || ");
-    const staged = Array.from({ length: words }, (_, word) => (changed.has(word) ? `x${word}` : this.#word(word)));
+    const each = (text: (word: number) => string, between: string) =>
+      [...changed.keys()].map(text).join(between);
+    const isChanged =
+      changed.size === 0 ? "false" : each((word) => `x${word} !== ${this.#word(word)}`, " || ");
+    const staged = Array.from({ length: words }, (_, word) =>
+      changed.has(word) ? `x${word}` : this.#word(word),
+    );
     const asked = this.#asked(leaf);
     const isAsked = (asked & this.#ofSteps) !== 0;
-    const plain = isAsked ? "n++;" : `n++; if (${isChanged}) stage(${[...staged, asked].join(", ")});`;
+    const plain = isAsked
+      ? "n++;"
+      : `n++; if (${isChanged}) stage(${[...staged, asked].join(", ")});`;
     const done = `${each((word) => `W[${word}] = x${word};`, " ")} done${root.action}(R[${at}].step, ${asked});`;
     const isPlain = isAsked ? `areSure && !(${isChanged})` : "areSure";
     const taken = this.#ofSteps === 0 ? plain : `if (${isPlain}) { ${plain} } else { ${done} }`;
@@ -112,7 +129,10 @@ export class Text {
   #asked({ writes, operations }: Leaf): number {
     if (this.#frames === undefined) return -1;
     const bits = new Map<number, number>();
-    for (const { word, mask } of [...writes, ...operations.flatMap((operation) => operation.writes)])
+    for (const { word, mask } of [
+      ...writes,
+      ...operations.flatMap((operation) => operation.writes),
+    ])
       bits.set(word, (bits.get(word) ?? 0) | mask);
     return this.#frames.asked(bits);
   }
@@ -128,7 +148,10 @@ export class Text {
     this.words.clear();
     const declared = words.length > 0 ? `const ${words.join(", ")};` : "";
     if (!steps.includes("n++;")) return `${declared} ${steps}`;
-    const sure = this.#ofSteps === 0 ? "" : `const areSure = ((UNSURE[0] | UNSURE[1]) & ${this.#ofSteps}) === 0;`;
+    const sure =
+      this.#ofSteps === 0
+        ? ""
+        : `const areSure = ((UNSURE[0] | UNSURE[1]) & ${this.#ofSteps}) === 0;`;
     return `${declared} ${sure} let n = 0; ${steps} if (n !== 0) tookSteps(${action}, n, ${!isEnvironment});`;
   }
 }

@@ -4,7 +4,13 @@ import type { NetworkSchema } from "../../../model/definition/schema.ts";
 import { areNarrow } from "../state/accessors/slots.ts";
 import { isNarrow } from "../state/encoding/codec.ts";
 import { codecOf } from "../state/encoding/codec-of.ts";
-import type { BitsPlace, Layout, Place, QueuesPlace, SlotsPlace } from "../state/encoding/layout.ts";
+import type {
+  BitsPlace,
+  Layout,
+  Place,
+  QueuesPlace,
+  SlotsPlace,
+} from "../state/encoding/layout.ts";
 import type { Drawn } from "../state/tracer.ts";
 import { DecisionTree } from "./decision-tree.ts";
 import { SharedStep } from "./shared-step.ts";
@@ -30,7 +36,10 @@ export const ranksOf = (
 ): { readonly first: number; readonly end: number } => {
   let first = 0;
   for (const [type, fields] of Object.entries(shapes)) {
-    const size = Object.values(fields).reduce((product, field) => product * codecOf(field)!.sizes[0], 1);
+    const size = Object.values(fields).reduce(
+      (product, field) => product * codecOf(field)!.sizes[0],
+      1,
+    );
     if (type === tag) return { first, end: first + size };
     first += size;
   }
@@ -39,7 +48,8 @@ export const ranksOf = (
 
 type Choice = { readonly value: unknown; readonly bit?: number };
 
-const placeOf = (layout: Layout, variable: string): Place => layout.root.fields[layout.root.names.indexOf(variable)];
+const placeOf = (layout: Layout, variable: string): Place =>
+  layout.root.fields[layout.root.names.indexOf(variable)];
 
 /** What a parameter can be, whatever the state; undefined when that is too much to list. */
 const choicesOf = (parameter: Parameter, layout: Layout): readonly Choice[] | undefined => {
@@ -107,7 +117,8 @@ export const drawnRoots = (action: ModelAction, layout: Layout): DrawnRoots | un
   if (place.kind === "slots" ? !areNarrow(place) : !isNarrow(place.codec)) return undefined;
   const before = rowsOf(action.parameters.slice(0, at), layout);
   const after = rowsOf(action.parameters.slice(at + 1), layout);
-  if (!before || !after || [...before, ...after].some(({ bits }) => bits.length > 0)) return undefined;
+  if (!before || !after || [...before, ...after].some(({ bits }) => bits.length > 0))
+    return undefined;
 
   const known = new Map<number, readonly Root[]>();
   const make = (rank: number): readonly Root[] => {

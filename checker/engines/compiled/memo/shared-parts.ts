@@ -36,7 +36,8 @@ export const dependsOnSharing = (
     saved.set(word, CURRENT[word]);
     CURRENT[word] ^= differing & ~conflict;
   }
-  const canShare = (place: Place) => masksOfPlace(place).every(({ word, mask }) => ((conflicts.get(word) ?? 0) & mask) === 0);
+  const canShare = (place: Place) =>
+    masksOfPlace(place).every(({ word, mask }) => ((conflicts.get(word) ?? 0) & mask) === 0);
   const share = (place: Place, old: Loose, now: Loose): unknown => {
     if (canShare(place)) return now;
     if (place.kind !== "record" && place.kind !== "map") return old;
@@ -49,7 +50,9 @@ export const dependsOnSharing = (
     return mixed;
   };
   try {
-    const answer = answered(() => traced(undefined, () => holds(share(rootPlaceOf(after), before, after), after)).result);
+    const answer = answered(
+      () => traced(undefined, () => holds(share(rootPlaceOf(after), before, after), after)).result,
+    );
     return answer === !result;
   } finally {
     for (const [word, value] of saved) CURRENT[word] = value;

@@ -38,12 +38,25 @@ type Ways = { readonly listed: readonly Root[] } | DrawnWays | undefined;
 /** The faces over one store, and the actions to run on them. */
 type Faces = ReturnType<typeof facesOf> & { readonly actions: readonly ModelAction[] };
 /** Is told of a step whose recipe ran for the first time on the like of a state: its words before and, if it is enabled, after. */
-export type Verify = (action: ModelAction, args: Arguments, before: Int32Array, after: Int32Array | undefined) => void;
+export type Verify = (
+  action: ModelAction,
+  args: Arguments,
+  before: Int32Array,
+  after: Int32Array | undefined,
+) => void;
 
 /** What takes the steps: a search's kernel, or whoever has another use for them. */
 export type StepTaker = Pick<
   Kernel,
-  "at" | "countLosses" | "done" | "evaluated" | "falsified" | "firstCondition" | "stage" | "tookSteps" | "untraced"
+  | "at"
+  | "countLosses"
+  | "done"
+  | "evaluated"
+  | "falsified"
+  | "firstCondition"
+  | "stage"
+  | "tookSteps"
+  | "untraced"
 > & { readonly frames?: Frames; readonly head?: number };
 
 export class TracedActions implements Recipes {
@@ -71,14 +84,26 @@ export class TracedActions implements Recipes {
   /** Whether an action was given up since code was last made: its code would go on trying. */
   isStale = false;
 
-  constructor(model: Model, layout: Layout, kernel: StepTaker, verify: Verify = () => {}, equivariance?: Equivariance) {
+  constructor(
+    model: Model,
+    layout: Layout,
+    kernel: StepTaker,
+    verify: Verify = () => {},
+    equivariance?: Equivariance,
+  ) {
     this.#equivariance = equivariance;
     this.#verify = verify;
     this.#model = model;
     this.#kernel = kernel;
     this.#words = new Int32Array(layout.words);
-    this.#tracing = { ...facesOf(layout.root, tracing), actions: checkedActions(model, layout, tracing) };
-    this.#current = { ...facesOf(layout.root, current), actions: checkedActions(model, layout, current) };
+    this.#tracing = {
+      ...facesOf(layout.root, tracing),
+      actions: checkedActions(model, layout, tracing),
+    };
+    this.#current = {
+      ...facesOf(layout.root, current),
+      actions: checkedActions(model, layout, current),
+    };
     this.#nodes = model.actions.map(() => 0);
     this.meters = model.actions.map(({ name }) => new Meter(name));
     this.#learnt = model.actions.map(() => 0);
@@ -139,7 +164,8 @@ export class TracedActions implements Recipes {
   take(action: number): void {
     const ways = this.ways[action];
     if (ways === undefined) this.meters[action].runs(this.#kernel.untraced[action]);
-    else if ("listed" in ways) for (let i = 0; i < ways.listed.length; i++) this.step(ways.listed[i]);
+    else if ("listed" in ways)
+      for (let i = 0; i < ways.listed.length; i++) this.step(ways.listed[i]);
     else {
       const { drawn, from } = ways;
       for (let before = 0; before < drawn.before; before++) {
@@ -158,8 +184,10 @@ export class TracedActions implements Recipes {
 
   /** Takes one step, if its message is there and its guard holds. */
   step(root: Root): void {
-    for (let i = 0; i < root.present.length; i++) if ((CURRENT[root.present[i].word] & root.present[i].bit) === 0) return;
-    const leaf = root.tree.find(CURRENT) ?? this.meters[root.action].learns(() => this.#learn(root));
+    for (let i = 0; i < root.present.length; i++)
+      if ((CURRENT[root.present[i].word] & root.present[i].bit) === 0) return;
+    const leaf =
+      root.tree.find(CURRENT) ?? this.meters[root.action].learns(() => this.#learn(root));
     if (leaf === undefined) this.#stepUntraced(root);
     else if (leaf.isEnabled) this.apply(leaf, root);
   }
@@ -196,7 +224,10 @@ export class TracedActions implements Recipes {
   #learn(root: Root): Leaf | undefined {
     let found: Tried;
     try {
-      found = this.#equivariance === undefined ? this.tried(root) : this.#equivariance.ofAction(root, this);
+      found =
+        this.#equivariance === undefined
+          ? this.tried(root)
+          : this.#equivariance.ofAction(root, this);
     } catch (error) {
       if (!(error instanceof Untraceable)) throw error;
       this.#giveUp(root.action);
@@ -211,7 +242,8 @@ export class TracedActions implements Recipes {
       );
     }
     this.#nodes[root.action] += root.tree.size - before;
-    if (this.#nodes[root.action] > MOST_NODES || this.#isWasted(root.action)) this.#giveUp(root.action);
+    if (this.#nodes[root.action] > MOST_NODES || this.#isWasted(root.action))
+      this.#giveUp(root.action);
     this.#hold(leaf, root);
     return leaf;
   }
@@ -220,8 +252,12 @@ export class TracedActions implements Recipes {
   #isWasted(action: number): boolean {
     const { head: expanded } = this.#kernel;
     const ways = this.ways[action];
-    if (expanded === undefined || ways === undefined || this.#equivariance !== undefined) return false;
-    const each = "listed" in ways ? ways.listed.length : ways.drawn.before * ways.drawn.after * ways.drawn.most;
+    if (expanded === undefined || ways === undefined || this.#equivariance !== undefined)
+      return false;
+    const each =
+      "listed" in ways
+        ? ways.listed.length
+        : ways.drawn.before * ways.drawn.after * ways.drawn.most;
     return isWasted(this.#learnt[action], expanded * each);
   }
 
@@ -231,8 +267,16 @@ export class TracedActions implements Recipes {
     try {
       const trace = traced(root.drawn, () => this.#run(root, this.#tracing));
       const operations = trace.operations.map((operation) => this.#operation(operation));
-      const leaf: Leaf = { kind: "leaf", isEnabled: trace.result, writes: trace.writes, operations };
-      return { leaf: LOSSES.size === 0 ? leaf : { ...leaf, losses: [...LOSSES] }, reads: trace.reads };
+      const leaf: Leaf = {
+        kind: "leaf",
+        isEnabled: trace.result,
+        writes: trace.writes,
+        operations,
+      };
+      return {
+        leaf: LOSSES.size === 0 ? leaf : { ...leaf, losses: [...LOSSES] },
+        reads: trace.reads,
+      };
     } catch (error) {
       forget();
       throw error;
@@ -264,9 +308,10 @@ export class TracedActions implements Recipes {
     const slots = this.#slotsOf(place);
     const rank = slots.putRank === undefined ? undefined : codec.rank(value);
     const losesNewest = schema.kind === "network" && schema.whenFull === "loseNewest";
-    const writes = place.slots
-      .flat()
-      .map(({ word, shift, width }) => ({ word, mask: width === 32 ? -1 : (2 ** width - 1) << shift }));
+    const writes = place.slots.flat().map(({ word, shift, width }) => ({
+      word,
+      mask: width === 32 ? -1 : (2 ** width - 1) << shift,
+    }));
     return { place, slots, verb, value, rank, losesNewest, writes };
   }
 
@@ -274,13 +319,16 @@ export class TracedActions implements Recipes {
   #run({ action: index, step: { args } }: Root, { seen, draft, actions }: Faces): boolean {
     const action = actions[index];
     clearLosses();
-    const face = (whole: Readonly<Record<string, unknown>>) => (action.upon === undefined ? whole : whole[action.upon]);
+    const face = (whole: Readonly<Record<string, unknown>>) =>
+      action.upon === undefined ? whole : whole[action.upon];
     if (!this.#areOffered(action, args, seen)) return false;
     const first = this.#kernel.firstCondition[action.index];
     for (let c = 0; c < action.conditions.length; c++) {
       const holds: unknown = action.conditions[c].holds(face(seen), args);
       if (holds !== true && holds !== false)
-        throw new Refusal(`the guard gave ${String(requireSync(holds, "the guard"))} instead of true or false`);
+        throw new Refusal(
+          `the guard gave ${String(requireSync(holds, "the guard"))} instead of true or false`,
+        );
       (holds ? this.#kernel.evaluated : this.#kernel.falsified)[first + c] = 1;
       if (!holds) return false;
     }
@@ -295,10 +343,12 @@ export class TracedActions implements Recipes {
     const earlier: Record<string, unknown> = {};
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
-        const offered = Array.from(requireSync(source.from(view, Object.freeze({ ...earlier })), "from"), (value) =>
-          positionOf(source.of, value),
+        const offered = Array.from(
+          requireSync(source.from(view, Object.freeze({ ...earlier })), "from"),
+          (value) => positionOf(source.of, value),
         );
-        if (offered.includes(-1)) throw new Refusal(`parameter ${name} was offered a value outside its domain`);
+        if (offered.includes(-1))
+          throw new Refusal(`parameter ${name} was offered a value outside its domain`);
         if (!offered.includes(positionOf(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];

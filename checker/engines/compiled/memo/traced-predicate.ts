@@ -6,7 +6,13 @@ import { rethrowingCaught } from "../state/encoding/uncatchable.ts";
 import { WORDS } from "../state/encoding/words.ts";
 import { traced } from "../state/tracer.ts";
 import type { DecisionTree } from "./decision-tree.ts";
-import { type Asked, type AskedOfStep, anyStep, type Equivariance, type Step } from "./equivariance.ts";
+import {
+  type Asked,
+  type AskedOfStep,
+  anyStep,
+  type Equivariance,
+  type Step,
+} from "./equivariance.ts";
 import { FAILS, HOLDS, Memory } from "./memory.ts";
 import { Meter } from "./meter.ts";
 import { NAME_WORD, type Question, STEP_WORD } from "./question.ts";
@@ -24,7 +30,9 @@ const MOST_STEPS = 4_096;
 /** What a predicate said; one must mean what it says. */
 export const decided = (answer: unknown): boolean => {
   if (answer === true || answer === false) return answer;
-  throw new TypeError(`the predicate returned ${String(requireSync(answer, "the predicate"))} instead of true or false`);
+  throw new TypeError(
+    `the predicate returned ${String(requireSync(answer, "the predicate"))} instead of true or false`,
+  );
 };
 
 const learn = (name: string, tree: DecisionTree, { result, reads }: Asked): boolean => {
@@ -76,7 +84,10 @@ export const tracedPredicate = (
       isBroad: () => memory === undefined,
     },
     holds: (view) => {
-      if (memory === undefined) return alike ? alike().result : meter.runs(() => decided(rethrowingCaught(() => holds(view))));
+      if (memory === undefined)
+        return alike
+          ? alike().result
+          : meter.runs(() => decided(rethrowingCaught(() => holds(view))));
       const { tree } = memory;
       const known = memory.recall();
       if (known >= 0) return known === 1;
@@ -98,7 +109,12 @@ export const tracedPredicate = (
 export interface RememberableStep {
   readonly name: string;
   readonly holds: (before: never, after: never, step: never) => boolean;
-  remembered?(before: unknown, after: unknown, learnt?: () => void, equivariance?: Equivariance): Remembered<StepPredicate>;
+  remembered?(
+    before: unknown,
+    after: unknown,
+    learnt?: () => void,
+    equivariance?: Equivariance,
+  ): Remembered<StepPredicate>;
 }
 
 /** What a spec's property says of the step at hand, once for each of the values that it reads over these views. */
@@ -111,7 +127,14 @@ export const rememberedStep = (
   equivariance?: Equivariance,
 ): Remembered<StepPredicate> =>
   step.remembered?.(before, after, learnt, equivariance) ??
-  tracedStepPredicate(`${spec}: ${step.name}`, step.holds as StepPredicate, before, after, learnt, equivariance);
+  tracedStepPredicate(
+    `${spec}: ${step.name}`,
+    step.holds as StepPredicate,
+    before,
+    after,
+    learnt,
+    equivariance,
+  );
 
 /**
  * The predicate of the step at hand. It has one tree for all actions until it asks which was taken, then one for each action, and one
@@ -181,7 +204,9 @@ const tracedStepPredicate = (
     question: {
       reads,
       holds: (step) =>
-        bySteps === undefined ? meter.learns(() => ask(step!)).result : remembered.holds(undefined, undefined, step!),
+        bySteps === undefined
+          ? meter.learns(() => ask(step!)).result
+          : remembered.holds(undefined, undefined, step!),
       path: (step) => {
         const path = bySteps && (common ?? memoryOf(step!)).tree.path(WORDS);
         return path && (common ? path : [{ word: wordOfStep(), mask: -1 }, ...path]);
@@ -190,7 +215,9 @@ const tracedStepPredicate = (
     },
     holds: (viewBefore, view, step) => {
       if (bySteps === undefined || !(step instanceof SharedStep))
-        return alike ? alike(step).result : meter.runs(() => decided(rethrowingCaught(() => holds(viewBefore, view, step))));
+        return alike
+          ? alike(step).result
+          : meter.runs(() => decided(rethrowingCaught(() => holds(viewBefore, view, step))));
       const memory = common ?? memoryOf(step);
       const known = memory.recall();
       if (known >= 0) return known === 1;

@@ -30,7 +30,11 @@ const listedSource = (
   const calls: string[] = [];
   for (let i = 0; i < roots.length; ) {
     const bodies: string[] = [];
-    for (let nodes = 0; i < roots.length && (bodies.length === 0 || nodes + roots[i].tree.size <= NODES_PER_FUNCTION); i++) {
+    for (
+      let nodes = 0;
+      i < roots.length && (bodies.length === 0 || nodes + roots[i].tree.size <= NODES_PER_FUNCTION);
+      i++
+    ) {
       nodes += roots[i].tree.size;
       bodies.push(text.root(roots[i]));
     }
@@ -53,7 +57,9 @@ const drawnSource = (
   const known = [...drawn.known];
   const functions = known.flatMap(([rank, roots]) =>
     Array.from({ length: drawn.before }, (_, b) => {
-      const bodies = roots.slice(b * drawn.after, (b + 1) * drawn.after).map((root) => text.root(root));
+      const bodies = roots
+        .slice(b * drawn.after, (b + 1) * drawn.after)
+        .map((root) => text.root(root));
       return `function d${action}_${b}_${rank}() { ${text.body(bodies.join("\n"), action, isEnvironment)} }`;
     }),
   );
@@ -105,7 +111,8 @@ export const stepsFrom = (traced: TracedActions): (() => void) => {
     const isEnvironment = traced.isEnvironment(action);
     if ("drawn" in ways) {
       const network = networks.find((one) => one.has(action));
-      if (network === undefined && ways.drawn.known.size > MOST_FUNCTIONS) return `take(${action});`;
+      if (network === undefined && ways.drawn.known.size > MOST_FUNCTIONS)
+        return `take(${action});`;
       const source = network
         ? network.steps(ways, action, text, isEnvironment)
         : drawnSource(ways, text, action, isEnvironment);
@@ -126,9 +133,14 @@ export const stepsFrom = (traced: TracedActions): (() => void) => {
     ...Object.fromEntries(networks.map((one) => [`${one.name}T`, one.table(traced)])),
   };
   const declared = [listed, ...networks].map((clusters) => clusters.declared);
-  const lookUps = [listed.lookUps, ...networks.map((network) => network.lookUps(text.slotsOf(network.from)))];
+  const lookUps = [
+    listed.lookUps,
+    ...networks.map((network) => network.lookUps(text.slotsOf(network.from))),
+  ];
   const slots = Object.fromEntries(text.slots.map((each, i) => [`S${i}`, each]));
-  const done = Object.fromEntries(traced.kernel.done.map((each, action) => [`done${action}`, each]));
+  const done = Object.fromEntries(
+    traced.kernel.done.map((each, action) => [`done${action}`, each]),
+  );
   const bindings = {
     W: CURRENT,
     R: text.roots,
@@ -138,7 +150,8 @@ export const stepsFrom = (traced: TracedActions): (() => void) => {
     step: (root: Root) => traced.step(root),
     apply: (leaf: Leaf, root: Root) => traced.apply(leaf, root),
     take: (action: number) => traced.take(action),
-    takeDrawn: (drawn: DrawnRoots, before: number, rank: number) => traced.takeDrawn(drawn, before, rank),
+    takeDrawn: (drawn: DrawnRoots, before: number, rank: number) =>
+      traced.takeDrawn(drawn, before, rank),
     UNSURE: frames?.unsure,
     stage: traced.kernel.stage,
     tookSteps: traced.kernel.tookSteps,

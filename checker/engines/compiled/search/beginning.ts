@@ -59,11 +59,24 @@ export class Beginning {
   }
 
   /** Whether the initial state at hand stands for initial ones of the specs that are refined; it is stored there, or is the last. */
-  #askStart({ model, view }: Stepper, all: readonly RefinedStep[], state: number, ordinal: number, last?: Int32Array): void {
+  #askStart(
+    { model, view }: Stepper,
+    all: readonly RefinedStep[],
+    state: number,
+    ordinal: number,
+    last?: Int32Array,
+  ): void {
     const { invariants, steps } = model;
     for (const refined of all) {
       if (refined.starts(view)) continue;
-      this.#tell("refinement", refined.name, invariants.length + steps.indexOf(refined), state, ordinal, last);
+      this.#tell(
+        "refinement",
+        refined.name,
+        invariants.length + steps.indexOf(refined),
+        state,
+        ordinal,
+        last,
+      );
     }
   }
 }

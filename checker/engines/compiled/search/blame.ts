@@ -33,7 +33,13 @@ const expand = (model: Model, judge: Judge, state: PlainState): void => {
  * The error that a search ended in, as the reference engine words it: with spec, action, arguments, variable, value and
  * domain. What only the compiled engine refuses keeps its own words. `expanded` is undefined before the first expansion.
  */
-export const blame = (error: unknown, model: Model, place: string, state: PlainState, isExpanded: boolean): SpecError => {
+export const blame = (
+  error: unknown,
+  model: Model,
+  place: string,
+  state: PlainState,
+  isExpanded: boolean,
+): SpecError => {
   if (error instanceof SpecError) return error;
   try {
     const judge = new Judge(asDeclared(model));

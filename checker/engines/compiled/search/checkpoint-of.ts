@@ -46,7 +46,8 @@ export const checkpointOf = (
       const rows = new Int32Array((to - from) * width);
       for (let state = from, at = 0; state < to; state++, at += width) {
         rows[at] = kernel.parentOf(state);
-        for (let word = 0; word < layout.words; word++) rows[at + 1 + word] = arena[(state - from) * layout.words + word];
+        for (let word = 0; word < layout.words; word++)
+          rows[at + 1 + word] = arena[(state - from) * layout.words + word];
       }
       return rows;
     },
@@ -63,7 +64,9 @@ export const goneOnFrom = (
   const { mark } = progress;
   kernel.adopt(statesIn(checkpoint), mark.count, mark.head);
   if (kernel.count !== mark.count)
-    throw new Error("the states of a checkpoint are not all different; this is a mistake of the checker");
+    throw new Error(
+      "the states of a checkpoint are not all different; this is a mistake of the checker",
+    );
   recount(kernel, mark);
   findings.restore(progress.findings);
   for (const [name, state] of progress.witnessed) witnessed.set(name, state);

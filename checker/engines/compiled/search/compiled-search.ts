@@ -130,14 +130,18 @@ class CompiledSearch implements Search {
     this.#noteMark();
   }
 
-  advance(milliseconds: number, limits: { readonly states: number; readonly bytes: number }): ReturnType<Search["advance"]> {
+  advance(
+    milliseconds: number,
+    limits: { readonly states: number; readonly bytes: number },
+  ): ReturnType<Search["advance"]> {
     const began = performance.now();
     const end = began + Math.min(milliseconds, this.#together?.patience ?? milliseconds);
     this.#noteMark();
     try {
       this.#stepper.mostBytes = limits.bytes;
       this.#kernel.store(limits.states);
-      if (this.#beginning.dealt < this.#model.initials.length) this.#beginning.go(this.#stepper, this.#refined);
+      if (this.#beginning.dealt < this.#model.initials.length)
+        this.#beginning.go(this.#stepper, this.#refined);
       do {
         if (this.#isWindowOpen(end, limits)) continue;
         if (this.#kernel.isFull) return "states";
@@ -149,7 +153,11 @@ class CompiledSearch implements Search {
         this.#stepper.expand(this.#levelEnd);
       } while (performance.now() < end);
       if (!this.#findings.areNew && this.#kernel.head >= this.#aloneUntil)
-        this.#together?.attend(performance.now() - began, limits.bytes - this.bytes, this.#areWitnessed);
+        this.#together?.attend(
+          performance.now() - began,
+          limits.bytes - this.bytes,
+          this.#areWitnessed,
+        );
       return "more";
     } catch (error) {
       if (error instanceof CrewStuck) return "broken";
@@ -178,14 +186,18 @@ class CompiledSearch implements Search {
   }
 
   /** Goes on with other threads, where they are there and it is worth it; that may take longer than until then. */
-  #isWindowOpen(until: number, limits: { readonly states: number; readonly bytes: number }): boolean {
+  #isWindowOpen(
+    until: number,
+    limits: { readonly states: number; readonly bytes: number },
+  ): boolean {
     const windows = this.#together?.windows;
     if (windows === undefined) return false;
     if (!windows.isOpen) {
       windows.settleMishaps();
       const bytes = () => limits.bytes - this.bytes + this.#kernel.bytes();
       const room = { states: limits.states, bytes };
-      if (this.#findings.areNew || !windows.open(this.#levelEnd, this.#areWitnessed, room)) return false;
+      if (this.#findings.areNew || !windows.open(this.#levelEnd, this.#areWitnessed, room))
+        return false;
     }
     windows.go(until);
     return true;
@@ -220,7 +232,14 @@ class CompiledSearch implements Search {
 
   readonly #found: Tell = (kind, property, place, state, ordinal, last) => {
     const expanded = this.#level === 0 ? -1 : this.#kernel.head;
-    this.#findings.add({ kind, property, depth: this.#level + 1, order: [expanded, ordinal, place], state, last });
+    this.#findings.add({
+      kind,
+      property,
+      depth: this.#level + 1,
+      order: [expanded, ordinal, place],
+      state,
+      last,
+    });
   };
 
   #listener(): Listener {
@@ -251,7 +270,10 @@ class CompiledSearch implements Search {
   }
   get #bytesGrown(): number {
     const beside = (this.#together?.bytes ?? 0) + this.#stepper.batching.bytes;
-    return this.#refined.reduce((sum, { bytesGrown }) => sum + bytesGrown, this.#kernel.bytesGrown() + beside);
+    return this.#refined.reduce(
+      (sum, { bytesGrown }) => sum + bytesGrown,
+      this.#kernel.bytesGrown() + beside,
+    );
   }
   get cut(): Readonly<Record<string, number>> {
     return cutBy(this.#model, this.#kernel, this.#beginning.cut);
@@ -260,8 +282,12 @@ class CompiledSearch implements Search {
     return takenBy(this.#model, this.#kernel);
   }
   get findings(): readonly Finding[] {
-    const stands = new Set(this.#model.steps.flatMap(({ name, refines }) => (refines ? [name] : [])));
-    return this.#findings.sorted().map((found) => (stands.has(found.property) ? { ...found, kind: "refinement" } : found));
+    const stands = new Set(
+      this.#model.steps.flatMap(({ name, refines }) => (refines ? [name] : [])),
+    );
+    return this.#findings
+      .sorted()
+      .map((found) => (stands.has(found.property) ? { ...found, kind: "refinement" } : found));
   }
   get witnessed(): ReadonlyMap<string, { readonly depth: number; run(): PlainState[] }> {
     return this.#runs.toEach(this.#witnessed);
@@ -270,11 +296,15 @@ class CompiledSearch implements Search {
     return this.#stepper.symmetry?.microseconds;
   }
   get sampled(): readonly string[] {
-    return [...new Set([...this.#sampled, ...this.#stepper.sampled, ...(this.#crew?.sampled() ?? [])])];
+    return [
+      ...new Set([...this.#sampled, ...this.#stepper.sampled, ...(this.#crew?.sampled() ?? [])]),
+    ];
   }
   get threads(): Search["threads"] {
     const used = this.#together?.used;
-    return this.#crewsStuck > 0 && (used?.threads ?? 1) === 1 ? { threads: 1, alone: { why: "stuck" } } : used;
+    return this.#crewsStuck > 0 && (used?.threads ?? 1) === 1
+      ? { threads: 1, alone: { why: "stuck" } }
+      : used;
   }
   coverage(): Coverage {
     const mappingsNeverChanged = constantMappings(this.#refined, this.#kernel, this.#stepper.view);
@@ -284,7 +314,9 @@ class CompiledSearch implements Search {
     return graphOf(this.#stepper, labelOf);
   }
   promised(): readonly Promised[] {
-    return promisedBy(this.#kernel, this.#stepper.view, this.#model.liveness, (state) => this.#runs.at(state));
+    return promisedBy(this.#kernel, this.#stepper.view, this.#model.liveness, (state) =>
+      this.#runs.at(state),
+    );
   }
   stateAt(index: number): PlainState {
     return this.#runs.at(index);
@@ -298,5 +330,9 @@ class CompiledSearch implements Search {
 }
 
 /** A search by this thread, and by a crew if there is one. */
-export const compiledSearch = (model: Model, pace = PACE, crew?: Crew, stepperOf?: StepperOf): Search =>
-  new CompiledSearch(model, pace, crew, stepperOf);
+export const compiledSearch = (
+  model: Model,
+  pace = PACE,
+  crew?: Crew,
+  stepperOf?: StepperOf,
+): Search => new CompiledSearch(model, pace, crew, stepperOf);

@@ -19,7 +19,9 @@ interface Leaf {
 const leavesOf = (place: Place, path: string, pattern: string): Leaf[] => {
   if (place.kind === "record") {
     const below = (base: string, name: string) => (base === "" ? name : `${base}.${name}`);
-    return place.fields.flatMap((field, i) => leavesOf(field, below(path, place.names[i]), below(pattern, place.names[i])));
+    return place.fields.flatMap((field, i) =>
+      leavesOf(field, below(path, place.names[i]), below(pattern, place.names[i])),
+    );
   }
   if (place.kind === "map") {
     return place.items.flatMap((item, i) =>
@@ -64,7 +66,9 @@ const neverChanged = (leaves: readonly Leaf[], kernel: Kernel, words: number): s
     // Most variables change early, and their words need not be looked at again.
     for (const word of new Set(open.flatMap(({ masks }) => masks.map(({ word }) => word))))
       changed[word] |= differences(run, word, words, first[word]);
-    open = open.filter(({ masks }) => masks.every(({ word, mask }) => (changed[word] & mask) === 0));
+    open = open.filter(({ masks }) =>
+      masks.every(({ word, mask }) => (changed[word] & mask) === 0),
+    );
     if (open.length === 0) break;
   }
   return open.map(({ path }) => path);
@@ -72,14 +76,17 @@ const neverChanged = (leaves: readonly Leaf[], kernel: Kernel, words: number): s
 
 /** An enumeration, which is worth saying of that some value was never held. */
 const enumerationOf = (place: Place): ScalarSchema | undefined =>
-  place.kind === "value" && isScalar(place.schema) && place.schema.kind === "oneOf" ? place.schema : undefined;
+  place.kind === "value" && isScalar(place.schema) && place.schema.kind === "oneOf"
+    ? place.schema
+    : undefined;
 
 const valuesNeverSeen = (leaves: readonly Leaf[], kernel: Kernel, words: number): string[] => {
   const seen = new Map<string, { schema: ScalarSchema; ranks: Uint8Array }>();
   let open = leaves.flatMap(({ pattern, place }) => {
     const schema = enumerationOf(place);
     if (!schema) return [];
-    if (!seen.has(pattern)) seen.set(pattern, { schema, ranks: new Uint8Array(schema.values.length) });
+    if (!seen.has(pattern))
+      seen.set(pattern, { schema, ranks: new Uint8Array(schema.values.length) });
     return [{ ...fieldsOf(place)[0], ranks: seen.get(pattern)!.ranks }];
   });
   for (const run of runsOf(kernel)) {
@@ -93,7 +100,9 @@ const valuesNeverSeen = (leaves: readonly Leaf[], kernel: Kernel, words: number)
     if (open.length === 0) break;
   }
   return [...seen].flatMap(([pattern, { schema, ranks }]) =>
-    schema.values.filter((_, rank) => ranks[rank] === 0).map((value) => `${pattern}: ${nameOf(schema, value)}`),
+    schema.values
+      .filter((_, rank) => ranks[rank] === 0)
+      .map((value) => `${pattern}: ${nameOf(schema, value)}`),
   );
 };
 
@@ -104,7 +113,11 @@ const guardsAlwaysTrue = (model: Model, kernel: Kernel): string[] => {
   return conditions.filter((_, i) => kernel.evaluated[i] === 1 && kernel.falsified[i] === 0);
 };
 
-export const coverageOf = (model: Model, layout: Layout, kernel: Kernel): Omit<Coverage, "mappingsNeverChanged"> => {
+export const coverageOf = (
+  model: Model,
+  layout: Layout,
+  kernel: Kernel,
+): Omit<Coverage, "mappingsNeverChanged"> => {
   const leaves = leavesOf(layout.root, "", "");
   return {
     guardsAlwaysTrue: guardsAlwaysTrue(model, kernel),

@@ -17,7 +17,9 @@ export interface Found {
 
 export interface SavedFindings {
   readonly told: number;
-  readonly found: readonly (Omit<Found, "last"> & { readonly last?: readonly number[] | undefined })[];
+  readonly found: readonly (Omit<Found, "last"> & {
+    readonly last?: readonly number[] | undefined;
+  })[];
 }
 
 export const deadlockIn = (state: number, depth: number): Found => ({
@@ -30,11 +32,16 @@ export const deadlockIn = (state: number, depth: number): Found => ({
 });
 
 /** The run to a stored state, and one more if there is one: a step that violates this property. */
-type RunTo = (state: number, last: Int32Array | undefined, violated: string | undefined) => PlainState[];
+type RunTo = (
+  state: number,
+  last: Int32Array | undefined,
+  violated: string | undefined,
+) => PlainState[];
 
 const precedes = (one: Found, other: Found): boolean => {
   if (one.depth !== other.depth) return one.depth < other.depth;
-  for (let i = 0; i < one.order.length; i++) if (one.order[i] !== other.order[i]) return one.order[i] < other.order[i];
+  for (let i = 0; i < one.order.length; i++)
+    if (one.order[i] !== other.order[i]) return one.order[i] < other.order[i];
   return false;
 };
 
@@ -61,7 +68,10 @@ export class Findings {
   /** Those that were found before this state was expanded, as JSON can hold them. */
   saved(head: number): SavedFindings {
     const found = [...this.#least.values()].filter(({ order }) => order[0] < head);
-    return { told: this.#told, found: found.map((one) => ({ ...one, last: one.last && [...one.last] })) };
+    return {
+      told: this.#told,
+      found: found.map((one) => ({ ...one, last: one.last && [...one.last] })),
+    };
   }
 
   /** Puts these in place of all others. */

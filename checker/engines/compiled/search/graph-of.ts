@@ -11,10 +11,14 @@ import type { Stepper } from "./stepper.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
-const newState = (): Error => new Error("internal error: a search that is through has found a new state.");
+const newState = (): Error =>
+  new Error("internal error: a search that is through has found a new state.");
 
 /** The graph of all states of a search that is through. What the kernel has counted stays as it is. */
-export function* graphOf(stepper: Stepper, labelOf: LabelOf): Generator<GraphBuilder, GraphBuilder> {
+export function* graphOf(
+  stepper: Stepper,
+  labelOf: LabelOf,
+): Generator<GraphBuilder, GraphBuilder> {
   const { kernel } = stepper;
   const { count } = kernel;
   const initial: number[] = [];
@@ -51,7 +55,9 @@ class Rows {
     for (let state = from; state < to; state++) {
       if (batches !== undefined) state += this.#addBatch(batches, state, to);
       if (state === to) return;
-      kernel.steps(state, (target, action, args) => this.#builder.step(target, this.#labelOf(action, args as Arguments)));
+      kernel.steps(state, (target, action, args) =>
+        this.#builder.step(target, this.#labelOf(action, args as Arguments)),
+      );
       this.#builder.end();
     }
   }

@@ -12,7 +12,12 @@ export interface Halted {
   run(): PlainState[];
 }
 
-export const haltedAt = ({ spec, actions }: Model, kernel: Kernel, runs: Runs, isExpanded: boolean): Halted => {
+export const haltedAt = (
+  { spec, actions }: Model,
+  kernel: Kernel,
+  runs: Runs,
+  isExpanded: boolean,
+): Halted => {
   const { at, head } = kernel;
   const last = kernel.words();
   return {

@@ -18,9 +18,12 @@ export const listening = (
   { invariants, steps, witnesses }: Model,
   { found, findings, witnessed, kernel, level }: Hearing,
 ): Listener => ({
-  invariantViolated: (i, state, ordinal) => found("invariant", invariants[i].name, i, state, ordinal, undefined),
-  outsideViolated: (i, parent, ordinal) => found("invariant", invariants[i].name, i, parent, ordinal, kernel().words()),
-  stepViolated: (i, parent, ordinal) => found("step", steps[i].name, invariants.length + i, parent, ordinal, kernel().words()),
+  invariantViolated: (i, state, ordinal) =>
+    found("invariant", invariants[i].name, i, state, ordinal, undefined),
+  outsideViolated: (i, parent, ordinal) =>
+    found("invariant", invariants[i].name, i, parent, ordinal, kernel().words()),
+  stepViolated: (i, parent, ordinal) =>
+    found("step", steps[i].name, invariants.length + i, parent, ordinal, kernel().words()),
   deadlocked: (state) => findings.add(deadlockIn(state, level())),
   // A kernel that goes on from where another was has seen none.
   witnessed: (i, state) => {

@@ -1,7 +1,14 @@
 // How far a search was at some time, and a new kernel that goes on from there: what ended the old one may have left it half changed.
 import type { Kernel } from "../kernel/kernel.ts";
 
-const COUNTED = ["taken", "withinCut", "allowCut", "falsified", "evaluated", "premisesHeld"] as const;
+const COUNTED = [
+  "taken",
+  "withinCut",
+  "allowCut",
+  "falsified",
+  "evaluated",
+  "premisesHeld",
+] as const;
 
 export interface Mark {
   readonly count: number;
@@ -12,7 +19,11 @@ export interface Mark {
   readonly initialCut: readonly number[];
 }
 
-export const markOf = (kernel: Kernel, place: Mark["place"], initialCut: readonly number[]): Mark => ({
+export const markOf = (
+  kernel: Kernel,
+  place: Mark["place"],
+  initialCut: readonly number[],
+): Mark => ({
   count: kernel.count,
   head: kernel.head,
   counted: COUNTED.map((name) => Array.from(kernel[name])),
@@ -21,7 +32,11 @@ export const markOf = (kernel: Kernel, place: Mark["place"], initialCut: readonl
 });
 
 /** Stores the states that the old kernel had stored by then, and goes on with the next one to be expanded. */
-export const restore = (kernel: Kernel, old: Pick<Kernel, "load" | "parentOf">, mark: Mark): void => {
+export const restore = (
+  kernel: Kernel,
+  old: Pick<Kernel, "load" | "parentOf">,
+  mark: Mark,
+): void => {
   kernel.adopt(old, mark.count, mark.head);
   recount(kernel, mark);
 };

@@ -32,7 +32,9 @@ export class Runs {
       this.#kernel.load(state);
       run.unshift(this.#kernel.words());
     }
-    return this.#symmetry ? this.#symmetry.run(run, violated) : run.map((words) => this.decoded(words));
+    return this.#symmetry
+      ? this.#symmetry.run(run, violated)
+      : run.map((words) => this.decoded(words));
   }
 
   /** How many states are on a shortest run to this one. */
@@ -43,8 +45,15 @@ export class Runs {
   }
 
   /** The same of several states by name, each with a run to it. */
-  toEach(states: ReadonlyMap<string, number>): ReadonlyMap<string, { readonly depth: number; run(): PlainState[] }> {
-    return new Map([...states].map(([name, state]) => [name, { depth: this.depthOf(state), run: () => this.to(state) }]));
+  toEach(
+    states: ReadonlyMap<string, number>,
+  ): ReadonlyMap<string, { readonly depth: number; run(): PlainState[] }> {
+    return new Map(
+      [...states].map(([name, state]) => [
+        name,
+        { depth: this.depthOf(state), run: () => this.to(state) },
+      ]),
+    );
   }
 
   *all(): Iterable<PlainState> {

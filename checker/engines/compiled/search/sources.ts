@@ -31,13 +31,21 @@ export const sourcesOf = (model: Model, layout: Layout): Readonly<Record<string,
       `the action ${name}`,
       [...conditions.map(({ holds }) => holds), effect].map(String).join("\n"),
     ]),
-    ...predicates.flatMap(([kind, all]) => all.map(({ name, holds }) => [`the ${kind} ${name}`, String(holds)])),
+    ...predicates.flatMap(([kind, all]) =>
+      all.map(({ name, holds }) => [`the ${kind} ${name}`, String(holds)]),
+    ),
   ];
   const sources: Record<string, string> = {};
-  for (const [name, text] of texts) sources[name] = `${sources[name] ?? ""}${hashOfText(text).toString(36)} `;
+  for (const [name, text] of texts)
+    sources[name] = `${sources[name] ?? ""}${hashOfText(text).toString(36)} `;
   return sources;
 };
 
 /** The first part that differs. */
-export const differing = (one: Readonly<Record<string, string>>, other: Readonly<Record<string, string>>): string | undefined =>
-  [...new Set([...Object.keys(one), ...Object.keys(other)])].find((name) => one[name] !== other[name]);
+export const differing = (
+  one: Readonly<Record<string, string>>,
+  other: Readonly<Record<string, string>>,
+): string | undefined =>
+  [...new Set([...Object.keys(one), ...Object.keys(other)])].find(
+    (name) => one[name] !== other[name],
+  );

@@ -4,7 +4,12 @@ import type { Model } from "../../../model/definition/model.ts";
 import { Differential, type Recorded } from "../cross-check/differential.ts";
 import { type Kernel, kernelOf } from "../kernel/kernel.ts";
 import type { Listener } from "../kernel/listener.ts";
-import { CHOICES_PER_STEP, type Pace, STATES_BETWEEN_CLOCKS, TRACED_PER_STEP } from "../kernel/pace.ts";
+import {
+  CHOICES_PER_STEP,
+  type Pace,
+  STATES_BETWEEN_CLOCKS,
+  TRACED_PER_STEP,
+} from "../kernel/pace.ts";
 import { Batching } from "../kernel/wasm/batching.ts";
 import { MOST_STATES } from "../kernel/wasm/plan.ts";
 import type { Meter } from "../memo/meter.ts";
@@ -56,8 +61,12 @@ export class Stepper {
       this.symmetry?.alike,
     );
     this.#coding = new Coding(this.kernel, this.#traced, pace.codedFirst);
-    const batchedFrom = (this.symmetry === undefined ? pace.batchedFrom : undefined) ?? Number.POSITIVE_INFINITY;
-    this.batching = new Batching({ model, layout: this.layout, kernel: this.kernel, traced: this.#traced, pace }, batchedFrom);
+    const batchedFrom =
+      (this.symmetry === undefined ? pace.batchedFrom : undefined) ?? Number.POSITIVE_INFINITY;
+    this.batching = new Batching(
+      { model, layout: this.layout, kernel: this.kernel, traced: this.#traced, pace },
+      batchedFrom,
+    );
   }
 
   #attend(): void {
@@ -67,7 +76,11 @@ export class Stepper {
 
   #heard(listener: Listener): Listener {
     const record: Listener["record"] = (action, args) =>
-      void this.#recorded.push({ action, args: args as Recorded["args"], words: this.kernel.words() });
+      void this.#recorded.push({
+        action,
+        args: args as Recorded["args"],
+        words: this.kernel.words(),
+      });
     return { ...listener, record };
   }
 
@@ -124,8 +137,11 @@ export class Stepper {
   get sampled(): readonly string[] {
     if (this.symmetry === undefined) return [];
     const { actions, spec } = this.model;
-    if (this.symmetry.alike === undefined) return [...actions.map(({ name }) => name), ...spec.properties];
-    const untraced = this.model.actions.filter((_, action) => this.#traced.ways[action] === undefined).map(({ name }) => name);
+    if (this.symmetry.alike === undefined)
+      return [...actions.map(({ name }) => name), ...spec.properties];
+    const untraced = this.model.actions
+      .filter((_, action) => this.#traced.ways[action] === undefined)
+      .map(({ name }) => name);
     return [...new Set([...untraced, ...this.symmetry.alike.sampled])];
   }
 
@@ -135,7 +151,10 @@ export class Stepper {
   }
 
   get width(): { readonly bytes: number; readonly variables: Readonly<Record<string, number>> } {
-    const each = this.model.variables.map((variable) => [variable.name, Math.ceil(layoutOf([variable]).bits / 8)]);
+    const each = this.model.variables.map((variable) => [
+      variable.name,
+      Math.ceil(layoutOf([variable]).bits / 8),
+    ]);
     return { bytes: 4 * this.layout.words, variables: Object.fromEntries(each) };
   }
 
@@ -145,13 +164,16 @@ export class Stepper {
 
   /** How many states may go uncompared. */
   get #trusted(): number {
-    return this.#isTrusted ? Math.max(0, this.#pace.comparedStates - (this.#expanded - this.#lastCompared)) : 0;
+    return this.#isTrusted
+      ? Math.max(0, this.#pace.comparedStates - (this.#expanded - this.#lastCompared))
+      : 0;
   }
 
   get #isTrusted(): boolean {
     const { comparedSteps } = this.#pace;
     return (
-      this.#compared + this.#comparedExchanged >= (this.#traced.areAllTraced ? comparedSteps / TRACED_PER_STEP : comparedSteps)
+      this.#compared + this.#comparedExchanged >=
+      (this.#traced.areAllTraced ? comparedSteps / TRACED_PER_STEP : comparedSteps)
     );
   }
 

@@ -16,7 +16,11 @@ export const fingerprintOf = (model: Model, { root, words, bits }: Layout): stri
     words,
     bits,
     variables: namesOf(variables),
-    actions: actions.map(({ name, parameters, conditions }) => [name, namesOf(parameters), conditions.map((c) => c.name)]),
+    actions: actions.map(({ name, parameters, conditions }) => [
+      name,
+      namesOf(parameters),
+      conditions.map((c) => c.name),
+    ]),
     initials: initials.map((initial) => {
       const encoded = new Int32Array(words);
       encode(root, initial, encoded, words, "init");

@@ -58,7 +58,8 @@ export const tracing: Store = {
     }
     return (CURRENT[word] >>> shift) & mask;
   },
-  areZero: (word, shift, mask) => test(word, mask << shift, CURRENT[word] & (mask << shift), written[word]),
+  areZero: (word, shift, mask) =>
+    test(word, mask << shift, CURRENT[word] & (mask << shift), written[word]),
   write: (word, shift, mask, value) => {
     written[word] |= mask << shift;
     writes.add(word);
@@ -77,7 +78,8 @@ export const tracingBefore: Store = {
     }
     return (BEFORE[word] >>> shift) & mask;
   },
-  areZero: (word, shift, mask) => test(word + MOST_WORDS, mask << shift, BEFORE[word] & (mask << shift), 0),
+  areZero: (word, shift, mask) =>
+    test(word + MOST_WORDS, mask << shift, BEFORE[word] & (mask << shift), 0),
   write: () => {
     throw new TypeError("the state before a step cannot be written");
   },
@@ -107,7 +109,8 @@ export const traced = <T>(message: Drawn | undefined, run: () => T): Trace<T> =>
 };
 
 /** Whether the current trace has read any of these bits, which are given by word. */
-export const hasRead = (masks: Int32Array): boolean => reads.some(({ word, mask }) => (masks[word] & mask) !== 0);
+export const hasRead = (masks: Int32Array): boolean =>
+  reads.some(({ word, mask }) => (masks[word] & mask) !== 0);
 
 /** Makes the current trace depend on some bits of the state that it began in. */
 export const noteRead = (word: number, mask: number, state: Int32Array): void => {
@@ -118,7 +121,10 @@ export const noteRead = (word: number, mask: number, state: Int32Array): void =>
 };
 
 /** The bits that the current trace has written, by word, and its operations on slots. */
-export const changesSoFar = (): { readonly writes: Map<number, number>; readonly operations: readonly SlotsOperation[] } => ({
+export const changesSoFar = (): {
+  readonly writes: Map<number, number>;
+  readonly operations: readonly SlotsOperation[];
+} => ({
   writes: new Map([...writes].map((word) => [word, written[word]])),
   operations,
 });

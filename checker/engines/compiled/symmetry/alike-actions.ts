@@ -40,7 +40,10 @@ export class AlikeActions {
     this.#steps = steps;
   }
 
-  about(given: Root, recipes: Recipes): { readonly leaf: Leaf; readonly name: string; readonly question: Question<Deed> } {
+  about(
+    given: Root,
+    recipes: Recipes,
+  ): { readonly leaf: Leaf; readonly name: string; readonly question: Question<Deed> } {
     const step = this.#steps.of(given.step);
     const { root } = this.#known.get(step) ?? this.#meet(step, given);
     const action = this.#model.actions[root.action];
@@ -54,7 +57,8 @@ export class AlikeActions {
       expected,
       subject: { root, changes: changesOf(leaf, this.#swaps.words) },
       swapped: (deed, swap) => this.#swapped(deed, swap),
-      isSame: (one, other) => one.root === other.root && textOfChanges(one.changes) === textOfChanges(other.changes),
+      isSame: (one, other) =>
+        one.root === other.root && textOfChanges(one.changes) === textOfChanges(other.changes),
       ask: (deed, [, after], [, written]) => this.#ask(deed, recipes, leaf, after, written),
       asymmetric: (said, deed) => stepAsymmetric(this.#model, action, deed.root.step.args, said),
     };
@@ -62,7 +66,10 @@ export class AlikeActions {
   }
 
   #meet(step: Step, root: Root): Known {
-    const known = { root, leaves: new Recollection<Leaf>(`${this.#model.spec.name}.${step.name}`, ofState) };
+    const known = {
+      root,
+      leaves: new Recollection<Leaf>(`${this.#model.spec.name}.${step.name}`, ofState),
+    };
     this.#known.set(step, known);
     return known;
   }
@@ -82,7 +89,9 @@ export class AlikeActions {
 
   /** The recipe of another's action, with these arguments. */
   #rootOf(step: SharedStep, { action, drawn }: Root): Root {
-    const parameter = this.#model.actions[action].parameters.find(({ source }) => source.kind === "drawn");
+    const parameter = this.#model.actions[action].parameters.find(
+      ({ source }) => source.kind === "drawn",
+    );
     const message = drawn && { ...drawn, message: step.args[parameter!.name] };
     return { action, step, drawn: message, present: [], tree: new DecisionTree() };
   }
@@ -116,10 +125,13 @@ export class AlikeActions {
   #unlike(deed: Deed, leaf: Leaf, written: Int32Array): readonly Read[] {
     const own = this.#written(leaf);
     const reads: Read[] = [];
-    for (const { word, mask } of leaf.writes) if ((own[word] & ~mask) !== 0) reads.push(ofState({ word, mask: own[word] }));
+    for (const { word, mask } of leaf.writes)
+      if ((own[word] & ~mask) !== 0) reads.push(ofState({ word, mask: own[word] }));
     for (let word = 0; word < written.length; word++)
-      if (own[word] !== written[word]) reads.push(ofState({ word, mask: own[word] | written[word] }));
-    if (textOfChanges(changesOf(leaf, written.length)) === textOfChanges(deed.changes)) return reads;
+      if (own[word] !== written[word])
+        reads.push(ofState({ word, mask: own[word] | written[word] }));
+    if (textOfChanges(changesOf(leaf, written.length)) === textOfChanges(deed.changes))
+      return reads;
     for (const { bits } of [...deed.changes, ...changesOf(leaf, written.length)])
       bits.forEach((mask, word) => void (mask !== 0 && reads.push(ofState({ word, mask }))));
     return reads;

@@ -2,7 +2,13 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { saysElse } from "../../../model/symmetry/asymmetric.ts";
-import { type Asked, type AskedOfStep, anyStep, type Equivariance, type Step } from "../memo/equivariance.ts";
+import {
+  type Asked,
+  type AskedOfStep,
+  anyStep,
+  type Equivariance,
+  type Step,
+} from "../memo/equivariance.ts";
 import { MOST_WORDS, WORDS } from "../state/encoding/words.ts";
 import type { Bits } from "../state/tracer.ts";
 import { AlikeActions } from "./alike-actions.ts";
@@ -19,7 +25,9 @@ const ofTwoStates = ({ word, mask }: Bits): Read =>
   word < MOST_WORDS ? { part: 1, word, mask } : { part: 0, word: word - MOST_WORDS, mask };
 
 const bitsOf = (masks: Int32Array, at: number): Bits[] =>
-  [...masks].flatMap((mask, i) => (mask === 0 ? [] : [{ word: at + i, mask, value: WORDS[at + i] & mask }]));
+  [...masks].flatMap((mask, i) =>
+    mask === 0 ? [] : [{ word: at + i, mask, value: WORDS[at + i] & mask }],
+  );
 
 const same = <S>(subject: S): S => subject;
 const isSame = (one: unknown, other: unknown): boolean => one === other;
@@ -118,7 +126,12 @@ export class AllAlike implements Equivariance {
     };
   }
 
-  ofMapping(name: string, at: number, ask: () => Asked<number>, tell: (asked: Asked<number>) => void): () => Asked<number> {
+  ofMapping(
+    name: string,
+    at: number,
+    ask: () => Asked<number>,
+    tell: (asked: Asked<number>) => void,
+  ): () => Asked<number> {
     const known = new Recollection<number>(name, ofOneState(at));
     const title = `${this.#spec}: the mapping of ${name}`;
     const mirror = this.#mirrors.find((one) => one.name === name)!;

@@ -61,8 +61,12 @@ export class Arrangements<S> {
     this.#swaps = swaps;
     this.#question = question;
     const { at, expected, subject } = question;
-    const words = at.map((from) => (from === undefined ? expected!.words : WORDS.slice(from, from + swaps.words)));
-    const masks = at.map((from) => (from === undefined ? expected!.mask : new Int32Array(swaps.words)));
+    const words = at.map((from) =>
+      from === undefined ? expected!.words : WORDS.slice(from, from + swaps.words),
+    );
+    const masks = at.map((from) =>
+      from === undefined ? expected!.mask : new Int32Array(swaps.words),
+    );
     this.#levels = [{ states: words, masks, subject, reads: [] }];
   }
 
@@ -103,7 +107,8 @@ export class Arrangements<S> {
     for (let id = 0; id < domainOf.length; id++) {
       this.#labels[id] = id;
       for (let other = domainOf.indexOf(domainOf[id]); other < id; other++) {
-        if (this.#labels[other] !== other || !this.#changesNothing(this.#swaps.of(other, id))) continue;
+        if (this.#labels[other] !== other || !this.#changesNothing(this.#swaps.of(other, id)))
+          continue;
         this.#labels[id] = other;
         break;
       }
@@ -171,7 +176,8 @@ export class Arrangements<S> {
   #isSettled(id: number): boolean {
     const { domainOf } = this.#swaps;
     for (let one = id; one + 1 < domainOf.length; one++)
-      if (domainOf[one + 1] === domainOf[one] && !this.#isUntouched(this.#swaps.of(one, one + 1))) return false;
+      if (domainOf[one + 1] === domainOf[one] && !this.#isUntouched(this.#swaps.of(one, one + 1)))
+        return false;
     return true;
   }
 
@@ -184,12 +190,15 @@ export class Arrangements<S> {
       if ((mask & swap.moved[word]) !== 0) return false;
       holdIds |= mask & this.#swaps.holdIds[word];
     }
-    if (holdIds === 0) return this.#question.isSame(this.#question.swapped(level.subject, swap), level.subject);
+    if (holdIds === 0)
+      return this.#question.isSame(this.#question.swapped(level.subject, swap), level.subject);
     const swapped = this.#swapped(level, swap, at + 1);
     if (!this.#question.isSame(swapped.subject, level.subject)) return false;
     // As a whole: in a sorted set a member that was not read may take the place of one that was.
     return this.#wholeReads(level).every((masks, part) =>
-      masks.every((mask, word) => ((swapped.states[part][word] ^ level.states[part][word]) & mask) === 0),
+      masks.every(
+        (mask, word) => ((swapped.states[part][word] ^ level.states[part][word]) & mask) === 0,
+      ),
     );
   }
 
@@ -220,7 +229,9 @@ export class Arrangements<S> {
   /** The bits that count of a state that is only compared with. */
   #compared({ masks }: Level<S>): readonly Read[] {
     const part = this.#question.at.indexOf(undefined);
-    return part < 0 ? [] : [...masks[part]].flatMap((mask, word) => (mask === 0 ? [] : [{ part, word, mask }]));
+    return part < 0
+      ? []
+      : [...masks[part]].flatMap((mask, word) => (mask === 0 ? [] : [{ part, word, mask }]));
   }
 
   #ask(level: Level<S>): Answer {
@@ -244,7 +255,11 @@ export class Arrangements<S> {
       const more = own & ~masks[part][at];
       if (more === 0) return;
       masks[part][at] |= more;
-      this.#found.push({ word: this.#question.at[part]! + at, mask: more, value: states[part][at] & more });
+      this.#found.push({
+        word: this.#question.at[part]! + at,
+        mask: more,
+        value: states[part][at] & more,
+      });
       isNew = true;
     });
     return isNew;

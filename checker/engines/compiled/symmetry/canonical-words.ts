@@ -37,7 +37,8 @@ export class CanonicalWords {
   /** Changes the words of a state in place. */
   put(W: Int32Array): void {
     this.#facts.clear();
-    for (const { hash, leaves } of this.#places) for (const { leaf, keys } of leaves) leaf.tell(W, this.#facts, hash, keys);
+    for (const { hash, leaves } of this.#places)
+      for (const { leaf, keys } of leaves) leaf.tell(W, this.#facts, hash, keys);
     this.#isFirst = true;
     this.#tryAll(W, this.#start.refined(this.#facts));
     for (let word = 0; word < this.#words; word++) W[word] = this.#least[word];
@@ -59,7 +60,8 @@ export class CanonicalWords {
       [images[one], images[other]] = [other, one];
       this.#move(W);
       [images[one], images[other]] = [one, other];
-      for (let word = 0; word < this.#words; word++) if (this.#moved[word] !== W[word]) return false;
+      for (let word = 0; word < this.#words; word++)
+        if (this.#moved[word] !== W[word]) return false;
     }
     return true;
   }

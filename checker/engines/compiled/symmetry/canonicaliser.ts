@@ -16,7 +16,10 @@ export const MOST_WORDS = 128;
 const MOST_EXCHANGES = 24;
 
 /** One made for these states where that is quick, and else the one that takes all. */
-export const canonicaliserOf = (layout: Layout, domains: readonly ScalarSchema[]): Canonicaliser => {
+export const canonicaliserOf = (
+  layout: Layout,
+  domains: readonly ScalarSchema[],
+): Canonicaliser => {
   const symmetric = new SymmetricIds(domains);
   const places = placesOf(layout, symmetric);
   const parts = partsOf(layout, places, symmetric);
@@ -24,18 +27,29 @@ export const canonicaliserOf = (layout: Layout, domains: readonly ScalarSchema[]
 };
 
 /** The one that takes all. */
-export const thoroughCanonicaliserOf = (layout: Layout, domains: readonly ScalarSchema[]): Canonicaliser => {
+export const thoroughCanonicaliserOf = (
+  layout: Layout,
+  domains: readonly ScalarSchema[],
+): Canonicaliser => {
   const symmetric = new SymmetricIds(domains);
   return thorough(layout, placesOf(layout, symmetric), symmetric);
 };
 
-const thorough = (layout: Layout, places: readonly IdPlace[], symmetric: SymmetricIds): Canonicaliser => {
+const thorough = (
+  layout: Layout,
+  places: readonly IdPlace[],
+  symmetric: SymmetricIds,
+): Canonicaliser => {
   const canonical = new CanonicalWords(layout, places, symmetric);
   return (words) => canonical.put(words);
 };
 
 /** Columns are sorted of the largest domain that allows it; all orders of the other ids must be few. */
-const partsOf = ({ words }: Layout, places: readonly IdPlace[], symmetric: SymmetricIds): Parts | undefined => {
+const partsOf = (
+  { words }: Layout,
+  places: readonly IdPlace[],
+  symmetric: SymmetricIds,
+): Parts | undefined => {
   if (words > MOST_WORDS) return undefined;
   const sortable = symmetric.domains
     .filter(({ values }) => values.length <= MOST_IDS)
@@ -43,13 +57,19 @@ const partsOf = ({ words }: Layout, places: readonly IdPlace[], symmetric: Symme
     .map((domain) => ({ domain, ...columnsOf(places, symmetric, domain, true) }))
     .find(({ isAll }) => isAll);
   const others = symmetric.domains.filter((domain) => domain !== sortable?.domain);
-  if (others.reduce((ways, { values }) => ways * factorial(values.length), 1) > MOST_EXCHANGES) return undefined;
+  if (others.reduce((ways, { values }) => ways * factorial(values.length), 1) > MOST_EXCHANGES)
+    return undefined;
   const told = others.map((domain, i) => ({
     name: `e${i}_`,
     first: symmetric.first(domain)!,
     bits: columnsOf(places, symmetric, domain, false).bits,
   }));
-  return { words, sorted: sortable?.bits ?? [], exchanges: exchangesOf(places, symmetric, others), told };
+  return {
+    words,
+    sorted: sortable?.bits ?? [],
+    exchanges: exchangesOf(places, symmetric, others),
+    told,
+  };
 };
 
 const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));

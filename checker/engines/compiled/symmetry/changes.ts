@@ -24,7 +24,13 @@ export const changesOf = ({ operations }: Leaf, words: number): readonly SlotsCh
     : operations.map(({ place: { schema }, verb, value, losesNewest, writes }) => {
         const bits = new Int32Array(words);
         for (const { word, mask } of writes) bits[word] |= mask;
-        return { verb, schema: schema.kind === "set" ? schema.of : messageSchema(schema), value, losesNewest, bits };
+        return {
+          verb,
+          schema: schema.kind === "set" ? schema.of : messageSchema(schema),
+          value,
+          losesNewest,
+          bits,
+        };
       });
 
 export const swappedChange = (change: SlotsChange, { permutation, mask }: Swap): SlotsChange => {
@@ -36,6 +42,8 @@ export const swappedChange = (change: SlotsChange, { permutation, mask }: Swap):
 /** In any order, unless the newest is lost where there is no room. */
 export const textOfChanges = (changes: readonly SlotsChange[]): string => {
   if (changes.length === 0) return "";
-  const texts = changes.map(({ verb, schema, value, bits }) => `${verb} ${bits} ${exchangedTextOf(schema, value, NOBODY)}`);
+  const texts = changes.map(
+    ({ verb, schema, value, bits }) => `${verb} ${bits} ${exchangedTextOf(schema, value, NOBODY)}`,
+  );
   return (changes.some(({ losesNewest }) => losesNewest) ? texts : texts.sort()).join("; ");
 };

@@ -31,7 +31,9 @@ export class Colouring {
   /** One id before the others of its cell. */
   individualised(chosen: number): Colouring {
     const colour = this.#colours[chosen];
-    return new Colouring(this.#colours.map((own, id) => (own === colour && id !== chosen ? own + 1 : own)));
+    return new Colouring(
+      this.#colours.map((own, id) => (own === colour && id !== chosen ? own + 1 : own)),
+    );
   }
 
   /** In the order of their colours. */
@@ -50,6 +52,7 @@ const cellCount = (colours: Int32Array): number => new Set(colours).size;
 const ranked = (colours: Int32Array, hashes: Int32Array): Int32Array =>
   colours.map((colour, id) => {
     let before = colour;
-    for (let other = 0; other < colours.length; other++) if (colours[other] === colour && hashes[other] < hashes[id]) before++;
+    for (let other = 0; other < colours.length; other++)
+      if (colours[other] === colour && hashes[other] < hashes[id]) before++;
     return before;
   });

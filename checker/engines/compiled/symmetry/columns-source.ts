@@ -17,7 +17,8 @@ export const sortingNetwork = (items: number): (readonly [number, number])[] => 
     for (let k = p; k >= 1; k = Math.floor(k / 2))
       for (let j = k % p; j + k < items; j += 2 * k)
         for (let i = 0; i < Math.min(k, items - j - k); i++)
-          if (Math.floor((i + j) / (p * 2)) === Math.floor((i + j + k) / (p * 2))) pairs.push([i + j, i + j + k]);
+          if (Math.floor((i + j) / (p * 2)) === Math.floor((i + j + k) / (p * 2)))
+            pairs.push([i + j, i + j + k]);
   return pairs;
 };
 
@@ -72,7 +73,9 @@ const storeSource = (bits: Bits): string[] => {
       for (const bit of part) words.get(bit >>> 5)!.own |= 1 << (bit & 31);
     });
   });
-  return [...words].map(([word, { own, texts }]) => `X[${word}] = (X[${word}] & ${~own}) | ${texts.join(" | ")};`);
+  return [...words].map(
+    ([word, { own, texts }]) => `X[${word}] = (X[${word}] & ${~own}) | ${texts.join(" | ")};`,
+  );
 };
 
 /** Whether an exchange puts the columns of a domain in order, which are named after it. */
@@ -98,7 +101,12 @@ export interface Parts {
 }
 
 /** Puts the least of the states that exchanges lead to, the columns of each sorted, in a state's place. */
-export const canonicaliserBy = ({ words, sorted, exchanges, told }: Parts): ((W: Int32Array) => void) => {
+export const canonicaliserBy = ({
+  words,
+  sorted,
+  exchanges,
+  told,
+}: Parts): ((W: Int32Array) => void) => {
   const tries = exchanges.map((exchange, nth) => {
     const conditions = told.flatMap((one) => inOrder(exchange, one));
     return `if (${conditions.join(" && ") || "true"}) {
@@ -126,5 +134,7 @@ export const canonicaliserBy = ({ words, sorted, exchanges, told }: Parts): ((W:
   return (W) => {
     ${put}
   };`;
-  return new Function("RANKS", "MOVED", "IMAGES", text)(...exchangeBindings(exchanges)) as (W: Int32Array) => void;
+  return new Function("RANKS", "MOVED", "IMAGES", text)(...exchangeBindings(exchanges)) as (
+    W: Int32Array,
+  ) => void;
 };

@@ -34,10 +34,22 @@ export const concreteRun = (
   for (let i = 1; i < representatives.length; i++) {
     const before = run[i - 1];
     const wanted = i === representatives.length - 1 ? violated : undefined;
-    const isWanted = ({ action, args, state }: { action: string; args: Arguments; state: PlainState }): boolean => {
+    const isWanted = ({
+      action,
+      args,
+      state,
+    }: {
+      action: string;
+      args: Arguments;
+      state: PlainState;
+    }): boolean => {
       const step = { name: action, args };
-      if (!isIn(state, representatives[i]) || judge.refused(before, state, step) !== undefined) return false;
-      return wanted === undefined || judge.step(before, state, step).some(({ property }) => property === wanted);
+      if (!isIn(state, representatives[i]) || judge.refused(before, state, step) !== undefined)
+        return false;
+      return (
+        wanted === undefined ||
+        judge.step(before, state, step).some(({ property }) => property === wanted)
+      );
     };
     run.push(find(successors(before), isWanted, wanted).state);
   }

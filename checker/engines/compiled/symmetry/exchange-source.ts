@@ -4,10 +4,15 @@ import type { Exchange } from "./exchanges.ts";
 import { bitsOf, bitsOfField } from "./leaves.ts";
 import { shiftsOf, union } from "./shifts-source.ts";
 
-const numberIn = ({ word, shift, width }: Field): string => `(W[${word}] >>> ${shift}) & ${2 ** width - 1}`;
+const numberIn = ({ word, shift, width }: Field): string =>
+  `(W[${word}] >>> ${shift}) & ${2 ** width - 1}`;
 
 /** Writes into `M` the words in `W` with ids exchanged. */
-export const exchangeSource = ({ bits, renamed, moved }: Exchange, words: number, nth: number): string => {
+export const exchangeSource = (
+  { bits, renamed, moved }: Exchange,
+  words: number,
+  nth: number,
+): string => {
   const going = [...bits].filter(([from, to]) => from !== to);
   const kept = new Array<number>(words).fill(-1);
   const arriving = [
@@ -24,10 +29,13 @@ export const exchangeSource = ({ bits, renamed, moved }: Exchange, words: number
   });
   const renames = renamed.flatMap(({ from, to, where }, i) => {
     if (from.width === 0) return [];
-    const isThere = where === undefined ? "" : `if ((${numberIn(where.length)}) >= ${where.atLeast}) `;
+    const isThere =
+      where === undefined ? "" : `if ((${numberIn(where.length)}) >= ${where.atLeast}) `;
     return [`${isThere}M[${to.word}] |= RANKS[${nth}][${i}][${numberIn(from)}] << ${to.shift};`];
   });
-  const moves = moved.map((_, i) => `MOVED[${nth}][${i}].from.move(W, MOVED[${nth}][${i}].to, M, IMAGES[${nth}]);`);
+  const moves = moved.map(
+    (_, i) => `MOVED[${nth}][${i}].from.move(W, MOVED[${nth}][${i}].to, M, IMAGES[${nth}]);`,
+  );
   return [...lines, ...renames, ...moves].join("\n    ");
 };
 

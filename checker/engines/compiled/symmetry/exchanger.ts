@@ -13,7 +13,10 @@ import { SymmetricIds } from "./values.ts";
 export type Exchanger = (from: Int32Array, into: Int32Array) => void;
 
 /** By permutation, each made once. */
-export const exchangersOf = (layout: Layout, domains: readonly ScalarSchema[]): ((permutation: Permutation) => Exchanger) => {
+export const exchangersOf = (
+  layout: Layout,
+  domains: readonly ScalarSchema[],
+): ((permutation: Permutation) => Exchanger) => {
   const symmetric = new SymmetricIds(domains);
   const places = placesOf(layout, symmetric);
   const known = new Map<Permutation, Exchanger>();
@@ -29,7 +32,10 @@ export const exchangersOf = (layout: Layout, domains: readonly ScalarSchema[]): 
 };
 
 /** No code is made of it: samples are few, and code that runs a few times costs more than it saves. */
-export const exchangerBy = ({ images, bits, renamed, moved }: Exchange, words: number): Exchanger => {
+export const exchangerBy = (
+  { images, bits, renamed, moved }: Exchange,
+  words: number,
+): Exchanger => {
   const going = [...bits].filter(([from, to]) => from !== to);
   const kept = new Int32Array(words).fill(-1);
   const arrive = (bit: number) => {
@@ -52,4 +58,5 @@ export const exchangerBy = ({ images, bits, renamed, moved }: Exchange, words: n
   };
 };
 
-const numberIn = (words: Int32Array, { word, shift, width }: Field): number => (words[word] >>> shift) & (2 ** width - 1);
+const numberIn = (words: Int32Array, { word, shift, width }: Field): number =>
+  (words[word] >>> shift) & (2 ** width - 1);

@@ -3,7 +3,15 @@
 import type { ScalarSchema } from "../../../model/definition/schema.ts";
 import { orders } from "../../../model/symmetry/permutation.ts";
 import type { Field } from "../state/encoding/allocator.ts";
-import { BitsLeaf, bitsOf, bitsOfField, type Leaf, ListLeaf, SlotsLeaf, ValueLeaf } from "./leaves.ts";
+import {
+  BitsLeaf,
+  bitsOf,
+  bitsOfField,
+  type Leaf,
+  ListLeaf,
+  SlotsLeaf,
+  ValueLeaf,
+} from "./leaves.ts";
 import type { IdPlace } from "./places.ts";
 import type { SymmetricIds } from "./values.ts";
 
@@ -34,7 +42,8 @@ export const exchangesOf = (
   places: readonly IdPlace[],
   symmetric: SymmetricIds,
   domains: readonly ScalarSchema[],
-): readonly Exchange[] => permutations(symmetric, domains).map((images) => exchangeBy(places, symmetric, images));
+): readonly Exchange[] =>
+  permutations(symmetric, domains).map((images) => exchangeBy(places, symmetric, images));
 
 const permutations = (symmetric: SymmetricIds, domains: readonly ScalarSchema[]): Int32Array[] =>
   domains.reduce(
@@ -42,13 +51,19 @@ const permutations = (symmetric: SymmetricIds, domains: readonly ScalarSchema[])
       const first = symmetric.first(domain)!;
       const all = orders(domain.values.map((_, i) => first + i));
       const isIn = (id: number) => id >= first && id < first + domain.values.length;
-      return ways.flatMap((images) => all.map((order) => images.map((image, id) => (isIn(id) ? order[id - first] : image))));
+      return ways.flatMap((images) =>
+        all.map((order) => images.map((image, id) => (isIn(id) ? order[id - first] : image))),
+      );
     },
     [Int32Array.from(symmetric.domainOf, (_, id) => id)],
   );
 
 /** By number, where each id goes. */
-export const exchangeBy = (places: readonly IdPlace[], symmetric: SymmetricIds, images: Int32Array): Exchange => {
+export const exchangeBy = (
+  places: readonly IdPlace[],
+  symmetric: SymmetricIds,
+  images: Int32Array,
+): Exchange => {
   const bits = new Map<number, number>();
   const renamed: Renamed[] = [];
   const moved: { from: Leaf; to: Leaf }[] = [];
@@ -63,12 +78,15 @@ export const exchangeBy = (places: readonly IdPlace[], symmetric: SymmetricIds, 
       if (leaf instanceof BitsLeaf)
         go(
           bitsOf(leaf),
-          leaf.all().map((value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0]),
+          leaf
+            .all()
+            .map((value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0]),
         );
       else if (!leaf.values.mentionsAny) go(bitsOf(leaf), bitsOf(to));
       else if (isRanked(leaf)) {
         renamed.push(...renamedBy(leaf, to as typeof leaf, images));
-        if (leaf instanceof ListLeaf) go(bitsOfField(leaf.length), bitsOfField((to as ListLeaf).length));
+        if (leaf instanceof ListLeaf)
+          go(bitsOfField(leaf.length), bitsOfField((to as ListLeaf).length));
       } else moved.push({ from: leaf, to });
     }
   }
@@ -78,10 +96,20 @@ export const exchangeBy = (places: readonly IdPlace[], symmetric: SymmetricIds, 
 const isRanked = (leaf: Leaf): leaf is ValueLeaf | ListLeaf =>
   !(leaf instanceof SlotsLeaf) && leaf.values.size !== undefined && leaf.values.size <= MOST_RANKED;
 
-const renamedBy = (leaf: ValueLeaf | ListLeaf, to: ValueLeaf | ListLeaf, images: Int32Array): Renamed[] => {
+const renamedBy = (
+  leaf: ValueLeaf | ListLeaf,
+  to: ValueLeaf | ListLeaf,
+  images: Int32Array,
+): Renamed[] => {
   const { values } = leaf;
   const ranks = values.all(values.size!).map((value) => values.image(value, images).ranks[0]);
-  if (leaf instanceof ValueLeaf) return [{ from: leaf.fields[0], to: (to as ValueLeaf).fields[0], ranks }];
+  if (leaf instanceof ValueLeaf)
+    return [{ from: leaf.fields[0], to: (to as ValueLeaf).fields[0], ranks }];
   const there = (to as ListLeaf).items;
-  return leaf.items.map(([from], i) => ({ from, to: there[i][0], ranks, where: { length: leaf.length, atLeast: i + 1 } }));
+  return leaf.items.map(([from], i) => ({
+    from,
+    to: there[i][0],
+    ranks,
+    where: { length: leaf.length, atLeast: i + 1 },
+  }));
 };

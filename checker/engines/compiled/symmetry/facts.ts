@@ -49,12 +49,14 @@ export class Facts {
       const [from, to] = [this.#starts[fact], this.#starts[fact + 1] ?? this.#ids.length];
       let hash = this.#hashes[fact];
       // Sums, since ids of one role are in no order.
-      for (let i = from; i < to; i++) hash = (hash + mixed(this.#roles[i] + 1, colours[this.#ids[i]])) | 0;
+      for (let i = from; i < to; i++)
+        hash = (hash + mixed(this.#roles[i] + 1, colours[this.#ids[i]])) | 0;
       for (let i = from; i < to; i++) {
         const id = this.#ids[i];
         let mine = mixed(hash, this.#roles[i]);
         // That the same id stands twice is worth telling.
-        for (let j = from; j < to; j++) if (j !== i && this.#ids[j] === id) mine = (mine + mixed(this.#roles[j] + 1, hash)) | 0;
+        for (let j = from; j < to; j++)
+          if (j !== i && this.#ids[j] === id) mine = (mine + mixed(this.#roles[j] + 1, hash)) | 0;
         // A sum: facts are in no order.
         into[id] = (into[id] + mixed(mine, 0x9e3779b9)) | 0;
       }

@@ -9,7 +9,10 @@ import type { Exchanger } from "./exchanger.ts";
  * States with ids exchanged, told apart by their words. So what exchanging does to words is held against what it does to plain
  * values, too.
  */
-export const keysOfWords = ({ root, words }: Layout, exchangerOf: (permutation: Permutation) => Exchanger): KeyOf => {
+export const keysOfWords = (
+  { root, words }: Layout,
+  exchangerOf: (permutation: Permutation) => Exchanger,
+): KeyOf => {
   const known = new WeakMap<PlainState, Int32Array>();
   const exchanged = new Int32Array(words);
   const wordsOf = (state: PlainState): Int32Array => {

@@ -24,7 +24,8 @@ export const bitsOf = (leaf: Leaf): number[] => {
 export const bitsOfField = ({ word, shift, width }: Field): number[] =>
   Array.from({ length: width }, (_, i) => word * 32 + shift + i);
 
-const ranksAt = (W: Int32Array, fields: readonly Field[]): number[] => fields.map((field) => readField(W, field));
+const ranksAt = (W: Int32Array, fields: readonly Field[]): number[] =>
+  fields.map((field) => readField(W, field));
 const write = (into: Int32Array, fields: readonly Field[], { ranks }: IdValue): void => {
   for (let i = 0; i < fields.length; i++) writeField(into, fields[i], ranks[i]);
 };
@@ -61,14 +62,19 @@ export class ListLeaf implements Leaf {
 
   tell(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
     const length = readField(W, this.length);
-    for (let i = 0; i < length; i++) facts.add(place, keys, this.values.of(ranksAt(W, this.items[i])), i);
+    for (let i = 0; i < length; i++)
+      facts.add(place, keys, this.values.of(ranksAt(W, this.items[i])), i);
     facts.say(place, keys, length);
   }
   move(W: Int32Array, to: ListLeaf, into: Int32Array, images: Int32Array): void {
     const length = readField(W, this.length);
     writeField(into, to.length, length);
     for (let i = 0; i < length; i++)
-      write(into, to.items[i], this.values.image(this.values.of(ranksAt(W, this.items[i])), images));
+      write(
+        into,
+        to.items[i],
+        this.values.image(this.values.of(ranksAt(W, this.items[i])), images),
+      );
   }
 }
 
@@ -140,11 +146,14 @@ export class SlotsLeaf implements Leaf {
       this.#moveNarrow(W, to, into, images);
       return;
     }
-    const moved = this.#members(W).map(([value, copies]) => [this.values.image(value, images).ranks, copies] as const);
+    const moved = this.#members(W).map(
+      ([value, copies]) => [this.values.image(value, images).ranks, copies] as const,
+    );
     moved.sort(([one], [other]) => compareRows(one, other));
     moved.forEach(([ranks, copies], i) => {
       const fields = to.slots[i];
-      for (let part = 0; part < ranks.length; part++) writeField(into, fields[part], part === 0 ? ranks[0] + 1 : ranks[part]);
+      for (let part = 0; part < ranks.length; part++)
+        writeField(into, fields[part], part === 0 ? ranks[0] + 1 : ranks[part]);
       if (this.#counted) writeField(into, fields[ranks.length], copies);
     });
   }

@@ -20,7 +20,9 @@ interface Found {
 
 /** All places of a layout. */
 export const placesOf = (layout: Layout, symmetric: SymmetricIds): IdPlace[] =>
-  new Places(symmetric).of(layout.root, "").map(({ path, leaves }) => ({ hash: hashOfText(path), leaves }));
+  new Places(symmetric)
+    .of(layout.root, "")
+    .map(({ path, leaves }) => ({ hash: hashOfText(path), leaves }));
 
 /** Writes a state with its ids exchanged. */
 export const moveAll = (
@@ -32,7 +34,8 @@ export const moveAll = (
 ): void => {
   into.fill(0);
   for (const { leaves } of places) {
-    for (const { leaf, keys } of leaves) leaf.move(W, leaves[symmetric.placeOf(keys, images)].leaf, into, images);
+    for (const { leaf, keys } of leaves)
+      leaf.move(W, leaves[symmetric.placeOf(keys, images)].leaf, into, images);
   }
 };
 
@@ -53,14 +56,27 @@ class Places {
         return [leafAt(path, new ValueLeaf(place.fields, this.#values(place.schema, place.codec)))];
       case "array": {
         const { schema, codec, length, items } = place;
-        if (schema.kind === "list") return [leafAt(path, new ListLeaf(length!, items, this.#values(schema.of, codec)))];
+        if (schema.kind === "list")
+          return [leafAt(path, new ListLeaf(length!, items, this.#values(schema.of, codec)))];
         const values = this.#values(schema.values, codec);
-        return this.#byKey(schema.keys, path, (i, inside) => [leafAt(inside, new ValueLeaf(items[i], values))]);
+        return this.#byKey(schema.keys, path, (i, inside) => [
+          leafAt(inside, new ValueLeaf(items[i], values)),
+        ]);
       }
       case "bits":
-        return [leafAt(path, new BitsLeaf(place.firstBit, place.size, this.#members(place.schema, place.codec)))];
+        return [
+          leafAt(
+            path,
+            new BitsLeaf(place.firstBit, place.size, this.#members(place.schema, place.codec)),
+          ),
+        ];
       case "slots":
-        return [leafAt(path, new SlotsLeaf(place.slots, place.counted, this.#members(place.schema, place.codec)))];
+        return [
+          leafAt(
+            path,
+            new SlotsLeaf(place.slots, place.counted, this.#members(place.schema, place.codec)),
+          ),
+        ];
       case "queues":
         return this.#queues(place, path);
     }
@@ -84,7 +100,9 @@ class Places {
     const all = keys.values.map((_, i) => under(i, `${path}[#]`));
     return all[0].map(({ path: inside }, place) => ({
       path: inside,
-      leaves: all.flatMap((found, i) => found[place].leaves.map(({ leaf, keys }) => ({ leaf, keys: [first + i, ...keys] }))),
+      leaves: all.flatMap((found, i) =>
+        found[place].leaves.map(({ leaf, keys }) => ({ leaf, keys: [first + i, ...keys] })),
+      ),
     }));
   }
 

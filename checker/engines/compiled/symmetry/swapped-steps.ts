@@ -32,9 +32,12 @@ export class SwappedSteps {
   #text({ name, args }: Step): string {
     const { parameters } = this.#actions.get(name)!;
     const given = args as Arguments;
-    return [name, ...parameters.map(({ name, source }) => exchangedTextOf(sourceSchema(source), given[name], NOBODY))].join(
-      "|",
-    );
+    return [
+      name,
+      ...parameters.map(({ name, source }) =>
+        exchangedTextOf(sourceSchema(source), given[name], NOBODY),
+      ),
+    ].join("|");
   }
 
   swapped(step: Step, swap: Swap): Step {
@@ -42,7 +45,11 @@ export class SwappedSteps {
     this.#swapped.set(step, known);
     const before = known.get(swap);
     if (before) return before;
-    const args = permutedArguments(this.#actions.get(step.name)!, step.args as Arguments, swap.permutation);
+    const args = permutedArguments(
+      this.#actions.get(step.name)!,
+      step.args as Arguments,
+      swap.permutation,
+    );
     const image = this.of(new SharedStep(step.name, args));
     known.set(swap, image);
     return image;

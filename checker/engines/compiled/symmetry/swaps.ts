@@ -29,12 +29,22 @@ export class Swaps {
   readonly #places: readonly IdPlace[];
   readonly #symmetric: SymmetricIds;
   readonly #exchangerOf: (permutation: Permutation) => Exchanger;
-  readonly #permutations = new Map<number, { readonly permutation: Permutation; readonly said: string }>();
+  readonly #permutations = new Map<
+    number,
+    { readonly permutation: Permutation; readonly said: string }
+  >();
   readonly #known = new Map<number, Swap>();
   /** The bits of a value that holds ids belong together: by bit, the masks of all of them. */
-  readonly #together = new Map<number, readonly { readonly word: number; readonly mask: number }[]>();
+  readonly #together = new Map<
+    number,
+    readonly { readonly word: number; readonly mask: number }[]
+  >();
 
-  constructor(layout: Layout, domains: readonly ScalarSchema[], exchangerOf: (permutation: Permutation) => Exchanger) {
+  constructor(
+    layout: Layout,
+    domains: readonly ScalarSchema[],
+    exchangerOf: (permutation: Permutation) => Exchanger,
+  ) {
     this.words = layout.words;
     this.holdIds = new Int32Array(layout.words);
     this.#symmetric = new SymmetricIds(domains);
@@ -42,11 +52,14 @@ export class Swaps {
     this.#places = placesOf(layout, this.#symmetric);
     this.#exchangerOf = exchangerOf;
     for (const { permutation, said } of exchangesOf(domains)) {
-      const moved = [...this.#symmetric.imagesBy(permutation)].flatMap((image, id) => (image === id ? [] : [id]));
+      const moved = [...this.#symmetric.imagesBy(permutation)].flatMap((image, id) =>
+        image === id ? [] : [id],
+      );
       this.#permutations.set(this.#key(moved[0], moved[1]), { permutation, said });
     }
     for (const { leaves } of this.#places) {
-      for (const { leaf } of leaves) if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny) this.#join(bitsOf(leaf));
+      for (const { leaf } of leaves)
+        if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny) this.#join(bitsOf(leaf));
     }
   }
 
@@ -68,7 +81,12 @@ export class Swaps {
     const known = this.#known.get(key);
     if (known) return known;
     const { permutation, said } = this.#permutations.get(key)!;
-    const swap = { permutation, said, state: this.#exchangerOf(permutation), ...this.#bitsMovedBy(permutation) };
+    const swap = {
+      permutation,
+      said,
+      state: this.#exchangerOf(permutation),
+      ...this.#bitsMovedBy(permutation),
+    };
     this.#known.set(key, swap);
     return swap;
   }
@@ -81,7 +99,11 @@ export class Swaps {
         const to = leaves[this.#symmetric.placeOf(keys, images)].leaf;
         const there =
           leaf instanceof BitsLeaf
-            ? leaf.all().map((value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0])
+            ? leaf
+                .all()
+                .map(
+                  (value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0],
+                )
             : bitsOf(to);
         bitsOf(leaf).forEach((bit, i) => void bits.set(bit, there[i]));
       }

@@ -18,7 +18,9 @@ const TIMES = 8;
 const MOST_ORDERS = 5_040;
 
 const ordersOf = ({ symmetric }: Model): number =>
-  symmetric.flatMap(({ values }) => values.map((_, i) => i + 1)).reduce((orders, more) => orders * more, 1);
+  symmetric
+    .flatMap(({ values }) => values.map((_, i) => i + 1))
+    .reduce((orders, more) => orders * more, 1);
 
 /** What a search up to symmetry needs: representatives, a check that the spec is symmetric, and runs of the spec itself. */
 export class Symmetry {
@@ -71,7 +73,9 @@ export class Symmetry {
 
   /** What it takes to find a representative: the median of those that were timed. */
   get microseconds(): number {
-    return 1_000 * (this.#spent.toSorted((one, other) => one - other)[this.#spent.length >> 1] ?? 0);
+    return (
+      1_000 * (this.#spent.toSorted((one, other) => one - other)[this.#spent.length >> 1] ?? 0)
+    );
   }
 
   /** Has the reference engine exchange ids, too, in some of the states. */

@@ -137,12 +137,18 @@ export class IdValues {
   }
 
   #meetImage(key: number, value: IdValue, images: Int32Array): IdValue {
-    const changed = permutedValue(this.#schema, this.#codec.join(value.ranks, 0), this.#symmetric.permutation(images));
+    const changed = permutedValue(
+      this.#schema,
+      this.#codec.join(value.ranks, 0),
+      this.#symmetric.permutation(images),
+    );
     const ranks: number[] = [];
-    if (!this.#codec.split(changed, ranks, 0)) throw new Error("internal error: a value with its ids exchanged is none.");
+    if (!this.#codec.split(changed, ranks, 0))
+      throw new Error("internal error: a value with its ids exchanged is none.");
     const image = this.of(ranks);
     // Beyond this many ids keys are no longer exact.
-    if (this.#symmetric.count ** value.ids.length < Number.MAX_SAFE_INTEGER) value.images.set(key, image);
+    if (this.#symmetric.count ** value.ids.length < Number.MAX_SAFE_INTEGER)
+      value.images.set(key, image);
     return image;
   }
 }
@@ -153,7 +159,12 @@ interface FoundIds {
 }
 
 /** The value as a text without its ids, which are put into the lists. */
-const shapeOf = (schema: Schema, value: Loose, symmetric: SymmetricIds, found: FoundIds): string => {
+const shapeOf = (
+  schema: Schema,
+  value: Loose,
+  symmetric: SymmetricIds,
+  found: FoundIds,
+): string => {
   if (isScalar(schema)) return shapeOfScalar(schema, value, symmetric, found);
   switch (schema.kind) {
     case "tuple":
@@ -179,7 +190,12 @@ const shapeOfFields = (
     .map((name) => shapeOf(fields[name], value[name], symmetric, found))
     .join()}}`;
 
-const shapeOfScalar = (schema: ScalarSchema, value: Loose, symmetric: SymmetricIds, found: FoundIds): string => {
+const shapeOfScalar = (
+  schema: ScalarSchema,
+  value: Loose,
+  symmetric: SymmetricIds,
+  found: FoundIds,
+): string => {
   const first = symmetric.first(schema);
   if (first !== undefined) {
     found.roles.push(found.ids.length);

@@ -26,7 +26,9 @@ export class WordsMirror implements Mirror {
   readonly #worded: () => PlainMirror;
 
   static all(model: Model): readonly WordsMirror[] {
-    return RefinedStep.among(model.steps).map(({ abstraction }) => new WordsMirror(model, abstraction));
+    return RefinedStep.among(model.steps).map(
+      ({ abstraction }) => new WordsMirror(model, abstraction),
+    );
   }
 
   constructor(model: Model, abstraction: Abstraction) {
@@ -45,7 +47,9 @@ export class WordsMirror implements Mirror {
 
   initial(): void {
     const { initial } = this.#abstraction;
-    const isSymmetric = this.#exchanges.every(({ permutation }) => this.#areExchanged(initial, initial, permutation));
+    const isSymmetric = this.#exchanges.every(({ permutation }) =>
+      this.#areExchanged(initial, initial, permutation),
+    );
     if (!isSymmetric) this.#worded().initial();
   }
 
@@ -68,7 +72,13 @@ export class WordsMirror implements Mirror {
     const { layout, refinement } = this.#abstraction;
     try {
       const other = this.#exchange(image, exchange.permutation);
-      if (this.#areExchanged(this.#abstraction.stepsOf(image), this.#abstraction.stepsOf(other), exchange.permutation))
+      if (
+        this.#areExchanged(
+          this.#abstraction.stepsOf(image),
+          this.#abstraction.stepsOf(other),
+          exchange.permutation,
+        )
+      )
         return other;
       throw saysElse(`${refinement.of.spec.name}, as ${this.name},`, exchange.said);
     } catch (error) {
@@ -78,7 +88,10 @@ export class WordsMirror implements Mirror {
   }
 
   isSame(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean {
-    return this.#exchange(this.#imageOf(state), this.#shared.there(permutation)) === this.#imageOf(exchanged);
+    return (
+      this.#exchange(this.#imageOf(state), this.#shared.there(permutation)) ===
+      this.#imageOf(exchanged)
+    );
   }
 
   #imageOf(state: PlainState): number {
@@ -91,7 +104,11 @@ export class WordsMirror implements Mirror {
   }
 
   /** Whether these images with ids exchanged are those. */
-  #areExchanged(these: ReadonlySet<number>, those: ReadonlySet<number>, permutation: Permutation): boolean {
+  #areExchanged(
+    these: ReadonlySet<number>,
+    those: ReadonlySet<number>,
+    permutation: Permutation,
+  ): boolean {
     if (these.size !== those.size) return false;
     for (const image of these) if (!those.has(this.#exchange(image, permutation))) return false;
     return true;

@@ -105,14 +105,19 @@ export const boardOf = (extent: Extent): Board => {
 };
 
 /** How many of a chunk's candidates are new states. */
-export const wonIn = ({ extent: { threads }, candidates: { wonBefore } }: Board, chunk: number): number => {
+export const wonIn = (
+  { extent: { threads }, candidates: { wonBefore } }: Board,
+  chunk: number,
+): number => {
   let won = 0;
-  for (let i = chunk * threads; i < (chunk + 1) * threads; i++) won += wonBefore[i + threads] - wonBefore[i];
+  for (let i = chunk * threads; i < (chunk + 1) * threads; i++)
+    won += wonBefore[i + threads] - wonBefore[i];
   return won;
 };
 
 export const bytesOf = ({ threads, mostChunks, words, candidates, counts }: Extent): number =>
-  threads * candidates * (words + 6) * 4 + mostChunks * (counts * 8 + (threads + CHUNK.numbers) * 4);
+  threads * candidates * (words + 6) * 4 +
+  mostChunks * (counts * 8 + (threads + CHUNK.numbers) * 4);
 
 const MOST_CANDIDATE_BYTES = 32 * 2 ** 20;
 

@@ -69,7 +69,10 @@ export class Part {
     if (this.#chunk === this.#runEnd) {
       // Neighbours have successors in common, which a thread's filter drops. Runs get shorter, so that all threads end together.
       const left = control[AT.kept] - Atomics.load(control, AT.cursor);
-      const run = Math.max(1, Math.min(this.#stride.next(), Math.floor(left / (2 * extent.threads))));
+      const run = Math.max(
+        1,
+        Math.min(this.#stride.next(), Math.floor(left / (2 * extent.threads))),
+      );
       this.#chunk = Atomics.add(control, AT.cursor, run);
       this.#runEnd = this.#chunk + run;
     }
@@ -85,7 +88,11 @@ export class Part {
 
   #unusual(chunk: number): void {
     const { control } = this.#board;
-    for (let least = Atomics.load(control, AT.unusual); chunk < least; least = Atomics.load(control, AT.unusual))
+    for (
+      let least = Atomics.load(control, AT.unusual);
+      chunk < least;
+      least = Atomics.load(control, AT.unusual)
+    )
       Atomics.compareExchange(control, AT.unusual, least, chunk);
   }
 
@@ -95,7 +102,8 @@ export class Part {
     this.#window.remembers(control[AT.window], control[AT.since]);
     do {
       // The first thread stores between its runs, not within them: storing pushes the memos and the filter out of the cache.
-      const mayStore = this.#thread === 0 && this.#chunk === this.#runEnd && control[AT.mostEarly] > 0;
+      const mayStore =
+        this.#thread === 0 && this.#chunk === this.#runEnd && control[AT.mostEarly] > 0;
       if (mayStore && this.#storedNext()) continue;
       const chunk = this.#taken();
       if (chunk < 0 || !this.#surveyed(chunk)) return true;
@@ -136,7 +144,11 @@ export class Part {
     if (Atomics.load(chunks, row + CHUNK.window) !== control[AT.window]) return false;
     let fits = false;
     const isUnusual = this.#watch.during(() => {
-      fits = this.#window.store(chunks[row + CHUNK.begin], chunks[row + CHUNK.end], control[AT.mostEarly]);
+      fits = this.#window.store(
+        chunks[row + CHUNK.begin],
+        chunks[row + CHUNK.end],
+        control[AT.mostEarly],
+      );
     }, this.#lastOf(chunk));
     if (isUnusual) {
       this.#window.unstore(control[AT.storedEarly]);
@@ -154,8 +166,14 @@ export class Part {
   #try(): void {
     const { control, tried } = this.#board;
     const from = control[AT.from];
-    const to = Math.min(control[AT.to], from + control[AT.kept] * this.#board.extent.statesPerChunk);
-    const states = Array.from({ length: TRIED }, (_, i) => from + Math.floor(((to - 1 - from) * i) / (TRIED - 1)));
+    const to = Math.min(
+      control[AT.to],
+      from + control[AT.kept] * this.#board.extent.statesPerChunk,
+    );
+    const states = Array.from(
+      { length: TRIED },
+      (_, i) => from + Math.floor(((to - 1 - from) * i) / (TRIED - 1)),
+    );
     tried.set(rehearsed(this.#stepper, this.#watch, states), this.#thread * TRIED);
     clearCounts(this.#stepper.kernel);
   }
@@ -176,7 +194,8 @@ export class Part {
     let isCrowded = false;
     for (let chunk = control[AT.early]; chunk < control[AT.kept]; chunk++) {
       const row = chunk * CHUNK.numbers;
-      if (!this.#window.claim(chunk, chunks[row + CHUNK.begin], chunks[row + CHUNK.end])) isCrowded = true;
+      if (!this.#window.claim(chunk, chunks[row + CHUNK.begin], chunks[row + CHUNK.end]))
+        isCrowded = true;
     }
     if (isCrowded) Atomics.add(control, AT.crowded, 1);
   }
@@ -185,8 +204,15 @@ export class Part {
     const { chunks } = this.#board;
     for (let chunk = this.#taken(); chunk >= 0; chunk = this.#taken()) {
       const row = chunk * CHUNK.numbers;
-      const [begin, end, base] = [chunks[row + CHUNK.begin], chunks[row + CHUNK.end], chunks[row + CHUNK.base]];
-      const isUnusual = this.#watch.during(() => this.#window.settle(chunk, begin, end, base), this.#lastOf(chunk));
+      const [begin, end, base] = [
+        chunks[row + CHUNK.begin],
+        chunks[row + CHUNK.end],
+        chunks[row + CHUNK.base],
+      ];
+      const isUnusual = this.#watch.during(
+        () => this.#window.settle(chunk, begin, end, base),
+        this.#lastOf(chunk),
+      );
       if (isUnusual) {
         this.#unusual(chunk);
         return;

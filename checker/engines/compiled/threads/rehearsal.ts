@@ -28,12 +28,21 @@ const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
  * Expands some of the first states, evenly spread: it learns what recipes do, makes code of that, and good code of that. What goes
  * wrong is kept, since it went well when the search expanded the state.
  */
-export const practise = (stepper: Stepper, watch: Watch, states: number, { least, most }: Practice): void => {
+export const practise = (
+  stepper: Stepper,
+  watch: Watch,
+  states: number,
+  { least, most }: Practice,
+): void => {
   const began = performance.now();
   stepper.listenTo(watch.listener);
   let milliseconds = 0;
   let isWarmingUp = true;
-  for (let tried = 0; tried < states && milliseconds < (isWarmingUp ? most : least); tried += STATES_BETWEEN_CLOCKS) {
+  for (
+    let tried = 0;
+    tried < states && milliseconds < (isWarmingUp ? most : least);
+    tried += STATES_BETWEEN_CLOCKS
+  ) {
     const { warmUp } = stepper;
     for (let i = tried; i < Math.min(tried + STATES_BETWEEN_CLOCKS, states); i++) {
       const state = Math.floor(((i * GOLDEN_RATIO) % 1) * states);

@@ -28,7 +28,10 @@ export class Member {
   }
 
   /** Practises, and says what came of the states that all rehearse. */
-  join({ board, memory, rehearsed: states, expanded, practice }: Invitation, thread: number): number[] {
+  join(
+    { board, memory, rehearsed: states, expanded, practice }: Invitation,
+    thread: number,
+  ): number[] {
     const { kernel } = this.#stepper;
     this.adopt(memory);
     kernel.window!.stand(expanded, 0);

@@ -13,10 +13,16 @@ export const give = ({ control }: Board, duty: Duty): void => {
 };
 
 /** Waits for the duty of the turn after this one, or until that time. */
-export const awaitDuty = ({ control }: Board, turn: number, until = Number.POSITIVE_INFINITY): Duty | undefined => {
-  for (let look = 0; look < LOOKS; look++) if (Atomics.load(control, AT.turn) !== turn) return DUTIES[control[AT.duty]];
+export const awaitDuty = (
+  { control }: Board,
+  turn: number,
+  until = Number.POSITIVE_INFINITY,
+): Duty | undefined => {
+  for (let look = 0; look < LOOKS; look++)
+    if (Atomics.load(control, AT.turn) !== turn) return DUTIES[control[AT.duty]];
   while (Atomics.load(control, AT.turn) === turn)
-    if (Atomics.wait(control, AT.turn, turn, until - performance.now()) === "timed-out") return undefined;
+    if (Atomics.wait(control, AT.turn, turn, until - performance.now()) === "timed-out")
+      return undefined;
   return DUTIES[control[AT.duty]];
 };
 
@@ -29,8 +35,13 @@ export const report = ({ control }: Board): void => {
 /** Waits until all are through, or until that time. */
 export const areThrough = ({ control, extent }: Board, until: number): boolean => {
   const others = extent.threads - 1;
-  for (let look = 0; look < LOOKS; look++) if (Atomics.load(control, AT.done) === others) return true;
-  for (let done = Atomics.load(control, AT.done); done < others; done = Atomics.load(control, AT.done)) {
+  for (let look = 0; look < LOOKS; look++)
+    if (Atomics.load(control, AT.done) === others) return true;
+  for (
+    let done = Atomics.load(control, AT.done);
+    done < others;
+    done = Atomics.load(control, AT.done)
+  ) {
     const left = until - performance.now();
     if (left <= 0) return false;
     Atomics.wait(control, AT.done, done, left);

@@ -51,7 +51,9 @@ export class Together {
 
   /** How long a slice may be: who is waited for is looked for often. */
   get patience(): number {
-    return this.#stage === "made" || this.#stage === "joined" ? SHORT_SLICE : Number.POSITIVE_INFINITY;
+    return this.#stage === "made" || this.#stage === "joined"
+      ? SHORT_SLICE
+      : Number.POSITIVE_INFINITY;
   }
 
   /** How many threads have searched, and why not more. */
@@ -74,18 +76,21 @@ export class Together {
       this.#crew.start();
       this.#stage = "made";
       this.#alone = { why: "late" };
-    } else if (this.#stage === "made" && head > 0 && !isHalfExpanded) this.#join(bytesLeft, witnessed);
+    } else if (this.#stage === "made" && head > 0 && !isHalfExpanded)
+      this.#join(bytesLeft, witnessed);
     else if (this.#stage === "joined") this.#begin();
   }
 
   #isWorthIt(waiting: number): boolean {
-    const { longQueue, growingQueue, growingMilliseconds, fromQueue, fromMilliseconds } = this.#crew.pace;
+    const { longQueue, growingQueue, growingMilliseconds, fromQueue, fromMilliseconds } =
+      this.#crew.pace;
     const { cost, costOfWarmUp, worthOfComing, worthOfSpent } = this.#crew.pace;
     const { spent, fast, rate } = this.#lately;
     if (waiting >= longQueue) return true;
     if (waiting >= growingQueue && spent >= growingMilliseconds && this.#outlook.grows) return true;
     if (waiting < fromQueue || fast < fromMilliseconds) return false;
-    const worth = worthOfComing * (rate > 0 ? this.#outlook.toCome / rate : 0) + worthOfSpent * spent;
+    const worth =
+      worthOfComing * (rate > 0 ? this.#outlook.toCome / rate : 0) + worthOfSpent * spent;
     return cost + costOfWarmUp * this.#stepper.warmUp <= worth;
   }
 
@@ -107,17 +112,31 @@ export class Together {
     this.#tried = this.#aside(() => rehearsed(this.#stepper, this.#watch, states));
     const board = boardOf(extent);
     board.witnessed.set(witnessed.map(Number));
-    this.#joining = new Windows(this.#stepper, this.#crew, board, this.#watch, this.#restore, this.#lately.rate);
+    this.#joining = new Windows(
+      this.#stepper,
+      this.#crew,
+      board,
+      this.#watch,
+      this.#restore,
+      this.#lately.rate,
+    );
     const { practiceMilliseconds: least } = this.#crew.pace;
     const practice = { least, most: least + this.#stepper.warmUp };
-    this.#crew.join({ board, memory: this.#joining.memory, rehearsed: states, expanded: head, practice });
+    this.#crew.join({
+      board,
+      memory: this.#joining.memory,
+      rehearsed: states,
+      expanded: head,
+      practice,
+    });
     this.#stage = "joined";
   }
 
   #begin(): void {
     const tried = this.#crew.rehearsed();
     if (tried === undefined) return;
-    if (tried.some((one) => one.join() !== this.#tried.join())) throw anotherModel(this.#stepper.model);
+    if (tried.some((one) => one.join() !== this.#tried.join()))
+      throw anotherModel(this.#stepper.model);
     this.#windows = this.#joining;
     this.#stage = "together";
   }

@@ -45,7 +45,14 @@ export class Windows {
   opened = 0;
 
   /** `restore` has the search hear of its own steps again; one thread expands so many states in a millisecond. */
-  constructor(stepper: Stepper, crew: Crew, board: Board, watch: Watch, restore: () => void, perMillisecond: number) {
+  constructor(
+    stepper: Stepper,
+    crew: Crew,
+    board: Board,
+    watch: Watch,
+    restore: () => void,
+    perMillisecond: number,
+  ) {
     this.#stepper = stepper;
     this.#window = stepper.kernel.window!;
     this.#crew = crew;
@@ -57,7 +64,10 @@ export class Windows {
     this.#least = crew.pace.statesPerChunk * board.extent.threads;
     this.#states = Math.max(
       this.#least,
-      Math.min(crew.pace.firstWindow, Math.floor(perMillisecond * crew.pace.longWindow * board.extent.threads)),
+      Math.min(
+        crew.pace.firstWindow,
+        Math.floor(perMillisecond * crew.pace.longWindow * board.extent.threads),
+      ),
     );
   }
 
@@ -108,8 +118,17 @@ export class Windows {
     const began = performance.now();
     const stored = kernel.count;
     const chunks = Math.ceil((to - from) / extent.statesPerChunk);
-    Object.assign(control, { [AT.from]: from, [AT.to]: to, [AT.chunks]: chunks, [AT.stored]: stored });
-    Object.assign(control, { [AT.early]: 0, [AT.storedEarly]: stored, [AT.mostEarly]: this.#mostEarly(room) });
+    Object.assign(control, {
+      [AT.from]: from,
+      [AT.to]: to,
+      [AT.chunks]: chunks,
+      [AT.stored]: stored,
+    });
+    Object.assign(control, {
+      [AT.early]: 0,
+      [AT.storedEarly]: stored,
+      [AT.mostEarly]: this.#mostEarly(room),
+    });
     control[AT.unusual] = chunks;
     control[AT.window]++;
     yield* this.#all("survey", chunks);
@@ -120,14 +139,20 @@ export class Windows {
     this.#commit(this.#clear(Math.min(settled, control[AT.unusual]), settled), from, to);
     this.#resize(performance.now() - began, kernel.head - from, to - from);
     // Now, so that the next window can store early.
-    Object.assign(control, { [AT.from]: kernel.head, [AT.stored]: kernel.count, [AT.storedEarly]: kernel.count });
+    Object.assign(control, {
+      [AT.from]: kernel.head,
+      [AT.stored]: kernel.count,
+      [AT.storedEarly]: kernel.count,
+    });
     yield* this.#grow(kernel.count, room);
   }
 
   /** How many states there may be through chunks that are stored early. The arena may grow once for them; the index does not. */
   #mostEarly(room: Room): number {
     const capacity = this.#window.memory.parents.length;
-    const fitting = [grownCapacity(capacity), capacity].find((states) => this.#bytesFor(states) <= room.bytes());
+    const fitting = [grownCapacity(capacity), capacity].find(
+      (states) => this.#bytesFor(states) <= room.bytes(),
+    );
     return Math.min(room.states, fitting ?? 0);
   }
 
@@ -148,7 +173,8 @@ export class Windows {
     control[AT.cursor] = control[AT.early];
     this.#renew();
     this.#crew.give(duty);
-    for (let isThrough = this.#own(duty, "do"); !isThrough; isThrough = this.#own(duty, "resume")) yield;
+    for (let isThrough = this.#own(duty, "do"); !isThrough; isThrough = this.#own(duty, "resume"))
+      yield;
     while (!this.#crew.areThrough(this.#until)) yield;
   }
 
@@ -193,7 +219,10 @@ export class Windows {
   /** Makes the index large enough for so many states; false if that would take more room than there is. */
   *#grow(states: number, room: Room): Generator<void, boolean> {
     const former = this.#window.memory.table;
-    while (this.#window.needsTable(states) && this.#stepper.kernel.bytes(states) + this.#window.tableGrowth() <= room.bytes())
+    while (
+      this.#window.needsTable(states) &&
+      this.#stepper.kernel.bytes(states) + this.#window.tableGrowth() <= room.bytes()
+    )
       this.#window.widerTable();
     this.#board.control[AT.formerRegion] = former.length / REGIONS;
     if (former !== this.#window.memory.table) yield* this.#all("fill", 0);
@@ -241,14 +270,16 @@ export class Windows {
         : control[AT.storedEarly];
     for (let chunk = 0; chunk < kept; chunk++) {
       let at = chunk * extent.counts;
-      for (const counted of countsOf(kernel)) for (let i = 0; i < counted.length; i++) counted[i] += counts[at++];
+      for (const counted of countsOf(kernel))
+        for (let i = 0; i < counted.length; i++) counted[i] += counts[at++];
     }
     if (kept > 0) this.#noteFlags();
     const head = Math.min(to, from + kept * extent.statesPerChunk);
     this.#window.stand(stored, head);
     this.#window.sees(this.#board.witnessed);
     if (kept < control[AT.chunks]) this.#forget();
-    this.#aloneUntil = kept < control[AT.chunks] ? Math.min(to, head + extent.statesPerChunk) : head;
+    this.#aloneUntil =
+      kept < control[AT.chunks] ? Math.min(to, head + extent.statesPerChunk) : head;
   }
 
   /** What was met in chunks that were undone is not stored. */
@@ -263,7 +294,8 @@ export class Windows {
     const { falsified, evaluated, premisesHeld } = this.#stepper.kernel;
     for (let thread = 0; thread < extent.threads; thread++) {
       let at = thread * extent.flags;
-      for (const noted of [falsified, evaluated, premisesHeld]) for (let i = 0; i < noted.length; i++) noted[i] |= flags[at++];
+      for (const noted of [falsified, evaluated, premisesHeld])
+        for (let i = 0; i < noted.length; i++) noted[i] |= flags[at++];
     }
   }
 
@@ -271,6 +303,7 @@ export class Windows {
     if (dealtWith < states) this.#states = Math.max(this.#least, dealtWith);
     else if (states < this.#states) return;
     else if (milliseconds < this.#crew.pace.shortWindow) this.#states *= 2;
-    else if (milliseconds > this.#crew.pace.longWindow) this.#states = Math.max(this.#least, this.#states >>> 1);
+    else if (milliseconds > this.#crew.pace.longWindow)
+      this.#states = Math.max(this.#least, this.#states >>> 1);
   }
 }

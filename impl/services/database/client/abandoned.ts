@@ -40,7 +40,9 @@ export class Abandoned {
     }
     this.#seen.delete(name);
     const [at, shards] = fate.type === "committed" ? [fate.at, fate.shards] : [null, []];
-    await Promise.all([shard, ...shards].map((one) => ask.shard(one, { type: "finish", transaction: name, at })));
+    await Promise.all(
+      [shard, ...shards].map((one) => ask.shard(one, { type: "finish", transaction: name, at })),
+    );
     if (fate.type === "committed") await ask.shard(home, { type: "forget", transactions: [name] });
   }
 

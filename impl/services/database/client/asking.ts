@@ -23,7 +23,9 @@ interface Answer {
   readonly why?: string;
 }
 
-export const askingOf = (request: (command: { readonly type: string }) => Promise<unknown>): Asking => {
+export const askingOf = (
+  request: (command: { readonly type: string }) => Promise<unknown>,
+): Asking => {
   const ask = async (type: Kind, of: number, command: object): Promise<never> => {
     const { result, why } = (await request({ type, of, command } as { type: string })) as Answer;
     if (result === undefined) throw new RangeError(`refused: ${why}`);

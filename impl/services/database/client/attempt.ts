@@ -11,7 +11,11 @@ import { failureOf } from "./transaction-failed.ts";
 /** One try of a transaction, as an isolation level runs it. */
 export interface Isolated {
   /** The rows before `until`, which is where an answer ended because it was long enough. */
-  read(from: string, until: string | null, most: number): Promise<{ readonly rows: KeyValue[]; readonly until: string | null }>;
+  read(
+    from: string,
+    until: string | null,
+    most: number,
+  ): Promise<{ readonly rows: KeyValue[]; readonly until: string | null }>;
   /** Throws `Again` if it was aborted. */
   commit(writes: readonly KeyValue[]): Promise<void>;
   /** Nothing of it stays. */

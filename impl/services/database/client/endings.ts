@@ -34,7 +34,9 @@ export class Endings {
 
   /** Tells the shards. If it has committed, its home then need not remember it any more. */
   async finish({ name, at }: Ended, shards: readonly number[]): Promise<void> {
-    await Promise.all(shards.map((shard) => this.#ask.shard(shard, { type: "finish", transaction: name, at })));
+    await Promise.all(
+      shards.map((shard) => this.#ask.shard(shard, { type: "finish", transaction: name, at })),
+    );
     if (at !== null && shards.length > 0) this.#forget(name);
   }
 

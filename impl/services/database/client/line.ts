@@ -30,8 +30,12 @@ export const standInLine = async (
     if (turn < PATIENT) continue;
     const { shards } = await surroundings.routes.table();
     const others = Array.from({ length: shards }, (_, of) => of).filter((of) => of !== shard);
-    const graph = [here, ...(await Promise.all(others.map((of) => waitsAt(surroundings, of))))].flat();
-    if (lockManager.victimOf(lockManager.deadlockOf(graph, name)) === name) throw new Again("deadlock");
+    const graph = [
+      here,
+      ...(await Promise.all(others.map((of) => waitsAt(surroundings, of)))),
+    ].flat();
+    if (lockManager.victimOf(lockManager.deadlockOf(graph, name)) === name)
+      throw new Again("deadlock");
     await Promise.all(inFront.map((other) => surroundings.abandoned.look(other, shard)));
   }
 };

@@ -18,13 +18,21 @@ export const locking = (attempt: Attempt): Isolated => {
   const { surroundings } = attempt;
   const { ask, routes } = surroundings;
   /** Where the last answer ended before the span did: the rest is locked already. */
-  let locked: { readonly from: string; readonly shard: number; readonly until: string | null } | undefined;
+  let locked:
+    | { readonly from: string; readonly shard: number; readonly until: string | null }
+    | undefined;
 
   const lock: Isolated["read"] = async (from, until, most) => {
     for (let turn = 1; ; turn++) {
       const { shard, span } = await routes.firstOf({ from, until });
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
-      const answer = await ask.shard(shard, { type: "lock", transaction: name, begins, ...span, most });
+      const answer = await ask.shard(shard, {
+        type: "lock",
+        transaction: name,
+        begins,
+        ...span,
+        most,
+      });
       if (answer.type === "elsewhere" || answer.type === "moving") {
         await attempt.misrouted(turn);
         continue;
@@ -32,7 +40,10 @@ export const locking = (attempt: Attempt): Isolated => {
       attempt.begun();
       attempt.involved.add(shard);
       if (answer.type === "found") {
-        locked = answer.until === span.until ? undefined : { from: answer.until ?? "", shard, until: span.until };
+        locked =
+          answer.until === span.until
+            ? undefined
+            : { from: answer.until ?? "", shard, until: span.until };
         return answer;
       }
       await standInLine(surroundings, { name, shard });
@@ -43,7 +54,13 @@ export const locking = (attempt: Attempt): Isolated => {
     if (locked?.from !== from) return lock(from, until, most);
     // The lock may be left from an earlier call that asked for a wider span.
     const end = earlierEnd(until, locked.until);
-    const answer = await ask.shard(locked.shard, { type: "read", from, until: end, most, snapshot: null });
+    const answer = await ask.shard(locked.shard, {
+      type: "read",
+      from,
+      until: end,
+      most,
+      snapshot: null,
+    });
     // Its lock is gone.
     if (answer.type !== "found") throw new Again("abandoned");
     locked = answer.until === locked.until ? undefined : { ...locked, from: answer.until ?? "" };
@@ -71,14 +88,26 @@ export const locking = (attempt: Attempt): Isolated => {
   /** At its home a transaction that is prepared everywhere else commits with this. */
   const prepare = async (shard: number, writes: KeyValue[], commits: Commits): Promise<void> => {
     const parts = partsOf(writes);
-    for (const part of parts) await preparePart(shard, part, part === parts[parts.length - 1] ? commits : null);
+    for (const part of parts)
+      await preparePart(shard, part, part === parts[parts.length - 1] ? commits : null);
   };
 
-  const preparePart = async (shard: number, writes: KeyValue[], commits: Commits): Promise<void> => {
+  const preparePart = async (
+    shard: number,
+    writes: KeyValue[],
+    commits: Commits,
+  ): Promise<void> => {
     for (;;) {
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
       attempt.involved.add(shard);
-      const wanted = { type: "prepare", transaction: name, begins, writes, snapshot: null, commits } as const;
+      const wanted = {
+        type: "prepare",
+        transaction: name,
+        begins,
+        writes,
+        snapshot: null,
+        commits,
+      } as const;
       const answer = await (commits === null ? ask.shard(shard, wanted) : attempt.decided(wanted));
       if (answer.type === "prepared" || answer.type === "committed") return attempt.begun();
       if (answer.type === "aborted") throw new Again("abandoned");

@@ -43,14 +43,19 @@ const change = async (
 ): Promise<void> => {
   for (const group of await groupsOf(surroundings)) {
     const members = await membersOf(group);
-    if (isDone(members.find((one) => one.votes && "id" in command && one.id === command.id))) continue;
+    if (isDone(members.find((one) => one.votes && "id" in command && one.id === command.id)))
+      continue;
     const answer = await group(command);
     if (answer.type === "refused") throw new RangeError(answer.why);
   }
 };
 
 export const addMember = (surroundings: Surroundings, id: string, address: string): Promise<void> =>
-  change(surroundings, { type: "add-member", id, address }, (member) => member?.address === address);
+  change(
+    surroundings,
+    { type: "add-member", id, address },
+    (member) => member?.address === address,
+  );
 
 export const removeMember = (surroundings: Surroundings, id: string): Promise<void> =>
   change(surroundings, { type: "remove-member", id }, (member) => member === undefined);

@@ -20,13 +20,18 @@ export const attendMoves = async (surroundings: Surroundings): Promise<void> => 
   const { ranges } = await routes.table(true);
   const moving = ranges.filter(({ source }) => source !== null);
   const late = moving.filter(
-    (range) => range.source === range.owner || time.now() - routes.movesSince(range, time.now()) > PATIENCE,
+    (range) =>
+      range.source === range.owner || time.now() - routes.movesSince(range, time.now()) > PATIENCE,
   );
   await all(late.map((range) => moveRange(surroundings, range, rangeTable.untilOf(ranges, range))));
   if (late.length > 0) await routes.table(true);
 };
 
-export const moveRange = async (surroundings: Surroundings, range: ShardRange, until: string | null): Promise<void> => {
+export const moveRange = async (
+  surroundings: Surroundings,
+  range: ShardRange,
+  until: string | null,
+): Promise<void> => {
   const { ask } = surroundings;
   const { from, owner, source, epoch } = range;
   if (source === null) return;
@@ -38,7 +43,11 @@ export const moveRange = async (surroundings: Surroundings, range: ShardRange, u
   if (source !== owner) await ask.shard(source, { type: "drop", ...span, epoch });
 };
 
-const handOver = async (surroundings: Surroundings, { owner, source, epoch }: ShardRange, span: Span): Promise<number> => {
+const handOver = async (
+  surroundings: Surroundings,
+  { owner, source, epoch }: ShardRange,
+  span: Span,
+): Promise<number> => {
   const { ask, abandoned } = surroundings;
   const old = source ?? owner;
   for (let turn = 1; ; turn++) {

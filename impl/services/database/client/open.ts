@@ -65,18 +65,30 @@ export interface OpenOptions {
   readonly time?: Timing;
 }
 
-export const openDatabase = (ask: Asking, { close, isolation: expected, time = realTime }: OpenOptions): Database => {
+export const openDatabase = (
+  ask: Asking,
+  { close, isolation: expected, time = realTime }: OpenOptions,
+): Database => {
   const routes = new Routes(ask);
   const endings = new Endings(ask, time);
-  const surroundings: Surroundings = { ask, time, routes, endings, abandoned: new Abandoned({ ask, time }) };
+  const surroundings: Surroundings = {
+    ask,
+    time,
+    routes,
+    endings,
+    abandoned: new Abandoned({ ask, time }),
+  };
 
   /** Once the database is founded, and its first ranges are taken. */
   const founded = async (): Promise<Table> => {
     for (let turn = 4; ; turn++) {
       const table = await routes.table();
       if (table.ranges.length > 0 && table.isolation !== (expected ?? table.isolation))
-        throw new RangeError(`isolation: the database was founded as ${table.isolation}, not as ${expected}`);
-      if (table.ranges.some(({ owner, source }) => owner === source)) await attendMoves(surroundings);
+        throw new RangeError(
+          `isolation: the database was founded as ${table.isolation}, not as ${expected}`,
+        );
+      if (table.ranges.some(({ owner, source }) => owner === source))
+        await attendMoves(surroundings);
       else if (table.ranges.length > 0) return table;
       await backoff(surroundings, turn);
       await routes.table(true);
@@ -87,7 +99,10 @@ export const openDatabase = (ask: Asking, { close, isolation: expected, time = r
   const patientUntil = (deadline: number): Surroundings => {
     const sleep: Timing["sleep"] = async (milliseconds) => {
       if (time.now() >= deadline)
-        throw new TransactionFailed("aborted", "patienceMs ran out while it waited for a lock or a moving range");
+        throw new TransactionFailed(
+          "aborted",
+          "patienceMs ran out while it waited for a lock or a moving range",
+        );
       await time.sleep(milliseconds);
     };
     return { ...surroundings, time: { ...time, sleep } };
@@ -101,10 +116,16 @@ export const openDatabase = (ask: Asking, { close, isolation: expected, time = r
   ): Promise<T> => {
     const { isolation } = await founded();
     if (before === "moved") await attendMoves(own);
-    return attempted((isolation === "serializable" ? locking : snapshots)(new Attempt(own, since)), run);
+    return attempted(
+      (isolation === "serializable" ? locking : snapshots)(new Attempt(own, since)),
+      run,
+    );
   };
 
-  const transaction: Database["transaction"] = async (run, { patienceMs = 30_000, onRetry } = {}) => {
+  const transaction: Database["transaction"] = async (
+    run,
+    { patienceMs = 30_000, onRetry } = {},
+  ) => {
     const since = time.now();
     let reason: Reason | undefined;
     for (let turn = 1; ; turn++) {
@@ -113,7 +134,8 @@ export const openDatabase = (ask: Asking, { close, isolation: expected, time = r
       } catch (error) {
         if (!(error instanceof Again)) throw failureOf(error);
         reason = error.reason;
-        if (time.now() - since >= patienceMs) throw new TransactionFailed("aborted", `${reason}, at the end of ${turn} tries`);
+        if (time.now() - since >= patienceMs)
+          throw new TransactionFailed("aborted", `${reason}, at the end of ${turn} tries`);
         onRetry?.(reason);
         await backoff(surroundings, turn + 1, 1_000);
       }
@@ -133,7 +155,11 @@ export const openDatabase = (ask: Asking, { close, isolation: expected, time = r
     ranges: async () => {
       await founded();
       const { ranges } = await routes.table(true);
-      return ranges.map(({ from, owner, source }) => ({ from, shard: owner, isMoving: source !== null }));
+      return ranges.map(({ from, owner, source }) => ({
+        from,
+        shard: owner,
+        isMoving: source !== null,
+      }));
     },
     split: async (key) => void (await change({ type: "split", key })),
     merge: async (key) => void (await change({ type: "merge", key })),
@@ -153,7 +179,10 @@ export const openDatabase = (ask: Asking, { close, isolation: expected, time = r
   };
 };
 
-const attempted = async <T>(isolated: ReturnType<typeof locking>, run: (tx: Transaction) => Promise<T>): Promise<T> => {
+const attempted = async <T>(
+  isolated: ReturnType<typeof locking>,
+  run: (tx: Transaction) => Promise<T>,
+): Promise<T> => {
   let failure: unknown;
   // An error of the database counts even if the program catches it.
   const kept: typeof isolated = {

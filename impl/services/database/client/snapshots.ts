@@ -20,7 +20,8 @@ export const snapshots = (attempt: Attempt): Isolated => {
     if (answer.type !== "time") throw new Error(`the directory answered with ${answer.type}`);
     return answer.time;
   };
-  const lookAfter = (names: readonly string[], shard: number) => all(names.map((name) => abandoned.look(name, shard)));
+  const lookAfter = (names: readonly string[], shard: number) =>
+    all(names.map((name) => abandoned.look(name, shard)));
 
   const read: Isolated["read"] = async (from, until, most) => {
     snapshot ??= await timeOf("now");
@@ -44,11 +45,23 @@ export const snapshots = (attempt: Attempt): Isolated => {
   };
 
   /** `holds`: the transaction has locks there, which it loses when it has to wait. */
-  const preparePart = async (shard: number, writes: KeyValue[], began: number, holds: boolean): Promise<void> => {
+  const preparePart = async (
+    shard: number,
+    writes: KeyValue[],
+    began: number,
+    holds: boolean,
+  ): Promise<void> => {
     for (let turn = 1; ; turn++) {
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
       attempt.involved.add(shard);
-      const wanted = { type: "prepare", transaction: name, begins, writes, snapshot: began, commits: null } as const;
+      const wanted = {
+        type: "prepare",
+        transaction: name,
+        begins,
+        writes,
+        snapshot: began,
+        commits: null,
+      } as const;
       const answer = await ask.shard(shard, wanted);
       if (answer.type === "prepared") return attempt.begun();
       if (answer.type === "conflict" || answer.type === "old") throw new Again(answer.type);

@@ -20,7 +20,11 @@ export const realTime: Timing = {
 };
 
 /** Waits longer each time, and not as long as others do. */
-export const backoff = async ({ time }: { readonly time: Timing }, turn: number, most = 200): Promise<void> => {
+export const backoff = async (
+  { time }: { readonly time: Timing },
+  turn: number,
+  most = 200,
+): Promise<void> => {
   const longest = Math.min(2 ** Math.min(turn, 16), most);
   await time.sleep(longest * (0.5 + time.random() / 2));
 };

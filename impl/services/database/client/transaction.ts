@@ -42,7 +42,9 @@ export const begun = (isolated: Isolated): Begun => {
   /** One after the other, also if the program does not wait: the first one decides on the transaction's home. */
   const inTurn = <T>(run: () => Promise<T>): Promise<T> => {
     if (hasEnded)
-      return Promise.reject(new Error("the transaction has ended: wait for all its calls before its function returns"));
+      return Promise.reject(
+        new Error("the transaction has ended: wait for all its calls before its function returns"),
+      );
     const next = last.then(run);
     last = next.catch(() => undefined);
     return next;
@@ -84,7 +86,9 @@ export const begun = (isolated: Isolated): Begun => {
           throw new RangeError(`most must be a whole number of at least 0, but it is ${most}`);
         const span = spanOf(given);
         if (span.until !== null && span.until <= span.from) return [];
-        const own = [...written].filter(([key]) => span.from <= key && (span.until === null || key < span.until));
+        const own = [...written].filter(
+          ([key]) => span.from <= key && (span.until === null || key < span.until),
+        );
         const found = new Map<string, string | null>();
         // Own deletions may take the place of as many rows.
         for (const { key, value } of await rowsIn(span, most + own.length)) found.set(key, value);
@@ -103,7 +107,9 @@ export const begun = (isolated: Isolated): Begun => {
 const check = (given: KeyValue): KeyValue => {
   const { data, error } = row.safeParse(given);
   if (data === undefined)
-    throw new RangeError(error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
+    throw new RangeError(
+      error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "),
+    );
   return data;
 };
 

@@ -7,13 +7,20 @@ import type { Session } from "./session.ts";
 const described = ({ id, address, since, name, version }: Session): string =>
   `id=${id} addr=${address} name=${name} age=${Math.floor((Date.now() - since) / 1000)} db=0 resp=${version}`;
 
-const parts: Readonly<Record<string, (session: Session, args: Words, server: ServerFacts) => Answer>> = {
+const parts: Readonly<
+  Record<string, (session: Session, args: Words, server: ServerFacts) => Answer>
+> = {
   ID: ({ id }) => id,
   INFO: (session) => ({ report: `${described(session)}\n` }),
-  LIST: (_, __, { sessions }) => ({ report: [...sessions].map((one) => `${described(one)}\n`).join("") }),
+  LIST: (_, __, { sessions }) => ({
+    report: [...sessions].map((one) => `${described(one)}\n`).join(""),
+  }),
   GETNAME: ({ name }) => (name === "" ? null : name),
   SETNAME: (session, [name = ""]) => {
-    if (/[^!-~]/.test(name)) throw new CallError("ERR Client names cannot contain spaces, newlines or special characters.");
+    if (/[^!-~]/.test(name))
+      throw new CallError(
+        "ERR Client names cannot contain spaces, newlines or special characters.",
+      );
     session.name = name;
     return OK;
   },
@@ -22,8 +29,13 @@ const parts: Readonly<Record<string, (session: Session, args: Words, server: Ser
 };
 
 /** CLIENT …: what clients ask and tell of themselves. */
-export const clientCall = (session: Session, [part, ...args]: Words, server: ServerFacts): Answer => {
+export const clientCall = (
+  session: Session,
+  [part, ...args]: Words,
+  server: ServerFacts,
+): Answer => {
   const known = part.toUpperCase();
-  if (!Object.hasOwn(parts, known)) throw new CallError(`ERR unknown subcommand '${part}'. Try CLIENT HELP.`);
+  if (!Object.hasOwn(parts, known))
+    throw new CallError(`ERR unknown subcommand '${part}'. Try CLIENT HELP.`);
   return parts[known](session, args, server);
 };

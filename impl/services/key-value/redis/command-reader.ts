@@ -39,14 +39,19 @@ export class CommandReader {
 
   /** The commands that these bytes complete. Throws `NoCommand` after those before the mistake. */
   *read(bytes: Buffer): Generator<Command | Refused> {
-    this.#bytes = this.#at === this.#bytes.length ? bytes : Buffer.concat([this.#bytes.subarray(this.#at), bytes]);
+    this.#bytes =
+      this.#at === this.#bytes.length
+        ? bytes
+        : Buffer.concat([this.#bytes.subarray(this.#at), bytes]);
     this.#at = 0;
     for (;;) {
       if (!(this.#left === 0 ? this.#begin() : this.#word())) return;
       if (this.#left > 0 || this.#words.length + this.#cost === 0) continue;
       const [words, cost] = [this.#words, this.#cost];
       [this.#words, this.#cost] = [[], 0];
-      yield cost <= this.#most ? { words, cost } : { refused: `ERR the command has ${cost} bytes; the most is ${this.#most}` };
+      yield cost <= this.#most
+        ? { words, cost }
+        : { refused: `ERR the command has ${cost} bytes; the most is ${this.#most}` };
     }
   }
 
@@ -55,11 +60,16 @@ export class CommandReader {
     const [start, end] = [this.#at, this.#line()];
     if (end === undefined) return false;
     if (this.#bytes[start] !== STAR) {
-      this.#words = wordsIn(this.#bytes.toString("latin1", start, end)).map((word) => textOf(Buffer.from(word, "latin1")));
+      this.#words = wordsIn(this.#bytes.toString("latin1", start, end)).map((word) =>
+        textOf(Buffer.from(word, "latin1")),
+      );
       this.#cost = this.#words.reduce((sum, word) => sum + costOf(word), 0);
       return true;
     }
-    this.#left = Math.max(0, numberIn(this.#bytes, start + 1, end, ANNOUNCED.words, "invalid multibulk length"));
+    this.#left = Math.max(
+      0,
+      numberIn(this.#bytes, start + 1, end, ANNOUNCED.words, "invalid multibulk length"),
+    );
     return true;
   }
 
@@ -76,8 +86,16 @@ export class CommandReader {
       const [start, end] = [this.#at, this.#line()];
       if (end === undefined) return false;
       if (this.#bytes[start] !== DOLLAR)
-        throw new NoCommand(`expected '$', got '${this.#bytes.toString("latin1", start, start + 1)}'`);
-      const length = numberIn(this.#bytes, start + 1, end, ANNOUNCED.wordBytes, "invalid bulk length");
+        throw new NoCommand(
+          `expected '$', got '${this.#bytes.toString("latin1", start, start + 1)}'`,
+        );
+      const length = numberIn(
+        this.#bytes,
+        start + 1,
+        end,
+        ANNOUNCED.wordBytes,
+        "invalid bulk length",
+      );
       if (length < 0) throw new NoCommand("invalid bulk length");
       if (this.#cost + length > this.#most) {
         this.#cost += length;
@@ -100,7 +118,8 @@ export class CommandReader {
   /** Goes on to the next line, and gives the end of this one. */
   #line(): number | undefined {
     const end = this.#bytes.indexOf(NEWLINE, this.#at);
-    if ((end === -1 ? this.#bytes.length : end) - this.#at > ANNOUNCED.lineBytes) throw new NoCommand("too big inline request");
+    if ((end === -1 ? this.#bytes.length : end) - this.#at > ANNOUNCED.lineBytes)
+      throw new NoCommand("too big inline request");
     if (end === -1) return undefined;
     const hasReturn = end > this.#at && this.#bytes[end - 1] === RETURN;
     this.#at = end + 1;

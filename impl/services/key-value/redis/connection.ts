@@ -12,7 +12,11 @@ const TOGETHER = { first: 16, most: 128 } as const;
 const LONG = 2 ** 20;
 
 /** Done when the connection has ended, for whatever reason. */
-export const serveConnection = async (socket: Socket, session: Session, service: Service): Promise<void> => {
+export const serveConnection = async (
+  socket: Socket,
+  session: Session,
+  service: Service,
+): Promise<void> => {
   const { store, server, limits } = service;
   const reader = new CommandReader(limits.commandBytes);
   /** In the order of the commands. Where there is none yet, the store is asked for it. */

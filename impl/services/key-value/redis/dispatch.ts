@@ -29,22 +29,36 @@ export type Step =
 /** They change what the server knows of the client. */
 const IN_TURN = ["HELLO", "RESET", "QUIT", "UNWATCH"];
 
-export const dispatch = (session: Session, command: Command, { store, server, limits }: Service): Step => {
+export const dispatch = (
+  session: Session,
+  command: Command,
+  { store, server, limits }: Service,
+): Step => {
   const { words } = command;
   const name = words[0].toUpperCase();
   const transacted = own(transactionCalls, name);
   const stored = transacted === undefined ? callOf(name) : undefined;
   const served = own(serverCalls, name);
   const known = transacted ?? stored ?? served;
-  const fault = known === undefined ? unknown(words) : (arityFault(words, known.arity) ?? checkSubcommand(name, words));
+  const fault =
+    known === undefined
+      ? unknown(words)
+      : (arityFault(words, known.arity) ?? checkSubcommand(name, words));
   if (fault !== undefined)
-    return { by: "server", answer: name === "EXEC" ? rejectExec(session, fault) : rejectCommand(session, fault) };
-  const run = (asked: Words): Answer => caught(() => serverCalls[asked[0].toUpperCase()].run(session, asked.slice(1), server));
-  if (transacted !== undefined) return { by: "turn", answer: () => caught(() => transacted.run(session, command, store, run)) };
+    return {
+      by: "server",
+      answer: name === "EXEC" ? rejectExec(session, fault) : rejectCommand(session, fault),
+    };
+  const run = (asked: Words): Answer =>
+    caught(() => serverCalls[asked[0].toUpperCase()].run(session, asked.slice(1), server));
+  if (transacted !== undefined)
+    return { by: "turn", answer: () => caught(() => transacted.run(session, command, store, run)) };
   const isQueued = session.transaction !== undefined && name !== "RESET" && name !== "QUIT";
   if (isQueued) return { by: "server", answer: queue(session, command, limits.commandBytes) };
   if (stored !== undefined) return { by: stored.isRead ? "read" : "write" };
-  return IN_TURN.includes(name) ? { by: "turn", answer: () => run(words) } : { by: "server", answer: run(words) };
+  return IN_TURN.includes(name)
+    ? { by: "turn", answer: () => run(words) }
+    : { by: "server", answer: run(words) };
 };
 
 const own = <T>(calls: Readonly<Record<string, T>>, name: string): T | undefined =>
@@ -60,7 +74,10 @@ const caught = <T extends Answer | Promise<Answer>>(run: () => T): T | Answer =>
 };
 
 const faultOf = (error: unknown): Answer => ({
-  error: error instanceof CallError ? error.message : `ERR ${error instanceof Error ? error.message : String(error)}`,
+  error:
+    error instanceof CallError
+      ? error.message
+      : `ERR ${error instanceof Error ? error.message : String(error)}`,
 });
 
 /** Characters of the arguments that are repeated. */

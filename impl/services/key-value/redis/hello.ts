@@ -5,10 +5,15 @@ import type { ServerFacts } from "./server-facts.ts";
 import type { Session } from "./session.ts";
 
 /** HELLO [2|3 [AUTH user password] [SETNAME name]]: chooses the version of the protocol. */
-export const hello = (session: Session, [version, ...options]: Words, { versions }: ServerFacts): Answer => {
+export const hello = (
+  session: Session,
+  [version, ...options]: Words,
+  { versions }: ServerFacts,
+): Answer => {
   if (version !== undefined && !/^-?\d+$/.test(version))
     throw new CallError("ERR Protocol version is not an integer or out of range");
-  if (version !== undefined && version !== "2" && version !== "3") throw new CallError("NOPROTO unsupported protocol version");
+  if (version !== undefined && version !== "2" && version !== "3")
+    throw new CallError("NOPROTO unsupported protocol version");
   let name: string | undefined;
   for (let at = 0; at < options.length; ) {
     const option = options[at].toUpperCase();
@@ -16,7 +21,8 @@ export const hello = (session: Session, [version, ...options]: Words, { versions
       name = options[at + 1];
       at += 2;
       // There are no passwords: the default user may do everything with any.
-    } else if (option === "AUTH" && at + 2 < options.length && options[at + 1] === "default") at += 3;
+    } else if (option === "AUTH" && at + 2 < options.length && options[at + 1] === "default")
+      at += 3;
     else if (option === "AUTH" && at + 2 < options.length)
       throw new CallError("WRONGPASS invalid username-password pair or user is disabled.");
     else throw syntaxError();

@@ -14,7 +14,10 @@ interface Passenger {
 }
 
 /** `most` is what a request may cost. */
-export const lane = (carry: Carry, most: number): ((commands: readonly Command[]) => Promise<readonly Reply[]>) => {
+export const lane = (
+  carry: Carry,
+  most: number,
+): ((commands: readonly Command[]) => Promise<readonly Reply[]>) => {
   let waiting: Passenger[] = [];
   let isBusy = false;
 
@@ -59,7 +62,9 @@ export const lane = (carry: Carry, most: number): ((commands: readonly Command[]
     });
 };
 
-const NOT_ASKED: Reply = { error: "ERR the store does not answer: it was not asked, so it was not done" };
+const NOT_ASKED: Reply = {
+  error: "ERR the store does not answer: it was not asked, so it was not done",
+};
 
 /** The first that wait, as many as fit into a request, and one at least. */
 const boarding = (waiting: readonly Passenger[], most: number): Words[] => {

@@ -33,5 +33,7 @@ export const wordsIn = (line: string): string[] => {
 
 const unescaped = (text: string): string =>
   text.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/gs, (_, code: string | undefined, letter: string) =>
-    code === undefined ? (escapes[letter] ?? letter) : String.fromCharCode(Number.parseInt(code, 16)),
+    code === undefined
+      ? (escapes[letter] ?? letter)
+      : String.fromCharCode(Number.parseInt(code, 16)),
   );

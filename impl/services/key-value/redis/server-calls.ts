@@ -25,7 +25,18 @@ const described = (name: string): Answer => {
   if (call === undefined && known === undefined) return null;
   const [first, last, step] = call?.keys ?? [0, 0, 0];
   const flags = call === undefined ? "fast" : call.isRead ? "readonly" : "write";
-  return [name.toLowerCase(), (call ?? known).arity, [{ status: flags }], first, last, step, [], [], [], []];
+  return [
+    name.toLowerCase(),
+    (call ?? known).arity,
+    [{ status: flags }],
+    first,
+    last,
+    step,
+    [],
+    [],
+    [],
+    [],
+  ];
 };
 
 const allNames = (): string[] => [...callNames, ...Object.keys(serverCalls)];
@@ -39,7 +50,8 @@ const command: ServerCall["run"] = (_, [part = "", ...rest]) => {
     DOCS: () => ({ map: [] }),
     GETKEYS: () => {
       const keys = rest.length === 0 ? [] : keysOf(callOf(rest[0]) ?? ({} as Call), rest);
-      if (keys === undefined || keys.length === 0) throw new CallError("ERR The command has no key arguments");
+      if (keys === undefined || keys.length === 0)
+        throw new CallError("ERR The command has no key arguments");
       return keys;
     },
   };
@@ -52,7 +64,9 @@ const config: ServerCall["run"] = (_, [part, ...patterns], { settings }) => {
   if (part.toUpperCase() !== "GET")
     throw new CallError(`ERR CONFIG ${part.toUpperCase()} is not supported: only CONFIG GET is`);
   const isWanted = patterns.map((pattern) => globOf(pattern.toLowerCase()));
-  return { map: Object.entries(settings).filter(([name]) => isWanted.some((wants) => wants(name))) };
+  return {
+    map: Object.entries(settings).filter(([name]) => isWanted.some((wants) => wants(name))),
+  };
 };
 
 const select: ServerCall["run"] = (_, [index]) => {

@@ -18,7 +18,10 @@ export interface ServerFacts {
 
 const ALL = ["all", "default", "everything"];
 
-export const serverFacts = (port: () => number, limits: RedisLimits = REDIS_LIMITS): ServerFacts => {
+export const serverFacts = (
+  port: () => number,
+  limits: RedisLimits = REDIS_LIMITS,
+): ServerFacts => {
   const sessions = new Set<Session>();
   const since = Date.now();
   let commands = 0;

@@ -24,7 +24,10 @@ export interface RedisServer {
  * Serves clients of Redis from a node of the key-value store: `await startRedis(node, { listen: 6379 })`. The node may be any of the
  * cluster, or a client of it. Rejects with the system's error if it cannot listen.
  */
-export const startRedis = async (node: KeyValueNode, { listen = 0, ...options }: RedisOptions = {}): Promise<RedisServer> => {
+export const startRedis = async (
+  node: KeyValueNode,
+  { listen = 0, ...options }: RedisOptions = {},
+): Promise<RedisServer> => {
   const limits = { ...REDIS_LIMITS, ...options.limits };
   const place = typeof listen === "number" ? { host: "127.0.0.1", port: listen } : placeOf(listen);
   let address = place;
@@ -46,7 +49,10 @@ export const startRedis = async (node: KeyValueNode, { listen = 0, ...options }:
     await serveConnection(socket, session, service);
   };
 
-  const listener = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true }, (socket) => void take(socket));
+  const listener = createServer(
+    { noDelay: true, keepAlive: true, allowHalfOpen: true },
+    (socket) => void take(socket),
+  );
   listener.listen({ host: place.host, port: place.port });
   await once(listener, "listening");
   // A connection that cannot be accepted does not concern the others.

@@ -9,7 +9,12 @@ import { lane } from "./lane.ts";
 
 /** A node of the key-value store in this process, or a client of nodes elsewhere. */
 export type KeyValueNode = Pick<
-  Calls<Omit<Schema, "commands" | "results"> & { commands: typeof keyValue.commands; results: typeof keyValue.results }>,
+  Calls<
+    Omit<Schema, "commands" | "results"> & {
+      commands: typeof keyValue.commands;
+      results: typeof keyValue.results;
+    }
+  >,
   "run" | "read"
 >;
 
@@ -22,7 +27,10 @@ export interface RedisStore {
   /** The versions of these keys. Those that do not exist get one, which takes a write. */
   watch?(keys: Words): Promise<Reply>;
   /** All or nothing, with nothing in between. Without an answer, a watched key has changed, and nothing was done. */
-  transaction(commands: readonly Words[], watched: readonly Watched[]): Promise<readonly Reply[] | undefined>;
+  transaction(
+    commands: readonly Words[],
+    watched: readonly Watched[],
+  ): Promise<readonly Reply[] | undefined>;
 }
 
 /**
@@ -35,7 +43,10 @@ const TOGETHER = 64 * 1024;
 const NOTHING: readonly Words[] = [["EXISTS", ""]];
 
 export const redisStore = (node: KeyValueNode): RedisStore => {
-  const run = async (commands: readonly Words[], more: Omit<Parameters<KeyValueNode["run"]>[0], "calls"> = {}) => {
+  const run = async (
+    commands: readonly Words[],
+    more: Omit<Parameters<KeyValueNode["run"]>[0], "calls"> = {},
+  ) => {
     // Nodes of earlier releases refuse this field, so it is sent only when it is needed.
     const times = commands.some(hasWideTime) ? { wideTimes: true as const } : {};
     const answer = await node.run({ calls: given(commands), ...times, ...more });
@@ -43,7 +54,8 @@ export const redisStore = (node: KeyValueNode): RedisStore => {
     if (answer.type === "changed") return undefined;
     throw new Error("why" in answer ? answer.why : `the store answers with ${answer.type}`);
   };
-  const done = async (commands: readonly Words[]): Promise<readonly Reply[]> => (await run(commands)) ?? [];
+  const done = async (commands: readonly Words[]): Promise<readonly Reply[]> =>
+    (await run(commands)) ?? [];
 
   const read = async (commands: readonly Words[]): Promise<readonly Reply[]> => {
     const calls = given(commands);
@@ -63,7 +75,10 @@ export const redisStore = (node: KeyValueNode): RedisStore => {
     write: lane(done, TOGETHER),
     watch: async (keys) => (await run([["WATCH", ...keys]], { watching: [...keys] }))?.[0] ?? null,
     transaction: (commands, watched) =>
-      run(commands.length > 0 ? commands : NOTHING, { whole: true, watched: watched.map(([key, version]) => [key, version]) }),
+      run(commands.length > 0 ? commands : NOTHING, {
+        whole: true,
+        watched: watched.map(([key, version]) => [key, version]),
+      }),
   };
 };
 

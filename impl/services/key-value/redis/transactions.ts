@@ -23,16 +23,19 @@ export const rejectExec = (session: Session, error: string): Answer => {
 export const queue = (session: Session, { words, cost }: Command, most: number): Answer => {
   const { transaction } = session;
   if (transaction === undefined) return OK;
-  if (transaction.cost + cost > most) return rejectCommand(session, `ERR the transaction has more than ${most} bytes`);
+  if (transaction.cost + cost > most)
+    return rejectCommand(session, `ERR the transaction has more than ${most} bytes`);
   // The store would reject only this command, and run the others.
-  if (callOf(words[0]) !== undefined && words.some(isTooLong)) return rejectCommand(session, tooLong);
+  if (callOf(words[0]) !== undefined && words.some(isTooLong))
+    return rejectCommand(session, tooLong);
   transaction.commands.push(words);
   transaction.cost += cost;
   return { status: "QUEUED" };
 };
 
 const multi = (session: Session): Answer => {
-  if (session.transaction !== undefined) return rejectCommand(session, "ERR MULTI calls can not be nested");
+  if (session.transaction !== undefined)
+    return rejectCommand(session, "ERR MULTI calls can not be nested");
   session.transaction = { commands: [], cost: 0, isBroken: false };
   return OK;
 };
@@ -44,35 +47,56 @@ const discard = (session: Session): Answer => {
 };
 
 /** What the server answers by itself is no part of the transaction, and comes in its place among the answers. */
-const exec = async (session: Session, store: RedisStore, own: (words: readonly string[]) => Answer): Promise<Answer> => {
+const exec = async (
+  session: Session,
+  store: RedisStore,
+  own: (words: readonly string[]) => Answer,
+): Promise<Answer> => {
   const { transaction, watched } = session;
   if (transaction === undefined) throw new CallError("ERR EXEC without MULTI");
   Object.assign(session, { transaction: undefined, watched: [] });
-  if (transaction.isBroken) throw new CallError("EXECABORT Transaction discarded because of previous errors.");
+  if (transaction.isBroken)
+    throw new CallError("EXECABORT Transaction discarded because of previous errors.");
   const { commands } = transaction;
   const stored = commands.filter(([name]) => callOf(name) !== undefined);
-  const replies = stored.length + watched.length === 0 ? [] : await store.transaction(stored, watched);
+  const replies =
+    stored.length + watched.length === 0 ? [] : await store.transaction(stored, watched);
   if (replies === undefined) return { none: "transaction" };
   let at = 0;
   return commands.map((words) => (callOf(words[0]) === undefined ? own(words) : replies[at++]));
 };
 
 /** The versions that these keys have now. A key that is watched already keeps the one that it had then. */
-const watch = async (session: Session, { words, cost }: Command, store: RedisStore): Promise<Answer> => {
-  if (session.transaction !== undefined) return rejectCommand(session, "ERR WATCH inside MULTI is not allowed");
+const watch = async (
+  session: Session,
+  { words, cost }: Command,
+  store: RedisStore,
+): Promise<Answer> => {
+  if (session.transaction !== undefined)
+    return rejectCommand(session, "ERR WATCH inside MULTI is not allowed");
   const keys = words.slice(1);
   const [found] = await store.read([{ words: ["WATCH", ...keys], cost }]);
-  const versions = Array.isArray(found) && found.includes(0) && store.watch ? await store.watch(keys) : found;
+  const versions =
+    Array.isArray(found) && found.includes(0) && store.watch ? await store.watch(keys) : found;
   if (!Array.isArray(versions)) return versions;
   const known = new Set(session.watched.map(([key]) => key));
-  session.watched.push(...keys.flatMap((key, at) => (known.has(key) ? [] : [[key, Number(versions[at])] as const])));
+  session.watched.push(
+    ...keys.flatMap((key, at) => (known.has(key) ? [] : [[key, Number(versions[at])] as const])),
+  );
   return OK;
 };
 
 type Own = (words: readonly string[]) => Answer;
-type Transacted = (session: Session, command: Command, store: RedisStore, own: Own) => Answer | Promise<Answer>;
+type Transacted = (
+  session: Session,
+  command: Command,
+  store: RedisStore,
+  own: Own,
+) => Answer | Promise<Answer>;
 
-export const transactionCalls: Readonly<Record<string, { readonly arity: number; readonly run: Transacted }>> = {
+export const transactionCalls: Readonly<
+  Record<string, { readonly arity: number; readonly run: Transacted }>
+> = {
   MULTI: { arity: 1, run: multi },
   DISCARD: { arity: 1, run: discard },
   EXEC: { arity: 1, run: (session, _, store, own) => exec(session, store, own) },

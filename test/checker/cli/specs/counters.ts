@@ -36,7 +36,12 @@ const ticking = (constants: { most: number }) =>
     },
   });
 
-export const counters = (constants: { counters: number; most: number; down?: boolean; unbounded?: boolean }) => {
+export const counters = (constants: {
+  counters: number;
+  most: number;
+  down?: boolean;
+  unbounded?: boolean;
+}) => {
   const Counter = ids("counter", constants.counters);
   return spec({
     name: "counters",
@@ -45,7 +50,8 @@ export const counters = (constants: { counters: number; most: number; down?: boo
     actions: {
       up: {
         params: { counter: Counter },
-        guard: (s, { counter }) => constants.unbounded === true || s.counter[counter].count < constants.most,
+        guard: (s, { counter }) =>
+          constants.unbounded === true || s.counter[counter].count < constants.most,
         effect: (s, { counter }) => {
           s.counter[counter].count++;
         },
@@ -61,16 +67,21 @@ export const counters = (constants: { counters: number; most: number; down?: boo
     },
     invariants: {
       /** Some counter is not at its end. */
-      someoneLags: when(constants.down === true, (s) => Counter.some((counter) => s.counter[counter].count < constants.most)),
+      someoneLags: when(constants.down === true, (s) =>
+        Counter.some((counter) => s.counter[counter].count < constants.most),
+      ),
     },
     witnesses: {
       someoneArrives: (s) => Counter.some((counter) => s.counter[counter].count === constants.most),
       someoneIsBeyond: (s) => Counter.some((counter) => s.counter[counter].count > 2),
     },
     refines: {
-      ticking: refinement(instance(ticking, { most: constants.counters * constants.most }), (s) => ({
-        ticks: Counter.values.reduce((sum, counter) => sum + s.counter[counter].count, 0),
-      })),
+      ticking: refinement(
+        instance(ticking, { most: constants.counters * constants.most }),
+        (s) => ({
+          ticks: Counter.values.reduce((sum, counter) => sum + s.counter[counter].count, 0),
+        }),
+      ),
     },
   });
 };
@@ -88,15 +99,38 @@ const lagging = (most: number) => ({
 const small = { counters: 2, most: 3, down: true };
 
 /** Each of the two goes to three, but never both at once. */
-export const good = instance(counters, small, { name: "good", allow: lagging(5), expect: { states: 15 } });
-export const miscounted = instance(counters, small, { name: "miscounted", allow: lagging(5), expect: { states: 14 } });
+export const good = instance(counters, small, {
+  name: "good",
+  allow: lagging(5),
+  expect: { states: 15 },
+});
+export const miscounted = instance(counters, small, {
+  name: "miscounted",
+  allow: lagging(5),
+  expect: { states: 14 },
+});
 export const violated = instance(counters, small, { name: "violated" });
-export const violatedAsRecorded = instance(counters, small, { name: "violated-as-recorded", expect: { verdict: "violated" } });
+export const violatedAsRecorded = instance(counters, small, {
+  name: "violated-as-recorded",
+  expect: { verdict: "violated" },
+});
 export const deadlocked = instance(counters, { counters: 1, most: 3 }, { name: "deadlocked" });
-export const unwitnessed = instance(counters, { ...small, most: 2 }, { name: "unwitnessed", allow: lagging(3) });
-export const erroneous = instance(counters, { counters: 1, most: 3, unbounded: true }, { name: "erroneous" });
+export const unwitnessed = instance(
+  counters,
+  { ...small, most: 2 },
+  { name: "unwitnessed", allow: lagging(3) },
+);
+export const erroneous = instance(
+  counters,
+  { counters: 1, most: 3, unbounded: true },
+  { name: "erroneous" },
+);
 /** Far more states than any test waits for. */
-export const endless = instance(counters, { counters: 9, most: 9, down: true }, { name: "endless" });
+export const endless = instance(
+  counters,
+  { counters: 9, most: 9, down: true },
+  { name: "endless" },
+);
 
 export const together = mutant(good, "all go up together", {
   actions: {

@@ -16,7 +16,10 @@ for (const [name, bug] of [
   test(`${name} reads as its transcript`, async () => {
     const result = await conforms(three, server(3, bug), mapping(three));
     expect(result.verdict).toBe(bug ? "diverges" : "conforms");
-    expectGolden(`conform/${name}`, `${conformLines({ ...result, seconds: 0 }, around).join("\n")}\n`);
+    expectGolden(
+      `conform/${name}`,
+      `${conformLines({ ...result, seconds: 0 }, around).join("\n")}\n`,
+    );
   });
 }
 
@@ -28,6 +31,11 @@ test("the server conforms for other numbers of clients", async () => {
   ]) {
     const some = instancesOf(undefined)(lock, { clients });
     const result = await conforms(some, server(clients), mapping(some));
-    expect(result).toMatchObject({ verdict: "conforms", states, neverMatched: [], insensitive: [] });
+    expect(result).toMatchObject({
+      verdict: "conforms",
+      states,
+      neverMatched: [],
+      insensitive: [],
+    });
   }
 });

@@ -19,7 +19,10 @@ export const lock = (constants: { clients: number }) => {
       },
       enter: {
         params: { c: Client },
-        guard: { asked: (s, { c }) => s.client[c] === "waiting", free: (s) => Client.every((c) => s.client[c] !== "holding") },
+        guard: {
+          asked: (s, { c }) => s.client[c] === "waiting",
+          free: (s) => Client.every((c) => s.client[c] !== "holding"),
+        },
         effect: (s, { c }) => {
           s.client[c] = "holding";
         },
@@ -46,14 +49,21 @@ interface State {
 
 /** The implementation: clients and a server that talk over a network which reorders. With the bug it forgets to look. */
 export const server = (clients: number, bug = false): TransitionSystem<State, Message> => ({
-  initial: () => [{ clients: Array(clients).fill("idle"), granted: undefined, queue: [], network: [] }],
-  key: (state) => JSON.stringify({ ...state, network: state.network.map((m) => JSON.stringify(m)).sort() }),
+  initial: () => [
+    { clients: Array(clients).fill("idle"), granted: undefined, queue: [], network: [] },
+  ],
+  key: (state) =>
+    JSON.stringify({ ...state, network: state.network.map((m) => JSON.stringify(m)).sort() }),
   *successors(state) {
     for (const [client, phase] of state.clients.entries()) {
       const send = (type: Message["type"]) => [...state.network, { type, client }];
       const as = (now: State["clients"][number]) => state.clients.with(client, now);
       const step = (action: string, type: Message["type"], now: State["clients"][number]) => {
-        return { action, args: { type, client }, state: { ...state, clients: as(now), network: send(type) } };
+        return {
+          action,
+          args: { type, client },
+          state: { ...state, clients: as(now), network: send(type) },
+        };
       };
       if (phase === "idle") yield step("ask", "Ask", "waiting");
       if (phase === "holding") yield step("leave", "Release", "idle");
@@ -74,20 +84,28 @@ const received = (state: State, { type, client }: Message, bug: boolean): State 
   const granted = type === "Release" ? undefined : state.granted;
   const [next, ...others] = queue;
   if (next === undefined || (granted !== undefined && !bug)) return { ...state, queue, granted };
-  return { ...state, queue: others, granted: next, network: [...state.network, { type: "Grant", client: next }] };
+  return {
+    ...state,
+    queue: others,
+    granted: next,
+    network: [...state.network, { type: "Grant", client: next }],
+  };
 };
 
 type Lock = ReturnType<typeof lock>;
 
 /** How the server is seen by the spec: its states, and which of its steps is which action. */
-export const mapping = ({ spec: { state } }: Instance<Lock>): Mapping<Lock, State, { action: string; args: Message }> => {
+export const mapping = ({
+  spec: { state },
+}: Instance<Lock>): Mapping<Lock, State, { action: string; args: Message }> => {
   const { values } = state.client.keys;
   return {
     view: ({ clients }) => ({ client: (c) => clients[values.indexOf(c)] }),
     actions: {
       ask: ({ client }) => ({ action: "ask", args: { c: values[client] } }),
       leave: ({ client }) => ({ action: "leave", args: { c: values[client] } }),
-      deliver: ({ type, client }) => (type === "Grant" ? { action: "enter", args: { c: values[client] } } : "stutter"),
+      deliver: ({ type, client }) =>
+        type === "Grant" ? { action: "enter", args: { c: values[client] } } : "stutter",
     },
   };
 };

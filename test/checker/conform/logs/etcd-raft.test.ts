@@ -34,23 +34,40 @@ const trace = readFileSync(new URL("etcd-raft.ndjson", import.meta.url), "utf8")
   .split("\n")
   .map((line) => JSON.parse(line) as Line);
 
-const follow = async (lines: readonly Line[]): Promise<LogResult & { readonly beyond: string | undefined }> => {
+const follow = async (
+  lines: readonly Line[],
+): Promise<LogResult & { readonly beyond: string | undefined }> => {
   const survey = new EtcdSurvey();
   lines.forEach((line, i) => survey.see(line, `trace:${i + 1}`));
   const { bounds } = survey;
   const reader = new EtcdReader(bounds);
   const events = lines.flatMap((line, i) =>
-    reader.read(line, `trace:${i + 1}`).map((event) => ({ event, file: "trace", line: i + 1, text: JSON.stringify(line) })),
+    reader
+      .read(line, `trace:${i + 1}`)
+      .map((event) => ({ event, file: "trace", line: i + 1, text: JSON.stringify(line) })),
   );
-  const result = await followLog(instance(raft, bounds.constants as unknown as Constants), inBatches(events), {});
+  const result = await followLog(
+    instance(raft, bounds.constants as unknown as Constants),
+    inBatches(events),
+    {},
+  );
   return { ...result, beyond: reader.beyond };
 };
 
 /** The trace with one event changed, and its line. */
-const changed = (which: (line: Line["event"]) => boolean, change: (event: Line["event"]) => object) => {
+const changed = (
+  which: (line: Line["event"]) => boolean,
+  change: (event: Line["event"]) => object,
+) => {
   const at = trace.findIndex(({ event }, i) => i > 50 && which(event));
   expect(at).toBeGreaterThan(50);
-  return { line: at + 1, lines: trace.with(at, { ...trace[at], event: { ...trace[at].event, ...change(trace[at].event) } }) };
+  return {
+    line: at + 1,
+    lines: trace.with(at, {
+      ...trace[at],
+      event: { ...trace[at].event, ...change(trace[at].event) },
+    }),
+  };
 };
 
 test("etcd does as the spec says, through two elections and many lost messages", async () => {
@@ -70,9 +87,15 @@ test("a follower that takes more to be committed than it was told is found", asy
 test("a message that nobody sent is found where it takes effect", async () => {
   const at = trace.findIndex(({ event }) => event.name === "SendRequestVoteRequest");
   const { to } = trace[at].event.msg as { to: string };
-  const effect = trace.findIndex(({ event }, i) => i > at && event.name === "BecomeFollower" && event.nid === to);
+  const effect = trace.findIndex(
+    ({ event }, i) => i > at && event.name === "BecomeFollower" && event.nid === to,
+  );
   const result = await follow(trace.toSpliced(at, 1));
-  expect(result).toMatchObject({ verdict: "diverges", at: { line: effect }, divergence: { class: "no-action-enabled" } });
+  expect(result).toMatchObject({
+    verdict: "diverges",
+    at: { line: effect },
+    divergence: { class: "no-action-enabled" },
+  });
 });
 
 test("what follows a change of the configuration is left out, and that is said", async () => {

@@ -4,7 +4,15 @@ import { interleave } from "../../../../checker/conform/logs/interleave.ts";
 import type { LogEvent } from "../../../../checker/conform/logs/log-event.ts";
 import { filesPool, nodesPool } from "../../../../checker/conform/logs/pool.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
-import { boolean, ids, instance, mapOf, record, setOf, spec } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  mapOf,
+  record,
+  setOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { randomOf } from "../../history/random-history.ts";
 import { inBatches, logged, randomRun } from "./logs.ts";
 
@@ -15,7 +23,10 @@ test("what a run of the spec logs is followed, whatever it leaves out", async ()
     const random = randomOf(seed);
     const events = randomRun(three, 30, random).map(({ does, args, after = {} }): LogEvent => {
       const some = Object.fromEntries(Object.entries(after).filter(() => random(2) === 0));
-      return { ...(random(4) === 0 ? {} : { does, ...(random(2) === 0 ? { args } : {}) }), after: some } as LogEvent;
+      return {
+        ...(random(4) === 0 ? {} : { does, ...(random(2) === 0 ? { args } : {}) }),
+        after: some,
+      } as LogEvent;
     });
     const result = await followLog(three, inBatches(logged(events)), {});
     expect(result, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
@@ -41,7 +52,9 @@ test("one event less, or another value, is found at its line", async () => {
       closest: [{ attempts: [{ outcome: { refusals: [{ condition: "everyonePrepared" }] } }] }],
     },
   });
-  expect(await of(events.with(6, { does: "tmCommit", after: { tm: { state: "aborted" } } }))).toMatchObject({
+  expect(
+    await of(events.with(6, { does: "tmCommit", after: { tm: { state: "aborted" } } })),
+  ).toMatchObject({
     verdict: "diverges",
     divergence: { class: "post-mismatch" },
   });
@@ -63,11 +76,20 @@ const locally = (event: LogEvent): LogEvent => {
 test("logs of several nodes are followed in any order that fits", async () => {
   for (let seed = 0; seed < 20; seed++) {
     const events = randomRun(three, 40, randomOf(seed)).map(locally);
-    const files = ["rm3", "tm", "rm1", "rm2"].map((node) => events.filter((event) => event.node === node));
-    const all = await interleave(three, filesPool(files.map((own, i) => inBatches(logged(own, `${i}`)))), {});
+    const files = ["rm3", "tm", "rm1", "rm2"].map((node) =>
+      events.filter((event) => event.node === node),
+    );
+    const all = await interleave(
+      three,
+      filesPool(files.map((own, i) => inBatches(logged(own, `${i}`)))),
+      {},
+    );
     expect(all, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
     // In one file, each node's lines late by another time.
-    const late = events.map((event, i) => ({ event, at: i + { tm: 0, rm1: 9, rm2: 4, rm3: 14 }[event.node as "tm"] }));
+    const late = events.map((event, i) => ({
+      event,
+      at: i + { tm: 0, rm1: 9, rm2: 4, rm3: 14 }[event.node as "tm"],
+    }));
     const mixed = late.sort((one, other) => one.at - other.at).map(({ event }) => event);
     const one = await interleave(three, nodesPool(inBatches(logged(mixed))), {});
     expect(one, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
@@ -85,7 +107,10 @@ test("what is missing in one log is blamed, and what waits for it is named", asy
   ];
   const of = (...logs: LogEvent[][]) =>
     interleave(three, filesPool(logs.map((log, i) => inBatches(logged(log, `${i}.ndjson`)))), {});
-  expect(await of(tm("rm1", "rm2", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({ verdict: "conforms", steps: 10 });
+  expect(await of(tm("rm1", "rm2", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
+    verdict: "conforms",
+    steps: 10,
+  });
   expect(await of(tm("rm1", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
     verdict: "diverges",
     steps: 5,
@@ -152,7 +177,10 @@ test("long logs are followed in memory that does not grow, and a mistake far on 
         ),
       ),
     );
-  expect(await interleave(writers, files(events), {})).toMatchObject({ verdict: "conforms", steps: 10_000 });
+  expect(await interleave(writers, files(events), {})).toMatchObject({
+    verdict: "conforms",
+    steps: 10_000,
+  });
 
   // Somebody forgets to unlock.
   const at = events.findIndex(({ does }, i) => i > 8_000 && does === "unlock");

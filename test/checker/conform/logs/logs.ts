@@ -8,7 +8,11 @@ import type { Json } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 
 /** So many steps of a run, each with the whole state after it. */
-export const randomRun = (instance: Instance<AnySpec>, steps: number, random: (below: number) => number): LogEvent[] => {
+export const randomRun = (
+  instance: Instance<AnySpec>,
+  steps: number,
+  random: (below: number) => number,
+): LogEvent[] => {
   const model = modelOf(instance, []);
   let state = build(model.variables, model.initials[0], "init");
   const events: LogEvent[] = [];
@@ -33,6 +37,9 @@ export const randomRun = (instance: Instance<AnySpec>, steps: number, random: (b
 export const logged = (events: readonly LogEvent[], file = "run.ndjson"): Logged[] =>
   events.map((event, i) => ({ event, file, line: i + 1, text: JSON.stringify(event) }));
 
-export async function* inBatches(events: readonly Logged[], size = 7): AsyncGenerator<readonly Logged[]> {
+export async function* inBatches(
+  events: readonly Logged[],
+  size = 7,
+): AsyncGenerator<readonly Logged[]> {
   for (let i = 0; i < events.length; i += size) yield events.slice(i, i + size);
 }

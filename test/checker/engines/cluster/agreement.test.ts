@@ -37,16 +37,20 @@ test("a worker that does a job again finds the same successors", () => {
   for (const pace of [PACES["never compared"], BATCHED.batched]) {
     const expander = new Expander(model, pace);
     const { words } = expander.expand(initial, []);
-    for (let again = 0; again < 3; again++) expect(expander.expand(initial, []).words).toEqual(words);
+    for (let again = 0; again < 3; again++)
+      expect(expander.expand(initial, []).words).toEqual(words);
   }
 });
 
 test.runIf(isLarge)("up to symmetry", () => agree(modelOf(commit(5), undefined, true)));
 
-test.for([...violations, ...refinements].filter((_, i) => isLarge || i % 16 === 0))("%s", async ([, one, properties]) => {
-  await agree(modelOf(one, properties));
-  if (isLarge) await agree(modelOf(one, properties), true);
-});
+test.for([...violations, ...refinements].filter((_, i) => isLarge || i % 16 === 0))(
+  "%s",
+  async ([, one, properties]) => {
+    await agree(modelOf(one, properties));
+    if (isLarge) await agree(modelOf(one, properties), true);
+  },
+);
 
 for (const { instances, mutants } of isLarge ? await catalogued(2_000) : [])
   for (const one of [...instances.slice(0, 1), ...mutants.slice(0, 1)])
@@ -71,11 +75,20 @@ test("the limit on states ends the search after the depth that passes it", async
 test.for<[string, (file: string, other: string) => void, RegExp]>([
   ["lost", (file) => rmSync(file), /No files found/],
   ["cut short", (file) => truncateSync(file, 100), /magic bytes/],
-  ["replaced", (file, other) => copyFileSync(other, file), /is damaged: \d+ states were written, and 1 are read/],
+  [
+    "replaced",
+    (file, other) => copyFileSync(other, file),
+    /is damaged: \d+ states were written, and 1 are read/,
+  ],
 ])("a file that is %s is an error", async ([, damage, said]) => {
   const beforeJob = (job: Job, folder: string) => {
     if (job.kind !== "merge" || job.depth !== 2) return;
-    damage(join(folder, job.successors.files[0]), join(folder, "states-1", readdirSync(join(folder, "states-1"))[0]));
+    damage(
+      join(folder, job.successors.files[0]),
+      join(folder, "states-1", readdirSync(join(folder, "states-1"))[0]),
+    );
   };
-  expect((await byCluster(database, modelOf(commit(2)), { batch: 100, beforeJob })).ending).toMatch(said);
+  expect((await byCluster(database, modelOf(commit(2)), { batch: 100, beforeJob })).ending).toMatch(
+    said,
+  );
 });

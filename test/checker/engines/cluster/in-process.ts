@@ -18,13 +18,19 @@ import type { Searched } from "../../../../checker/search/search.ts";
 import { BATCHED, PACES } from "../compiled/summary.ts";
 
 const told = (model: Model, search: Searched, ending: Ending) => {
-  const keys = (run: readonly PlainState[] = []) => run.map((state) => keyOf(model.variables, state));
-  if (typeof ending === "object") return { ending: String(ending.thrown), run: keys(search.failure?.run()) };
+  const keys = (run: readonly PlainState[] = []) =>
+    run.map((state) => keyOf(model.variables, state));
+  if (typeof ending === "object")
+    return { ending: String(ending.thrown), run: keys(search.failure?.run()) };
   const { states, generated, depth, cut, taken } = search;
   return {
     ...{ ending, states, generated, depth, cut, taken },
     findings: search.findings.map(({ run, ...finding }) => ({ ...finding, run: keys(run()) })),
-    witnessed: [...search.witnessed].map(([name, witness]) => [name, witness.depth, keys(witness.run())]),
+    witnessed: [...search.witnessed].map(([name, witness]) => [
+      name,
+      witness.depth,
+      keys(witness.run()),
+    ]),
     coverage: states > 0 && search.coverage(),
   };
 };
@@ -39,7 +45,11 @@ interface Options extends CheckOptions {
   readonly beforeJob?: (job: Job, folder: string) => void;
 }
 
-export const byCluster = async (database: Database, model: Model, { batch, beforeJob, ...options }: Options) => {
+export const byCluster = async (
+  database: Database,
+  model: Model,
+  { batch, beforeJob, ...options }: Options,
+) => {
   // A name that SQL, patterns and partitions would each misread.
   const folder = mkdtempSync(join(tmpdir(), "w0=quorate's [store]-"));
   const own = new Expander(model);
@@ -48,7 +58,10 @@ export const byCluster = async (database: Database, model: Model, { batch, befor
   let turn = 0;
   const attempt = async (job: Job) => {
     const worker = job.kind === "expand" ? turn++ % 2 : 0;
-    workers[worker] ??= new Expander(model, worker === 0 ? BATCHED.batched : PACES["never compared"]);
+    workers[worker] ??= new Expander(
+      model,
+      worker === 0 ? BATCHED.batched : PACES["never compared"],
+    );
     const answer = await doJob(job, store, workers[worker]);
     if ("report" in answer && answer.report.failure) workers[worker] = undefined;
     return JSON.parse(JSON.stringify(answer));
@@ -65,7 +78,11 @@ export const byCluster = async (database: Database, model: Model, { batch, befor
   };
   try {
     const search = new ClusterSearch(own, store, batch);
-    return told(model, search, await search.run(dispatch, options).catch((thrown: unknown) => ({ thrown })));
+    return told(
+      model,
+      search,
+      await search.run(dispatch, options).catch((thrown: unknown) => ({ thrown })),
+    );
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -3,7 +3,11 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { built } from "../../../build.setup.ts";
-import { answers, realServer, startRealServer } from "../../../impl/services/key-value/redis/real-server.ts";
+import {
+  answers,
+  realServer,
+  startRealServer,
+} from "../../../impl/services/key-value/redis/real-server.ts";
 import { folder } from "../../cli/folder.ts";
 import { type Ended, quorate, start } from "../../cli/quorate.ts";
 
@@ -27,15 +31,19 @@ const grid = () => spec({
 export const one = instance(grid, {});
 `;
 
-const allow = (cwd: string, most: number) => writeFileSync(join(cwd, "most.mts"), `export const most = ${most};`);
+const allow = (cwd: string, most: number) =>
+  writeFileSync(join(cwd, "most.mts"), `export const most = ${most};`);
 
 const told = ({ status, stdout }: Ended) => {
-  const { seconds, statesPerSecond, generatedPerSecond, bytesPerState, ...result } = JSON.parse(stdout);
+  const { seconds, statesPerSecond, generatedPerSecond, bytesPerState, ...result } =
+    JSON.parse(stdout);
   return { status, ...result };
 };
 
 const says = ({ child }: ReturnType<typeof start>, text: string) =>
-  new Promise<void>((resolve) => child.stderr!.on("data", (chunk) => String(chunk).includes(text) && resolve()));
+  new Promise<void>((resolve) =>
+    child.stderr!.on("data", (chunk) => String(chunk).includes(text) && resolve()),
+  );
 
 const project = async () => {
   const redis = await startRealServer(realServer!);
@@ -44,7 +52,12 @@ const project = async () => {
   writeFileSync(join(cwd, "grid.mts"), GRID);
   allow(cwd, 10);
   const store = join(cwd, "store");
-  const flags = ["--cluster", `redis://${redis.address.host}:${redis.address.port}`, "--store", store];
+  const flags = [
+    "--cluster",
+    `redis://${redis.address.host}:${redis.address.port}`,
+    "--store",
+    store,
+  ];
   return {
     ...{ redis, cwd, store },
     worker: (at = cwd, ...args: string[]) => start(at, "worker", ...flags, ...args),
@@ -57,8 +70,14 @@ describe.skipIf(realServer === undefined)("with a server of Redis", () => {
   test("two workers tell what one thread tells, leave no files, and end when they are asked to", async () => {
     const { worker, check, alone, store } = await project();
     const workers = [worker(), worker()];
-    for (const args of [["two-phase-commit/8"], ["two-phase-commit", "--constants", '{"resourceManagers":4}']])
-      expect(told(await check(...args).ended)).toEqual({ ...(await alone(...args)), verdict: "verified" });
+    for (const args of [
+      ["two-phase-commit/8"],
+      ["two-phase-commit", "--constants", '{"resourceManagers":4}'],
+    ])
+      expect(told(await check(...args).ended)).toEqual({
+        ...(await alone(...args)),
+        verdict: "verified",
+      });
     expect(readdirSync(store)).toEqual([]);
     for (const { child, ended } of workers) {
       child.kill("SIGTERM");
@@ -75,7 +94,10 @@ describe.skipIf(realServer === undefined)("with a server of Redis", () => {
     worker();
     expect(told(await checking.ended)).toEqual({ ...(await alone("grid.mts")), states: 36 });
     allow(cwd, 7);
-    expect(told(await check("grid.mts").ended)).toEqual({ ...(await alone("grid.mts")), verdict: "violated" });
+    expect(told(await check("grid.mts").ended)).toEqual({
+      ...(await alone("grid.mts")),
+      verdict: "violated",
+    });
   });
 
   test("jobs that Redis has lost are handed out again", async () => {
@@ -93,18 +115,27 @@ describe.skipIf(realServer === undefined)("with a server of Redis", () => {
     worker(`${cwd}-copy`);
     expect(told(await check("grid.mts").ended).verdict).toBe("verified");
     allow(cwd, 7);
-    expect(told(await check("grid.mts").ended)).toMatchObject({ status: 2, message: expect.stringContaining("differs from") });
+    expect(told(await check("grid.mts").ended)).toMatchObject({
+      status: 2,
+      message: expect.stringContaining("differs from"),
+    });
   });
 
   test("a worker with another store is an error", async () => {
     const { worker, check, cwd } = await project();
     worker(cwd, "--store", "elsewhere");
-    expect(told(await check("grid.mts").ended)).toMatchObject({ status: 2, message: expect.stringContaining("shared folder") });
+    expect(told(await check("grid.mts").ended)).toMatchObject({
+      status: 2,
+      message: expect.stringContaining("shared folder"),
+    });
   });
 
   test("the limit on time holds without a worker, and Ctrl-C without Redis", async () => {
     const { check, redis } = await project();
-    expect(told(await check("grid.mts", "--time", "0.2").ended)).toMatchObject({ status: 3, stoppedBy: "time" });
+    expect(told(await check("grid.mts", "--time", "0.2").ended)).toMatchObject({
+      status: 3,
+      stoppedBy: "time",
+    });
     const checking = check("grid.mts");
     await says(checking, "waiting for a worker");
     await Promise.all([says(checking, "lost Redis"), redis.close()]);
@@ -115,7 +146,11 @@ describe.skipIf(realServer === undefined)("with a server of Redis", () => {
   test("a wrong password is an error that does not show it", async () => {
     const { check, redis } = await project();
     const { host, port } = redis.address;
-    const { stdout, stderr } = await check("grid.mts", "--cluster", `redis://ann:sesame@${host}:${port}`).ended;
+    const { stdout, stderr } = await check(
+      "grid.mts",
+      "--cluster",
+      `redis://ann:sesame@${host}:${port}`,
+    ).ended;
     expect(stdout).toContain(`cannot connect to Redis at ${host}:${port}`);
     expect(stdout + stderr).not.toContain("sesame");
   });

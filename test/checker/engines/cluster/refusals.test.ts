@@ -5,12 +5,22 @@ import { check } from "../../../../checker/check/check.ts";
 import { peer } from "../../../../checker/engines/cluster/peers.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
-import { boolean, eventually, instance, instancesOf, spec } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  eventually,
+  instance,
+  instancesOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { folder } from "../../cli/folder.ts";
 
 const cluster = { redis: "no address", store: folder() };
 const two = instancesOf(import.meta.url)(twoPhaseCommit, { resourceManagers: 2 });
-const refusal = (said: string) => ({ verdict: "error", states: 0, message: expect.stringContaining(said) });
+const refusal = (said: string) => ({
+  verdict: "error",
+  states: 0,
+  message: expect.stringContaining(said),
+});
 const file = join(folder(), "file");
 writeFileSync(file, "");
 
@@ -29,7 +39,9 @@ test.for<[string, CheckOptions]>([
 });
 
 test("an instance that workers cannot import", async () => {
-  expect(await check(instance(twoPhaseCommit, { resourceManagers: 2 }), { cluster })).toMatchObject(refusal("has no address"));
+  expect(await check(instance(twoPhaseCommit, { resourceManagers: 2 }), { cluster })).toMatchObject(
+    refusal("has no address"),
+  );
 });
 
 test("liveness, with the flags that check the rest", async () => {
@@ -47,5 +59,7 @@ test("liveness, with the flags that check the rest", async () => {
 
 test("a package that is missing", async () => {
   const missing = Object.assign(new Error("Cannot find package"), { code: "ERR_MODULE_NOT_FOUND" });
-  await expect(peer("bullmq", () => Promise.reject(missing))).rejects.toThrow(/^bullmq is not installed.* npm install bullmq/);
+  await expect(peer("bullmq", () => Promise.reject(missing))).rejects.toThrow(
+    /^bullmq is not installed.* npm install bullmq/,
+  );
 });

@@ -7,7 +7,10 @@ import { connectTo, redactRedisError } from "../../../../checker/engines/cluster
 import { parseRedisAddress } from "../../../../checker/engines/cluster/redis-address.ts";
 
 /** Connects to a server that handles the first bytes in this way. Returns those bytes and the error. */
-const connectToMock = async (address: (port: number) => string, respond: (socket: Socket, bytes: Buffer) => void) => {
+const connectToMock = async (
+  address: (port: number) => string,
+  respond: (socket: Socket, bytes: Buffer) => void,
+) => {
   let received = "";
   const server = createServer((socket) => {
     onTestFinished(() => void socket.destroy());
@@ -19,7 +22,9 @@ const connectToMock = async (address: (port: number) => string, respond: (socket
   }).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
-  const error = await connectTo(address((server.address() as AddressInfo).port), () => {}).catch((thrown) => thrown);
+  const error = await connectTo(address((server.address() as AddressInfo).port), () => {}).catch(
+    (thrown) => thrown,
+  );
   return { received, error: inspect(error) };
 };
 
@@ -36,7 +41,8 @@ test.each(["rediss", "REDISS", " rediss"])("%j starts TLS and names the server",
 test("a password that the server repeats is not printed", async () => {
   const address = (port: number) => `redis://ann:ses%40me@127.0.0.1:${port}`;
   const { received, error } = await connectToMock(address, (socket, bytes) => {
-    for (const _command of bytes.toString().matchAll(/^\*/gm)) socket.write("-WRONGPASS ses@me is wrong\r\n");
+    for (const _command of bytes.toString().matchAll(/^\*/gm))
+      socket.write("-WRONGPASS ses@me is wrong\r\n");
   });
   expect(received).toContain("ses@me");
   expect(error).toContain("WRONGPASS *** is wrong");
@@ -44,17 +50,25 @@ test("a password that the server repeats is not printed", async () => {
 });
 
 test("later errors lose the command and its arguments", () => {
-  const error = Object.assign(new Error("ERR unknown command 'auth', with args beginning with: 'sesa"), {
-    command: { name: "auth", args: ["sesame"] },
-  });
+  const error = Object.assign(
+    new Error("ERR unknown command 'auth', with args beginning with: 'sesa"),
+    {
+      command: { name: "auth", args: ["sesame"] },
+    },
+  );
   const printed = inspect(redactRedisError(error, "redis://:sesame@localhost"));
   expect(printed).toContain("unknown command 'auth'");
   expect(printed).not.toContain("sesa");
 });
 
-test.each(["1234#x", "1234?x", "1234/x", "1234%x"])("the unescaped password %s is refused and not printed", (password) => {
-  expect(() => parseRedisAddress(`redis://ann:${password}@localhost`)).toThrow(/^(?!.*1234).*Percent-encode/);
-});
+test.each(["1234#x", "1234?x", "1234/x", "1234%x"])(
+  "the unescaped password %s is refused and not printed",
+  (password) => {
+    expect(() => parseRedisAddress(`redis://ann:${password}@localhost`)).toThrow(
+      /^(?!.*1234).*Percent-encode/,
+    );
+  },
+);
 
 test("an address has the usual parts, and an IP address is no server name", () => {
   expect(parseRedisAddress("rediss://ann:a%2Fb@[::1]:7000/3?tls=")).toEqual({

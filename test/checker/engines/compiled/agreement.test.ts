@@ -19,7 +19,9 @@ const OF_LARGE_ONES = 30;
 const SMALL = 10_000;
 
 const mostOf = ({ options }: Instance<AnySpec>): number =>
-  (options.expect?.states ?? Number.POSITIVE_INFINITY) <= SMALL ? Number.POSITIVE_INFINITY : OF_LARGE_ONES;
+  (options.expect?.states ?? Number.POSITIVE_INFINITY) <= SMALL
+    ? Number.POSITIVE_INFINITY
+    : OF_LARGE_ONES;
 
 const isInstance = (value: unknown): value is Instance<AnySpec> & { readonly mutant?: string } =>
   typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";
@@ -28,7 +30,10 @@ const agree = (instance: Instance<AnySpec>, most: number): void => {
   const model = modelOf(instance, []);
   const reference = referenceGraph(model, most);
   for (const way of WAYS)
-    expect({ way, ...comparable(compiledGraph(model, way, most), way) }).toEqual({ way, ...comparable(reference, way) });
+    expect({ way, ...comparable(compiledGraph(model, way, most), way) }).toEqual({
+      way,
+      ...comparable(reference, way),
+    });
 };
 
 const modules = await Promise.all(catalogue.map(({ load }) => load()));
@@ -42,6 +47,16 @@ describe.runIf(isLarge)("the catalogue", () => {
 });
 
 describe("the language", () => {
-  const specimens: readonly Instance<AnySpec>[] = [...values, ...sets, ...nested, ...networks, ...wideNetworks, ...parameters];
-  test.for(specimens.map((instance) => [instance.target, instance] as const))("%s", ([, instance]) => agree(instance, MOST));
+  const specimens: readonly Instance<AnySpec>[] = [
+    ...values,
+    ...sets,
+    ...nested,
+    ...networks,
+    ...wideNetworks,
+    ...parameters,
+  ];
+  test.for(specimens.map((instance) => [instance.target, instance] as const))(
+    "%s",
+    ([, instance]) => agree(instance, MOST),
+  );
 });

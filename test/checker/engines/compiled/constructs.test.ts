@@ -22,24 +22,39 @@ describe("works alike", () => {
     const reference = referenceGraph(model, STATES);
     expect(reference.refused).toBeUndefined();
     for (const way of WAYS) {
-      expect({ way, ...comparable(compiledGraph(model, way, STATES), way) }).toEqual({ way, ...comparable(reference, way) });
+      expect({ way, ...comparable(compiledGraph(model, way, STATES), way) }).toEqual({
+        way,
+        ...comparable(reference, way),
+      });
     }
     expect(byCompiled(model, undefined, limits)).toEqual(byReference(model, limits));
   });
 });
 
 describe("is refused", () => {
-  const tables = { ...COMPILED_ONLY, ...REPLACED, ...GUARDS, ...VALUES, ...COLLECTIONS, ...EFFECTS, ...MISREAD };
+  const tables = {
+    ...COMPILED_ONLY,
+    ...REPLACED,
+    ...GUARDS,
+    ...VALUES,
+    ...COLLECTIONS,
+    ...EFFECTS,
+    ...MISREAD,
+  };
   test.for(Object.entries(tables))("%s", ([, [construct, compiled, reference, noticed]]) => {
     const model = modelWith(construct);
-    const [said, worded] = [byCompiled(model, undefined, limits).came, byReference(model, limits).came];
+    const [said, worded] = [
+      byCompiled(model, undefined, limits).came,
+      byReference(model, limits).came,
+    ];
     expect(said).toMatch(compiled);
     if (reference === undefined) {
       expect(worded).not.toMatch(/Error/);
     } else {
       expect(worded).toMatch(reference);
       expect(said).toBe(worded);
-      if (!noticed) expect(compiledGraph(model, "kernel", STATES).refused?.action).toBe("construct");
+      if (!noticed)
+        expect(compiledGraph(model, "kernel", STATES).refused?.action).toBe("construct");
     }
   });
 });
@@ -50,11 +65,15 @@ describe("is the same twice, or else caught", () => {
       byCompiled(modelWith(construct()), undefined, limits).came,
       byReference(modelWith(construct()), limits).came,
     ]) {
-      expect(came).toMatch(/^SpecError: servers\.construct\(i=server\d, j=server\d, m=Ask\(.*\)\):? /);
+      expect(came).toMatch(
+        /^SpecError: servers\.construct\(i=server\d, j=server\d, m=Ask\(.*\)\):? /,
+      );
     }
   });
 
   test.for(Object.entries(STEADY))("%s", ([, construct]) => {
-    expect(byCompiled(modelWith(construct()), undefined, limits)).toEqual(byReference(modelWith(construct()), limits));
+    expect(byCompiled(modelWith(construct()), undefined, limits)).toEqual(
+      byReference(modelWith(construct()), limits),
+    );
   });
 });

@@ -1,7 +1,18 @@
 // History may be written and asked about; a compiled run finds out when something that is done depends on it.
 import { describe, expect, test } from "vitest";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { boolean, ghost, ids, instance, listOf, mapOf, range, record, setOf, spec } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  ghost,
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  range,
+  record,
+  setOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { byCompiled, byReference, UNCOMPARED } from "./summary.ts";
 
 const NODE = ids("node", 2);
@@ -43,13 +54,24 @@ const toggles = ({ guard, effect, params }: Recipe) =>
 
 /** Without sampling, as in nearly all states of a large search. */
 const saying = (recipe: Recipe) =>
-  byCompiled(modelOf(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose), UNCOMPARED).came;
+  byCompiled(
+    modelOf(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose),
+    UNCOMPARED,
+  ).came;
 
 const DEPENDS: readonly (readonly [name: string, what: string, recipe: Recipe])[] = [
   ["a guard", "whether it is enabled", { guard: (s) => s.past.ups.size < 2 }],
-  ["a guard, of a ghost in a record", "whether it is enabled", { guard: (s, { node }) => s.node[node].kept.starts > 1 }],
+  [
+    "a guard, of a ghost in a record",
+    "whether it is enabled",
+    { guard: (s, { node }) => s.node[node].kept.starts > 1 },
+  ],
   ["a value", "what it does", { effect: (s, { node }) => void (s.n = s.node[node].kept.starts) }],
-  ["a choice", "what it does", { effect: (s, { node }) => void (s.past.ups.has(node) && (s.node[node].up = true)) }],
+  [
+    "a choice",
+    "what it does",
+    { effect: (s, { node }) => void (s.past.ups.has(node) && (s.node[node].up = true)) },
+  ],
   ["a skipped write", "what it does", { effect: (s) => void (s.past.ups.size > 0 || (s.n = 1)) }],
   [
     "a write that changes nothing when it is first made",
@@ -59,21 +81,38 @@ const DEPENDS: readonly (readonly [name: string, what: string, recipe: Recipe])[
   [
     "an effect that throws with the initial history",
     "what it does",
-    { guard: (s) => s.node[0].up, effect: (s) => void (s.n = [...s.past.ups].reduce((a, b) => a + b)) },
+    {
+      guard: (s) => s.node[0].up,
+      effect: (s) => void (s.n = [...s.past.ups].reduce((a, b) => a + b)),
+    },
   ],
   [
     "an effect with too many choices to be traced",
     "what it does",
-    { params: { k: range(0, 2_100) }, guard: (_, { k }) => k === 0, effect: (s) => void (s.n = s.past.ups.size) },
+    {
+      params: { k: range(0, 2_100) },
+      guard: (_, { k }) => k === 0,
+      effect: (s) => void (s.n = s.past.ups.size),
+    },
   ],
-  ["a parameter", "what it can be given", { params: { other: { of: NODE, from: (s: Loose) => s.past.ups } } }],
+  [
+    "a parameter",
+    "what it can be given",
+    { params: { other: { of: NODE, from: (s: Loose) => s.past.ups } } },
+  ],
 ];
 
 const INDEPENDENT: readonly (readonly [name: string, recipe: Recipe])[] = [
   ["nothing", {}],
-  ["a ghost written from a variable", { effect: (s, { node }) => void (s.node[node].up && s.past.ups.add(node)) }],
+  [
+    "a ghost written from a variable",
+    { effect: (s, { node }) => void (s.node[node].up && s.past.ups.add(node)) },
+  ],
   ["a ghost written from a ghost", { effect: (s) => void (s.past.log = [s.node[0].kept.starts]) }],
-  ["a ghost asked where it is written", { effect: (s, { node }) => void (s.past.ups.has(node) || (s.past.log = [])) }],
+  [
+    "a ghost asked where it is written",
+    { effect: (s, { node }) => void (s.past.ups.has(node) || (s.past.log = [])) },
+  ],
   [
     "a ghost that would overflow after another history",
     {
@@ -88,7 +127,9 @@ const INDEPENDENT: readonly (readonly [name: string, recipe: Recipe])[] = [
 
 describe("what is done", () => {
   test.for(DEPENDS)("depends on a ghost: %s", ([, what, recipe]) => {
-    expect(saying(recipe)).toMatch(/^SpecError: toggles\.test(\(node=node[12].*\))?: .* depends on a ghost\. /);
+    expect(saying(recipe)).toMatch(
+      /^SpecError: toggles\.test(\(node=node[12].*\))?: .* depends on a ghost\. /,
+    );
     expect(saying(recipe)).toContain(what);
   });
 

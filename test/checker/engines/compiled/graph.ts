@@ -9,7 +9,10 @@ import { forget } from "../../../../checker/engines/compiled/state/accessors/arr
 import { facesOf } from "../../../../checker/engines/compiled/state/accessors/faces.ts";
 import { decoded } from "../../../../checker/engines/compiled/state/encoding/decoded.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
-import { type Layout, layoutOf } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
+import {
+  type Layout,
+  layoutOf,
+} from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { CURRENT, current } from "../../../../checker/engines/compiled/state/encoding/words.ts";
 import type { Arguments, Model } from "../../../../checker/model/definition/model.ts";
 import { hashOf } from "../../../../checker/model/semantics/hash-of.ts";
@@ -51,7 +54,9 @@ class Tally {
   }
   edge(from: string, name: string, args: Arguments, to: string): void {
     const { parameters } = this.#model.actions.find((action) => action.name === name)!;
-    const given = parameters.map((parameter) => keyOfValue(sourceSchema(parameter.source), args[parameter.name]));
+    const given = parameters.map((parameter) =>
+      keyOfValue(sourceSchema(parameter.source), args[parameter.name]),
+    );
     this.#edges.push(`${from}|${name}|${given.join("|")}|${to}`);
   }
   graph(taken: Graph["taken"]): Graph {
@@ -90,7 +95,8 @@ export const referenceGraph = (model: Model, most = Number.POSITIVE_INFINITY): G
         found.push([to, state]);
       }
     } catch (error) {
-      const action = /^.*?\.(\w+)[(:]/.exec((error as Error).message)?.[1] ?? (error as Error).message;
+      const action =
+        /^.*?\.(\w+)[(:]/.exec((error as Error).message)?.[1] ?? (error as Error).message;
       tally.refused = { action, expanded: tally.expanded };
       break;
     }
@@ -116,7 +122,14 @@ const isCodedAt = (head: number): boolean => [0, 1, 3, 10, 40].includes(head) ||
 
 /** The graph that the compiled engine finds, likewise. The model's properties are not asked. */
 export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INFINITY): Graph => {
-  const bare: Model = { ...model, invariants: [], steps: [], witnesses: [], refinements: [], deadlock: false };
+  const bare: Model = {
+    ...model,
+    invariants: [],
+    steps: [],
+    witnesses: [],
+    refinements: [],
+    deadlock: false,
+  };
   const layout = layoutOf(bare.variables);
   const plain = decoded(layout);
   // Many steps lead to one state.
@@ -150,13 +163,18 @@ export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INF
   } catch (error) {
     forget();
     // -1 would be a property, and there is none.
-    tally.refused = { action: bare.actions[kernel.at]?.name ?? String(error), expanded: tally.expanded };
+    tally.refused = {
+      action: bare.actions[kernel.at]?.name ?? String(error),
+      expanded: tally.expanded,
+    };
   }
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
     tally.state(key(kernel.words()));
   }
-  return tally.graph(Object.fromEntries(bare.actions.map(({ name, index }) => [name, kernel.taken[index]])));
+  return tally.graph(
+    Object.fromEntries(bare.actions.map(({ name, index }) => [name, kernel.taken[index]])),
+  );
 };
 
 /** What there is to compare: code is refused in the middle of what it counts, and may not know whose it was. */

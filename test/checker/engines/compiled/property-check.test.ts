@@ -24,7 +24,10 @@ const logs = (properties: object) =>
   spec({
     name: "logs",
     state: {
-      node: mapOf(NODE, record({ log: listOf(range(0, 1), { atMost: 2 }), latest: record({ n: range(0, 2) }) })),
+      node: mapOf(
+        NODE,
+        record({ log: listOf(range(0, 1), { atMost: 2 }), latest: record({ n: range(0, 2) }) }),
+      ),
       heard: setOf(NODE),
       time: range(0, 2),
     },
@@ -43,18 +46,25 @@ const logs = (properties: object) =>
     ...properties,
   });
 
-const instanceWith = (properties: object) => instance(logs, properties, { deadlockAllowed: "it ends" });
+const instanceWith = (properties: object) =>
+  instance(logs, properties, { deadlockAllowed: "it ends" });
 
 const [one, other] = NODE.values;
 
 /** True in the reference engine alone, since the fast one has getters. */
-const isStoredInPlace = (latest: object) => "value" in Object.getOwnPropertyDescriptor(latest, "n")!;
+const isStoredInPlace = (latest: object) =>
+  "value" in Object.getOwnPropertyDescriptor(latest, "n")!;
 
 test.each<[string, string, object]>([
   [
     "a list before and after a step",
     "kept compares a list, a set or a record before and after a step by identity",
-    { steps: { kept: (b: Loose, a: Loose, { name }: Loose) => name !== "tick" || b.node[one].log === a.node[one].log } },
+    {
+      steps: {
+        kept: (b: Loose, a: Loose, { name }: Loose) =>
+          name !== "tick" || b.node[one].log === a.node[one].log,
+      },
+    },
   ],
   [
     "a record before and after a step",
@@ -64,12 +74,20 @@ test.each<[string, string, object]>([
   [
     "a set before and after a step",
     "kept compares a list, a set or a record before and after a step by identity",
-    { steps: { kept: (b: Loose, a: Loose, { name }: Loose) => name !== "tick" || b.heard === a.heard } },
+    {
+      steps: {
+        kept: (b: Loose, a: Loose, { name }: Loose) => name !== "tick" || b.heard === a.heard,
+      },
+    },
   ],
   [
     "a set that is another after each step",
     "renewed compares a list, a set or a record before and after a step by identity",
-    { steps: { renewed: (b: Loose, a: Loose, { name }: Loose) => name === "write" || b.heard !== a.heard } },
+    {
+      steps: {
+        renewed: (b: Loose, a: Loose, { name }: Loose) => name === "write" || b.heard !== a.heard,
+      },
+    },
   ],
   [
     "how a record stores a field",
@@ -92,21 +110,28 @@ test.each<[string, string, object]>([
   expect(message).toContain(`logs: ${says}`);
 });
 
-test.each([false, true])("a mapping that hangs on which object it is given, symmetry %s", async (symmetry) => {
-  const lamp = spec({
-    name: "lamp",
-    state: { lit: range(0, 1) },
-    init: { lit: 0 },
-    actions: { stay: { effect: (s) => void (s.lit = 0) } },
-  });
-  const named = (s: Loose) => ({ lit: isStoredInPlace(s.node[one].latest) ? 1 : 0 });
-  const refines = { lamp: refinement(instance(() => lamp, {}) as Loose, named as Loose) };
-  const { verdict, message } = await check(instanceWith({ symmetric: [NODE], refines }), { symmetry });
-  expect({ verdict, message }).toEqual({
-    verdict: "error",
-    message: expect.stringContaining("logs: the mapping of lamp says of the same values of a state once yes and once no"),
-  });
-});
+test.each([false, true])(
+  "a mapping that hangs on which object it is given, symmetry %s",
+  async (symmetry) => {
+    const lamp = spec({
+      name: "lamp",
+      state: { lit: range(0, 1) },
+      init: { lit: 0 },
+      actions: { stay: { effect: (s) => void (s.lit = 0) } },
+    });
+    const named = (s: Loose) => ({ lit: isStoredInPlace(s.node[one].latest) ? 1 : 0 });
+    const refines = { lamp: refinement(instance(() => lamp, {}) as Loose, named as Loose) };
+    const { verdict, message } = await check(instanceWith({ symmetric: [NODE], refines }), {
+      symmetry,
+    });
+    expect({ verdict, message }).toEqual({
+      verdict: "error",
+      message: expect.stringContaining(
+        "logs: the mapping of lamp says of the same values of a state once yes and once no",
+      ),
+    });
+  },
+);
 
 const same = (one: readonly number[], other: readonly number[]) =>
   one.length === other.length && one.every((n, i) => n === other[i]);
@@ -114,7 +139,12 @@ const same = (one: readonly number[], other: readonly number[]) =>
 test.each<[string, object]>([
   [
     "by their elements",
-    { steps: { kept: (b: Loose, a: Loose, { name }: Loose) => name !== "tick" || same(b.node[one].log, a.node[one].log) } },
+    {
+      steps: {
+        kept: (b: Loose, a: Loose, { name }: Loose) =>
+          name !== "tick" || same(b.node[one].log, a.node[one].log),
+      },
+    },
   ],
   [
     "by what they hold, wherever it is",

@@ -18,7 +18,10 @@ test("both engines step alike", () => {
       const model = modelOf(instanceOf(plan), []);
       const reference = referenceGraph(model, STATES);
       for (const way of WAYS) {
-        expect({ way, ...comparable(compiledGraph(model, way, STATES), way) }).toEqual({ way, ...comparable(reference, way) });
+        expect({ way, ...comparable(compiledGraph(model, way, STATES), way) }).toEqual({
+          way,
+          ...comparable(reference, way),
+        });
       }
     }),
     { numRuns, seed },
@@ -28,7 +31,10 @@ test("both engines step alike", () => {
 test("both searches tell the same", () => {
   const limits = { states: STATES, bytes: Number.POSITIVE_INFINITY };
   /** The properties that are violated. */
-  const compared = (instance: Instance<AnySpec>, properties: readonly string[]): readonly string[] => {
+  const compared = (
+    instance: Instance<AnySpec>,
+    properties: readonly string[],
+  ): readonly string[] => {
     const model = modelOf(instance, properties);
     const reference = byReference(model, limits);
     for (const [how, pace] of Object.entries(PACES)) {

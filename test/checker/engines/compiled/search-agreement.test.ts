@@ -21,7 +21,11 @@ const MOST = { ...UNLIMITED, states: 60 };
 const isInstance = (value: unknown): value is Instance<AnySpec> & { readonly mutant?: string } =>
   typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";
 
-const agree = (instance: Instance<AnySpec>, properties: readonly string[] | undefined, limits: typeof MOST): void => {
+const agree = (
+  instance: Instance<AnySpec>,
+  properties: readonly string[] | undefined,
+  limits: typeof MOST,
+): void => {
   // Up to symmetry each engine picks its own representatives. The tests of symmetry and of each protocol compare those counts.
   const model = modelOf(instance, properties, false);
   const reference = byReference(model, limits);
@@ -35,16 +39,28 @@ const instances = modules.flatMap((exported) => Object.values(exported).filter(i
 
 describe.runIf(isLarge)("the mutants of the catalogue", () => {
   const mutants = instances.filter(({ mutant }) => mutant !== undefined);
-  test.for(mutants.map((one) => [one.target, one.mutant, one] as const))("%s: %s", ([, , one]) => agree(one, undefined, FEW));
+  test.for(mutants.map((one) => [one.target, one.mutant, one] as const))("%s: %s", ([, , one]) =>
+    agree(one, undefined, FEW),
+  );
 });
 
 describe("the language", () => {
-  const specimens: readonly Instance<AnySpec>[] = [...values, ...sets, ...nested, ...networks, ...wideNetworks, ...parameters];
-  test.for(specimens.map((instance) => [instance.target, instance] as const))("%s", ([, instance]) =>
-    agree(instance, undefined, MOST),
+  const specimens: readonly Instance<AnySpec>[] = [
+    ...values,
+    ...sets,
+    ...nested,
+    ...networks,
+    ...wideNetworks,
+    ...parameters,
+  ];
+  test.for(specimens.map((instance) => [instance.target, instance] as const))(
+    "%s",
+    ([, instance]) => agree(instance, undefined, MOST),
   );
 });
 
 describe("what is violated", () => {
-  test.for([...violations, ...refinements])("%s", ([, instance, properties]) => agree(instance, properties, UNLIMITED));
+  test.for([...violations, ...refinements])("%s", ([, instance, properties]) =>
+    agree(instance, properties, UNLIMITED),
+  );
 });

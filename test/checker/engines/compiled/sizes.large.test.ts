@@ -2,7 +2,17 @@
 import { describe, expect, test } from "vitest";
 import { compiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { boolean, ids, instance, listOf, mapOf, range, record, setOf, spec } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  listOf,
+  mapOf,
+  range,
+  record,
+  setOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { byCompiled, byReference, ended, PACES } from "./summary.ts";
 
 /** A state of so many bits, of which the outermost and one in the middle are turned on and off. */
@@ -71,10 +81,17 @@ const NONE = ids("none", 0);
 const nobody = () =>
   spec({
     name: "nobody",
-    state: { parts: mapOf(NONE, record({ up: boolean })), lists: mapOf(NONE, listOf(boolean, { atMost: 1 })), n: range(0, 2) },
+    state: {
+      parts: mapOf(NONE, record({ up: boolean })),
+      lists: mapOf(NONE, listOf(boolean, { atMost: 1 })),
+      n: range(0, 2),
+    },
     init: { parts: { up: true }, lists: [], n: 0 },
     actions: {
-      up: { guard: (s) => s.n < 2 && NONE.every((one) => s.parts[one].up), effect: (s) => void (s.n += 1) },
+      up: {
+        guard: (s) => s.n < 2 && NONE.every((one) => s.parts[one].up),
+        effect: (s) => void (s.n += 1),
+      },
       never: { params: { one: NONE }, effect: () => undefined },
     },
     terminal: (s) => s.n === 2,
@@ -85,7 +102,9 @@ const list = (constants: { most: number }) =>
     name: "list",
     state: { list: listOf(range(0, 1_000_000), { atMost: constants.most }) },
     init: { list: [] },
-    actions: { push: { guard: (s) => s.list.length < 2, effect: (s) => void s.list.push(1_000_000) } },
+    actions: {
+      push: { guard: (s) => s.list.length < 2, effect: (s) => void s.list.push(1_000_000) },
+    },
     terminal: () => true,
   });
 
@@ -100,14 +119,20 @@ describe("told alike", () => {
   test.for(alike.map((one) => [one.target, one] as const))("%s", ([, one]) => {
     const model = modelOf(one);
     const reference = byReference(model);
-    for (const [how, pace] of Object.entries(PACES)) expect({ how, ...byCompiled(model, pace) }).toEqual({ how, ...reference });
+    for (const [how, pace] of Object.entries(PACES))
+      expect({ how, ...byCompiled(model, pace) }).toEqual({ how, ...reference });
   });
 });
 
 test("what is too much to be remembered is asked anew", () => {
-  const search = compiledSearch(modelOf(instance(chain, { long: 60_000 })), PACES["never compared"]);
+  const search = compiledSearch(
+    modelOf(instance(chain, { long: 60_000 })),
+    PACES["never compared"],
+  );
   expect(ended(search)).toBe("exhausted");
-  expect([search.states, search.generated, search.depth, search.taken.up]).toEqual([60_001, 60_001, 60_001, 60_000]);
+  expect([search.states, search.generated, search.depth, search.taken.up]).toEqual([
+    60_001, 60_001, 60_001, 60_000,
+  ]);
   expect(search.witnessed.get("end")?.depth).toBe(60_001);
 });
 
@@ -120,5 +145,7 @@ test("arguments that are too many to be listed are compared no more often than o
 });
 
 test("a state wider than any is refused", () => {
-  expect(() => compiledSearch(modelOf(instance(list, { most: 6_000 })))).toThrow(/a state takes \d+ bytes, more than 16384/);
+  expect(() => compiledSearch(modelOf(instance(list, { most: 6_000 })))).toThrow(
+    /a state takes \d+ bytes, more than 16384/,
+  );
 });

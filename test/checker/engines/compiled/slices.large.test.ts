@@ -63,7 +63,9 @@ test("a search does not depend on how long its slices are", () => {
 });
 
 describe("limits", () => {
-  const model = modelOf(instance(paxos, { acceptors: 3, values: 2, ballots: 2 } as never) as Instance<AnySpec>);
+  const model = modelOf(
+    instance(paxos, { acceptors: 3, values: 2, ballots: 2 } as never) as Instance<AnySpec>,
+  );
 
   test.for([1, 2, 17, 300, 1_025])("at most %i states are stored", (states) => {
     const search = compiledSearch(model);
@@ -72,13 +74,17 @@ describe("limits", () => {
     expect([...search.stored()]).toHaveLength(states);
     expect(search.generated).toBeGreaterThanOrEqual(states);
     expect(search.queue).toBeGreaterThan(0);
-    expect(summaryOf(model, search, "states")).toEqual(byReference(model, { ...UNLIMITED, states }));
+    expect(summaryOf(model, search, "states")).toEqual(
+      byReference(model, { ...UNLIMITED, states }),
+    );
   });
 
   test("as many states as there are is no limit", () => {
     const search = compiledSearch(model);
     expect(ended(search, { ...UNLIMITED, states: 3_921 })).toBe("exhausted");
-    expect([search.states, search.generated, search.depth, search.queue]).toEqual([3_921, 22_995, 17, 0]);
+    expect([search.states, search.generated, search.depth, search.queue]).toEqual([
+      3_921, 22_995, 17, 0,
+    ]);
   });
 
   test.for([1, 40_000, 100_000, 200_000])("no more than %i bytes are allocated", (bytes) => {
@@ -91,9 +97,12 @@ describe("limits", () => {
 
   test("a search goes on where it was stopped", () => {
     const search = compiledSearch(model);
-    for (const states of [1, 2, 3, 50, 51, 1_000]) expect(ended(search, { ...UNLIMITED, states })).toBe("states");
-    for (const bytes of [40_000, 100_000, 200_000]) expect(ended(search, { ...UNLIMITED, bytes })).toBe("memory");
-    for (const states of [3_000, 3_919]) expect(ended(search, { ...UNLIMITED, states })).toBe("states");
+    for (const states of [1, 2, 3, 50, 51, 1_000])
+      expect(ended(search, { ...UNLIMITED, states })).toBe("states");
+    for (const bytes of [40_000, 100_000, 200_000])
+      expect(ended(search, { ...UNLIMITED, bytes })).toBe("memory");
+    for (const states of [3_000, 3_919])
+      expect(ended(search, { ...UNLIMITED, states })).toBe("states");
     expect(summaryOf(model, search, ended(search))).toEqual(byReference(model));
   });
 });

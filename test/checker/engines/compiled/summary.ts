@@ -26,16 +26,21 @@ export const ended = (search: Search, limits = UNLIMITED, slice = 1_000): string
 
 /** What a search that threw had counted until then is its own affair, and so is what it did about the state that found no room. */
 export const summaryOf = (model: Model, search: Search, came: string) => {
-  const run = (states: readonly PlainState[]) => states.map((state) => keyOf(model.variables, state));
+  const run = (states: readonly PlainState[]) =>
+    states.map((state) => keyOf(model.variables, state));
   const { states, generated, depth, queue, cut, taken } = search;
-  if (came.startsWith("SpecError")) return { came, failure: search.failure && run(search.failure.run()) };
+  if (came.startsWith("SpecError"))
+    return { came, failure: search.failure && run(search.failure.run()) };
   const { guardsAlwaysTrue, ...seen } = search.coverage();
   const stored = {
     came,
     states,
     depth,
     witnessed: Object.fromEntries(
-      [...search.witnessed].map(([name, witness]) => [name, [witness.depth, ...run(witness.run())]]),
+      [...search.witnessed].map(([name, witness]) => [
+        name,
+        [witness.depth, ...run(witness.run())],
+      ]),
     ),
     seen,
     stored: hashOf(run([...search.stored()])),
@@ -50,8 +55,18 @@ export const summaryOf = (model: Model, search: Search, came: string) => {
   return { ...stored, generated, queue, cut, taken, guardsAlwaysTrue, findings };
 };
 
-const COMPARED: Pace = { comparedSteps: Number.POSITIVE_INFINITY, comparedStates: 1, codedFirst: 1, siftedFrom: 0 };
-export const UNCOMPARED: Pace = { comparedSteps: 0, comparedStates: Number.POSITIVE_INFINITY, codedFirst: 2, siftedFrom: 0 };
+const COMPARED: Pace = {
+  comparedSteps: Number.POSITIVE_INFINITY,
+  comparedStates: 1,
+  codedFirst: 1,
+  siftedFrom: 0,
+};
+export const UNCOMPARED: Pace = {
+  comparedSteps: 0,
+  comparedStates: Number.POSITIVE_INFINITY,
+  codedFirst: 2,
+  siftedFrom: 0,
+};
 
 /** WebAssembly from the first state on: beside JavaScript at every state, by itself, and with memos that soon become trees. */
 export const BATCHED = {

@@ -34,22 +34,33 @@ const agree = (models: readonly Model[]) => {
 };
 
 test("random processes that share little", () => {
-  const models = Array.from({ length: isLarge ? 3_000 : 30 }, (_, seed) => modelOf(looseSpec(seed)));
+  const models = Array.from({ length: isLarge ? 3_000 : 30 }, (_, seed) =>
+    modelOf(looseSpec(seed)),
+  );
   expect(agree(models).reduced).toBeGreaterThan(models.length / 2);
 });
 
 test.runIf(isLarge)("random specs of the whole language", () => {
   const instances = fc.sample(plans, { numRuns: 150, seed: 1 }).map(instanceOf);
-  expect(agree(instances.flatMap((one) => [modelOf(one), modelOf(one, ["deadlock"])])).reduced).toBeGreaterThan(5);
+  expect(
+    agree(instances.flatMap((one) => [modelOf(one), modelOf(one, ["deadlock"])])).reduced,
+  ).toBeGreaterThan(5);
 });
 
 test.runIf(isLarge)("the specimens of the language", () => {
-  const plain = [...values, ...sets, ...nested, ...networks, ...parameters].map((one) => modelOf(one));
-  const violated = [...violations, ...refinements].map(([, one, properties]) => modelOf(one, properties));
+  const plain = [...values, ...sets, ...nested, ...networks, ...parameters].map((one) =>
+    modelOf(one),
+  );
+  const violated = [...violations, ...refinements].map(([, one, properties]) =>
+    modelOf(one, properties),
+  );
   expect(agree([...plain, ...violated]).proven).toBeGreaterThan(30);
 });
 
-test.runIf(isLarge).for(["instances", "mutants"] as const)("the %s of the catalogue", async (kind) => {
-  const all = (await catalogued(MOST_STATES)).flatMap((protocol) => protocol[kind]);
-  expect(agree(all.map(withoutLiveness)).reduced).toBeGreaterThan(20);
-});
+test.runIf(isLarge).for(["instances", "mutants"] as const)(
+  "the %s of the catalogue",
+  async (kind) => {
+    const all = (await catalogued(MOST_STATES)).flatMap((protocol) => protocol[kind]);
+    expect(agree(all.map(withoutLiveness)).reduced).toBeGreaterThan(20);
+  },
+);

@@ -15,7 +15,13 @@ const kept = (search: Search, states: number) => {
   return {
     violated: search.findings.map(({ property }) => property).sort(),
     witnessed: [...search.witnessed.keys()].sort(),
-    never: [never(search.taken), never(search.cut), valuesNeverSeen, variablesNeverChanged, mappingsNeverChanged],
+    never: [
+      never(search.taken),
+      never(search.cut),
+      valuesNeverSeen,
+      variablesNeverChanged,
+      mappingsNeverChanged,
+    ],
   };
 };
 
@@ -26,5 +32,10 @@ export const compared = (model: Model, states: number, mostRuns?: number) => {
   const whole = compiledSearch(model, PACES["never compared"]);
   const full = kept(whole, states);
   if (full === "states") return undefined;
-  return { full, reduced: kept(search, states), states: [whole.states, search.states], ...reduction() };
+  return {
+    full,
+    reduced: kept(search, states),
+    states: [whole.states, search.states],
+    ...reduction(),
+  };
 };

@@ -22,7 +22,11 @@ const pair = ({ from, to }: { from: number; to: number }) =>
     state: { n: range(0, 8) },
     init: { n: 0 },
     actions: {
-      go: { params: { n: range(0, 8) }, guard: (s, { n }) => s.n !== from || n !== to, effect: (s, { n }) => void (s.n = n) },
+      go: {
+        params: { n: range(0, 8) },
+        guard: (s, { n }) => s.n !== from || n !== to,
+        effect: (s, { n }) => void (s.n = n),
+      },
     },
   });
 
@@ -67,7 +71,11 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
       if (does) does(s);
       s[own] = to;
     };
-    return { environment: below(5) === 0, guard: (s: Loose) => s[own] === from && (!asks || asks(s)), effect };
+    return {
+      environment: below(5) === 0,
+      guard: (s: Loose) => s[own] === from && (!asks || asks(s)),
+      effect,
+    };
   };
   const never = () => {
     const holds = both();
@@ -83,14 +91,23 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
   };
   const refined = () => {
     const [high, low, from] = [pick(...NAMES), pick(...NAMES), below(5)];
-    return refinement(instance(pair, { from, to: from + pick(1, 3) }), (s: Loose) => ({ n: 3 * s[high] + s[low] }));
+    return refinement(instance(pair, { from, to: from + pick(1, 3) }), (s: Loose) => ({
+      n: 3 * s[high] + s[low],
+    }));
   };
-  const sometimes = (oneIn: number, name: string, make: () => unknown) => (below(oneIn) === 0 ? { [name]: make() } : {});
+  const sometimes = (oneIn: number, name: string, make: () => unknown) =>
+    below(oneIn) === 0 ? { [name]: make() } : {};
   const declared: Loose = {
     name: "loose",
-    state: { ...Object.fromEntries(NAMES.map((name) => [name, V])), set: setOf(V), list: listOf(V, { atMost: 2 }) },
+    state: {
+      ...Object.fromEntries(NAMES.map((name) => [name, V])),
+      set: setOf(V),
+      list: listOf(V, { atMost: 2 }),
+    },
     init: { ...Object.fromEntries(NAMES.map((name) => [name, 0])), set: [], list: [] },
-    actions: Object.fromEntries(Array.from({ length: 5 + below(4) }, (_, i) => [`a${i}`, action(i)])),
+    actions: Object.fromEntries(
+      Array.from({ length: 5 + below(4) }, (_, i) => [`a${i}`, action(i)]),
+    ),
     invariants: sometimes(2, "safe", never),
     witnesses: sometimes(2, "seen", both),
     steps: sometimes(4, "steady", ofStep),
@@ -102,5 +119,9 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
     allow: sometimes(6, "allowed", ofStep),
     ...sometimes(3, "deadlockAllowed", () => "it ends"),
   };
-  return instance((() => spec(declared)) as Loose, {} as never, bounds as Loose) as Instance<AnySpec>;
+  return instance(
+    (() => spec(declared)) as Loose,
+    {} as never,
+    bounds as Loose,
+  ) as Instance<AnySpec>;
 };

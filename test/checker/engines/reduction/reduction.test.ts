@@ -6,18 +6,38 @@ import type { Loose } from "../../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { jsonLine } from "../../../../checker/report/json-line.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
-import { type AnySpec, eventually, type Instance, instance, range, setOf, spec } from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  eventually,
+  type Instance,
+  instance,
+  range,
+  setOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 
 type State = Record<"a" | "b" | "c", number>;
 const N = range(0, 2);
 
-const up = (name: keyof State) => ({ guard: (s: State) => s[name] < 2, effect: (s: State) => void s[name]++ });
+const up = (name: keyof State) => ({
+  guard: (s: State) => s[name] < 2,
+  effect: (s: State) => void s[name]++,
+});
 
 /** Three counters that know nothing of each other, unless the parts say otherwise. */
 const counters = (parts: object, options: object = {}): Instance<AnySpec> => {
-  const usual = { name: "counters", state: { a: N, b: N, c: N }, init: { a: 0, b: 0, c: 0 }, terminal: () => true };
+  const usual = {
+    name: "counters",
+    state: { a: N, b: N, c: N },
+    init: { a: 0, b: 0, c: 0 },
+    terminal: () => true,
+  };
   const declared: Loose = { ...usual, actions: { a: up("a"), b: up("b"), c: up("c") }, ...parts };
-  return instance((() => spec(declared)) as Loose, {} as never, options as Loose) as Instance<AnySpec>;
+  return instance(
+    (() => spec(declared)) as Loose,
+    {} as never,
+    options as Loose,
+  ) as Instance<AnySpec>;
 };
 const reduced = (one: Instance<AnySpec>) => check(one, { partialOrder: true });
 
@@ -37,18 +57,39 @@ const invariants = { low: (s: State) => s.c < 2 };
 const late = { guard: (s: State) => s.b === 2 && s.a === 0, effect: (s: State) => void (s.c = 2) };
 
 test.for<[string, string, object, object?]>([
-  ["a read that only another order comes to", "violated", { actions: { a: up("a"), b: up("b"), late }, invariants }],
-  ["a cycle", "violated", { actions: { spin: { effect: (s: State) => void (s.a = 1 - s.a) }, c: up("c") }, invariants }],
-  ["an invariant of two counters", "violated", { invariants: { near: (s: State) => s.b - s.a < 2 } }],
+  [
+    "a read that only another order comes to",
+    "violated",
+    { actions: { a: up("a"), b: up("b"), late }, invariants },
+  ],
+  [
+    "a cycle",
+    "violated",
+    { actions: { spin: { effect: (s: State) => void (s.a = 1 - s.a) }, c: up("c") }, invariants },
+  ],
+  [
+    "an invariant of two counters",
+    "violated",
+    { invariants: { near: (s: State) => s.b - s.a < 2 } },
+  ],
   ["a witness of two counters", "verified", { witnesses: { far: (s: State) => s.b - s.a === 2 } }],
-  ["a bound on states", "violated", { invariants }, { within: { few: (s: State) => s.a + s.c <= 2 } }],
+  [
+    "a bound on states",
+    "violated",
+    { invariants },
+    { within: { few: (s: State) => s.a + s.c <= 2 } },
+  ],
   [
     "a bound on steps",
     "violated",
     { invariants },
     { allow: { other: (_b: State, _a: State, { name }: Loose) => name !== "a" } },
   ],
-  ["a step property", "violated", { steps: { early: (b: State, a: State) => a.a === b.a || b.b === 0 } }],
+  [
+    "a step property",
+    "violated",
+    { steps: { early: (b: State, a: State) => a.a === b.a || b.b === 0 } },
+  ],
   [
     "a property of an action",
     "violated",
@@ -57,43 +98,77 @@ test.for<[string, string, object, object?]>([
   [
     "a deadlock that the environment can leave",
     "deadlocked",
-    { actions: { a: { ...up("a"), environment: true }, b: up("b") }, terminal: (s: State) => s.a > 0 },
+    {
+      actions: { a: { ...up("a"), environment: true }, b: up("b") },
+      terminal: (s: State) => s.a > 0,
+    },
   ],
-  ["an error", "error", { actions: { a: up("a"), b: up("b"), late: { ...late, effect: (s: State) => void (s.c = 3) } } }],
+  [
+    "an error",
+    "error",
+    {
+      actions: { a: up("a"), b: up("b"), late: { ...late, effect: (s: State) => void (s.c = 3) } },
+    },
+  ],
 ])("%s", async ([, verdict, parts, options]) => {
   const result = await reduced(counters(parts, options));
   expect(result.partialOrder).toEqual({ skipped: expect.any(Number) });
-  expect([result.verdict, (await check(counters(parts, options))).verdict]).toEqual([verdict, verdict]);
+  expect([result.verdict, (await check(counters(parts, options))).verdict]).toEqual([
+    verdict,
+    verdict,
+  ]);
 });
 
 test("liveness is decided by a full search", async () => {
-  const result = await reduced(counters({ liveness: { done: eventually((s: Loose) => s.a === 2) } }));
-  expect(result).toMatchObject({ states: 27, partialOrder: { unused: "liveness needs every step" } });
+  const result = await reduced(
+    counters({ liveness: { done: eventually((s: Loose) => s.a === 2) } }),
+  );
+  expect(result).toMatchObject({
+    states: 27,
+    partialOrder: { unused: "liveness needs every step" },
+  });
 });
 
 test("a proof that is cut short is not used, and says what is too broad", () => {
   const model = modelOf(counters({ invariants: { sum: (s: State) => s.a + s.b + s.c < 9 } }));
-  expect(reducedSearch(model, {}, 30).reduction().unused).toBe("the proof needs more than 30 cases, the most for sum");
+  expect(reducedSearch(model, {}, 30).reduction().unused).toBe(
+    "the proof needs more than 30 cases, the most for sum",
+  );
 });
 
 describe("a proof keeps to the limits", () => {
   const WIDE = range(0, 20);
-  const up = (name: keyof State) => ({ guard: (s: State) => s[name] < 20, effect: (s: State) => void s[name]++ });
+  const up = (name: keyof State) => ({
+    guard: (s: State) => s[name] < 20,
+    effect: (s: State) => void s[name]++,
+  });
   const wide = (sum: (s: State) => boolean) =>
-    counters({ state: { a: WIDE, b: WIDE, c: WIDE }, actions: { a: up("a"), b: up("b"), c: up("c") }, invariants: { sum } });
+    counters({
+      state: { a: WIDE, b: WIDE, c: WIDE },
+      actions: { a: up("a"), b: up("b"), c: up("c") },
+      invariants: { sum },
+    });
   const sum = (s: State) => s.a + s.b + s.c <= 60;
 
   test("on memory", async () => {
     const one = wide(sum);
-    expect((await check(one, { partialOrder: true, memory: 16 })).partialOrder?.unused).toBeUndefined();
+    expect(
+      (await check(one, { partialOrder: true, memory: 16 })).partialOrder?.unused,
+    ).toBeUndefined();
     const { verdict, partialOrder } = await check(one, { partialOrder: true, memory: 4 });
-    expect([verdict, partialOrder?.unused]).toEqual(["verified", "the proof needs more than 4000 cases, the most for sum"]);
+    expect([verdict, partialOrder?.unused]).toEqual([
+      "verified",
+      "the proof needs more than 4000 cases, the most for sum",
+    ]);
   });
 
   test("on memory, and the search has what is left", async () => {
     // The proof is given up, so both searches are full ones. They have a million states.
     const range100 = range(0, 99);
-    const step = (name: keyof State) => ({ guard: (s: State) => s[name] < 99, effect: (s: State) => void s[name]++ });
+    const step = (name: keyof State) => ({
+      guard: (s: State) => s[name] < 99,
+      effect: (s: State) => void s[name]++,
+    });
     const large = counters({
       state: { a: range100, b: range100, c: range100 },
       actions: { a: step("a"), b: step("b"), c: step("c") },
@@ -118,7 +193,10 @@ describe("a proof keeps to the limits", () => {
       wide((s) => ++now > 0 && sum(s)),
       { partialOrder: true, seconds: 8 },
     );
-    expect([verdict, partialOrder?.unused]).toEqual(["incomplete", "the proof needs more than half of the time limit"]);
+    expect([verdict, partialOrder?.unused]).toEqual([
+      "incomplete",
+      "the proof needs more than half of the time limit",
+    ]);
     expect(seconds).toBeGreaterThanOrEqual(8);
     expect(seconds).toBeLessThan(9);
   });
@@ -139,18 +217,31 @@ test("the seconds of a result include those of the proof", async () => {
 
 test("few cases that each read very much use up the proof's budget, too", () => {
   const state = { a: N, b: N, c: N, wide: setOf(range(0, 499)) };
-  const parts = { state, init: { a: 0, b: 0, c: 0, wide: [] }, invariants: { few: (s: Loose) => s.a + s.wide.size < 9 } };
-  expect(reducedSearch(modelOf(counters(parts)), {}, 100).reduction().unused).toContain("the most for few");
+  const parts = {
+    state,
+    init: { a: 0, b: 0, c: 0, wide: [] },
+    invariants: { few: (s: Loose) => s.a + s.wide.size < 9 },
+  };
+  expect(reducedSearch(modelOf(counters(parts)), {}, 100).reduction().unused).toContain(
+    "the most for few",
+  );
 });
 
 test("an initial state that is wrong is told as without the reduction", async () => {
   const wrong = counters({ init: { a: 3, b: 0, c: 0 } });
-  expect(await reduced(wrong)).toMatchObject({ verdict: "error", message: (await check(wrong)).message });
+  expect(await reduced(wrong)).toMatchObject({
+    verdict: "error",
+    message: (await check(wrong)).message,
+  });
 });
 
-test.for([{ workers: 2 }, { checkpoint: "kept" }, { hash: true }, { engine: "reference" as const }])(
-  "%o is refused",
-  async (other) => {
-    expect((await check(counters({}), { partialOrder: true, ...other })).message).toContain("cannot be combined");
-  },
-);
+test.for([
+  { workers: 2 },
+  { checkpoint: "kept" },
+  { hash: true },
+  { engine: "reference" as const },
+])("%o is refused", async (other) => {
+  expect((await check(counters({}), { partialOrder: true, ...other })).message).toContain(
+    "cannot be combined",
+  );
+});

@@ -1,7 +1,15 @@
 import { describe, expect, test } from "vitest";
 import { referenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { ids, instance, mapOf, oneOf, range, refinement, spec } from "../../../../specs/language/index.ts";
+import {
+  ids,
+  instance,
+  mapOf,
+  oneOf,
+  range,
+  refinement,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { counter, counting } from "../../counter.ts";
 import { searched } from "../../searched.ts";
 
@@ -33,21 +41,35 @@ describe("counts", () => {
   });
 
   test("an initial state outside within is cut, too", () => {
-    const outside = counting(4, { init: { n: 3 }, within: { low: (s) => s.n < 3, lower: (s) => s.n < 2 } });
+    const outside = counting(4, {
+      init: { n: 3 },
+      within: { low: (s) => s.n < 3, lower: (s) => s.n < 2 },
+    });
     const { ended, counts, cut } = searched(outside, none);
     expect([ended, counts, cut]).toEqual(["exhausted", [0, 1, 0], { low: 1, lower: 0 }]);
   });
 
   test("what is cut is counted by the first condition that cuts it", () => {
-    const named = counting(4, { within: { most: (s) => s.n < 3, low: (s) => s.n < 2, least: () => true } });
+    const named = counting(4, {
+      within: { most: (s) => s.n < 3, low: (s) => s.n < 2, least: () => true },
+    });
     // 0: 1 (2); 1: (2) (3) 0.
-    expect(searched(named, none)).toMatchObject({ counts: [2, 6, 2], cut: { most: 1, low: 2, least: 0 } });
+    expect(searched(named, none)).toMatchObject({
+      counts: [2, 6, 2],
+      cut: { most: 1, low: 2, least: 0 },
+    });
   });
 
   test("a step that is not allowed counts as generated, and is neither taken nor checked", () => {
     const refused = counting(3, { allow: { single: (before, after) => after.n - before.n < 2 } });
     const { ended, counts, cut, taken, findings } = searched(refused, ["slow"]);
-    expect([ended, counts, cut, taken, findings]).toEqual(["exhausted", [4, 9, 4], { single: 2 }, { up: 3, down: 3 }, []]);
+    expect([ended, counts, cut, taken, findings]).toEqual([
+      "exhausted",
+      [4, 9, 4],
+      { single: 2 },
+      { up: 3, down: 3 },
+      [],
+    ]);
   });
 });
 
@@ -73,7 +95,10 @@ describe("violations", () => {
   });
 
   test("in an initial state ends the search before anything is expanded", () => {
-    const { ended, counts, findings } = searched(counting(9, { init: { n: 5 } }), ["small", "even"]);
+    const { ended, counts, findings } = searched(counting(9, { init: { n: 5 } }), [
+      "small",
+      "even",
+    ]);
     expect([ended, counts, findings]).toEqual([
       "violated",
       [1, 1, 1],
@@ -112,10 +137,19 @@ describe("deadlock", () => {
   });
 
   test("is none where an action is enabled but cut, or changes nothing", () => {
-    expect(searched(counting(3, { within: (s) => s.n < 2, init: { n: 1 } }), ["deadlock"]).findings).toEqual([]);
-    expect(searched(counting(3, { allow: (_before, after) => after.n < 2 }), ["deadlock"]).findings).toEqual([]);
+    expect(
+      searched(counting(3, { within: (s) => s.n < 2, init: { n: 1 } }), ["deadlock"]).findings,
+    ).toEqual([]);
+    expect(
+      searched(counting(3, { allow: (_before, after) => after.n < 2 }), ["deadlock"]).findings,
+    ).toEqual([]);
     const idle = () =>
-      spec({ name: "idle", state: { n: range(0, 1) }, init: { n: 0 }, actions: { stay: { effect: () => undefined } } });
+      spec({
+        name: "idle",
+        state: { n: range(0, 1) },
+        init: { n: 0 },
+        actions: { stay: { effect: () => undefined } },
+      });
     expect(searched(instance(idle, {})).findings).toEqual([]);
   });
 
@@ -130,7 +164,9 @@ describe("deadlock", () => {
       });
     expect(searched(instance(ends, { right: true })).findings).toEqual([]);
     expect(searched(instance(ends, { right: false })).findings).toEqual([["deadlock", 2]]);
-    expect(searched(instance(ends, { right: false }, { deadlockAllowed: "it is over" })).findings).toEqual([]);
+    expect(
+      searched(instance(ends, { right: false }, { deadlockAllowed: "it is over" })).findings,
+    ).toEqual([]);
   });
 });
 
@@ -141,18 +177,25 @@ describe("refinement", () => {
       name: "light",
       state: { light: Light },
       init: { light: "red" },
-      actions: { turn: { effect: (s) => void (s.light = s.light === "red" ? "green" : "red") as undefined } },
+      actions: {
+        turn: { effect: (s) => void (s.light = s.light === "red" ? "green" : "red") as undefined },
+      },
     });
   const clock = (constants: { from: number; jump: number }) =>
     spec({
       name: "clock",
       state: { second: range(0, 7) },
       init: { second: constants.from },
-      actions: { tick: { effect: (s) => void (s.second = (s.second + constants.jump) % 8) as undefined } },
+      actions: {
+        tick: { effect: (s) => void (s.second = (s.second + constants.jump) % 8) as undefined },
+      },
       refines: {
-        light: refinement(instance(light, {}, { within: (s) => s.light === "red" }), (s: { readonly second: number }) => ({
-          light: s.second % 8 < 4 ? ("red" as const) : ("green" as const),
-        })),
+        light: refinement(
+          instance(light, {}, { within: (s) => s.light === "red" }),
+          (s: { readonly second: number }) => ({
+            light: s.second % 8 < 4 ? ("red" as const) : ("green" as const),
+          }),
+        ),
       },
     });
 
@@ -172,7 +215,9 @@ describe("refinement", () => {
         state: { n: range(0, 2) },
         init: { n: 0 },
         actions: { next: { guard: (s) => s.n < 2, effect: (s) => void (s.n += 1) as undefined } },
-        refines: { counter: refinement(counting(4), (s: { readonly n: number }) => ({ n: s.n * s.n })) },
+        refines: {
+          counter: refinement(counting(4), (s: { readonly n: number }) => ({ n: s.n * s.n })),
+        },
         terminal: (s) => s.n === 2,
       });
     const { findings, runs } = searched(instance(third, {}));
@@ -191,7 +236,11 @@ describe("coverage", () => {
         actions: {
           start: {
             params: { p: P },
-            guard: { off: (s, { p }) => s.mode[p] === "off", whole: (s) => s.n === 0, never: () => true },
+            guard: {
+              off: (s, { p }) => s.mode[p] === "off",
+              whole: (s) => s.n === 0,
+              never: () => true,
+            },
             effect: (s, { p }) => void (s.mode[p] = "on") as undefined,
           },
           repair: {
@@ -222,12 +271,17 @@ describe("limits", () => {
     expect([search.states, search.queue > 0]).toEqual([4, true]);
     expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
     expect(search.advance(1_000, { states: 100, bytes: all })).toBe("exhausted");
-    expect([search.states, search.generated, search.queue]).toEqual([...searched(counting(9), none).counts.slice(0, 2), 0]);
+    expect([search.states, search.generated, search.queue]).toEqual([
+      ...searched(counting(9), none).counts.slice(0, 2),
+      0,
+    ]);
   });
 
   test("exactly as many states as there are is no limit", () => {
     const search = referenceSearch(modelOf(counting(9), none));
-    expect(search.advance(1_000, { states: 10, bytes: Number.POSITIVE_INFINITY })).toBe("exhausted");
+    expect(search.advance(1_000, { states: 10, bytes: Number.POSITIVE_INFINITY })).toBe(
+      "exhausted",
+    );
   });
 
   test("memory counts", () => {

@@ -7,7 +7,9 @@ import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 
-const protocols = catalogue.filter(({ protocol }) => isLarge || ["two-phase-commit", "paxos"].includes(protocol));
+const protocols = catalogue.filter(
+  ({ protocol }) => isLarge || ["two-phase-commit", "paxos"].includes(protocol),
+);
 
 test.for(protocols)("$protocol has a digest, and a search does not change it", async ({ load }) => {
   const one = Object.values(await load()).find(

@@ -7,7 +7,12 @@ import { boolean, instance, spec } from "../../../../specs/language/index.ts";
 /** The digest of a spec whose invariant is returned by this code, which no compiler has rewritten. */
 const digestOf = (code: string, n: number) => {
   const holds = new Function("n", "require", code)(n, createRequire(import.meta.url));
-  const made = spec({ name: "one", state: { on: boolean }, init: { on: false }, actions: { stay: { effect: () => {} } } });
+  const made = spec({
+    name: "one",
+    state: { on: boolean },
+    init: { on: false },
+    actions: { stay: { effect: () => {} } },
+  });
   return digestSpec(modelOf(instance(() => ({ ...made, invariants: { holds } }), {})));
 };
 
@@ -25,7 +30,8 @@ describe("the digest depends on a value that is reached through", () => {
       "a symbol key": "const key = Symbol(), o = { [key]: n }; return () => o[key];",
       "a private field":
         "class A { #n; constructor(n) { this.#n = n; } get() { return this.#n; } } const a = new A(n); return () => a.get();",
-      "a private static field": "class A { static #n = 0; static set(n) { A.#n = n; } } A.set(n); return () => A;",
+      "a private static field":
+        "class A { static #n = 0; static set(n) { A.#n = n; } } A.set(n); return () => A;",
       "a bound argument": "return ((limit) => limit).bind(null, n);",
       "a proxy": "const p = new Proxy({}, { get: () => n }); return () => p.x;",
       "a Map": "const m = new Map([[0, n]]); return () => m.get(0);",
@@ -36,10 +42,14 @@ describe("the digest depends on a value that is reached through", () => {
       "a generator": "function* all() { yield n; } return () => [...all()];",
       "a cycle": "const o = { n }; o.self = o; return () => o;",
       "the identity of objects": "const a = {}, b = n === 1 ? a : {}; return () => a === b;",
-      "a member of a CommonJS module": "const m = { __esModule: true, n, now: Date.now }; return () => m.n;",
-      "a module's member that uses this": "const m = { __esModule: true, n, f() { return this.n; } }; return () => m.f();",
-      "a pure function of Node": "const util = require('node:util'); return (s) => util.isDeepStrictEqual(s, n);",
-      "a function whose parameter is named like a global": "return ({ process }) => process === n && 'this. Date';",
+      "a member of a CommonJS module":
+        "const m = { __esModule: true, n, now: Date.now }; return () => m.n;",
+      "a module's member that uses this":
+        "const m = { __esModule: true, n, f() { return this.n; } }; return () => m.f();",
+      "a pure function of Node":
+        "const util = require('node:util'); return (s) => util.isDeepStrictEqual(s, n);",
+      "a function whose parameter is named like a global":
+        "return ({ process }) => process === n && 'this. Date';",
     }),
   )("%s", ([, code]) => {
     expect(digestOf(code, 1)).toHaveProperty("parts");
@@ -82,5 +92,7 @@ test.for(
     "an iterator": "const next = [n].values(); return () => next.next();",
   }),
 )("a spec that uses %s has no digest", ([, code]) => {
-  expect(digestOf(code, 1)).toEqual({ unknown: expect.stringMatching(/^the invariant holds uses /) });
+  expect(digestOf(code, 1)).toEqual({
+    unknown: expect.stringMatching(/^the invariant holds uses /),
+  });
 });

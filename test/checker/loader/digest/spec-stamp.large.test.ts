@@ -29,12 +29,18 @@ const checked = async (file: string, limit: string) => {
 };
 
 test("a worker with the same spec takes part", async () => {
-  expect(await checked("same.mts", "4")).toMatchObject({ verdict: "violated", workers: { used: 2 } });
+  expect(await checked("same.mts", "4")).toMatchObject({
+    verdict: "violated",
+    workers: { used: 2 },
+  });
 });
 
 test("a worker whose copy captures another value does not", async () => {
   expect(await checked("other.mts", "isMainThread ? 4 : 99")).toMatchObject({
     verdict: "violated",
-    workers: { used: 1, alone: { message: expect.stringContaining("the invariant near, or something that it uses") } },
+    workers: {
+      used: 1,
+      alone: { message: expect.stringContaining("the invariant near, or something that it uses") },
+    },
   });
 });

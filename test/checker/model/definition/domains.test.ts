@@ -33,8 +33,17 @@ interface Transfer {
 const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
   spec({
     name: "accounts",
-    state: { word: oneOf("a", "b", "c"), amount: range(0, 9), log, done: setOf(range(0, 1)), seen: mapOf(Node, range(0, 1)) },
-    init: { params: { word: ["a", "b", "a"] }, state: ({ word }) => ({ word, amount: 0, log: [], done: [], seen: 0 }) },
+    state: {
+      word: oneOf("a", "b", "c"),
+      amount: range(0, 9),
+      log,
+      done: setOf(range(0, 1)),
+      seen: mapOf(Node, range(0, 1)),
+    },
+    init: {
+      params: { word: ["a", "b", "a"] },
+      state: ({ word }) => ({ word, amount: 0, log: [], done: [], seen: 0 }),
+    },
     actions: {
       name: {
         params: { to: ["c", "b"] },
@@ -65,7 +74,9 @@ const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
         },
       },
     },
-    invariants: { notBoth: (s) => s.log.length < 2 || s.log[0].type !== "Clear" || s.done.size < 2 },
+    invariants: {
+      notBoth: (s) => s.log.length < 2 || s.log[0].type !== "Clear" || s.done.size < 2,
+    },
     liveness: { named: forEach(["b", "c"], (word) => eventually((s) => s.word === word)) },
   });
 
@@ -77,7 +88,9 @@ const two = instance(accounts, { transfers });
 
 test("both engines try the same values in the same order", async () => {
   const [compiled, reference] = await Promise.all(
-    (["compiled", "reference"] as const).map((engine) => check(two, { engine, hash: true, keepGoing: true, all: true })),
+    (["compiled", "reference"] as const).map((engine) =>
+      check(two, { engine, hash: true, keepGoing: true, all: true }),
+    ),
   );
   const told = ({ states, generated, depth, stateHash, violations, actions }: typeof compiled) =>
     [states, generated, depth, stateHash, violations, actions] as const;
@@ -96,7 +109,11 @@ test("a run shows the values, and can be replayed from its JSON", async () => {
 
 test.each<[string, unknown, string]>([
   ["values that are not plain", [1, new Date(0)], "parameter p: value 1 of the array is"],
-  ["a type that changes in place", setOf(Node), "parameter p has no domain. Give a domain, an array of values,"],
+  [
+    "a type that changes in place",
+    setOf(Node),
+    "parameter p has no domain. Give a domain, an array of values,",
+  ],
   [
     "a type of too many values",
     listOf(range(0, 99), { atMost: 3 }),
@@ -105,6 +122,9 @@ test.each<[string, unknown, string]>([
 ])("%s are refused", async (_what, domain, message) => {
   const { spec: sound } = two;
   const actions = { name: { params: { p: domain }, effect: () => undefined } };
-  const of = instance((() => ({ ...sound, actions, invariants: {}, liveness: {} })) as unknown as () => typeof sound, {});
+  const of = instance(
+    (() => ({ ...sound, actions, invariants: {}, liveness: {} })) as unknown as () => typeof sound,
+    {},
+  );
   expect((await check(of)).message).toContain(message);
 });

@@ -15,16 +15,51 @@ describe("what is not of the kind that its name asks for is refused, since nothi
   const init = { params: { n: range(0, 1) }, state: ({ n }: Loose) => ({ n }) };
 
   test.each<[string, Loose, Loose, string]>([
-    ["one function in place of invariants", more({ invariants: never }), {}, `sample.invariants: ${GROUP}, got a function.`],
-    ["a list of invariants", more({ invariants: [never] }), {}, `sample.invariants: ${GROUP}, got a list.`],
+    [
+      "one function in place of invariants",
+      more({ invariants: never }),
+      {},
+      `sample.invariants: ${GROUP}, got a function.`,
+    ],
+    [
+      "a list of invariants",
+      more({ invariants: [never] }),
+      {},
+      `sample.invariants: ${GROUP}, got a list.`,
+    ],
     ["true in place of steps", more({ steps: true }), {}, `sample.steps: ${GROUP}, got true.`],
-    ["a list of what is fair", more({ fairness: ["up"] }), {}, `sample.fairness: ${GROUP}, got a list.`],
+    [
+      "a list of what is fair",
+      more({ fairness: ["up"] }),
+      {},
+      `sample.fairness: ${GROUP}, got a list.`,
+    ],
     ["no state", more({ state: undefined }), {}, `sample.state: ${GROUP}, got undefined.`],
     ["no actions", more({ actions: null }), {}, `sample.actions: ${GROUP}, got null.`],
-    ["no name", more({ name: undefined }), {}, "the spec.name: expected text on one line, got undefined."],
-    ["a name of two lines", more({ name: "a\nb" }), {}, 'the spec.name: expected text on one line, got "a\\nb".'],
-    ["a terminal that is none", more({ terminal: true }), {}, "sample.terminal: expected a function of the state, got true."],
-    ["one of the symmetric", more({ symmetric: "RM" }), {}, 'sample.symmetric: expected a list: [...], got "RM".'],
+    [
+      "no name",
+      more({ name: undefined }),
+      {},
+      "the spec.name: expected text on one line, got undefined.",
+    ],
+    [
+      "a name of two lines",
+      more({ name: "a\nb" }),
+      {},
+      'the spec.name: expected text on one line, got "a\\nb".',
+    ],
+    [
+      "a terminal that is none",
+      more({ terminal: true }),
+      {},
+      "sample.terminal: expected a function of the state, got true.",
+    ],
+    [
+      "one of the symmetric",
+      more({ symmetric: "RM" }),
+      {},
+      'sample.symmetric: expected a list: [...], got "RM".',
+    ],
     [
       "an action left empty",
       { actions: { act: undefined } },
@@ -37,23 +72,48 @@ describe("what is not of the kind that its name asks for is refused, since nothi
       {},
       "sample.act.guard: expected a function, or an object with several, got true.",
     ],
-    ["an environment in words", act({ environment: "yes" }), {}, `sample.act.environment: ${FLAG}, got "yes". ${HINT}`],
-    ["a when that is undefined", act({ when: undefined }), {}, `sample.act: when: ${FLAG}, got undefined. ${HINT}`],
-    ["a when in words", act({ when: "false" }), {}, `sample.act: when: ${FLAG}, got "false". ${HINT}`],
+    [
+      "an environment in words",
+      act({ environment: "yes" }),
+      {},
+      `sample.act.environment: ${FLAG}, got "yes". ${HINT}`,
+    ],
+    [
+      "a when that is undefined",
+      act({ when: undefined }),
+      {},
+      `sample.act: when: ${FLAG}, got undefined. ${HINT}`,
+    ],
+    [
+      "a when in words",
+      act({ when: "false" }),
+      {},
+      `sample.act: when: ${FLAG}, got "false". ${HINT}`,
+    ],
     [
       "a property's when that is undefined",
       more({ invariants: { never: when(undefined as Loose, never) } }),
       {},
       `sample.invariants.never: when: ${FLAG}, got undefined. ${HINT}`,
     ],
-    ["options in words", {}, "small", 'sample/1: options: expected an object: { name, within, ... }, got "small".'],
+    [
+      "options in words",
+      {},
+      "small",
+      'sample/1: options: expected an object: { name, within, ... }, got "small".',
+    ],
     [
       "true in place of a bound",
       {},
       { within: true },
       "sample/1: options.within: expected a function, or an object with several, got true.",
     ],
-    ["a name that is empty", {}, { name: "" }, 'sample/: options.name: expected text on one line, got "".'],
+    [
+      "a name that is empty",
+      {},
+      { name: "" },
+      'sample/: options.name: expected text on one line, got "".',
+    ],
     [
       "a deadlock not allowed",
       {},
@@ -72,14 +132,24 @@ describe("what is not of the kind that its name asks for is refused, since nothi
       { outOfReach: "high" },
       'sample/1: options.outOfReach: expected a list: [...], got "high".',
     ],
-    ["a verdict by itself", {}, { expect: "violated" }, `sample/1: options.expect: ${GROUP}, got "violated".`],
+    [
+      "a verdict by itself",
+      {},
+      { expect: "violated" },
+      `sample/1: options.expect: ${GROUP}, got "violated".`,
+    ],
     [
       "a verdict that is none",
       {},
       { expect: { verdict: "ok" } },
       'sample/1: options.expect.verdict: expected one of verified, violated, deadlocked, unwitnessed, incomplete, error, got "ok".',
     ],
-    ["a count in words", {}, { expect: { states: "4" } }, 'sample/1: options.expect.states: expected a whole number, got "4".'],
+    [
+      "a count in words",
+      {},
+      { expect: { states: "4" } },
+      'sample/1: options.expect.states: expected a whole number, got "4".',
+    ],
     [
       "what else is said of an init",
       more({ init: { ...init, where: never } }),
@@ -111,8 +181,13 @@ describe("what is not of the kind that its name asks for is refused, since nothi
 
 test("what may be left out may be undefined, too", () => {
   const net = network();
-  const actions = { act: { effect, guard: undefined, params: undefined }, lose: { ...loses(net), when: false } };
+  const actions = {
+    act: { effect, guard: undefined, params: undefined },
+    lose: { ...loses(net), when: false },
+  };
   const more = { invariants: undefined, terminal: undefined, fairness: undefined };
   const options = { within: undefined, expect: undefined, deadlockAllowed: undefined };
-  expect(modelled({ state: { net }, init: { net: [] }, actions, more }, options).actions).toHaveLength(1);
+  expect(
+    modelled({ state: { net }, init: { net: [] }, actions, more }, options).actions,
+  ).toHaveLength(1);
 });

@@ -32,14 +32,24 @@ describe("what stands under a misspelt name is refused, since nothing would read
       { whithin: holds },
       'sample/1: options: unknown member "whithin"; did you mean within? The members are name, default, init, within, allow, deadlockAllowed, bounds, outOfReach, symmetry, fairRefinement, expect.',
     ],
-    ["of an instance, too", {}, { expects: { states: 4 } }, 'options: unknown member "expects"; did you mean expect?'],
+    [
+      "of an instance, too",
+      {},
+      { expects: { states: 4 } },
+      'options: unknown member "expects"; did you mean expect?',
+    ],
     [
       "of what is expected",
       {},
       { expect: { state: 4 } },
       'sample/1: options.expect: unknown member "state"; did you mean states? The members are verdict, breaks, states, generated, depth.',
     ],
-    ["that is near to none", { more: { assumptions: [] } }, {}, 'sample: unknown member "assumptions"; the members are name, '],
+    [
+      "that is near to none",
+      { more: { assumptions: [] } },
+      {},
+      'sample: unknown member "assumptions"; the members are name, ',
+    ],
   ])("%s", (_name, parts, options, message) => {
     expect(() => modelled(parts, options)).toThrow(message);
   });
@@ -70,6 +80,14 @@ test("all that the language has is known, what faults bring with them included",
     },
   };
   const expect_ = { verdict: "verified", states: 1, generated: 1, depth: 1 };
-  const bounds = { within: holds, allow: holds, deadlockAllowed: "it ends", outOfReach: ["seen"], symmetry: false };
-  expect(() => modelled(parts, { name: "all", default: false, ...bounds, expect: expect_ })).not.toThrow();
+  const bounds = {
+    within: holds,
+    allow: holds,
+    deadlockAllowed: "it ends",
+    outOfReach: ["seen"],
+    symmetry: false,
+  };
+  expect(() =>
+    modelled(parts, { name: "all", default: false, ...bounds, expect: expect_ }),
+  ).not.toThrow();
 });

@@ -69,9 +69,9 @@ describe("a model", () => {
       ["yes", 0],
       ["plain", 1],
     ]);
-    expect(invariants.map(({ name, premise }) => [name, premise?.({ n: 2 }), premise?.({ n: 1 })])).toEqual([
-      ["implied", true, false],
-    ]);
+    expect(
+      invariants.map(({ name, premise }) => [name, premise?.({ n: 2 }), premise?.({ n: 1 })]),
+    ).toEqual([["implied", true, false]]);
     expect([steps, witnesses, refinements].map((named) => named.map(({ name }) => name))).toEqual([
       ["slow"],
       ["seen"],
@@ -98,7 +98,10 @@ describe("a model", () => {
     const other = ordered({ between: P, messages: { Ping: {} }, atMost: 1 });
     for (const [of, discipline] of [
       [base, "unordered"],
-      [mutant(base, "queues", { networks: { net: other }, breaks: "deadlock" } as Loose), "ordered"],
+      [
+        mutant(base, "queues", { networks: { net: other }, breaks: "deadlock" } as Loose),
+        "ordered",
+      ],
     ] as const) {
       const { actions } = modelOf(of as Loose);
       expect(actions.map(({ upon, environment }) => [upon, environment])).toEqual([
@@ -127,7 +130,12 @@ describe("a model", () => {
       params: { a: oneOf("y", "x"), b: range(0, 1) },
       state: ({ a, b }: Loose) => ({ n: (a === "x" ? 2 : 0) + b }),
     };
-    expect(modelled({ more: { init: choice } }).initials).toEqual([{ n: 0 }, { n: 1 }, { n: 2 }, { n: 3 }]);
+    expect(modelled({ more: { init: choice } }).initials).toEqual([
+      { n: 0 },
+      { n: 1 },
+      { n: 2 },
+      { n: 3 },
+    ]);
     expect(modelled({ more: { init: choice } }, { init: { n: 3 } }).initials).toEqual([{ n: 3 }]);
   });
 
@@ -147,15 +155,24 @@ describe("a model", () => {
   test("has the guard's conditions by name", () => {
     const conditions = { ready: () => true, willing: () => false };
     const { actions } = modelled({
-      actions: { act: { guard: conditions, effect: () => undefined }, plain: { guard: () => true, effect: () => undefined } },
+      actions: {
+        act: { guard: conditions, effect: () => undefined },
+        plain: { guard: () => true, effect: () => undefined },
+      },
     });
-    expect(actions.map((action) => action.conditions.map(({ name }) => name))).toEqual([["ready", "willing"], [undefined]]);
+    expect(actions.map((action) => action.conditions.map(({ name }) => name))).toEqual([
+      ["ready", "willing"],
+      [undefined],
+    ]);
   });
 
   test("takes ordered ids, and sets of many members that say how many they hold", () => {
     const many = setOf(record({ a: range(0, 999) }), { atMost: 2 });
     expect(
-      modelled({ state: { ring: orderedIds("node", 3), many }, init: { ring: 2, many: [] } }).variables.map(({ name }) => name),
+      modelled({
+        state: { ring: orderedIds("node", 3), many },
+        init: { ring: 2, many: [] },
+      }).variables.map(({ name }) => name),
     ).toEqual(["n", "ring", "many"]);
   });
 });

@@ -73,7 +73,10 @@ describe("types that would lose what they hold, or that no state has room for", 
     ],
     [
       "a network that does something else when full",
-      held(unordered({ between: P, messages: { A: {} }, atMost: 1, whenFull: "lose" } as Loose), []),
+      held(
+        unordered({ between: P, messages: { A: {} }, atMost: 1, whenFull: "lose" } as Loose),
+        [],
+      ),
       {},
       'sample.state.x: whenFull: expected "error" or "loseNewest", got lose.',
     ],
@@ -85,6 +88,12 @@ describe("types that would lose what they hold, or that no state has room for", 
 test("all other names that objects have of their own can be used", () => {
   const names = ["toString", "valueOf", "hasOwnProperty", "length", "name", "then", "toJSON", "0"];
   const given = <T>(value: T) => Object.fromEntries(names.map((name) => [name, value]));
-  const state = { ...given(boolean), r: record(given(boolean)), net: sentMessages({ ...given({}), A: given(boolean) }) };
-  expect(modelled({ state, init: { ...given(false), r: given(true), net: [] } }).variables).toHaveLength(names.length + 3);
+  const state = {
+    ...given(boolean),
+    r: record(given(boolean)),
+    net: sentMessages({ ...given({}), A: given(boolean) }),
+  };
+  expect(
+    modelled({ state, init: { ...given(false), r: given(true), net: [] } }).variables,
+  ).toHaveLength(names.length + 3);
 });

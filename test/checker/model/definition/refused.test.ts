@@ -26,7 +26,12 @@ describe("what is wrong is told with its place and what was allowed", () => {
   const held = (type: Loose, init: Loose = 0) => ({ state: { x: type }, init: { x: init } });
   const wide = record({ a: range(0, 999), b: range(0, 999) });
   const net = network();
-  const lossy = unordered({ between: P, messages: { Ping: {} }, atMost: 2, whenFull: "loseNewest" });
+  const lossy = unordered({
+    between: P,
+    messages: { Ping: {} },
+    atMost: 2,
+    whenFull: "loseNewest",
+  });
 
   test.each<[string, Loose, Loose, string]>([
     [
@@ -35,12 +40,29 @@ describe("what is wrong is told with its place and what was allowed", () => {
       {},
       "sample: init: unknown variable m; did you mean n? The only variable is n.",
     ],
-    ["a missing variable", { init: { n: undefined } }, {}, "sample: init: n is missing. Give all variables: n."],
-    ["a value outside its domain", { init: { n: 4 } }, {}, "sample: init gives n as 4, outside range(0, 3)."],
-    ["the same of the instance's own", {}, { init: { n: 4 } }, "sample/1: its own init gives n as 4, outside range(0, 3)."],
+    [
+      "a missing variable",
+      { init: { n: undefined } },
+      {},
+      "sample: init: n is missing. Give all variables: n.",
+    ],
+    [
+      "a value outside its domain",
+      { init: { n: 4 } },
+      {},
+      "sample: init gives n as 4, outside range(0, 3).",
+    ],
+    [
+      "the same of the instance's own",
+      {},
+      { init: { n: 4 } },
+      "sample/1: its own init gives n as 4, outside range(0, 3).",
+    ],
     [
       "the same in the depth",
-      held(mapOf(P, record({ log: listOf(tuple(P, boolean), { atMost: 2 }) })), (p: number) => ({ log: [[p, p]] })),
+      held(mapOf(P, record({ log: listOf(tuple(P, boolean), { atMost: 2 }) })), (p: number) => ({
+        log: [[p, p]],
+      })),
       {},
       "sample: init gives x[p1].log[0][1] as 0, outside boolean.",
     ],
@@ -56,9 +78,24 @@ describe("what is wrong is told with its place and what was allowed", () => {
       {},
       "sample: init: x.at is missing. Give all fields of x: up, at.",
     ],
-    ["a record that is none", held(record({ up: boolean }), 3), {}, "sample: init: x: expected an object with up, got 3."],
-    ["a set that is none", held(setOf(P), 3), {}, "sample: init: x: expected a list of members, got 3."],
-    ["a member outside", held(setOf(P), [5]), {}, "sample: init: x: setOf(p) was given 5, outside p (p1 to p2)."],
+    [
+      "a record that is none",
+      held(record({ up: boolean }), 3),
+      {},
+      "sample: init: x: expected an object with up, got 3.",
+    ],
+    [
+      "a set that is none",
+      held(setOf(P), 3),
+      {},
+      "sample: init: x: expected a list of members, got 3.",
+    ],
+    [
+      "a member outside",
+      held(setOf(P), [5]),
+      {},
+      "sample: init: x: setOf(p) was given 5, outside p (p1 to p2).",
+    ],
     [
       "a message outside",
       held(sentMessages({ A: { p: P } }), [{ type: "A", p: 2 }]),
@@ -77,7 +114,12 @@ describe("what is wrong is told with its place and what was allowed", () => {
       {},
       "sample: init has no states: one of its parameters has no values.",
     ],
-    ["a record without fields", held(record({}), {}), {}, "sample.state.x is a record without fields."],
+    [
+      "a record without fields",
+      held(record({}), {}),
+      {},
+      "sample.state.x is a record without fields.",
+    ],
     [
       "a set with too many possible members",
       held(setOf(wide), []),
@@ -127,7 +169,12 @@ describe("what is wrong is told with its place and what was allowed", () => {
       {},
       "sample.state.x: expected a type. Declare it with oneOf, boolean, range, ids, record, mapOf, setOf, listOf or a network.",
     ],
-    ["a union without types", held(variants({}), {}), {}, "sample.state.x has no message types. Declare one: { Ping: {} }."],
+    [
+      "a union without types",
+      held(variants({}), {}),
+      {},
+      "sample.state.x has no message types. Declare one: { Ping: {} }.",
+    ],
     [
       "a field named type",
       held(variants({ A: { type: P } }), { type: "A" }),
@@ -208,7 +255,12 @@ describe("what is wrong is told with its place and what was allowed", () => {
       {},
       "sample.invariants.good: expected a function that returns true or false.",
     ],
-    ["a refinement that is none", { more: { refines: { other: () => ({}) } } }, {}, "sample.refines.other is no refinement."],
+    [
+      "a refinement that is none",
+      { more: { refines: { other: () => ({}) } } },
+      {},
+      "sample.refines.other is no refinement.",
+    ],
     [
       "fairness of no action",
       { more: { fairness: { rest: "weak" } } },
@@ -266,12 +318,20 @@ describe("what is wrong is told with its place and what was allowed", () => {
     expect(() => modelled(parts, {}, ["god"])).toThrow(
       'sample: unknown property "god"; did you mean good? The properties are good, ends, deadlock.',
     );
-    expect(() => modelled(parts, {}, ["gone"])).toThrow('sample: with these constants, the property "gone" is left out');
-    expect(modelled(parts, {}, ["ends"])).toMatchObject({ invariants: [], liveness: [{ name: "ends" }] });
+    expect(() => modelled(parts, {}, ["gone"])).toThrow(
+      'sample: with these constants, the property "gone" is left out',
+    );
+    expect(modelled(parts, {}, ["ends"])).toMatchObject({
+      invariants: [],
+      liveness: [{ name: "ends" }],
+    });
     expect(() => modelled(parts, { deadlockAllowed: "why not" }, ["deadlock"])).toThrow(
       'sample/1: deadlock cannot be checked, because the instance allows it ("why not").',
     );
-    expect(modelled(parts, {}, ["good"])).toMatchObject({ invariants: [{ name: "good" }], deadlock: false });
+    expect(modelled(parts, {}, ["good"])).toMatchObject({
+      invariants: [{ name: "good" }],
+      deadlock: false,
+    });
     expect(modelled(parts, {}, ["deadlock"])).toMatchObject({ invariants: [], deadlock: true });
   });
 

@@ -13,7 +13,9 @@ export const sample =
       name: "sample",
       state: { n: range(0, 3), ...parts.state },
       init: { n: 0, ...parts.init },
-      actions: parts.actions ?? { up: { guard: (s: Loose) => s.n < 3, effect: (s: Loose) => void s.n++ } },
+      actions: parts.actions ?? {
+        up: { guard: (s: Loose) => s.n < 3, effect: (s: Loose) => void s.n++ },
+      },
       ...parts.more,
     } as Loose);
 export const modelled = (parts: Loose = {}, options: Loose = {}, properties?: readonly string[]) =>

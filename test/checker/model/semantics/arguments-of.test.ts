@@ -3,7 +3,16 @@ import type { Loose } from "../../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { argumentsOf } from "../../../../checker/model/semantics/step.ts";
 import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
-import { boolean, ids, instance, oneOf, ordered, range, sentMessages, spec } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  oneOf,
+  ordered,
+  range,
+  sentMessages,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { init, P, state } from "./sample-step.ts";
 
 describe("arguments", () => {

@@ -1,7 +1,16 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { type AnySpec, ids, instance, mapOf, range, record, refinement, spec } from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  ids,
+  instance,
+  mapOf,
+  range,
+  record,
+  refinement,
+  spec,
+} from "../../../../specs/language/index.ts";
 
 /** Nodes whose level is raised; a spec that refines this one counts how often, too, and another variable beside. */
 const levels = (isCounted: boolean, refines = {}): AnySpec => {
@@ -14,7 +23,9 @@ const levels = (isCounted: boolean, refines = {}): AnySpec => {
       node: mapOf(Node, record(isCounted ? { ...level, raised: range(0, 1) } : level) as Loose),
       ...(isCounted ? { total: range(0, 2) } : {}),
     } as Loose,
-    init: (isCounted ? { node: { level: 0, raised: 0 }, total: 0 } : { node: { level: 0 } }) as Loose,
+    init: (isCounted
+      ? { node: { level: 0, raised: 0 }, total: 0 }
+      : { node: { level: 0 } }) as Loose,
     actions: {
       raise: {
         params: { n: Node },
@@ -33,20 +44,26 @@ const levels = (isCounted: boolean, refines = {}): AnySpec => {
 };
 
 const refined = (mapping: Loose) =>
-  instance(() => levels(true, { levels: refinement(instance(() => levels(false), {}) as Loose, mapping) }), {});
+  instance(
+    () => levels(true, { levels: refinement(instance(() => levels(false), {}) as Loose, mapping) }),
+    {},
+  );
 
 const ways = [{ engine: "compiled" }, { engine: "reference" }, { symmetry: true }] as const;
 
-test.each(ways)("a mapping may hand on what has more fields than are asked for: %o", async (way) => {
-  expect(
-    (
-      await check(
-        refined((s: Loose) => ({ node: (n: Loose) => s.node[n] })),
-        way,
-      )
-    ).verdict,
-  ).toBe("verified");
-});
+test.each(ways)(
+  "a mapping may hand on what has more fields than are asked for: %o",
+  async (way) => {
+    expect(
+      (
+        await check(
+          refined((s: Loose) => ({ node: (n: Loose) => s.node[n] })),
+          way,
+        )
+      ).verdict,
+    ).toBe("verified");
+  },
+);
 
 test.each(ways)("but gives no fields of its own that there are not: %o", async (way) => {
   const { message } = await check(

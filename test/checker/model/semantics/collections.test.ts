@@ -1,8 +1,27 @@
 import { Immer, isDraft } from "immer";
 import { describe, expect, test } from "vitest";
-import { type NetworkSchema, type SetSchema, schemaOf } from "../../../../checker/model/definition/schema.ts";
-import { plainBag, plainChannels, plainSent, plainSet } from "../../../../checker/model/semantics/collections.ts";
-import { ids, oneOf, ordered, range, record, sentMessages, setOf, tuple, unordered } from "../../../../specs/language/index.ts";
+import {
+  type NetworkSchema,
+  type SetSchema,
+  schemaOf,
+} from "../../../../checker/model/definition/schema.ts";
+import {
+  plainBag,
+  plainChannels,
+  plainSent,
+  plainSet,
+} from "../../../../checker/model/semantics/collections.ts";
+import {
+  ids,
+  oneOf,
+  ordered,
+  range,
+  record,
+  sentMessages,
+  setOf,
+  tuple,
+  unordered,
+} from "../../../../specs/language/index.ts";
 import { observing, type Quantified } from "../../../../specs/language/quantify.ts";
 
 const { produce } = new Immer();
@@ -10,11 +29,17 @@ const P = ids("p", 3);
 const shapes = { Vote: { term: range(0, 3) }, Ping: {} };
 const set = (atMost?: number) =>
   schemaOf(setOf(tuple(P, oneOf("b", "a")), atMost === undefined ? {} : { atMost })) as SetSchema;
-const sent = schemaOf(sentMessages({ Prepared: { p: P }, Commit: {} }, { atMost: 2 })) as NetworkSchema;
+const sent = schemaOf(
+  sentMessages({ Prepared: { p: P }, Commit: {} }, { atMost: 2 }),
+) as NetworkSchema;
 const bag = (whenFull?: "loseNewest") =>
-  schemaOf(unordered({ between: P, messages: shapes, atMost: 3, ...(whenFull ? { whenFull } : {}) })) as NetworkSchema;
+  schemaOf(
+    unordered({ between: P, messages: shapes, atMost: 3, ...(whenFull ? { whenFull } : {}) }),
+  ) as NetworkSchema;
 const queues = (whenFull?: "loseNewest") =>
-  schemaOf(ordered({ between: P, messages: shapes, atMost: 2, ...(whenFull ? { whenFull } : {}) })) as NetworkSchema;
+  schemaOf(
+    ordered({ between: P, messages: shapes, atMost: 2, ...(whenFull ? { whenFull } : {}) }),
+  ) as NetworkSchema;
 
 const vote = (from: number, to: number, term: number) => ({ type: "Vote", from, to, term });
 const ping = (from: number, to: number) => ({ type: "Ping", from, to });
@@ -45,7 +70,12 @@ describe("a set", () => {
         draft.add(member);
     });
     expect([...other]).toEqual([...one]);
-    expect([one.size, one.has([0, "a"]), one.has([1, "a"]), one.has([9, "a"])]).toEqual([3, true, false, false]);
+    expect([one.size, one.has([0, "a"]), one.has([1, "a"]), one.has([9, "a"])]).toEqual([
+      3,
+      true,
+      false,
+      false,
+    ]);
   });
 
   test("is edited in a draft alone, and stays as it was outside", () => {
@@ -66,7 +96,9 @@ describe("a set", () => {
     ]);
     expect(edited(before, (draft) => draft.add([1, "b"]))).toBe(before);
     expect([...edited(before, (draft) => draft.assign([[2, "a"]]))]).toEqual([[2, "a"]]);
-    expect([...edited(before, (draft) => draft.assign(draft.filter(([p]) => p > 0)))]).toEqual([[1, "b"]]);
+    expect([...edited(before, (draft) => draft.assign(draft.filter(([p]) => p > 0)))]).toEqual([
+      [1, "b"],
+    ]);
     expect(edited(before, (draft) => draft.clear()).size).toBe(0);
     expect(() => before.add([2, "a"])).toThrow(TypeError);
   });
@@ -100,7 +132,9 @@ describe("sent messages", () => {
     expect(messages.where({ type: "Prepared", p: 1 })).toEqual([{ type: "Prepared", p: 1 }]);
     expect(messages.where({ type: "Prepared", p: 0 })).toEqual([]);
     expect(messages.receivable("Commit")).toEqual([{ type: "Commit" }]);
-    expect(() => edited(messages, (draft) => draft.add({ type: "Prepared", p: 2 }))).toThrow("Raise atMost");
+    expect(() => edited(messages, (draft) => draft.add({ type: "Prepared", p: 2 }))).toThrow(
+      "Raise atMost",
+    );
   });
 
   test("elements are never made drafts of", () => {
@@ -116,7 +150,12 @@ describe("a bag", () => {
   const two = plainBag(bag(), [[vote(0, 1, 2), 2]], "network");
 
   test("counts copies, and iterates each message once", () => {
-    expect([two.size, two.copies(vote(0, 1, 2)), two.copies(vote(0, 1, 1)), [...two].length]).toEqual([2, 2, 0, 1]);
+    expect([
+      two.size,
+      two.copies(vote(0, 1, 2)),
+      two.copies(vote(0, 1, 1)),
+      [...two].length,
+    ]).toEqual([2, 2, 0, 1]);
     const after = edited(two, (draft) => {
       draft.send(ping(2, 0));
       draft.consume(vote(0, 1, 2));
@@ -125,7 +164,9 @@ describe("a bag", () => {
       [vote(0, 1, 2), 1],
       [ping(2, 0), 1],
     ]);
-    expect([...edited(after, (draft) => draft.consume(ping(2, 0))).entries()]).toEqual([[vote(0, 1, 2), 1]]);
+    expect([...edited(after, (draft) => draft.consume(ping(2, 0))).entries()]).toEqual([
+      [vote(0, 1, 2), 1],
+    ]);
   });
 
   test("replies to where the request came from", () => {
@@ -152,7 +193,9 @@ describe("a bag", () => {
     expect(() => edited(two, (draft) => draft.consume(ping(0, 1)))).toThrow(
       "network was asked to consume Ping(from=p1, to=p2), which is not in flight",
     );
-    expect(() => edited(two, (draft) => draft.send(vote(0, 1, 9)))).toThrow("where Vote.term is 9, outside range(0, 3)");
+    expect(() => edited(two, (draft) => draft.send(vote(0, 1, 9)))).toThrow(
+      "where Vote.term is 9, outside range(0, 3)",
+    );
   });
 });
 
@@ -163,23 +206,36 @@ describe("channels", () => {
     expect([...some]).toEqual([ping(0, 1), vote(1, 0, 2), vote(1, 0, 1)]);
     expect(some.receivable()).toEqual([ping(0, 1), vote(1, 0, 2)]);
     expect(some.receivable("Vote")).toEqual([vote(1, 0, 2)]);
-    expect([some.has(vote(1, 0, 1)), some.has(vote(0, 1, 1)), some.copies(vote(1, 0, 2))]).toEqual([true, false, 1]);
+    expect([some.has(vote(1, 0, 1)), some.has(vote(0, 1, 1)), some.copies(vote(1, 0, 2))]).toEqual([
+      true,
+      false,
+      1,
+    ]);
   });
 
   test("hold a message more than once, and ask by fields for each once", () => {
     const twice = plainChannels(queues(), [ping(0, 1), ping(0, 1)], "network");
-    expect([[...twice].length, twice.copies(ping(0, 1)), twice.where({ type: "Ping" }).length, twice.size]).toEqual([
-      2, 2, 1, 2,
-    ]);
+    expect([
+      [...twice].length,
+      twice.copies(ping(0, 1)),
+      twice.where({ type: "Ping" }).length,
+      twice.size,
+    ]).toEqual([2, 2, 1, 2]);
     expect([...edited(twice, (draft) => draft.consume(ping(0, 1)))]).toEqual([ping(0, 1)]);
   });
 
   test("let only the first of a queue be consumed, and hold so many a queue", () => {
     const after = edited(some, (draft) => draft.consume(vote(1, 0, 2)));
     expect([...after]).toEqual([ping(0, 1), vote(1, 0, 1)]);
-    expect(() => edited(some, (draft) => draft.consume(vote(1, 0, 1)))).toThrow("which is not the first of its queue");
-    expect(() => edited(some, (draft) => draft.consume(ping(2, 2)))).toThrow("which is not the first of its queue");
-    expect(() => edited(some, (draft) => draft.send(ping(1, 0)))).toThrow("one more than the 2 of the queue from p2 to p1");
+    expect(() => edited(some, (draft) => draft.consume(vote(1, 0, 1)))).toThrow(
+      "which is not the first of its queue",
+    );
+    expect(() => edited(some, (draft) => draft.consume(ping(2, 2)))).toThrow(
+      "which is not the first of its queue",
+    );
+    expect(() => edited(some, (draft) => draft.send(ping(1, 0)))).toThrow(
+      "one more than the 2 of the queue from p2 to p1",
+    );
     expect([...edited(some, (draft) => draft.send(ping(0, 1)))]).toEqual([
       ping(0, 1),
       ping(0, 1),
@@ -200,7 +256,9 @@ test("quantifiers tell of themselves, under the name of the set or of the networ
       plainBag(bag(), [[ping(0, 1), 1]], "network").every((m) => m.from > 0);
     },
   );
-  expect(told.map(({ over, quantifier, result, because }) => [over, quantifier, result, because])).toEqual([
+  expect(
+    told.map(({ over, quantifier, result, because }) => [over, quantifier, result, because]),
+  ).toEqual([
     ["setOf(tuple(p, oneOf(b, a)))", "some", true, [[0, "a"]]],
     ["network", "every", false, [ping(0, 1)]],
   ]);

@@ -25,7 +25,10 @@ import {
 } from "../../../../specs/language/index.ts";
 
 const P = ids("p", 2);
-const shapes = { Vote: { to2: optional(P), list: listOf(tuple(P, range(0, 9)), { atMost: 2 }) }, Ping: {} };
+const shapes = {
+  Vote: { to2: optional(P), list: listOf(tuple(P, range(0, 9)), { atMost: 2 }) },
+  Ping: {},
+};
 const state = {
   node: mapOf(P, record({ role: oneOf("a", "b"), next: mapOf(range(1, 2), optional(boolean)) })),
   words: mapOf(oneOf("x", "y"), range(0, 3)),
@@ -41,7 +44,10 @@ const variables = Object.entries(state).map(([name, type]) => ({ name, schema: s
 const ping = { type: "Ping", from: 1, to: 0 };
 const vote = { type: "Vote", from: 0, to: 1, to2: null, list: [[1, 9]] };
 const init = {
-  node: (p: number) => ({ role: p === 0 ? "b" : "a", next: (i: number) => (i === 1 ? null : true) }),
+  node: (p: number) => ({
+    role: p === 0 ? "b" : "a",
+    next: (i: number) => (i === 1 ? null : true),
+  }),
   words: (word: string) => (word === "x" ? 3 : 0),
   quorum: [0, 1],
   either: { type: "Left", of: [1] },
@@ -55,7 +61,10 @@ const init = {
   past: { count: 2 },
 };
 const json = {
-  node: { p1: { role: "b", next: { 1: null, 2: true } }, p2: { role: "a", next: { 1: null, 2: true } } },
+  node: {
+    p1: { role: "b", next: { 1: null, 2: true } },
+    p2: { role: "a", next: { 1: null, 2: true } },
+  },
   words: { x: 3, y: 0 },
   quorum: ["p1", "p2"],
   either: { type: "Left", of: ["p2"] },
@@ -93,7 +102,10 @@ describe("a state as JSON", () => {
   test.each([
     [{ words: { x: 4, y: 0 } }, "words[x]: expected range(0, 3), got 4."],
     [{ words: { x: 1 } }, "words[y]: expected range(0, 3), got undefined."],
-    [{ node: { ...json.node, p2: { role: "c", next: json.node.p2.next } } }, 'node[p2].role: expected oneOf(a, b), got "c".'],
+    [
+      { node: { ...json.node, p2: { role: "c", next: json.node.p2.next } } },
+      'node[p2].role: expected oneOf(a, b), got "c".',
+    ],
     [{ up: "p1" }, 'up: expected a set of a record of p, n, got "p1".'],
     [{ quorum: ["p1"] }, 'quorum: expected optional majorities(p), got ["p1"].'],
     [{ sent: [{ type: "C" }] }, 'sent: expected those of type B, A, got {"type":"C"}.'],
@@ -103,10 +115,13 @@ describe("a state as JSON", () => {
 });
 
 describe("a state's key", () => {
-  const key = (change: object) => keyOf(variables, build(variables, { ...init, ...change }, "init"));
+  const key = (change: object) =>
+    keyOf(variables, build(variables, { ...init, ...change }, "init"));
 
   test("does not depend on the order in which members came", () => {
-    expect(key({ up: [...init.up].reverse(), bag: [vote, ping, ping], sent: [...init.sent].reverse() })).toBe(key({}));
+    expect(
+      key({ up: [...init.up].reverse(), bag: [vote, ping, ping], sent: [...init.sent].reverse() }),
+    ).toBe(key({}));
   });
 
   test.each([

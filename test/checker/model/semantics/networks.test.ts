@@ -58,7 +58,10 @@ const relay = (constants: Constants) => {
         },
       },
       lose: { ...loses(network), when: constants.lossy ?? false },
-      duplicate: { ...duplicates(network, { copies: constants.copies ?? 1 }), when: constants.copies !== undefined },
+      duplicate: {
+        ...duplicates(network, { copies: constants.copies ?? 1 }),
+        when: constants.copies !== undefined,
+      },
     },
     invariants: {
       inOrder: (s) => s.received < 1 || s.network.size === 0,
@@ -69,7 +72,10 @@ const relay = (constants: Constants) => {
 };
 
 const counts = (constants: Constants, options: InstanceOptions<ReturnType<typeof relay>> = {}) => {
-  const { ended, counts, findings } = searched(instance(relay, constants as never, options), ["flightKnown", "deadlock"]);
+  const { ended, counts, findings } = searched(instance(relay, constants as never, options), [
+    "flightKnown",
+    "deadlock",
+  ]);
   expect({ ended, findings }).toEqual({ ended: "exhausted", findings: [] });
   return counts;
 };
@@ -84,7 +90,8 @@ describe("a bag and queues", () => {
   });
 
   test("hold an invariant that a bag does not", () => {
-    const of = (discipline: Discipline) => searched(instance(relay, { discipline } as never), ["inOrder"]);
+    const of = (discipline: Discipline) =>
+      searched(instance(relay, { discipline } as never), ["inOrder"]);
     expect(of("ordered").findings).toEqual([]);
     expect(of("unordered").findings).toEqual([["inOrder", 4]]);
   });
@@ -96,13 +103,20 @@ describe("a bag and queues", () => {
   });
 
   test("deliver twice, as long as fewer copies are in flight", () => {
-    expect(counts({ discipline: "unordered", copies: 1 })).toEqual(counts({ discipline: "unordered" }));
+    expect(counts({ discipline: "unordered", copies: 1 })).toEqual(
+      counts({ discipline: "unordered" }),
+    );
     expect(counts({ discipline: "unordered", copies: 2 })[0]).toBeGreaterThan(8);
   });
 
   test("that are full are an error, or lose the newest where messages are lost anyway", () => {
     const full = (whenFull?: "loseNewest") =>
-      instance(relay, { discipline: "ordered", atMost: 1, lossy: true, ...(whenFull ? { whenFull } : {}) } as never);
+      instance(relay, {
+        discipline: "ordered",
+        atMost: 1,
+        lossy: true,
+        ...(whenFull ? { whenFull } : {}),
+      } as never);
     expect(() => searched(full())).toThrow(
       "relay.send(): network is full: Note(from=p1, to=p2, n=1) would be one more than the 1 of the queue from p1 to p2. Raise atMost",
     );
@@ -113,8 +127,14 @@ describe("a bag and queues", () => {
     const P = ids("p", 2);
     const bag = unordered({ between: P, messages: { Note: { n: range(0, 1) } }, atMost: 4 });
     const base = instance(relay, { discipline: "ordered" } as never);
-    const mixed = mutant(base, "messages overtake", { networks: { network: bag } as never, breaks: "inOrder" });
-    expect([searched(base, ["inOrder"]).findings, searched(mixed, ["inOrder"]).findings]).toEqual([[], [["inOrder", 4]]]);
+    const mixed = mutant(base, "messages overtake", {
+      networks: { network: bag } as never,
+      breaks: "inOrder",
+    });
+    expect([searched(base, ["inOrder"]).findings, searched(mixed, ["inOrder"]).findings]).toEqual([
+      [],
+      [["inOrder", 4]],
+    ]);
   });
 });
 
@@ -128,8 +148,15 @@ describe("sent messages", () => {
         state: { notes, seen: range(0, 2) },
         init: { notes: [], seen: 0 },
         actions: {
-          post: { params: { p: P }, effect: (s, { p }) => s.notes.add({ type: "Note", p }) as undefined },
-          count: { params: { m: notes.any("Note") }, guard: (s) => s.seen < 2, effect: (s) => void (s.seen += 1) as undefined },
+          post: {
+            params: { p: P },
+            effect: (s, { p }) => s.notes.add({ type: "Note", p }) as undefined,
+          },
+          count: {
+            params: { m: notes.any("Note") },
+            guard: (s) => s.seen < 2,
+            effect: (s) => void (s.seen += 1) as undefined,
+          },
         },
         invariants: { counted: (s) => s.seen === 0 || s.notes.some((m) => m.type === "Note") },
       });
@@ -145,7 +172,10 @@ describe("sent messages", () => {
 describe("crashes and restarts", () => {
   test("change the fields named, and no others", () => {
     const P = ids("p", 1);
-    const node = mapOf(P, record({ up: range(0, 1), kept: range(0, 2), lost: mapOf(P, range(0, 2)) }));
+    const node = mapOf(
+      P,
+      record({ up: range(0, 1), kept: range(0, 2), lost: mapOf(P, range(0, 2)) }),
+    );
     const nodes = () =>
       spec({
         name: "nodes",

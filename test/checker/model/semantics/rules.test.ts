@@ -12,8 +12,16 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (s) => void (s.node[1].term = 5),
       "node[p2].term was set to 5, outside range(0, 2). Write a value of the domain, or bound it in the guard or in within.",
     ],
-    ["a misspelt word", (s) => void (s.leader = "none"), 'leader was set to "none", outside optional p (p1 to p2).'],
-    ["a deleted field", (s) => void delete s.node[0].term, "node[p1].term was set to undefined, outside range(0, 2)."],
+    [
+      "a misspelt word",
+      (s) => void (s.leader = "none"),
+      'leader was set to "none", outside optional p (p1 to p2).',
+    ],
+    [
+      "a deleted field",
+      (s) => void delete s.node[0].term,
+      "node[p1].term was set to undefined, outside range(0, 2).",
+    ],
     [
       "a misspelt field",
       (s) => void (s.node[0].trem = 1),
@@ -24,7 +32,11 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (s) => void (s.laeder = 1),
       "laeder was assigned, but there is no such variable; the variables are node, leader",
     ],
-    ["a key that is none", (s) => void (s.node[0].next[2] = 1), "node[p1].next was given the key 2."],
+    [
+      "a key that is none",
+      (s) => void (s.node[0].next[2] = 1),
+      "node[p1].next was given the key 2.",
+    ],
     [
       "a map that lacks a key",
       (s) => void (s.mode = { a: true }),
@@ -45,7 +57,11 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (s) => void (s.node[0].log = 3),
       "node[p1].log was set to 3, outside a list of a record of term, at most 2.",
     ],
-    ["a member outside", (s) => void s.node[0].votes.add(2), "setOf(p) was given 2, outside p (p1 to p2)."],
+    [
+      "a member outside",
+      (s) => void s.node[0].votes.add(2),
+      "setOf(p) was given 2, outside p (p1 to p2).",
+    ],
     [
       "a message outside",
       (s) => void s.network.send({ type: "Vote", from: 0, to: 1, term: 3 }),
@@ -74,7 +90,11 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (s) => void (s.node[0] = s.node[1]),
       "node[p1] was assigned another part of the state.",
     ],
-    ["records swapped", (s) => void s.node.reverse(), "node[p1] was assigned another part of the state."],
+    [
+      "records swapped",
+      (s) => void s.node.reverse(),
+      "node[p1] was assigned another part of the state.",
+    ],
     [
       "a record spread",
       (s) => void (s.node[0] = { ...s.node[0], term: 2 }),
@@ -99,8 +119,16 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (s) => void (s.node = s.node.map((node: Loose) => node)),
       "node was replaced. A map is edited in place: change what it holds, key by key.",
     ],
-    ["records sorted, even if they were in order", (s) => void s.node.sort(() => 0), "node[p1] was replaced."],
-    ["a set given to itself", (s) => void Object.assign(s.node[0], { votes: s.node[0].votes }), "node[p1].votes was replaced."],
+    [
+      "records sorted, even if they were in order",
+      (s) => void s.node.sort(() => 0),
+      "node[p1] was replaced.",
+    ],
+    [
+      "a set given to itself",
+      (s) => void Object.assign(s.node[0], { votes: s.node[0].votes }),
+      "node[p1].votes was replaced.",
+    ],
     [
       "a set of another place",
       (s) => void (s.node[0].votes = s.node[1].votes),
@@ -126,17 +154,41 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (_s, { m }) => void (m.term = 2),
       "the effect writes to what cannot change (TypeError: Cannot assign to read only property 'term'",
     ],
-    ["a write to an element", (s) => void (s.node[0].log[0].term = 2), "the effect writes to what cannot change"],
-    ["a write to its arguments", (_s, args) => void (args.i = 1), "the effect writes to what cannot change"],
+    [
+      "a write to an element",
+      (s) => void (s.node[0].log[0].term = 2),
+      "the effect writes to what cannot change",
+    ],
+    [
+      "a write to its arguments",
+      (_s, args) => void (args.i = 1),
+      "the effect writes to what cannot change",
+    ],
     [
       "a returned value",
       (s) => s.node[0].term,
       "expected the effect to return nothing, got 0. It edits the draft: (s) => { s.count = 1; }.",
     ],
-    ["a promise", async (s) => void (s.leader = 1), "the effect is asynchronous. A step is atomic: remove async and await."],
-    ["a promise that fails", async () => Promise.reject(new Error("late")), "the effect is asynchronous."],
-    ["a part of the draft, returned", (s) => ({ ...s.node }), "expected the effect to return nothing, got an object."],
-    ["a clone", (s) => void structuredClone(s.node[0]), "the effect clones what is of the state (DataCloneError: "],
+    [
+      "a promise",
+      async (s) => void (s.leader = 1),
+      "the effect is asynchronous. A step is atomic: remove async and await.",
+    ],
+    [
+      "a promise that fails",
+      async () => Promise.reject(new Error("late")),
+      "the effect is asynchronous.",
+    ],
+    [
+      "a part of the draft, returned",
+      (s) => ({ ...s.node }),
+      "expected the effect to return nothing, got an object.",
+    ],
+    [
+      "a clone",
+      (s) => void structuredClone(s.node[0]),
+      "the effect clones what is of the state (DataCloneError: ",
+    ],
     [
       "a word of arrays",
       (s) => void s.node[0].votes.delete(1),
@@ -152,7 +204,11 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (s) => void s.network.send({ type: "Vite", from: 0, to: 1, term: 0 }),
       'network was given one of type "Vite": there is no such type; did you mean Vote? The only type is Vote.',
     ],
-    ["what the state does not have", (s) => void s.nothing.there, "the state has no variable nothing"],
+    [
+      "what the state does not have",
+      (s) => void s.nothing.there,
+      "the state has no variable nothing",
+    ],
   ])("%s", (_name, effect, message) => {
     const found = refusal(step(effect).take);
     expect(found.slice(0, place.length + message.length)).toBe(place + message);
@@ -164,41 +220,77 @@ describe("an effect that breaks a rule is told which, and where", () => {
       kept = s.node[0];
     });
     take();
-    expect(refusal(take)).toContain("uses a draft of an earlier step. A draft lives as long as its effect");
+    expect(refusal(take)).toContain(
+      "uses a draft of an earlier step. A draft lives as long as its effect",
+    );
   });
 
   test("chance", () => {
     let n = 0;
     const random = step((s) => void (s.node[0].term = n++ % 2));
-    expect(refusal(() => sameTwice(random.model, random.action, random.before, random.args, random.take()))).toContain(
-      "run twice on one state, the effect led to two different states",
-    );
+    expect(
+      refusal(() =>
+        sameTwice(random.model, random.action, random.before, random.args, random.take()),
+      ),
+    ).toContain("run twice on one state, the effect led to two different states");
     const fickle = step(
       () => undefined,
       () => n++ < 3,
     );
     expect(fickle.ask()).toBe(true);
-    expect(refusal(() => sameTwice(fickle.model, fickle.action, fickle.before, fickle.args, fickle.take()))).toContain(
-      "the guard first held and then did not",
-    );
+    expect(
+      refusal(() =>
+        sameTwice(fickle.model, fickle.action, fickle.before, fickle.args, fickle.take()),
+      ),
+    ).toContain("the guard first held and then did not");
   });
 });
 
 describe("a guard", () => {
   const idle = () => undefined;
   test.each<[string, Recipe, string]>([
-    ["that assigns", (s) => (s.leader = 1), "the guard assigns leader. Only effects write: did you mean ===?"],
-    ["that assigns a field", (s) => (s.node[0].term = 1), "the guard assigns term. Only effects write: did you mean ===?"],
+    [
+      "that assigns",
+      (s) => (s.leader = 1),
+      "the guard assigns leader. Only effects write: did you mean ===?",
+    ],
+    [
+      "that assigns a field",
+      (s) => (s.node[0].term = 1),
+      "the guard assigns term. Only effects write: did you mean ===?",
+    ],
     ["that changes a list", (s) => s.node[0].log.push({ term: 1 }), "the guard writes"],
     ["that sorts a map", (s) => s.node.sort().length === 1, "the guard writes"],
     ["that adds to a set", (s) => s.node[0].votes.add(1), "the guard writes"],
-    ["that sends", (s) => s.network.send({ type: "Vote", from: 0, to: 1, term: 0 }), "the guard writes"],
-    ["that returns no boolean", (s) => s.node[0].log.length, "expected the guard to return true or false, got 1."],
-    ["that returns nothing", () => undefined, "expected the guard to return true or false, got undefined."],
-    ["that is asynchronous", async () => true, "expected the guard to return true or false, got a promise."],
-    ["that asks for what the state does not have", (s) => s.nothing.there, "the state has no variable nothing"],
+    [
+      "that sends",
+      (s) => s.network.send({ type: "Vote", from: 0, to: 1, term: 0 }),
+      "the guard writes",
+    ],
+    [
+      "that returns no boolean",
+      (s) => s.node[0].log.length,
+      "expected the guard to return true or false, got 1.",
+    ],
+    [
+      "that returns nothing",
+      () => undefined,
+      "expected the guard to return true or false, got undefined.",
+    ],
+    [
+      "that is asynchronous",
+      async () => true,
+      "expected the guard to return true or false, got a promise.",
+    ],
+    [
+      "that asks for what the state does not have",
+      (s) => s.nothing.there,
+      "the state has no variable nothing",
+    ],
   ])("%s", (_name, guard, message) => {
-    expect(refusal(step(idle, guard).ask)).toContain(`raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)): ${message}`);
+    expect(refusal(step(idle, guard).ask)).toContain(
+      `raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)): ${message}`,
+    );
   });
 
   test("of several conditions is named by the one that is wrong", () => {

@@ -53,7 +53,12 @@ export type Recipe = (s: Loose, args: Loose) => unknown;
 /** The state before, and what one action of a spec of this state makes of it. */
 export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = () => true) => {
   const sample = () =>
-    spec({ name: "raft", state, init, actions: { act: { params: { i: P, m: network.any("Vote") }, guard, effect } } } as Loose);
+    spec({
+      name: "raft",
+      state,
+      init,
+      actions: { act: { params: { i: P, m: network.any("Vote") }, guard, effect } },
+    } as Loose);
   const model = modelOf(instance(sample as Loose, {}) as Loose);
   const [before] = systemOf(model).initial();
   const [action] = model.actions;

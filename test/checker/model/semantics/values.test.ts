@@ -56,8 +56,20 @@ const ordered: readonly (readonly [name: string, type: AnyType, values: readonly
       { by: null, term: 2 },
     ],
   ],
-  ["list, the short first", listOf(range(0, 9), { atMost: 3 }), [[], [5], [9], [0, 0], [0, 1], [1, 0]]],
-  ["variants", Message, [{ type: "Vote", granted: false, to: 2 }, { type: "Vote", granted: true, to: 0 }, { type: "Ping" }]],
+  [
+    "list, the short first",
+    listOf(range(0, 9), { atMost: 3 }),
+    [[], [5], [9], [0, 0], [0, 1], [1, 0]],
+  ],
+  [
+    "variants",
+    Message,
+    [
+      { type: "Vote", granted: false, to: 2 },
+      { type: "Vote", granted: true, to: 0 },
+      { type: "Ping" },
+    ],
+  ],
   [
     "a list of records",
     listOf(Entry, { atMost: 2 }),
@@ -95,7 +107,12 @@ describe("isIn and canonical", () => {
     },
   );
 
-  const strangers: readonly (readonly [type: AnyType, value: unknown, path: string, found: string])[] = [
+  const strangers: readonly (readonly [
+    type: AnyType,
+    value: unknown,
+    path: string,
+    found: string,
+  ])[] = [
     [P, 3, "", "3"],
     [P, "p1", "", '"p1"'],
     [P, undefined, "", "undefined"],
@@ -123,18 +140,25 @@ describe("isIn and canonical", () => {
     [Message, { type: "Vote", granted: "yes", to: 0 }, "Vote.granted", '"yes"'],
     [Message, { type: "Vote", granted: true }, "Vote.to", "undefined"],
   ];
-  test.each(strangers)("%#: a value outside is refused at the place where it leaves", (type, value, path, found) => {
-    const schema = schemaOf(type);
-    expect(isIn(schema, value)).toBe(false);
-    expect(misfit(schema, value)).toMatchObject({ path, found });
-    expect(() => canonical(schema, value)).toThrow(found);
-  });
+  test.each(strangers)(
+    "%#: a value outside is refused at the place where it leaves",
+    (type, value, path, found) => {
+      const schema = schemaOf(type);
+      expect(isIn(schema, value)).toBe(false);
+      expect(misfit(schema, value)).toMatchObject({ path, found });
+      expect(() => canonical(schema, value)).toThrow(found);
+    },
+  );
 
   test("fields stand in declared order, and others are dropped", () => {
-    expect(JSON.stringify(canonical(schemaOf(Entry), { extra: 1, by: 2, term: 1 }))).toBe('{"term":1,"by":2}');
-    expect(JSON.stringify(canonical(schemaOf(Message), { to: 1, extra: 1, granted: true, type: "Vote" }))).toBe(
-      '{"type":"Vote","granted":true,"to":1}',
+    expect(JSON.stringify(canonical(schemaOf(Entry), { extra: 1, by: 2, term: 1 }))).toBe(
+      '{"term":1,"by":2}',
     );
+    expect(
+      JSON.stringify(
+        canonical(schemaOf(Message), { to: 1, extra: 1, granted: true, type: "Vote" }),
+      ),
+    ).toBe('{"type":"Vote","granted":true,"to":1}');
   });
 
   test("records are nothing that immer would make drafts of", () => {

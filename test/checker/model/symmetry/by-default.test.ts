@@ -3,7 +3,15 @@ import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
 import { replay } from "../../../../checker/check/replay.ts";
-import { ids, instance, leadsTo, mapOf, mutant, oneOf, spec } from "../../../../specs/language/index.ts";
+import {
+  ids,
+  instance,
+  leadsTo,
+  mapOf,
+  mutant,
+  oneOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 
 const walk = () => {
   const Node = ids("node", 2);

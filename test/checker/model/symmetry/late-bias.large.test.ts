@@ -16,15 +16,19 @@ const NAMED: Readonly<Record<Bias, string>> = {
 const biases = Object.entries(NAMED) as [Bias, string][];
 
 describe("what is not symmetric in a state that is reached late is named, whichever id it favours", () => {
-  test.each(biases.flatMap(([bias, message]) => [0, 1, 2].map((favoured) => [bias, favoured, message] as const)))(
-    "%s, id %i",
-    async (bias, favoured, message) => {
-      const result = await check(lateBias(bias, favoured), { symmetry: true });
-      expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
-    },
-  );
+  test.each(
+    biases.flatMap(([bias, message]) =>
+      [0, 1, 2].map((favoured) => [bias, favoured, message] as const),
+    ),
+  )("%s, id %i", async (bias, favoured, message) => {
+    const result = await check(lateBias(bias, favoured), { symmetry: true });
+    expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
+  });
   test.each(biases)("and where none is favoured, nothing is: %s", async (bias) => {
-    expect(await check(lateBias(bias, undefined), { symmetry: true })).toMatchObject({ verdict: "verified", states: 1_773 });
+    expect(await check(lateBias(bias, undefined), { symmetry: true })).toMatchObject({
+      verdict: "verified",
+      states: 1_773,
+    });
   });
 });
 
@@ -40,16 +44,29 @@ const poked = (favoured: number | undefined) =>
       init: { time: 0, pokes: 0 },
       actions: {
         tick: { guard: (s) => s.time < 40, effect: (s) => void s.time++ },
-        poke: { params: { n: Node }, guard: (s) => s.time === 40 && s.pokes === 0, effect: (s) => void s.pokes++ },
+        poke: {
+          params: { n: Node },
+          guard: (s) => s.time === 40 && s.pokes === 0,
+          effect: (s) => void s.pokes++,
+        },
       },
-      steps: { kind: (_, __, { name, args }) => name !== "poke" || (args as { n: unknown }).n !== favourite },
+      steps: {
+        kind: (_, __, { name, args }) =>
+          name !== "poke" || (args as { n: unknown }).n !== favourite,
+      },
       terminal: (s) => s.pokes === 1,
     }) as AnySpec;
   }, {});
 
-test.each([0, 1, 2])("a property of who took a step that leaves all ids alike, id %i", async (favoured) => {
-  const message = "poked: kind is not symmetric: it says something else when";
-  const result = await check(poked(favoured), { symmetry: true });
-  expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
-  expect(await check(poked(undefined), { symmetry: true })).toMatchObject({ verdict: "verified", states: 42 });
-});
+test.each([0, 1, 2])(
+  "a property of who took a step that leaves all ids alike, id %i",
+  async (favoured) => {
+    const message = "poked: kind is not symmetric: it says something else when";
+    const result = await check(poked(favoured), { symmetry: true });
+    expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
+    expect(await check(poked(undefined), { symmetry: true })).toMatchObject({
+      verdict: "verified",
+      states: 42,
+    });
+  },
+);

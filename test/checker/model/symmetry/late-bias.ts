@@ -11,7 +11,15 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 
-export type Bias = "guard" | "effect" | "invariant" | "step" | "witness" | "within" | "allow" | "terminal";
+export type Bias =
+  | "guard"
+  | "effect"
+  | "invariant"
+  | "step"
+  | "witness"
+  | "within"
+  | "allow"
+  | "terminal";
 
 interface State {
   readonly leader: unknown;
@@ -27,7 +35,11 @@ export const lateBias = (bias: Bias, favoured: number | undefined): Instance<Any
   const one = spec({
     name: "late",
     symmetric: [Node],
-    state: { count: mapOf(Node, range(0, MOST)), leader: optional(Node), mood: oneOf("idle", "busy", "done") },
+    state: {
+      count: mapOf(Node, range(0, MOST)),
+      leader: optional(Node),
+      mood: oneOf("idle", "busy", "done"),
+    },
     init: { count: 0, leader: null, mood: "idle" },
     actions: {
       tick: {
@@ -52,13 +64,19 @@ export const lateBias = (bias: Bias, favoured: number | undefined): Instance<Any
       },
     },
     invariants: { free: (s) => !isFavoured(s.leader, "invariant") },
-    steps: { kept: (before, after) => before.mood === after.mood || !isFavoured(after.leader, "step") },
-    witnesses: { led: (s) => s.leader !== null && (bias !== "witness" || first === undefined || s.leader === first) },
+    steps: {
+      kept: (before, after) => before.mood === after.mood || !isFavoured(after.leader, "step"),
+    },
+    witnesses: {
+      led: (s) =>
+        s.leader !== null && (bias !== "witness" || first === undefined || s.leader === first),
+    },
     terminal: (s) => s.mood !== "idle" && !isFavoured(s.leader, "terminal"),
   });
   const bounds = {
     within: (s: State) => !isFavoured(s.leader, "within"),
-    allow: (before: State, after: State) => before.mood === after.mood || !isFavoured(after.leader, "allow"),
+    allow: (before: State, after: State) =>
+      before.mood === after.mood || !isFavoured(after.leader, "allow"),
   };
   return instance((() => one) as () => AnySpec, {}, bounds as object);
 };

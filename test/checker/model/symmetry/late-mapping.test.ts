@@ -33,7 +33,8 @@ const refined = (bias: Bias, favoured: number) => () => {
         },
       },
       work: {
-        guard: (s) => s.leader !== null && !(bias === "other" && s.leader === Node.values[favoured]),
+        guard: (s) =>
+          s.leader !== null && !(bias === "other" && s.leader === Node.values[favoured]),
         effect: (s) => {
           s.mood = "busy";
         },
@@ -52,7 +53,11 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
     return spec({
       name: "late",
       symmetric: [Node],
-      state: { count: mapOf(Node, range(0, MOST)), leader: optional(Node), mood: oneOf("idle", "busy") },
+      state: {
+        count: mapOf(Node, range(0, MOST)),
+        leader: optional(Node),
+        mood: oneOf("idle", "busy"),
+      },
       init: { count: 0, leader: null, mood: "idle" },
       actions: {
         tick: {
@@ -74,7 +79,8 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
       refines: {
         leading: refinement(
           instance(refined(bias, favoured) as () => AnySpec, {}),
-          (s: { leader: unknown; mood: string }) => ({ leader: isOdd(s) ? null : s.leader, mood: s.mood }) as never,
+          (s: { leader: unknown; mood: string }) =>
+            ({ leader: isOdd(s) ? null : s.leader, mood: s.mood }) as never,
         ) as never,
       },
       terminal: () => true,
@@ -82,13 +88,21 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
   }, {});
 
 test.each(
-  (["mapping", "other"] as const).flatMap((bias) => (isLarge ? [0, 1, 2] : [1]).map((favoured) => [bias, favoured] as const)),
+  (["mapping", "other"] as const).flatMap((bias) =>
+    (isLarge ? [0, 1, 2] : [1]).map((favoured) => [bias, favoured] as const),
+  ),
 )("the %s favours id %i in a state that is reached late: named", async (bias, favoured) => {
   const result = await check(late(bias, favoured), { symmetry: true });
-  const message = { mapping: "late: the mapping of leading is not symmetric", other: "leading.work" }[bias];
+  const message = {
+    mapping: "late: the mapping of leading is not symmetric",
+    other: "leading.work",
+  }[bias];
   expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
   expect((await check(late(bias, favoured))).verdict).toBe("violated");
 });
 test("and where none is favoured, nothing is", async () => {
-  expect(await check(late("none", 0), { symmetry: true })).toMatchObject({ verdict: "verified", states: 1_773 });
+  expect(await check(late("none", 0), { symmetry: true })).toMatchObject({
+    verdict: "verified",
+    states: 1_773,
+  });
 });

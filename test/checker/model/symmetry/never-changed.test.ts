@@ -91,8 +91,15 @@ test.each(["compiled", "reference"] as const)(
     const never = ["node[node1].idle", "node[node2].idle", "node[node3].idle", "slot[1]", "nobody"];
     for (const symmetry of [false, true]) {
       const { verdict, strength } = await check(one, { engine, symmetry });
-      expect({ symmetry, verdict, never: strength?.variablesNeverChanged }).toEqual({ symmetry, verdict: "verified", never });
-      expect({ symmetry, constant: strength?.mappingsNeverChanged }).toEqual({ symmetry, constant: ["nothing"] });
+      expect({ symmetry, verdict, never: strength?.variablesNeverChanged }).toEqual({
+        symmetry,
+        verdict: "verified",
+        never,
+      });
+      expect({ symmetry, constant: strength?.mappingsNeverChanged }).toEqual({
+        symmetry,
+        constant: ["nothing"],
+      });
     }
   },
 );

@@ -123,7 +123,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
     init: [],
     deeds: [
       (s, v, { p, q, i }) => {
-        if (fits(s[v], 2)) s[v].add({ of: p === q ? [p] : [p, q].sort((one, other) => one - other), for: i });
+        if (fits(s[v], 2))
+          s[v].add({ of: p === q ? [p] : [p, q].sort((one, other) => one - other), for: i });
       },
     ],
     asks: [(s, v) => s[v].size === 0],
@@ -152,7 +153,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
     asks: [(s, v, { p, i }) => s[v][i] !== p],
   },
   told: {
-    type: ({ Node, Item }) => sentMessages({ Hello: { of: Node }, Gift: { to: Node, item: optional(Item) } }),
+    type: ({ Node, Item }) =>
+      sentMessages({ Hello: { of: Node }, Gift: { to: Node, item: optional(Item) } }),
     init: [],
     deeds: [
       (s, v, { p }) => {
@@ -165,7 +167,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
     asks: [(s, v, { p }) => s[v].has({ type: "Hello", of: p })],
   },
   bag: {
-    type: ({ Node, Item }) => unordered({ between: Node, messages: { Job: { item: Item } }, atMost: 2 }),
+    type: ({ Node, Item }) =>
+      unordered({ between: Node, messages: { Job: { item: Item } }, atMost: 2 }),
     init: [],
     deeds: [
       (s, v, { p, q, i }) => {
@@ -199,12 +202,17 @@ export interface Plan {
   }[];
 }
 
-const choices = (maxLength: number, minLength = 0) => fc.array(fc.tuple(number, number), { minLength, maxLength });
+const choices = (maxLength: number, minLength = 0) =>
+  fc.array(fc.tuple(number, number), { minLength, maxLength });
 
 export const plans: fc.Arbitrary<Plan> = fc.record({
   nodes: fc.constantFrom(2, 3, 3),
   variables: fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 3, size: "max" }),
-  actions: fc.array(fc.record({ asks: choices(2), deeds: choices(2, 1) }), { minLength: 1, maxLength: 3, size: "max" }),
+  actions: fc.array(fc.record({ asks: choices(2), deeds: choices(2, 1) }), {
+    minLength: 1,
+    maxLength: 3,
+    size: "max",
+  }),
 });
 
 /** The instance that a plan stands for: every action has two nodes and an item for arguments. */

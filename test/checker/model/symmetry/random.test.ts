@@ -4,8 +4,14 @@ import { check } from "../../../../checker/check/check.ts";
 import { decode } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { layoutOf } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
-import { canonicaliserOf, thoroughCanonicaliserOf } from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
-import { type Exchanger, exchangerBy } from "../../../../checker/engines/compiled/symmetry/exchanger.ts";
+import {
+  canonicaliserOf,
+  thoroughCanonicaliserOf,
+} from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
+import {
+  type Exchanger,
+  exchangerBy,
+} from "../../../../checker/engines/compiled/symmetry/exchanger.ts";
 import { exchangeBy } from "../../../../checker/engines/compiled/symmetry/exchanges.ts";
 import { placesOf } from "../../../../checker/engines/compiled/symmetry/places.ts";
 import { SymmetricIds } from "../../../../checker/engines/compiled/symmetry/values.ts";
@@ -15,7 +21,10 @@ import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
 import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
 import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
 import { exchangedText } from "../../../../checker/model/symmetry/exchanged-text.ts";
-import { type Permutation, permutationsOf } from "../../../../checker/model/symmetry/permutation.ts";
+import {
+  type Permutation,
+  permutationsOf,
+} from "../../../../checker/model/symmetry/permutation.ts";
 import { permuted } from "../../../../checker/model/symmetry/permuted-state.ts";
 import { isLarge } from "../../../large.ts";
 import { instanceOf, plans } from "./random-specs.ts";
@@ -27,7 +36,8 @@ const statesOf = (model: Model): readonly PlainState[] | undefined => {
   const { initial, successors, key } = systemOf(model);
   const known = new Map(Array.from(initial(), (state) => [key(state), state]));
   for (const state of known.values()) {
-    for (const { state: next } of successors(state)) if (!known.has(key(next))) known.set(key(next), next);
+    for (const { state: next } of successors(state))
+      if (!known.has(key(next))) known.set(key(next), next);
     if (known.size > MOST_STATES) return undefined;
   }
   return [...known.values()];
@@ -45,13 +55,17 @@ const exchanger = ({ variables, symmetric }: Model) => {
   };
   const exchangers = new Map<Permutation, Exchanger>();
   const exchangerOf = (permutation: Permutation) => {
-    const made = exchangers.get(permutation) ?? exchangerBy(exchangeBy(places, ids, ids.imagesBy(permutation)), layout.words);
+    const made =
+      exchangers.get(permutation) ??
+      exchangerBy(exchangeBy(places, ids, ids.imagesBy(permutation)), layout.words);
     exchangers.set(permutation, made);
     return made;
   };
   return (state: PlainState, permutation: Permutation): PlainState => {
     const image = permuted(variables, state, permutation);
-    expect(exchangedText(variables, image, new Map())).toBe(exchangedText(variables, state, permutation));
+    expect(exchangedText(variables, image, new Map())).toBe(
+      exchangedText(variables, state, permutation),
+    );
     const words = new Int32Array(layout.words);
     exchangerOf(permutation)(wordsOf(state), words);
     expect(words).toEqual(wordsOf(image));
@@ -69,13 +83,18 @@ const orbitsOf = (model: Model, states: readonly PlainState[]): number => {
   for (const state of states) {
     if (known.has(keyOf(variables, state))) continue;
     orbits++;
-    for (const permutation of permutations) known.add(keyOf(variables, exchanged(state, permutation)));
+    for (const permutation of permutations)
+      known.add(keyOf(variables, exchanged(state, permutation)));
   }
   return orbits;
 };
 
 /** How many different states a canonicaliser puts in their places; each must be one of the orbit. */
-const representativesOf = (model: Model, states: readonly PlainState[], made: typeof canonicaliserOf): number => {
+const representativesOf = (
+  model: Model,
+  states: readonly PlainState[],
+  made: typeof canonicaliserOf,
+): number => {
   const { variables, symmetric } = model;
   const layout = layoutOf(variables);
   const canonical = made(layout, symmetric);
@@ -88,7 +107,9 @@ const representativesOf = (model: Model, states: readonly PlainState[], made: ty
     if (found.has(words.join())) continue;
     found.set(words.join(), state);
     const representative = keyOf(variables, decode(layout.root, words));
-    expect(permutations.map((one) => keyOf(variables, permuted(variables, state, one)))).toContain(representative);
+    expect(permutations.map((one) => keyOf(variables, permuted(variables, state, one)))).toContain(
+      representative,
+    );
   }
   return found.size;
 };
@@ -119,7 +140,10 @@ test("random specs: as many states as the full graph has orbits, by either engin
       seen.compared++;
       if (orbits * 2 < states.length) seen.reduced++;
     }),
-    { numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? 100 : 12)), seed: Number(process.env.QUORATE_SEED ?? 1) },
+    {
+      numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? 100 : 12)),
+      seed: Number(process.env.QUORATE_SEED ?? 1),
+    },
   );
   expect(seen.reduced * 2).toBeGreaterThan(seen.compared);
 });

@@ -24,22 +24,49 @@ const counters = (top: number, forbidden: readonly number[]) =>
       name: "order",
       state: { n: mapOf(Node, range(0, top)) },
       init: { n: 0 },
-      actions: { up: { params: { n: Node }, guard: (s, { n }) => s.n[n] < top, effect: (s, { n }) => void s.n[n]++ } },
+      actions: {
+        up: {
+          params: { n: Node },
+          guard: (s, { n }) => s.n[n] < top,
+          effect: (s, { n }) => void s.n[n]++,
+        },
+      },
       invariants: { fine: (s) => !Node.values.every((n, i) => s.n[n] === forbidden[i]) },
       terminal: () => true,
       symmetric: [Node],
     }) as AnySpec;
   }, {});
 
-test.each(["compiled", "reference"] as const)("one state of hundreds is told apart from its like: %s", async (engine) => {
-  const result = await check(counters(6, [5, 2, 3]), { symmetry: true, engine });
-  expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining("order: fine is not symmetric") });
-  expect(await check(counters(6, [5, 2, 3]))).toMatchObject({ verdict: "violated" });
-  expect(await check(counters(6, [5, 5, 5]), { symmetry: true, engine })).toMatchObject({ verdict: "violated" });
-  expect(await check(counters(6, [7, 7, 7]), { symmetry: true, engine })).toMatchObject({ verdict: "verified", states: 84 });
-});
+test.each(["compiled", "reference"] as const)(
+  "one state of hundreds is told apart from its like: %s",
+  async (engine) => {
+    const result = await check(counters(6, [5, 2, 3]), { symmetry: true, engine });
+    expect(result).toMatchObject({
+      verdict: "error",
+      message: expect.stringContaining("order: fine is not symmetric"),
+    });
+    expect(await check(counters(6, [5, 2, 3]))).toMatchObject({ verdict: "violated" });
+    expect(await check(counters(6, [5, 5, 5]), { symmetry: true, engine })).toMatchObject({
+      verdict: "violated",
+    });
+    expect(await check(counters(6, [7, 7, 7]), { symmetry: true, engine })).toMatchObject({
+      verdict: "verified",
+      states: 84,
+    });
+  },
+);
 
-const KINDS = ["guard", "effect", "message", "invariant", "step", "within", "allow", "witness", "terminal"] as const;
+const KINDS = [
+  "guard",
+  "effect",
+  "message",
+  "invariant",
+  "step",
+  "within",
+  "allow",
+  "witness",
+  "terminal",
+] as const;
 
 interface Plan {
   readonly kind: (typeof KINDS)[number];
@@ -54,15 +81,26 @@ const biased = ({ kind, counts, leader }: Plan): Instance<AnySpec> => {
   const TOP = 3;
   // biome-ignore lint/suspicious/noExplicitAny: specs made from data have no static types.
   const isOdd = (s: any, what: Plan["kind"]): boolean =>
-    what === kind && s.leader === Node.values[leader] && Node.values.every((n, i) => s.count[n] === counts[i]);
+    what === kind &&
+    s.leader === Node.values[leader] &&
+    Node.values.every((n, i) => s.count[n] === counts[i]);
   const network = unordered({ between: Node, messages: { Hail: {} }, atMost: 1 });
   const one = spec({
     name: "biased",
     symmetric: [Node],
-    state: { count: mapOf(Node, range(0, TOP)), leader: optional(Node), isDone: range(0, 2), network },
+    state: {
+      count: mapOf(Node, range(0, TOP)),
+      leader: optional(Node),
+      isDone: range(0, 2),
+      network,
+    },
     init: { count: 0, leader: null, isDone: 0, network: [] },
     actions: {
-      tick: { params: { n: Node }, guard: (s, { n }) => s.count[n] < TOP, effect: (s, { n }) => void s.count[n]++ },
+      tick: {
+        params: { n: Node },
+        guard: (s, { n }) => s.count[n] < TOP,
+        effect: (s, { n }) => void s.count[n]++,
+      },
       lead: {
         params: { n: Node },
         guard: (s) => s.leader === null && Node.some((n) => s.count[n] === TOP),
@@ -72,7 +110,8 @@ const biased = ({ kind, counts, leader }: Plan): Instance<AnySpec> => {
       },
       hail: {
         params: { n: Node },
-        guard: (s, { n }) => s.leader !== null && s.leader !== n && s.network.size === 0 && s.isDone === 0,
+        guard: (s, { n }) =>
+          s.leader !== null && s.leader !== n && s.network.size === 0 && s.isDone === 0,
         effect: (s, { n }) => {
           const to = isOdd(s, "message") ? n : s.leader!;
           s.network.send({ type: "Hail", from: n, to });
@@ -111,8 +150,13 @@ test("whatever is told apart, and where, is named", async () => {
       const result = await check(biased(plan), { symmetry: true });
       // Whether a state is terminal matters only where nothing more can be done: elsewhere it may be told apart, and need not be noticed.
       const matters = plan.kind !== "terminal" || plan.counts.every((count) => count === 3);
-      if (!matters && result.verdict !== "error") expect(result.verdict).toBe((await check(biased(plan))).verdict);
-      else expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining("is not symmetric") });
+      if (!matters && result.verdict !== "error")
+        expect(result.verdict).toBe((await check(biased(plan))).verdict);
+      else
+        expect(result).toMatchObject({
+          verdict: "error",
+          message: expect.stringContaining("is not symmetric"),
+        });
     }),
     { numRuns: isLarge ? 90 : 9 },
   );
@@ -143,7 +187,13 @@ const looking = instance(() => {
 
 test("an action that was seen to treat ids alike on samples only is named beside the verdict", async () => {
   const result = await check(looking, { symmetry: true });
-  expect(result).toMatchObject({ verdict: "verified", states: 3, symmetric: { ids: ["node"], sampled: ["send"] } });
-  expect(resultText(result)).toMatch(/sampled +send: tested, not proved, to treat every node alike/);
+  expect(result).toMatchObject({
+    verdict: "verified",
+    states: 3,
+    symmetric: { ids: ["node"], sampled: ["send"] },
+  });
+  expect(resultText(result)).toMatch(
+    /sampled +send: tested, not proved, to treat every node alike/,
+  );
   expect(resultText(result)).toContain("symmetry=node sampled=send");
 });

@@ -31,16 +31,30 @@ describe("a refinement is decided up to symmetry", () => {
     "%s: %i states",
     async (_target, states, one) => {
       const { verdict, depth, properties } = await check(one, { symmetry: true });
-      expect({ verdict, states, depth }).toEqual({ verdict: "verified", states, depth: one.options.expect?.depth });
-      const refined = Object.keys(one.spec.refines ?? {}).map((name) => [name, { kind: "refinement", verdict: "verified" }]);
+      expect({ verdict, states, depth }).toEqual({
+        verdict: "verified",
+        states,
+        depth: one.options.expect?.depth,
+      });
+      const refined = Object.keys(one.spec.refines ?? {}).map((name) => [
+        name,
+        { kind: "refinement", verdict: "verified" },
+      ]);
       expect(properties).toMatchObject(Object.fromEntries(refined));
     },
   );
 
   test("by the reference engine as well", async () => {
     const options = { symmetry: true, engine: "reference" } as const;
-    expect(await check(twoPhase.three, options)).toMatchObject({ verdict: "verified", states: 80, generated: 318 });
-    expect(await check(voting.twoBallots, options)).toMatchObject({ verdict: "verified", states: 77 });
+    expect(await check(twoPhase.three, options)).toMatchObject({
+      verdict: "verified",
+      states: 80,
+      generated: 318,
+    });
+    expect(await check(voting.twoBallots, options)).toMatchObject({
+      verdict: "verified",
+      states: 77,
+    });
   });
 });
 
@@ -48,28 +62,38 @@ describe("a mutant breaks its refinement up to symmetry as it does without", () 
   const mutants = [...Object.values(twoPhase), ...Object.values(voting)].filter(
     (one): one is Instance<AnySpec> => typeof one === "object" && "mutant" in one,
   );
-  const refined = mutants.flatMap((one) => Object.keys(one.spec.refines ?? {}).map((name) => [one, name] as const));
-  const tried = refined.filter((_, i) => isLarge || i % 5 === 0);
-  test.each(tried.map(([one, name]) => [`${one.target}: ${(one as { mutant?: string }).mutant}`, one, name] as const))(
-    "%s",
-    async (_title, one, name) => {
-      const [alike, apart] = [
-        await check(one, { symmetry: true, properties: [name] }),
-        await check(one, { properties: [name] }),
-      ];
-      expect([alike.verdict, alike.properties]).toEqual([apart.verdict, apart.properties]);
-      expect(alike.violations[0]?.kind).toBe(apart.violations[0]?.kind);
-      for (const trace of alike.violations) expect(replay(trace, one)).toMatchObject({ confirmed: true });
-    },
+  const refined = mutants.flatMap((one) =>
+    Object.keys(one.spec.refines ?? {}).map((name) => [one, name] as const),
   );
+  const tried = refined.filter((_, i) => isLarge || i % 5 === 0);
+  test.each(
+    tried.map(
+      ([one, name]) =>
+        [`${one.target}: ${(one as { mutant?: string }).mutant}`, one, name] as const,
+    ),
+  )("%s", async (_title, one, name) => {
+    const [alike, apart] = [
+      await check(one, { symmetry: true, properties: [name] }),
+      await check(one, { properties: [name] }),
+    ];
+    expect([alike.verdict, alike.properties]).toEqual([apart.verdict, apart.properties]);
+    expect(alike.violations[0]?.kind).toBe(apart.violations[0]?.kind);
+    for (const trace of alike.violations)
+      expect(replay(trace, one)).toMatchObject({ confirmed: true });
+  });
   test("and some do", async () => {
     expect(refined.length).toBeGreaterThan(10);
-    expect((await check(twoPhase.doesNotWait, { symmetry: true, properties: ["transactionCommit"] })).verdict).toBe("violated");
+    expect(
+      (await check(twoPhase.doesNotWait, { symmetry: true, properties: ["transactionCommit"] }))
+        .verdict,
+    ).toBe("violated");
   });
 });
 
 /** One of all nodes is chosen; another spec sees which, or only of the first whether it is. */
-const chosen = (how: "all" | "first" | "unlike" | "fewer" | "asymmetric" | "breaking" | "starting") => {
+const chosen = (
+  how: "all" | "first" | "unlike" | "fewer" | "asymmetric" | "breaking" | "starting",
+) => {
   const abstract = () => {
     const Node = ids("node", how === "fewer" ? 2 : 3);
     const [first] = Node.values;
@@ -77,7 +101,10 @@ const chosen = (how: "all" | "first" | "unlike" | "fewer" | "asymmetric" | "brea
       name: "choice",
       ...(how === "unlike" ? {} : { symmetric: [Node] }),
       state: { leader: optional(Node) },
-      init: { params: { led: boolean }, state: ({ led }) => ({ leader: how === "starting" && led ? first : null }) },
+      init: {
+        params: { led: boolean },
+        state: ({ led }) => ({ leader: how === "starting" && led ? first : null }),
+      },
       actions: {
         choose: {
           params: { n: Node },
@@ -116,10 +143,17 @@ const chosen = (how: "all" | "first" | "unlike" | "fewer" | "asymmetric" | "brea
         },
       },
       refines: {
-        choice: refinement(instance(abstract as never, {}) as Instance<AnySpec>, (s: { at: Record<symbol, string> }) => ({
-          leader:
-            how === "first" ? (s.at[first] === "leader" ? first : null) : (Node.filter((n) => s.at[n] === "leader")[0] ?? null),
-        })) as never,
+        choice: refinement(
+          instance(abstract as never, {}) as Instance<AnySpec>,
+          (s: { at: Record<symbol, string> }) => ({
+            leader:
+              how === "first"
+                ? s.at[first] === "leader"
+                  ? first
+                  : null
+                : (Node.filter((n) => s.at[n] === "leader")[0] ?? null),
+          }),
+        ) as never,
       },
       terminal: () => true,
     }) as AnySpec;
@@ -128,8 +162,14 @@ const chosen = (how: "all" | "first" | "unlike" | "fewer" | "asymmetric" | "brea
 
 describe("what would make it unsound is found", () => {
   test.each<[Parameters<typeof chosen>[0], string]>([
-    ["first", "election: the mapping of choice is not symmetric: it says something else when node1 and node"],
-    ["unlike", "choice cannot be decided with symmetry, since choice does not call its nodes symmetric"],
+    [
+      "first",
+      "election: the mapping of choice is not symmetric: it says something else when node1 and node",
+    ],
+    [
+      "unlike",
+      "choice cannot be decided with symmetry, since choice does not call its nodes symmetric",
+    ],
     ["fewer", "choice cannot be decided with symmetry, since choice has 2 nodes and not 3"],
     ["asymmetric", "choice.resign"],
     ["breaking", "choice.choose(n=node1): the effect threw Error: not the first"],
@@ -143,6 +183,9 @@ describe("what would make it unsound is found", () => {
   });
 
   test("and where nothing would, nothing is", async () => {
-    expect(await check(chosen("all"), { symmetry: true })).toMatchObject({ verdict: "verified", states: 2 });
+    expect(await check(chosen("all"), { symmetry: true })).toMatchObject({
+      verdict: "verified",
+      states: 2,
+    });
   });
 });

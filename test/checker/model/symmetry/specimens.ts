@@ -29,7 +29,8 @@ const pointers = () => {
     actions: {
       point: {
         params: { from: Node, to: Node },
-        guard: (s, { from, to }) => s.next[from] === null && s.seen.size < 3 && !Node.some((n) => s.next[n] === to),
+        guard: (s, { from, to }) =>
+          s.next[from] === null && s.seen.size < 3 && !Node.some((n) => s.next[n] === to),
         effect: (s, { from, to }) => {
           s.next[from] = to;
           if (from !== to) s.seen.add([from, to]);
@@ -44,7 +45,12 @@ const pointers = () => {
 /** A bag of messages, some lost and some repeated. */
 const mail = () => {
   const Node = ids("node", 3);
-  const post = unordered({ between: Node, messages: { Hello: { about: Node }, Bye: {} }, atMost: 3, whenFull: "loseNewest" });
+  const post = unordered({
+    between: Node,
+    messages: { Hello: { about: Node }, Bye: {} },
+    atMost: 3,
+    whenFull: "loseNewest",
+  });
   return spec({
     name: "mail",
     symmetric: [Node],
@@ -93,7 +99,9 @@ const queues = () => {
       send: {
         params: { from: Node, to: Node },
         guard: (s, { from, to }) =>
-          s.joined[0] === from && s.line.size < 2 && s.line.where({ type: "Job", from, to }).length === 0,
+          s.joined[0] === from &&
+          s.line.size < 2 &&
+          s.line.where({ type: "Job", from, to }).length === 0,
         effect: (s, { from, to }) => {
           s.line.send({ type: "Job", from, to, by: from });
         },
@@ -143,6 +151,6 @@ const couples = () => {
   });
 };
 
-export const specimens: readonly Instance<AnySpec>[] = [pointers, mail, queues, couples].map((one) =>
-  instance(one as () => AnySpec, {}),
+export const specimens: readonly Instance<AnySpec>[] = [pointers, mail, queues, couples].map(
+  (one) => instance(one as () => AnySpec, {}),
 );

@@ -5,7 +5,10 @@ import { replay } from "../../../../checker/check/replay.ts";
 import { decode } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { layoutOf } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
-import { canonicaliserOf, thoroughCanonicaliserOf } from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
+import {
+  canonicaliserOf,
+  thoroughCanonicaliserOf,
+} from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
 import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
@@ -17,13 +20,33 @@ import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import { paxos } from "../../../../specs/consensus/paxos.ts";
 import { oneAtATime } from "../../../../specs/consensus/raft/raft.instances.ts";
 import { instance as raft } from "../../../../specs/consensus/raft/raft-instance.ts";
-import { type AnySpec, type Instance, ids, instance, mapOf, oneOf, spec } from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  type Instance,
+  ids,
+  instance,
+  mapOf,
+  oneOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { specimens } from "./specimens.ts";
 
 const SAFE = ["consistent", "commitNeedsAll", "decisionIsFinal", "everyoneCommits", "deadlock"];
-const RAFTS = ["electionSafety", "logMatching", "leaderCompleteness", "leaderAppendOnly", "committed"];
-const facts = ({ verdict, states, generated, depth, message }: Result) => ({ verdict, states, generated, depth, message });
+const RAFTS = [
+  "electionSafety",
+  "logMatching",
+  "leaderCompleteness",
+  "leaderAppendOnly",
+  "committed",
+];
+const facts = ({ verdict, states, generated, depth, message }: Result) => ({
+  verdict,
+  states,
+  generated,
+  depth,
+  message,
+});
 
 describe("orbits of two-phase commit, as by four other canonicalisers", () => {
   // TLC with SYMMETRY counts 920, too.
@@ -34,8 +57,15 @@ describe("orbits of two-phase commit, as by four other canonicalisers", () => {
     [6, 553],
     [7, 920],
   ])("%i resource managers: %i", async (resourceManagers, orbits) => {
-    const result = await check(instance(twoPhaseCommit, { resourceManagers }), { symmetry: true, properties: SAFE });
-    expect(result).toMatchObject({ verdict: "verified", states: orbits, symmetric: { ids: ["rm"] } });
+    const result = await check(instance(twoPhaseCommit, { resourceManagers }), {
+      symmetry: true,
+      properties: SAFE,
+    });
+    expect(result).toMatchObject({
+      verdict: "verified",
+      states: orbits,
+      symmetric: { ids: ["rm"] },
+    });
   });
 });
 
@@ -43,7 +73,11 @@ describe("both engines count the same orbits, the reference engine by trying eve
   type Row = readonly [string, Instance<AnySpec>, readonly string[]];
   const small: readonly Row[] = [
     ["two-phase-commit/3", instance(twoPhaseCommit, { resourceManagers: 3 }), SAFE],
-    ["paxos/2-2-2", instance(paxos, { acceptors: 2, values: 2, ballots: 2 }), ["agreement", "promisesAreKept", "duel"]],
+    [
+      "paxos/2-2-2",
+      instance(paxos, { acceptors: 2, values: 2, ballots: 2 }),
+      ["agreement", "promisesAreKept", "duel"],
+    ],
     ...specimens
       .filter(({ target }) => isLarge || target !== "mail/only")
       .map((one) => [one.target, one, one.spec.properties] as const),
@@ -55,12 +89,18 @@ describe("both engines count the same orbits, the reference engine by trying eve
       ["agreement", "validity", "votesAreKept", "chosen"],
     ],
     ["raft, two servers", oneAtATime, RAFTS],
-    ["raft, three servers", raft({ servers: 3, terms: 1, entries: 1, inFlight: 1, crashes: true }), RAFTS],
+    [
+      "raft, three servers",
+      raft({ servers: 3, terms: 1, entries: 1, inFlight: 1, crashes: true }),
+      RAFTS,
+    ],
   ];
   test.each([...small, ...(isLarge ? large : [])])("%s", async (_target, one, properties) => {
     const compiled = await check(one, { symmetry: true, properties });
     expect(compiled.symmetric).toBeDefined();
-    expect(facts(compiled)).toEqual(facts(await check(one, { symmetry: true, properties, engine: "reference" })));
+    expect(facts(compiled)).toEqual(
+      facts(await check(one, { symmetry: true, properties, engine: "reference" })),
+    );
     expect(compiled.states).toBeLessThan((await check(one, { properties })).states);
   });
 });
@@ -94,16 +134,22 @@ describe("a representative", () => {
           const { model, states } = walked(one, choices);
           const layout = layoutOf(model.variables);
           const state = states[states.length - 1];
-          const orbit = permutationsOf(model.symmetric).map((permutation) => permuted(model.variables, state, permutation));
+          const orbit = permutationsOf(model.symmetric).map((permutation) =>
+            permuted(model.variables, state, permutation),
+          );
           const keys = new Set(orbit.map((member) => keyOf(model.variables, member)));
-          for (const canonical of [canonicaliserOf, thoroughCanonicaliserOf].map((made) => made(layout, model.symmetric))) {
+          for (const canonical of [canonicaliserOf, thoroughCanonicaliserOf].map((made) =>
+            made(layout, model.symmetric),
+          )) {
             const representatives = orbit.map((member) => {
               const words = new Int32Array(layout.words);
               encode(layout.root, member, words, layout.words, "plain");
               canonical(words);
               return words;
             });
-            expect(keys.has(keyOf(model.variables, decode(layout.root, representatives[0])))).toBe(true);
+            expect(keys.has(keyOf(model.variables, decode(layout.root, representatives[0])))).toBe(
+              true,
+            );
             expect(new Set(representatives.map(String)).size).toBe(1);
           }
         }),
@@ -116,11 +162,16 @@ describe("a representative", () => {
 describe("a counterexample is a run of the spec itself", () => {
   test.each(["compiled", "reference"] as const)("%s", async (engine) => {
     for (const property of ["consistent", "commitNeedsAll"]) {
-      const { violations, verdict } = await check(twoPhase.commitsEarly, { engine, symmetry: true, properties: [property] });
+      const { violations, verdict } = await check(twoPhase.commitsEarly, {
+        engine,
+        symmetry: true,
+        properties: [property],
+      });
       const without = await check(twoPhase.commitsEarly, { engine, properties: [property] });
       expect(verdict).toBe(without.verdict);
       expect(violations[0]?.steps.length).toBe(without.violations[0]?.steps.length);
-      for (const trace of violations) expect(replay(trace, twoPhase.commitsEarly)).toMatchObject({ confirmed: true });
+      for (const trace of violations)
+        expect(replay(trace, twoPhase.commitsEarly)).toMatchObject({ confirmed: true });
     }
   });
 });
@@ -142,10 +193,17 @@ const favoured = (favour: "guard" | "effect" | "init" | "witness" | "within") =>
         },
       },
     },
-    witnesses: { someoneBusy: (s) => (favour === "witness" ? s.at[first] === "busy" : Node.some((n) => s.at[n] !== "idle")) },
+    witnesses: {
+      someoneBusy: (s) =>
+        favour === "witness" ? s.at[first] === "busy" : Node.some((n) => s.at[n] !== "idle"),
+    },
     terminal: () => true,
   });
-  return instance(() => one, {}, favour === "within" ? { within: { held: (s) => s.at[second] === "idle" } } : {});
+  return instance(
+    () => one,
+    {},
+    favour === "within" ? { within: { held: (s) => s.at[second] === "idle" } } : {},
+  );
 };
 
 describe("what is not symmetric is found on samples, and named", () => {
@@ -153,7 +211,10 @@ describe("what is not symmetric is found on samples, and named", () => {
     ["guard", "favoured.start(n=node1) is not symmetric: with node1 and node2 exchanged"],
     ["effect", "favoured.start(n=node1) is not symmetric: with node1 and node2 exchanged"],
     ["init", "favoured: init is not symmetric: it changes when node1 and node2 are exchanged"],
-    ["witness", "favoured: someoneBusy is not symmetric: it says something else when node1 and node"],
+    [
+      "witness",
+      "favoured: someoneBusy is not symmetric: it says something else when node1 and node",
+    ],
     ["within", "favoured: held is not symmetric: it says something else when node"],
   ] as const)("%s", async (favour, message) => {
     for (const engine of ["compiled", "reference"] as const) {
@@ -173,11 +234,22 @@ describe("what is not sound with symmetry is refused", () => {
       {},
       "lastDecides cannot be decided with symmetry: what happens at last tells apart",
     ],
-    ["a hash of states", twoPhase.three, { properties: ["consistent"], hash: true }, "is not told with symmetry"],
+    [
+      "a hash of states",
+      twoPhase.three,
+      { properties: ["consistent"], hash: true },
+      "is not told with symmetry",
+    ],
     [
       "a spec that says nothing of it",
       instance(
-        () => spec({ name: "plain", state: { n: oneOf("a") }, init: { n: "a" }, actions: { stay: { effect: () => {} } } }),
+        () =>
+          spec({
+            name: "plain",
+            state: { n: oneOf("a") },
+            init: { n: "a" },
+            actions: { stay: { effect: () => {} } },
+          }),
         {},
       ),
       {},
@@ -192,8 +264,18 @@ describe("what is not sound with symmetry is refused", () => {
 
 test("an instance may be counted so by default, and then records what comes out", async () => {
   const { properties: _, refines: __, ...one } = twoPhaseCommit({ resourceManagers: 3 });
-  const counted = (states: number) => instance(() => spec(one as never) as AnySpec, {}, { symmetry: true, expect: { states } });
-  expect(await check(counted(80))).toMatchObject({ verdict: "verified", states: 80, mismatches: [] });
-  expect(await check(counted(288))).toMatchObject({ mismatches: [{ what: "states", expected: 288, found: 80 }] });
-  expect(await check(counted(288), { symmetry: false })).toMatchObject({ states: 288, mismatches: [] });
+  const counted = (states: number) =>
+    instance(() => spec(one as never) as AnySpec, {}, { symmetry: true, expect: { states } });
+  expect(await check(counted(80))).toMatchObject({
+    verdict: "verified",
+    states: 80,
+    mismatches: [],
+  });
+  expect(await check(counted(288))).toMatchObject({
+    mismatches: [{ what: "states", expected: 288, found: 80 }],
+  });
+  expect(await check(counted(288), { symmetry: false })).toMatchObject({
+    states: 288,
+    mismatches: [],
+  });
 });

@@ -1,7 +1,15 @@
 // What singles out one of so many ids that no sample may tell: a run that is found up to symmetry is then none of the spec's.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import { type AnySpec, boolean, ids, instance, optional, setOf, spec } from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  boolean,
+  ids,
+  instance,
+  optional,
+  setOf,
+  spec,
+} from "../../../../specs/language/index.ts";
 
 const NODES = 7;
 
@@ -37,8 +45,13 @@ const many = (bias: "invariant" | "step", favoured: number) =>
           },
         },
       },
-      invariants: { invariant: (s) => bias !== "invariant" || !s.members.has(favourite) || s.members.size !== 2 },
-      steps: { step: (_, __, { name, args }) => bias !== "step" || name !== "end" || (args as { n: unknown }).n !== favourite },
+      invariants: {
+        invariant: (s) => bias !== "invariant" || !s.members.has(favourite) || s.members.size !== 2,
+      },
+      steps: {
+        step: (_, __, { name, args }) =>
+          bias !== "step" || name !== "end" || (args as { n: unknown }).n !== favourite,
+      },
       terminal: () => true,
     }) as AnySpec;
   }, {});
@@ -47,7 +60,9 @@ test.each(["invariant", "step"] as const)(
   "the %s that favours one of many ids is named where no run of the spec breaks it",
   async (bias) => {
     const found = await Promise.all(
-      Array.from({ length: NODES }, async (_, favoured) => check(many(bias, favoured), { symmetry: true })),
+      Array.from({ length: NODES }, async (_, favoured) =>
+        check(many(bias, favoured), { symmetry: true }),
+      ),
     );
     const wrong = found.filter(({ verdict }) => verdict === "error");
     expect(wrong).not.toEqual([]);

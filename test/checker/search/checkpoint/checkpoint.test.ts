@@ -7,7 +7,15 @@ import { compiledSearch } from "../../../../checker/engines/compiled/search/comp
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
 import { four } from "../../../../specs/commit/two-phase-commit.instances.ts";
-import { type AnySpec, type Instance, ids, instance, mapOf, range, spec } from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  type Instance,
+  ids,
+  instance,
+  mapOf,
+  range,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { ended, summaryOf, UNLIMITED } from "../../engines/compiled/summary.ts";
 import { OneThread } from "../../engines/compiled/threads/one-thread.ts";
@@ -22,7 +30,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 /** Goes on in a new search after each few slices, and never uses what is left of the last. */
 const inPieces = (one: Instance<AnySpec>, threads: number) => {
   const model = modelOf(one);
-  const begun = () => compiledSearch(model, undefined, threads > 1 ? new OneThread(model, threads) : undefined);
+  const begun = () =>
+    compiledSearch(model, undefined, threads > 1 ? new OneThread(model, threads) : undefined);
   let pieces = 0;
   for (;;) {
     const search = begun();
@@ -34,7 +43,8 @@ const inPieces = (one: Instance<AnySpec>, threads: number) => {
     }
     let came = "more";
     const { states } = search;
-    while (came === "more" && (search.states < 2 * states || search.states < 50)) came = search.advance(0, UNLIMITED);
+    while (came === "more" && (search.states < 2 * states || search.states < 50))
+      came = search.advance(0, UNLIMITED);
     if (came !== "more") return { pieces, told: summaryOf(model, search, came) };
     kept.write(search.checkpoint!()!, { uncheckedStates: 0 });
     // Written, and then the process was killed: these states do not count.
@@ -47,7 +57,11 @@ const inPieces = (one: Instance<AnySpec>, threads: number) => {
 };
 
 describe("a search that goes on from checkpoints tells what one in one piece does", () => {
-  const cases = { "two-phase-commit/4": four, "a counterexample": grids.violated, "symmetric states": symmetric(four) };
+  const cases = {
+    "two-phase-commit/4": four,
+    "a counterexample": grids.violated,
+    "symmetric states": symmetric(four),
+  };
   for (const [name, one] of Object.entries(cases)) {
     // Two threads go the same way, and are slower to set up.
     test.for(isLarge ? [1, 2] : [1])(`${name}, by %i`, (threads) => {
@@ -97,10 +111,19 @@ describe("a checkpoint", () => {
     const stopped = await check(three, { checkpoint: folder, states: 500 });
     expect(stopped).toMatchObject({ verdict: "incomplete", checkpoint: {} });
     const whole = await check(three, { checkpoint: folder });
-    expect(whole).toMatchObject({ verdict: "verified", states: 31 ** 2, generated: 2 * 31 ** 2 + 1 });
+    expect(whole).toMatchObject({
+      verdict: "verified",
+      states: 31 ** 2,
+      generated: 2 * 31 ** 2 + 1,
+    });
     expect(whole.checkpoint?.from).toBeGreaterThan(0);
     const again = await check(three, { checkpoint: folder });
-    expect(again).toMatchObject({ verdict: "verified", states: 31 ** 2, depth: whole.depth, checkpoint: { from: 31 ** 2 } });
+    expect(again).toMatchObject({
+      verdict: "verified",
+      states: 31 ** 2,
+      depth: whole.depth,
+      checkpoint: { from: 31 ** 2 },
+    });
   });
 
   test("that is damaged is refused", async () => {
@@ -111,11 +134,17 @@ describe("a checkpoint", () => {
     const place = join(folder, readdirSync(folder)[0]);
     const again = "Delete the folder to start again.";
     const messageOf = async () => (await check(three, { checkpoint: folder })).message;
-    expect(await messageOf()).toBe(`the checkpoint in ${place} is damaged: its checksum is another. ${again}`);
+    expect(await messageOf()).toBe(
+      `the checkpoint in ${place} is damaged: its checksum is another. ${again}`,
+    );
     writeFileSync(fileIn(states), bytes.subarray(0, 100));
-    expect(await messageOf()).toBe(`the checkpoint in ${place} is damaged: states are missing. ${again}`);
+    expect(await messageOf()).toBe(
+      `the checkpoint in ${place} is damaged: states are missing. ${again}`,
+    );
     writeFileSync(fileIn(search), "{");
-    expect(await messageOf()).toBe(`the checkpoint in ${place} is damaged: search.json cannot be read. ${again}`);
+    expect(await messageOf()).toBe(
+      `the checkpoint in ${place} is damaged: search.json cannot be read. ${again}`,
+    );
   });
 
   test("of another search is refused, with what differs", async () => {
@@ -124,7 +153,9 @@ describe("a checkpoint", () => {
     expect(await messageOf(counting({ step: 3 }, 32), { checkpoint: folder })).toMatch(
       /^the checkpoint in .* is of another search: the layout of a state differs\./,
     );
-    expect(await messageOf(counting({ step: 2 }), { checkpoint: folder })).toMatch(/: what its actions do differs\./);
+    expect(await messageOf(counting({ step: 2 }), { checkpoint: folder })).toMatch(
+      /: what its actions do differs\./,
+    );
     expect(await messageOf(three, { checkpoint: folder, engine: "reference" })).toBe(
       "the reference engine keeps no checkpoints. Leave out the engine or the checkpoint.",
     );
@@ -133,6 +164,9 @@ describe("a checkpoint", () => {
   test("cannot be kept in a file", async () => {
     writeFileSync(join(folder, "file"), "");
     const { verdict, message } = await check(three, { checkpoint: join(folder, "file") });
-    expect([verdict, message]).toEqual(["error", expect.stringMatching(/^no checkpoint can be kept in .*file.*: E/)]);
+    expect([verdict, message]).toEqual([
+      "error",
+      expect.stringMatching(/^no checkpoint can be kept in .*file.*: E/),
+    ]);
   });
 });

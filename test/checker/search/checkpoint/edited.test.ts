@@ -4,7 +4,16 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
-import { ids, implies, instance, mapOf, range, refinement, spec, when } from "../../../../specs/language/index.ts";
+import {
+  ids,
+  implies,
+  instance,
+  mapOf,
+  range,
+  refinement,
+  spec,
+  when,
+} from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { folder } from "../../cli/folder.ts";
 
@@ -29,7 +38,21 @@ const ORIGINAL = {
 };
 
 const gauge = (edit: Partial<typeof ORIGINAL> = {}) => {
-  const { next, isSafe, limit, isOver, offered, concluded, optional, isForward, isSeen, isWithin, image, abstractNext, top } = {
+  const {
+    next,
+    isSafe,
+    limit,
+    isOver,
+    offered,
+    concluded,
+    optional,
+    isForward,
+    isSeen,
+    isWithin,
+    image,
+    abstractNext,
+    top,
+  } = {
     ...ORIGINAL,
     ...edit,
   };
@@ -96,28 +119,36 @@ const EDITS: [part: string, edit: Partial<typeof ORIGINAL>, verdict: string][] =
   ["the type of the state", { top: 550 }, "error"],
 ];
 
-describe.for(isLarge ? [{}, { symmetry: true }, { compress: true }] : [{}])("with %o", (options) => {
-  const original = newFolder();
-  beforeAll(async () => {
-    expect((await check(gauge(), { ...options, checkpoint: original })).verdict).toBe("verified");
-  });
-
-  test.for(EDITS)("an edit that reaches %s gets the verdict of the edited spec", async ([part, edit, verdict]) => {
-    const checkpoint = newFolder();
-    cpSync(original, checkpoint, { recursive: true });
-    expect(await check(gauge(edit), { ...options, checkpoint })).toMatchObject({
-      verdict,
-      checkpoint: { restarted: `${part}, or something that it uses, has changed` },
+describe.for(isLarge ? [{}, { symmetry: true }, { compress: true }] : [{}])(
+  "with %o",
+  (options) => {
+    const original = newFolder();
+    beforeAll(async () => {
+      expect((await check(gauge(), { ...options, checkpoint: original })).verdict).toBe("verified");
     });
-  });
-});
+
+    test.for(EDITS)(
+      "an edit that reaches %s gets the verdict of the edited spec",
+      async ([part, edit, verdict]) => {
+        const checkpoint = newFolder();
+        cpSync(original, checkpoint, { recursive: true });
+        expect(await check(gauge(edit), { ...options, checkpoint })).toMatchObject({
+          verdict,
+          checkpoint: { restarted: `${part}, or something that it uses, has changed` },
+        });
+      },
+    );
+  },
+);
 
 test("an unfinished checkpoint survives a restart that ends early, and resumes when the edit is undone", async () => {
   const checkpoint = newFolder();
   await check(gauge(), { checkpoint, states: 550, symmetry: true });
   const edited = await check(gauge({ limit: 400 }), { checkpoint, symmetry: true });
   expect(edited).toMatchObject({ verdict: "violated", checkpoint: { staleStates: 550 } });
-  expect(resultText(edited)).toContain("not used, and the search started again: the invariant limited");
+  expect(resultText(edited)).toContain(
+    "not used, and the search started again: the invariant limited",
+  );
   expect(await check(gauge(), { checkpoint, symmetry: true })).toMatchObject({
     verdict: "verified",
     checkpoint: { from: 550 },
@@ -136,7 +167,9 @@ test("a restart that gets further replaces the checkpoint", async () => {
 test("a spec that reads outside state never resumes, and the first result says so", async () => {
   const checkpoint = newFolder();
   const reading = () => gauge({ isSafe: (x) => x !== 500 || existsSync(base) });
-  expect(resultText(await check(reading(), { checkpoint }))).toContain("cannot be resumed, because the invariant safe uses");
+  expect(resultText(await check(reading(), { checkpoint }))).toContain(
+    "cannot be resumed, because the invariant safe uses",
+  );
   const again = await check(reading(), { checkpoint });
   expect(again.checkpoint?.from).toBeUndefined();
   expect(again.checkpoint?.restarted).toMatch(/^edits cannot be ruled out/);

@@ -13,7 +13,9 @@ test("a search that was killed goes on, and ends with the same result", async ()
   const { child, ended } = start(folder, "check", TARGET, "--checkpoint", "kept", "--json");
   const isWritten = () => {
     try {
-      return readdirSync(join(folder, "kept"), { recursive: true }).some((file) => String(file).endsWith("search.json"));
+      return readdirSync(join(folder, "kept"), { recursive: true }).some((file) =>
+        String(file).endsWith("search.json"),
+      );
     } catch {
       return false;
     }
@@ -26,7 +28,9 @@ test("a search that was killed goes on, and ends with the same result", async ()
   expect(status).toBeNull();
   const resultOf = ({ stdout }: { readonly stdout: string }) => JSON.parse(stdout);
   const whole = resultOf(await quorate(folder, "check", TARGET, "--json"));
-  const { checkpoint, ...rest } = resultOf(await quorate(folder, "check", TARGET, "--checkpoint", "kept", "--json"));
+  const { checkpoint, ...rest } = resultOf(
+    await quorate(folder, "check", TARGET, "--checkpoint", "kept", "--json"),
+  );
   expect(checkpoint.from).toBeGreaterThan(0);
   expect(checkpoint.from).toBeLessThan(whole.states);
   const timeless = { seconds: 0, statesPerSecond: 0, generatedPerSecond: 0, bytesPerState: 0 };

@@ -7,8 +7,20 @@ import { folder } from "../../cli/folder.ts";
 const cwd = folder();
 
 const check = (blocks: string, ...args: string[]) => {
-  const command = [process.execPath, builtCommand, "check", "two-phase-commit/3", "--checkpoint", "kept", "--json", ...args];
-  const { stdout } = spawnSync("sh", ["-c", `ulimit -f ${blocks}; exec "$@"`, "sh", ...command], { cwd, encoding: "utf8" });
+  const command = [
+    process.execPath,
+    builtCommand,
+    "check",
+    "two-phase-commit/3",
+    "--checkpoint",
+    "kept",
+    "--json",
+    ...args,
+  ];
+  const { stdout } = spawnSync("sh", ["-c", `ulimit -f ${blocks}; exec "$@"`, "sh", ...command], {
+    cwd,
+    encoding: "utf8",
+  });
   return JSON.parse(stdout);
 };
 
@@ -17,5 +29,9 @@ test("a short write is reported, and leaves the last good checkpoint in place", 
   // The states fit into one block, and search.json does not.
   const { from, failure } = check("1", "--states", "40").checkpoint;
   expect(failure).toMatch(/EFBIG/);
-  expect(check("unlimited")).toMatchObject({ verdict: "verified", states: 288, checkpoint: { from } });
+  expect(check("unlimited")).toMatchObject({
+    verdict: "verified",
+    states: 288,
+    checkpoint: { from },
+  });
 });

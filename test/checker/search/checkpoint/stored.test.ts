@@ -16,7 +16,8 @@ const projectWith = (format: string) => {
   symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
   copyFileSync(join(stored, "relay.mjs.txt"), join(cwd, "relay.mjs"));
   cpSync(join(stored, format), join(cwd, "kept"), { recursive: true });
-  return async (...args: string[]) => (await quorate(cwd, "check", "./relay.mjs", "--checkpoint", "kept", ...args)).stdout;
+  return async (...args: string[]) =>
+    (await quorate(cwd, "check", "./relay.mjs", "--checkpoint", "kept", ...args)).stdout;
 };
 
 test("format 1 resumes, and every result that builds on it says what could not be checked", async () => {
@@ -28,11 +29,15 @@ test("format 1 resumes, and every result that builds on it says what could not b
   });
   const again = await check();
   expect(again).toContain("went on from 108 states");
-  expect(again).toContain("51 states come from format 1, which could not be checked for edits to helpers, constants");
+  expect(again).toContain(
+    "51 states come from format 1, which could not be checked for edits to helpers, constants",
+  );
 });
 
 test("format 2 opens", async () => {
-  const { verdict, checkpoint } = JSON.parse(await projectWith("format-2")("--json", "--states", "10"));
+  const { verdict, checkpoint } = JSON.parse(
+    await projectWith("format-2")("--json", "--states", "10"),
+  );
   expect(verdict).toBe("incomplete");
   // A release that changes the language's functions changes the digest. It then keeps the states, but does not trust them.
   expect(checkpoint.from ?? checkpoint.staleStates).toBe(51);

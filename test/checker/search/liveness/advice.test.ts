@@ -39,5 +39,7 @@ const server = () =>
 test("no run is ruled out by a fault that must happen", async () => {
   const result = await check(instance(server, {}));
   expect(result.violations[0].why).toEqual({ because: [], sufficient: [] });
-  expect(resultText(result)).toContain("no fairness of the protocol's own actions would rule it out");
+  expect(resultText(result)).toContain(
+    "no fairness of the protocol's own actions would rule it out",
+  );
 });

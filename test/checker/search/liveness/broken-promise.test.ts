@@ -26,7 +26,9 @@ const graphOf = (
 
 const arbitraryCase = fc.integer({ min: 1, max: 5 }).chain((states) => {
   const state = fc.nat(states - 1);
-  const bits = fc.array(fc.boolean(), { minLength: states, maxLength: states }).map((all) => Uint8Array.from(all, Number));
+  const bits = fc
+    .array(fc.boolean(), { minLength: states, maxLength: states })
+    .map((all) => Uint8Array.from(all, Number));
   return fc.record({
     graph: fc
       .tuple(
@@ -43,16 +45,31 @@ const arbitraryCase = fc.integer({ min: 1, max: 5 }).chain((states) => {
 });
 
 /** Whether the lasso is a run of the graph, is fair, and breaks the promise, told by definition. */
-const isWitness = (graph: StateGraph, fairness: Fairness, { kind, raised, met }: Promised, { stem, cycle }: Lasso): boolean => {
+const isWitness = (
+  graph: StateGraph,
+  fairness: Fairness,
+  { kind, raised, met }: Promised,
+  { stem, cycle }: Lasso,
+): boolean => {
   const edges = edgesOf(graph);
   const { states, labels } = cycle;
-  const follows = (from: number, to: number) => edges.some((edge) => edge.from === from && edge.to === to);
-  const round = labels.map((label, i) => ({ from: states[i], to: states[(i + 1) % states.length], label }));
-  const isRun = graph.initial.includes(stem[0]) && stem.slice(1).every((to, i) => follows(stem[i], to));
+  const follows = (from: number, to: number) =>
+    edges.some((edge) => edge.from === from && edge.to === to);
+  const round = labels.map((label, i) => ({
+    from: states[i],
+    to: states[(i + 1) % states.length],
+    label,
+  }));
+  const isRun =
+    graph.initial.includes(stem[0]) && stem.slice(1).every((to, i) => follows(stem[i], to));
   const isClosed =
     stem.at(-1) === states[0] &&
     (labels.length === states.length || (labels.length === 0 && states.length === 1)) &&
-    round.every((step) => edges.some((edge) => edge.from === step.from && edge.to === step.to && edge.label === step.label));
+    round.every((step) =>
+      edges.some(
+        (edge) => edge.from === step.from && edge.to === step.to && edge.label === step.label,
+      ),
+    );
   const isFair = fairness.kinds.every((fair, constraint) => {
     const under = edges.filter(({ label }) => fairness.constraintsOf[label].includes(constraint));
     const isEnabled = (state: number) => under.some(({ from }) => from === state);
@@ -99,7 +116,10 @@ describe("traps", () => {
   test("staying for ever is a run, unless fairness forbids it", () => {
     const graph = graphOf(2, [0], [[0, 1, 0]]);
     const promised: Promised = { kind: "eventually", raised: states(2), met: states(2, 1) };
-    expect(brokenPromise(graph, NONE, promised)).toEqual({ stem: [0], cycle: { states: [0], labels: [] } });
+    expect(brokenPromise(graph, NONE, promised)).toEqual({
+      stem: [0],
+      cycle: { states: [0], labels: [] },
+    });
     expect(brokenPromise(graph, fair("weak"), promised)).toBeUndefined();
   });
 
@@ -134,7 +154,10 @@ describe("traps", () => {
       ],
     );
     const promised: Promised = { kind: "eventually", raised: states(4), met: states(4, 1) };
-    expect(brokenPromise(graph, fair("weak"), promised)).toEqual({ stem: [0, 2, 3], cycle: { states: [3], labels: [] } });
+    expect(brokenPromise(graph, fair("weak"), promised)).toEqual({
+      stem: [0, 2, 3],
+      cycle: { states: [3], labels: [] },
+    });
   });
 
   test("weak fairness asks for nothing that is disabled again and again", () => {
@@ -165,8 +188,12 @@ describe("traps", () => {
       ],
     );
     const met = states(2, 1);
-    expect(brokenPromise(graph, fair("weak"), { kind: "infinitelyOften", raised: states(2), met })).toBeUndefined();
-    expect(brokenPromise(graph, fair("weak"), { kind: "eventuallyAlways", raised: states(2), met })).toEqual({
+    expect(
+      brokenPromise(graph, fair("weak"), { kind: "infinitelyOften", raised: states(2), met }),
+    ).toBeUndefined();
+    expect(
+      brokenPromise(graph, fair("weak"), { kind: "eventuallyAlways", raised: states(2), met }),
+    ).toEqual({
       stem: [0],
       cycle: { states: [0, 1], labels: [0, 0] },
     });
@@ -180,11 +207,19 @@ describe("traps", () => {
       builder.step((state + 1) % most, 0);
       builder.end();
     }
-    const promised: Promised = { kind: "eventuallyAlways", raised: states(most), met: new Uint8Array(most).fill(1) };
+    const promised: Promised = {
+      kind: "eventuallyAlways",
+      raised: states(most),
+      met: new Uint8Array(most).fill(1),
+    };
     promised.met[most - 1] = 0;
     const round = brokenPromise(builder.graph(), fair("weak"), promised)!;
     expect([round.stem, round.cycle.states.length]).toEqual([[0], most]);
-    const last: Promised = { kind: "leadsTo", raised: promised.met.map((met) => 1 - met), met: states(most) };
+    const last: Promised = {
+      kind: "leadsTo",
+      raised: promised.met.map((met) => 1 - met),
+      met: states(most),
+    };
     expect(brokenPromise(builder.graph(), NONE, last)?.stem).toEqual(way);
   });
 });

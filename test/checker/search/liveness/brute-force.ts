@@ -27,7 +27,8 @@ export const isBroken = (graph: StateGraph, fairness: Fairness, promised: Promis
   for (let subset = 1; subset < 1 << edges.length; subset++) {
     const taken = edges.filter((_, i) => subset & (1 << i));
     const states = [...new Set(taken.flatMap(({ from, to }) => [from, to]))];
-    if (isConnected(states, taken) && breaks(graph, edges, fairness, promised, states, taken)) return true;
+    if (isConnected(states, taken) && breaks(graph, edges, fairness, promised, states, taken))
+      return true;
   }
   return Array.from({ length: graph.states }, (_, state) => state).some((state) =>
     breaks(graph, edges, fairness, promised, [state], []),
@@ -48,7 +49,8 @@ const breaks = (
   if (kind === "eventuallyAlways") return states.some(unmet) && reachable.has(states[0]);
   if (!states.every(unmet)) return false;
   if (kind === "infinitelyOften") return reachable.has(states[0]);
-  const starts = kind === "eventually" ? initial : [...reachable].filter((state) => raised[state] === 1);
+  const starts =
+    kind === "eventually" ? initial : [...reachable].filter((state) => raised[state] === 1);
   const still = edges.filter(({ from, to }) => unmet(from) && unmet(to));
   return closure(starts.filter(unmet), still).has(states[0]);
 };
@@ -62,7 +64,10 @@ const isFair = (
   kinds.every((kind, constraint) => {
     if (taken.some(({ label }) => constraintsOf[label].includes(constraint))) return true;
     const isEnabled = (state: number) =>
-      edges.some(({ from, to, label }) => from === state && to !== state && constraintsOf[label].includes(constraint));
+      edges.some(
+        ({ from, to, label }) =>
+          from === state && to !== state && constraintsOf[label].includes(constraint),
+      );
     return kind === "weak" ? !states.every(isEnabled) : !states.some(isEnabled);
   });
 

@@ -44,7 +44,8 @@ const lasso = async (property: string, of = unfair): Promise<Trace> => {
   const { violations } = await check(of, { properties: [property] });
   return JSON.parse(JSON.stringify(violations[0]));
 };
-const shown = ({ steps, loop }: Trace): string => `${steps.map(({ action }) => action).join(" ")}, back to ${loop}`;
+const shown = ({ steps, loop }: Trace): string =>
+  `${steps.map(({ action }) => action).join(" ")}, back to ${loop}`;
 
 describe("a run that breaks a promise", () => {
   test.each([
@@ -59,17 +60,23 @@ describe("a run that breaks a promise", () => {
   });
 
   test("ends with what goes on for ever", async () => {
-    expect(traceLines(await lasso("someoneEnters"), undefined).at(-1)).toBe("     and so it stays for ever");
+    expect(traceLines(await lasso("someoneEnters"), undefined).at(-1)).toBe(
+      "     and so it stays for ever",
+    );
     expect(traceLines(await lasso("firstEnters", each), undefined).at(-1)).toBe(
       "     and from there as after 1 again, for ever",
     );
   });
 
   test("says which fairness alone would rule it out", async () => {
-    expect((await lasso("someoneEnters")).why).toEqual({ because: [], sufficient: [{ action: "enter", fairness: "weak" }] });
+    expect((await lasso("someoneEnters")).why).toEqual({
+      because: [],
+      sufficient: [{ action: "enter", fairness: "weak" }],
+    });
     // As a whole it is not enough that entering is strongly fair: one may enter again and again, and the other never.
     const sufficient = [{ action: "enter", fairness: "strong", by: ["p"] }];
-    for (const fair of [whole, each]) expect((await lasso("firstEnters", fair)).why).toEqual({ because: [], sufficient });
+    for (const fair of [whole, each])
+      expect((await lasso("firstEnters", fair)).why).toEqual({ because: [], sufficient });
     // Nobody has to ask; that would have to be fair, and for each.
     expect((await lasso("entered", strong)).why).toEqual({
       because: [],
@@ -86,9 +93,13 @@ describe("a run that breaks a promise", () => {
         const { verdict } = await check(named("fair", kind), { properties: [property] });
         if (verdict === "verified") kept.push(kind);
       }
-      const [told] = ((await lasso(property)).why?.sufficient ?? []).filter(({ action }) => action === "enter");
+      const [told] = ((await lasso(property)).why?.sufficient ?? []).filter(
+        ({ action }) => action === "enter",
+      );
       const { fairness, by } = told ?? {};
-      expect(fairness === undefined ? undefined : by === undefined ? fairness : { [fairness]: by }).toEqual(kept[0]);
+      expect(
+        fairness === undefined ? undefined : by === undefined ? fairness : { [fairness]: by },
+      ).toEqual(kept[0]);
     }
   });
 
@@ -96,23 +107,40 @@ describe("a run that breaks a promise", () => {
     const options = { all: true } as const;
     const { violations } = await check(unfair, options);
     expect(violations).toHaveLength(4);
-    expect(violations).toEqual((await check(unfair, { ...options, engine: "reference" })).violations);
+    expect(violations).toEqual(
+      (await check(unfair, { ...options, engine: "reference" })).violations,
+    );
   });
 });
 
 describe("replay does not confirm", () => {
   test.each<[string, (trace: Trace) => Trace, string]>([
-    ["a run that does not come back", (trace) => ({ ...trace, loop: 2 }), "does not come back to the state of step 2"],
-    ["a run without an end", ({ loop: _, ...trace }) => trace, "does not say where it goes back to"],
+    [
+      "a run that does not come back",
+      (trace) => ({ ...trace, loop: 2 }),
+      "does not come back to the state of step 2",
+    ],
+    [
+      "a run without an end",
+      ({ loop: _, ...trace }) => trace,
+      "does not say where it goes back to",
+    ],
     [
       "a run that stays although something fair could be done",
       (trace) => ({ ...trace, loop: 3, steps: trace.steps.slice(0, 4) }),
       "leave is put off for ever",
     ],
-    ["another property", (trace) => ({ ...trace, property: "vacant" }), "vacant is as it should be"],
+    [
+      "another property",
+      (trace) => ({ ...trace, property: "vacant" }),
+      "vacant is as it should be",
+    ],
   ])("%s", async (_what, changed, message) => {
     const trace = await lasso("firstEnters", each);
-    expect(replay(changed(trace), each)).toMatchObject({ confirmed: false, message: expect.stringContaining(message) });
+    expect(replay(changed(trace), each)).toMatchObject({
+      confirmed: false,
+      message: expect.stringContaining(message),
+    });
   });
 });
 
@@ -142,11 +170,19 @@ describe("what leads to something", () => {
         }),
       {},
     );
-  test.each(["compiled", "reference"] as const)("and never is, is told, by the %s engine", async (engine) => {
-    const { verdict, strength } = await check(startingFrom("off"), { engine });
-    expect({ verdict, never: strength?.premisesNeverHeld }).toEqual({ verdict: "verified", never: ["repaired"] });
-    expect((await check(whole, { engine, properties: ["someoneEnters"] })).strength?.premisesNeverHeld).toEqual([]);
-  });
+  test.each(["compiled", "reference"] as const)(
+    "and never is, is told, by the %s engine",
+    async (engine) => {
+      const { verdict, strength } = await check(startingFrom("off"), { engine });
+      expect({ verdict, never: strength?.premisesNeverHeld }).toEqual({
+        verdict: "verified",
+        never: ["repaired"],
+      });
+      expect(
+        (await check(whole, { engine, properties: ["someoneEnters"] })).strength?.premisesNeverHeld,
+      ).toEqual([]);
+    },
+  );
 });
 
 describe("nothing is decided in silence", () => {
@@ -154,7 +190,10 @@ describe("nothing is decided in silence", () => {
     const cut = instance(
       mutex,
       { processes: 2 },
-      { name: "cut", within: { calm: (s) => Object.values(s.at).filter((at) => at === "waiting").length < 2 } },
+      {
+        name: "cut",
+        within: { calm: (s) => Object.values(s.at).filter((at) => at === "waiting").length < 2 },
+      },
     );
     const result = await check(cut);
     expect(result.verdict).toBe("error");
@@ -170,7 +209,9 @@ describe("nothing is decided in silence", () => {
     });
     const controller = new AbortController();
     controller.abort();
-    expect(await check(strong, { signal: controller.signal })).toMatchObject({ verdict: "incomplete" });
+    expect(await check(strong, { signal: controller.signal })).toMatchObject({
+      verdict: "incomplete",
+    });
   });
 });
 
@@ -189,14 +230,21 @@ test("a mutant may take fairness away", async () => {
     {},
   );
   expect(await check(base)).toMatchObject({ verdict: "verified", states: 4 });
-  expect(await checkMutant(mutant(base, "nothing need happen", { fairness: {}, breaks: "ends", after: 0 }))).toMatchObject({
+  expect(
+    await checkMutant(
+      mutant(base, "nothing need happen", { fairness: {}, breaks: "ends", after: 0 }),
+    ),
+  ).toMatchObject({
     asPromised: true,
   });
 });
 
 test("counts are those of the search without liveness", async () => {
   const facts = async (properties?: readonly string[]) => {
-    const { states, generated, depth, actions } = await check(unfair, properties ? { properties } : {});
+    const { states, generated, depth, actions } = await check(
+      unfair,
+      properties ? { properties } : {},
+    );
     return { states, generated, depth, actions };
   };
   expect(await facts()).toEqual(await facts(["deadlock"]));

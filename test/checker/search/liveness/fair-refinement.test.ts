@@ -3,7 +3,15 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
-import { boolean, ids, instance, mapOf, range, refinement, spec } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  ids,
+  instance,
+  mapOf,
+  range,
+  refinement,
+  spec,
+} from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 
 const Worker = ids("worker", 2);
@@ -26,7 +34,12 @@ const jobs = ({ each }: { each: boolean }) =>
   });
 
 type Fair = "weak" | "strong" | "weakForEach" | "strongForEach";
-const FAIR = { weak: "weak", strong: "strong", weakForEach: { weak: ["w"] }, strongForEach: { strong: ["w"] } } as const;
+const FAIR = {
+  weak: "weak",
+  strong: "strong",
+  weakForEach: { weak: ["w"] },
+  strongForEach: { strong: ["w"] },
+} as const;
 
 /** Workers can only work while the link is up, and it keeps going down. */
 const flaky = ({ each, fair }: { each: boolean; fair: Fair }) =>
@@ -53,18 +66,26 @@ const flaky = ({ each, fair }: { each: boolean; fair: Fair }) =>
     symmetric: [Worker],
   });
 
-const asked = (each: boolean, fair: Fair) => instance(flaky, { each, fair }, { fairRefinement: true });
+const asked = (each: boolean, fair: Fair) =>
+  instance(flaky, { each, fair }, { fairRefinement: true });
 
 test("without the option the result says that only safety was checked", async () => {
   const result = await check(instance(flaky, { each: false, fair: "weak" }));
-  expect(result.properties.jobs).toEqual({ kind: "refinement", verdict: "verified", safetyOnly: true });
+  expect(result.properties.jobs).toEqual({
+    kind: "refinement",
+    verdict: "verified",
+    safetyOnly: true,
+  });
   expect(resultText(result)).toContain("jobs (safety only)");
 });
 
 describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) => {
   test("enough fairness implements the abstract spec's", async () => {
     for (const one of [asked(false, "strong"), asked(true, "strongForEach")])
-      expect((await check(one, { engine })).properties.jobs).toEqual({ kind: "refinement", verdict: "verified" });
+      expect((await check(one, { engine })).properties.jobs).toEqual({
+        kind: "refinement",
+        verdict: "verified",
+      });
   });
 
   test("too little gives a lasso that replays, and names the fairness that would do", async () => {
@@ -73,9 +94,12 @@ describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) 
     const [trace] = result.violations;
     expect(trace).toMatchObject({ kind: "refinement", property: "jobs", loop: 0 });
     expect(trace.why?.sufficient).toEqual([{ action: "save", fairness: "strong", by: ["w"] }]);
-    expect(resultText(result)).toContain("breaks the weak fairness of jobs: work(worker1) stays possible, and never happens");
+    expect(resultText(result)).toContain(
+      "breaks the weak fairness of jobs: work(worker1) stays possible, and never happens",
+    );
     expect(replay(JSON.parse(JSON.stringify(trace)), one).confirmed).toBe(true);
-    const against = (other: typeof one) => replay({ ...trace, target: other.target }, other).message;
+    const against = (other: typeof one) =>
+      replay({ ...trace, target: other.target }, other).message;
     expect(against(asked(false, "strong"))).toContain("jobs is as it should be.");
     expect(against(asked(true, "strongForEach"))).toContain("the run is not fair");
   });
@@ -83,12 +107,16 @@ describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) 
 
 test("what cannot decide liveness does not verify a fair refinement", async () => {
   const one = asked(false, "weak");
-  expect((await check(one, { symmetry: true })).message).toContain("jobs cannot be decided with symmetry");
+  expect((await check(one, { symmetry: true })).message).toContain(
+    "jobs cannot be decided with symmetry",
+  );
   expect((await check(one, { cluster: { redis: "unused", store: "unused" } })).message).toContain(
     "cannot decide liveness: jobs",
   );
   expect((await check(one, { partialOrder: true })).verdict).toBe("violated");
-  const bounded = await check(instance(flaky, { each: false, fair: "weak" }, { fairRefinement: true, within: (s) => !s.up }));
+  const bounded = await check(
+    instance(flaky, { each: false, fair: "weak" }, { fairRefinement: true, within: (s) => !s.up }),
+  );
   expect(bounded.message).toContain("jobs cannot be decided, since within cut the search");
   expect(bounded.properties.jobs.verdict).toBe("incomplete");
 });
@@ -131,20 +159,27 @@ const reachable = (start: number, edges: readonly Edge[]) => {
 const isFair = (actions: readonly Action[], states: readonly number[], steps: readonly Edge[]) =>
   actions.every(({ edges, fair }) => {
     const moves = edges.filter(([from, to]) => from !== to);
-    if (!fair || moves.some((move) => steps.some((step) => String(step) === String(move)))) return true;
+    if (!fair || moves.some((move) => steps.some((step) => String(step) === String(move))))
+      return true;
     const isEnabled = (state: number) => moves.some(([from]) => from === state);
     return fair === "weak" ? !states.every(isEnabled) : !states.some(isEnabled);
   });
 
 /** Tries every state in which a run may stop, and every connected set of steps. */
-const hasUnfairImage = (lower: readonly Action[], upper: readonly Action[], image: readonly number[]) => {
+const hasUnfairImage = (
+  lower: readonly Action[],
+  upper: readonly Action[],
+  image: readonly number[],
+) => {
   const edges = lower.flatMap((action) => action.edges);
   const reached = reachable(0, edges);
   const ends = [...reached].map((state): [number[], Edge[]] => [[state], []]);
   for (let subset = 1; subset < 2 ** edges.length; subset++) {
     const steps = edges.filter((_, i) => subset & (1 << i));
     const states = [...new Set(steps.flat())];
-    if (states.every((state) => reached.has(state) && reachable(state, steps).size === states.length))
+    if (
+      states.every((state) => reached.has(state) && reachable(state, steps).size === states.length)
+    )
       ends.push([states, steps]);
   }
   return ends.some(
@@ -162,7 +197,10 @@ test("verdicts on random graphs agree with the definition, and every lasso repla
   const actionsOver = (max: number) => {
     const state = fc.integer({ min: 0, max });
     const edges = fc.array(fc.tuple(state, state), { minLength: 2, maxLength: 3 });
-    return fc.array(fc.record({ edges, fair: fc.constantFrom("weak", "strong", undefined) }), { minLength: 2, maxLength: 3 });
+    return fc.array(fc.record({ edges, fair: fc.constantFrom("weak", "strong", undefined) }), {
+      minLength: 2,
+      maxLength: 3,
+    });
   };
   const images = fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 3, maxLength: 3 });
   const verdicts = new Set<string>();
@@ -170,7 +208,9 @@ test("verdicts on random graphs agree with the definition, and every lasso repla
     fc.asyncProperty(actionsOver(3), actionsOver(2), images, async (lower, fairPart, others) => {
       const image = [0, ...others];
       // An unfair action allows every mapped step, so that safety holds.
-      const mapped = lower.flatMap(({ edges }) => edges.map(([from, to]): Edge => [image[from], image[to]]));
+      const mapped = lower.flatMap(({ edges }) =>
+        edges.map(([from, to]): Edge => [image[from], image[to]]),
+      );
       const upper = [...fairPart, { edges: mapped, fair: undefined }];
       const abstract = instance(() => graphSpec("upper", upper), {});
       const refines = { upper: refinement(abstract, (s: any) => ({ at: image[s.at] }) as any) };

@@ -71,25 +71,43 @@ test.each([
   // A door that swings for ever can be closed from the left only now and then.
   [
     "each is weakly fair",
-    fair("each action", { fairness: { swing, closeLeft: { weak: ["d"] }, closeRight: { weak: ["d"] } } }),
+    fair("each action", {
+      fairness: { swing, closeLeft: { weak: ["d"] }, closeRight: { weak: ["d"] } },
+    }),
     ["someCloses", "frontCloses", "allClose"],
   ],
-  ["both together", fair("together", { fairTogether: [{ weak: both }] }), ["frontCloses", "allClose"]],
-  ["both together, for each door", fair("each door", { fairTogether: [{ weak: both, each: ["d"] }] }), []],
+  [
+    "both together",
+    fair("together", { fairTogether: [{ weak: both }] }),
+    ["frontCloses", "allClose"],
+  ],
+  [
+    "both together, for each door",
+    fair("each door", { fairTogether: [{ weak: both, each: ["d"] }] }),
+    [],
+  ],
   [
     "both together, at one door",
-    fair("one door", { fairTogether: [{ weak: both, where: ({ name, args }) => name !== "open" && args.d === front }] }),
+    fair("one door", {
+      fairTogether: [
+        { weak: both, where: ({ name, args }) => name !== "open" && args.d === front },
+      ],
+    }),
     ["allClose"],
   ],
   [
     "one is strongly fair at one door",
-    fair("strong", { fairness: { swing, closeLeft: { strong: [], where: ({ d }) => d === back } } }),
+    fair("strong", {
+      fairness: { swing, closeLeft: { strong: [], where: ({ d }) => d === back } },
+    }),
     ["frontCloses", "allClose"],
   ],
 ])("%s", async (_what, of, broken) => {
   for (const engine of ["compiled", "reference"] as const) {
     const { violations, properties } = await check(of, { engine, all: true });
-    expect(Object.keys(properties).filter((name) => properties[name].verdict === "violated")).toEqual(broken);
+    expect(
+      Object.keys(properties).filter((name) => properties[name].verdict === "violated"),
+    ).toEqual(broken);
     for (const trace of violations) expect(replay(trace, of)).toMatchObject({ confirmed: true });
   }
 });
@@ -99,7 +117,9 @@ test("a run that puts off actions which are fair together is not confirmed", asy
   const together = fair("together", { fairTogether: [{ weak: both }] });
   expect(replay({ ...violations[0], mutant: together.mutant }, together)).toMatchObject({
     confirmed: false,
-    message: expect.stringContaining("the run is not fair: closeLeft or closeRight is put off for ever"),
+    message: expect.stringContaining(
+      "the run is not fair: closeLeft or closeRight is put off for ever",
+    ),
   });
 });
 
@@ -108,10 +128,22 @@ test.each([
     { weak: ["closeLeft", "jump"] },
     'doors.fairTogether[0]: unknown action "jump"; the actions are swing, closeLeft, closeRight, open.',
   ],
-  [{ often: ["closeLeft"] }, "doors.fairTogether[0]: expected { weak: [names of actions] } or { strong: [...] }."],
-  [{ weak: both, each: "d" }, 'doors.fairTogether[0].each: expected a list of parameters, for example each: ["n"].'],
-  [{ weak: both, each: ["e"] }, 'doors.fairTogether[0]: closeLeft has no parameter "e"; the parameters are d.'],
-  [{ weak: both, where: () => 1 }, "doors.fairTogether[0].where: it returned 1. A predicate must return true or false"],
+  [
+    { often: ["closeLeft"] },
+    "doors.fairTogether[0]: expected { weak: [names of actions] } or { strong: [...] }.",
+  ],
+  [
+    { weak: both, each: "d" },
+    'doors.fairTogether[0].each: expected a list of parameters, for example each: ["n"].',
+  ],
+  [
+    { weak: both, each: ["e"] },
+    'doors.fairTogether[0]: closeLeft has no parameter "e"; the parameters are d.',
+  ],
+  [
+    { weak: both, where: () => 1 },
+    "doors.fairTogether[0].where: it returned 1. A predicate must return true or false",
+  ],
 ])("%o is refused", async (wrong, message) => {
   const result = await check(fair("wrong", { fairTogether: [wrong as never] }));
   expect(result.verdict).toBe("error");

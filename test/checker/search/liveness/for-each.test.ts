@@ -3,7 +3,16 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
-import { forEach, ids, instance, leadsTo, mapOf, oneOf, spec, when } from "../../../../specs/language/index.ts";
+import {
+  forEach,
+  ids,
+  instance,
+  leadsTo,
+  mapOf,
+  oneOf,
+  spec,
+  when,
+} from "../../../../specs/language/index.ts";
 
 const Node = ids("node", 3);
 const [first] = Node.values;
@@ -46,7 +55,8 @@ const bell = (constants: { readonly rings: "all" | "first"; readonly when?: bool
       unasked: forEach(Node, (n) =>
         forEach(Node, (m) =>
           leadsTo(
-            (s) => n !== m && s.node[n] === "served" && s.node[m] === "served" && n === Node.values[2],
+            (s) =>
+              n !== m && s.node[n] === "served" && s.node[m] === "served" && n === Node.values[2],
             () => false,
           ),
         ),
@@ -69,16 +79,22 @@ describe.each(["compiled", "reference"] as const)("by the %s engine", (engine) =
 
   test("what is broken says for which, and its run is confirmed", async () => {
     const result = await check(some, { engine, all: true });
-    expect(result.violations.map(({ property, why }) => [property, why?.choice])).toEqual([["served", ["node2"]]]);
+    expect(result.violations.map(({ property, why }) => [property, why?.choice])).toEqual([
+      ["served", ["node2"]],
+    ]);
     expect(replay(result.violations[0], some)).toMatchObject({ confirmed: true });
-    expect(resultText(result)).toContain("× served, for node2: this run is fair, and goes on for ever without it");
+    expect(resultText(result)).toContain(
+      "× served, for node2: this run is fair, and goes on for ever without it",
+    );
   });
 });
 
 test("it is left out by its when", async () => {
   const without = instance(bell, { rings: "first", when: false });
   expect(await check(without)).toMatchObject({ verdict: "verified", properties: { unasked: {} } });
-  expect((await check(without, { properties: ["served"] })).message).toContain('the property "served" is left out');
+  expect((await check(without, { properties: ["served"] })).message).toContain(
+    'the property "served" is left out',
+  );
 });
 
 test.each<[string, (state: never) => unknown, string]>([
@@ -94,10 +110,15 @@ test.each<[string, (state: never) => unknown, string]>([
   ],
 ])("%s is refused", async (_what, wrong, message) => {
   const { spec: sound } = all;
-  const of = instance((() => ({ ...sound, liveness: { wrong } })) as unknown as () => typeof sound, {});
+  const of = instance(
+    (() => ({ ...sound, liveness: { wrong } })) as unknown as () => typeof sound,
+    {},
+  );
   expect((await check(of)).message).toContain(message);
 });
 
 test("forEach stands in liveness alone", () => {
-  expect(() => forEach(Node, () => () => true as never)({})).toThrow("forEach is for liveness properties");
+  expect(() => forEach(Node, () => () => true as never)({})).toThrow(
+    "forEach is for liveness properties",
+  );
 });

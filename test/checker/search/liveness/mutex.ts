@@ -11,7 +11,11 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 
-type Enter = "weak" | "strong" | { readonly weak: readonly "p"[] } | { readonly strong: readonly "p"[] };
+type Enter =
+  | "weak"
+  | "strong"
+  | { readonly weak: readonly "p"[] }
+  | { readonly strong: readonly "p"[] };
 
 export const mutex = (constants: { readonly processes: number; readonly enter?: Enter }) => {
   const Process = ids("process", constants.processes);
@@ -31,7 +35,8 @@ export const mutex = (constants: { readonly processes: number; readonly enter?: 
       },
       enter: {
         params: { p: Process },
-        guard: (s, { p }) => s.at[p] === "waiting" && Process.every((other) => s.at[other] !== "inside"),
+        guard: (s, { p }) =>
+          s.at[p] === "waiting" && Process.every((other) => s.at[other] !== "inside"),
         effect: (s, { p }) => {
           s.at[p] = "inside";
         },

@@ -15,7 +15,11 @@ import {
   unordered,
 } from "../../../../specs/language/index.ts";
 
-type Kind<P> = "weak" | "strong" | { readonly weak: readonly P[] } | { readonly strong: readonly P[] };
+type Kind<P> =
+  | "weak"
+  | "strong"
+  | { readonly weak: readonly P[] }
+  | { readonly strong: readonly P[] };
 interface Fairness {
   readonly send?: Kind<"to">;
   readonly receive?: Kind<"m">;
@@ -29,7 +33,11 @@ const post = (constants: { readonly houses: number; readonly fairness: Fairness 
   const [sender, first] = House.values;
   return spec({
     name: "post",
-    state: { at: mapOf(House, record({ arrived: boolean, read: boolean })), letters, isMoving: boolean },
+    state: {
+      at: mapOf(House, record({ arrived: boolean, read: boolean })),
+      letters,
+      isMoving: boolean,
+    },
     init: { at: { arrived: false, read: false }, letters: [], isMoving: false },
     actions: {
       send: {
@@ -72,11 +80,18 @@ const post = (constants: { readonly houses: number; readonly fairness: Fairness 
 };
 
 const why = async (property: string, fairness: Fairness, houses = 3) => {
-  const { violations, verdict } = await check(instance(post, { houses, fairness }), { properties: [property] });
+  const { violations, verdict } = await check(instance(post, { houses, fairness }), {
+    properties: [property],
+  });
   return { verdict, why: violations[0]?.why };
 };
 const declared = (fair: readonly Fair[]): Fairness =>
-  Object.fromEntries(fair.map(({ action, fairness, by }) => [action, by === undefined ? fairness : { [fairness]: by }]));
+  Object.fromEntries(
+    fair.map(({ action, fairness, by }) => [
+      action,
+      by === undefined ? fairness : { [fairness]: by },
+    ]),
+  );
 
 test("the least that keeps a promise is told, without what it does not need", async () => {
   const { why: told } = await why("read", {});

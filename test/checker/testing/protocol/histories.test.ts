@@ -1,6 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Model, type Seen, wrongHistory } from "../../../../checker/testing/protocol/histories.ts";
+import {
+  type Model,
+  type Seen,
+  wrongHistory,
+} from "../../../../checker/testing/protocol/histories.ts";
 
 type Call = { type: "add" | "set" | "get"; n: number };
 
@@ -19,7 +23,8 @@ const isLinearizable = (left: readonly Seen[], state: number): boolean =>
   left.every(({ result }) => result === undefined) ||
   left.some((next) => {
     const { state: after, result } = model.apply(state, next.call as Call);
-    const fits = next.result === undefined || JSON.stringify(next.result) === JSON.stringify(result);
+    const fits =
+      next.result === undefined || JSON.stringify(next.result) === JSON.stringify(result);
     const rest = left.filter((one) => one !== next);
     return fits && !rest.some(({ id }) => next.after.has(id)) && isLinearizable(rest, after);
   });
@@ -35,7 +40,11 @@ test("a history with unanswered requests is judged as by trying every order", ()
     const history = operations.map(({ call, answer }, i) => ({
       ...{ id: `${i}`, client: `${i}`, call },
       result: answer === undefined ? undefined : { type: "was", n: answer },
-      after: new Set(operations.flatMap((one, j) => (one.answer !== undefined && j + one.lasts < i ? [`${j}`] : []))),
+      after: new Set(
+        operations.flatMap((one, j) =>
+          one.answer !== undefined && j + one.lasts < i ? [`${j}`] : [],
+        ),
+      ),
     }));
     const holds = isLinearizable(history, 0);
     verdicts.add(holds);
@@ -51,7 +60,12 @@ test.for([
 ] as const)("unanswered writes that %s are not tried in every combination", ([, callOf]) => {
   const writes = Array.from({ length: 40 }, (_, i) => ({ call: callOf(i), result: undefined }));
   const read = { call: { type: "get", n: 0 }, result: { type: "was", n: 99 } };
-  const history = [...writes, read].map((one, i) => ({ id: `${i}`, client: `${i}`, after: new Set<string>(), ...one }));
+  const history = [...writes, read].map((one, i) => ({
+    id: `${i}`,
+    client: `${i}`,
+    after: new Set<string>(),
+    ...one,
+  }));
   let steps = 0;
   const counted: Model<number, Call> = {
     ...model,

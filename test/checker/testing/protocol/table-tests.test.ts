@@ -10,15 +10,28 @@ import { register } from "../../../impl/kit/register.ts";
 import { isLarge } from "../../../large.ts";
 
 const put = { type: "put", key: "k", value: "x" };
-const one = { nodes: 2, requests: [[0, put]], constants: { nodes: 2, clients: [["put"]], ballots: [1] } };
+const one = {
+  nodes: 2,
+  requests: [[0, put]],
+  constants: { nodes: 2, clients: [["put"]], ballots: [1] },
+};
 const mapping = casPaxosMapping(["a", "b"], ["a"], [{ session: "client0", value: "x" }]);
-const table = { protocol: casPaxos, spec, mapping, model: register, explored: { one }, toured: { one } };
+const table = {
+  protocol: casPaxos,
+  spec,
+  mapping,
+  model: register,
+  explored: { one },
+  toured: { one },
+};
 const silent = { receive: { Accepted: () => {} } };
 const early = { early: ["Accepted"] } as const;
 
 const following = (row: object) => ({
   ...{ model: undefined, explored: {}, toured: {} },
-  followed: { one: { nodes: 2, constants: one.constants, clients: [[["a", put]]], takes: ["finish"], ...row } },
+  followed: {
+    one: { nodes: 2, constants: one.constants, clients: [[["a", put]]], takes: ["finish"], ...row },
+  },
 });
 
 const run = async (changes: object): Promise<string[]> => {
@@ -38,26 +51,45 @@ test.each([
   ["never happen: finish", { protocol: mutate(casPaxos, silent) }],
   ["diverges", { protocol: mutate(casPaxos, early), toured: {} }],
   ["diverges", { protocol: mutate(casPaxos, early), explored: {} }],
-  ["not linearizable:\n  client0", { model: { ...register, apply: () => ({ state: null, result: { type: "other" } }) } }],
+  [
+    "not linearizable:\n  client0",
+    { model: { ...register, apply: () => ({ state: null, result: { type: "other" } }) } },
+  ],
   ["wrong returned a promise", { wrong: async () => undefined }],
   ["isBeside returned a promise", { model: { ...register, isBeside: async () => false } }],
   ["allows returned a promise", following({ allows: async () => true })],
   [
     "the script returned a promise",
-    { explored: {}, toured: {}, scripted: { one: { nodes: 2, requests: [], script: async () => {} } } },
+    {
+      explored: {},
+      toured: {},
+      scripted: { one: { nodes: 2, requests: [], script: async () => {} } },
+    },
   ],
   ["no run named an action", following({ clients: [], takes: [], walks: 1, allows: () => false })],
   ["but the row says 1", { explored: { one: { ...one, states: 1 } } }],
   ["but the row says [1,2]", { toured: { one: { ...one, steps: [1, 2] } } }],
-  ["explored does not find the mistake", { mutants: { none: { mistake: {}, foundBy: "explored" } } }],
-  ["toured finds the mistake; add it", { mutants: { early: { mistake: early, foundBy: ["explored"] } } }],
-  ['the table has no "simulated"', { mutants: { early: { mistake: early, foundBy: "simulated" } } }],
+  [
+    "explored does not find the mistake",
+    { mutants: { none: { mistake: {}, foundBy: "explored" } } },
+  ],
+  [
+    "toured finds the mistake; add it",
+    { mutants: { early: { mistake: early, foundBy: ["explored"] } } },
+  ],
+  [
+    'the table has no "simulated"',
+    { mutants: { early: { mistake: early, foundBy: "simulated" } } },
+  ],
   ["needs `spec` and `mapping`", { spec: undefined }],
   ["diverges", { ...following({}), protocol: mutate(casPaxos, early) }],
   ["diverges", { ...following({ walks: 20 }), protocol: mutate(casPaxos, early) }],
   ["never happen: finish", { ...following({}), protocol: mutate(casPaxos, silent) }],
   ["never happen: finish", following({ walks: 1, allows: () => false })],
-  ["followed does not find the mistake", { ...following({}), mutants: { silent: { mistake: silent, foundBy: "followed" } } }],
+  [
+    "followed does not find the mistake",
+    { ...following({}), mutants: { silent: { mistake: silent, foundBy: "followed" } } },
+  ],
   ['has no action "finsh"', following({ takes: ["finsh"] })],
   ["walks: expected a whole number", following({ walks: 0 })],
   ["has no `model`", { model: undefined }],

@@ -15,13 +15,16 @@ const modes = {
   conformance: byConformance,
   promises: byPromises,
   tours: byTours,
-  simulation: async (rules: Parameters<typeof byTours>[0], known?: string) => bySimulation(rules, SEEDS_TO_KILL, known),
+  simulation: async (rules: Parameters<typeof byTours>[0], known?: string) =>
+    bySimulation(rules, SEEDS_TO_KILL, known),
 };
 type Mode = keyof typeof modes;
 const modeNames = Object.keys(modes) as Mode[];
 
 const text = (found: Found | undefined) =>
-  found === undefined ? "survived" : `killed: ${found.what}, ${found.where}, after ${found.after}, ${found.steps} steps`;
+  found === undefined
+    ? "survived"
+    : `killed: ${found.what}, ${found.where}, after ${found.after}, ${found.steps} steps`;
 
 const file = new URL(`../../../golden/${GOLDEN}.txt`, import.meta.url);
 const recorded = existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
@@ -45,7 +48,9 @@ test.each(bugNames)(
       const known = recordedOf(name, mode);
       const isKnown = !isLarge && known !== undefined;
       const cell =
-        isKnown && known === "survived" ? known : text(await modes[mode](rulesWith(name), isKnown ? known : undefined));
+        isKnown && known === "survived"
+          ? known
+          : text(await modes[mode](rulesWith(name), isKnown ? known : undefined));
       if (cell !== "survived") kills += 1;
       lines.push(`  ${mode.padEnd(11)} ${cell}`);
     }

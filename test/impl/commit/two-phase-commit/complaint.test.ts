@@ -13,7 +13,10 @@ test.each([
   [transfer("t", { provided: [{ ...at("b", "z"), atLeast: 0 }] }), null],
   [transfer("t", { also: [{ ...at("b", "z"), amount: 1 }] }), null],
   [{ type: "close" }, "not a command: type: "],
-  [transfer("t", { amount: "5" as never }), 'not a command: amount: Invalid input: expected number, received string (got "5")'],
+  [
+    transfer("t", { amount: "5" as never }),
+    'not a command: amount: Invalid input: expected number, received string (got "5")',
+  ],
   [open("", 1), "account: it is empty; give one unit at least"],
   [open("annas", 1), "account: 5 UTF-16 units are too many; at most 4 are allowed"],
   [balance("\ud800"), "account: it is no well-formed Unicode"],
@@ -23,10 +26,22 @@ test.each([
   [transfer("t", { amount: 0 }), "amount: 0 is not a whole number, 1 to"],
   [transfer("t", { to: at("a", "x") }), "to: it is the same account as from"],
   [transfer("t", { to: at("c", "y") }), 'to.store: "c" is none of the stores a, b'],
-  [transfer("t", { also: [{ ...at("a", "x"), amount: 1 }] }), "also[0]: it is the same account as from"],
-  [transfer("t", { also: [{ ...at("c", "z"), amount: 1 }] }), 'also[0].store: "c" is none of the stores a, b'],
-  [transfer("t", { also: [{ ...at("b", "z"), amount: 0 }] }), "also[0].amount: 0 is not a whole number, 1 to"],
-  [transfer("t", { provided: [{ ...at("b", "y"), atLeast: -1 }] }), "provided[0].atLeast: -1 is not a whole number"],
+  [
+    transfer("t", { also: [{ ...at("a", "x"), amount: 1 }] }),
+    "also[0]: it is the same account as from",
+  ],
+  [
+    transfer("t", { also: [{ ...at("c", "z"), amount: 1 }] }),
+    'also[0].store: "c" is none of the stores a, b',
+  ],
+  [
+    transfer("t", { also: [{ ...at("b", "z"), amount: 0 }] }),
+    "also[0].amount: 0 is not a whole number, 1 to",
+  ],
+  [
+    transfer("t", { provided: [{ ...at("b", "y"), atLeast: -1 }] }),
+    "provided[0].atLeast: -1 is not a whole number",
+  ],
 ] as const)("%j", (command, said) => {
   const complaint = complaintOf(command, config);
   if (said === null) expect(complaint).toBeNull();
@@ -37,12 +52,21 @@ test("each kind of site says what is not for it", () => {
   expect(new Site("c").asked(1, balance("x"))).toEqual([
     "s#1 after 0: refused: the coordinator holds no accounts; ask one of the stores a, b",
   ]);
-  expect(new Site("a").asked(1, transfer("t"))).toEqual(["s#1 after 0: refused: a store transfers nothing alone; ask c"]);
+  expect(new Site("a").asked(1, transfer("t"))).toEqual([
+    "s#1 after 0: refused: a store transfers nothing alone; ask c",
+  ]);
 });
 
 test("what comes over the wire", () => {
   const agreement = { type: "Agreement", tx: tx(), state: "prepared" };
-  const known = [prepare(), vote("yes"), no(), told("commit"), { type: "TakeOver", tx: tx() }, agreement];
+  const known = [
+    prepare(),
+    vote("yes"),
+    no(),
+    told("commit"),
+    { type: "TakeOver", tx: tx() },
+    agreement,
+  ];
   for (const message of known) expect(isMessage(message)).toBe(true);
   const strange = [
     { ...agreement, state: "working" },
@@ -53,5 +77,8 @@ test("what comes over the wire", () => {
   ];
   for (const message of strange) expect(isMessage(message)).toBe(false);
   expect([isCommand(transfer("t")), isCommand({ type: "transfer" })]).toEqual([true, false]);
-  expect([isResult({ type: "aborted", reason: "locked", store: null }), isResult({ type: "aborted" })]).toEqual([true, false]);
+  expect([
+    isResult({ type: "aborted", reason: "locked", store: null }),
+    isResult({ type: "aborted" }),
+  ]).toEqual([true, false]);
 });

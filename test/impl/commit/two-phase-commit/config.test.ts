@@ -1,10 +1,15 @@
 import { expect, test } from "vitest";
-import { type CommitOptions, commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
+import {
+  type CommitOptions,
+  commitConfig,
+} from "../../../../impl/commit/two-phase-commit/config.ts";
 
 const nodes = { coordinator: "c", participants: ["a", "b"] };
 
 test("what is left out is replaced, limit by limit", () => {
-  expect(commitConfig({ ...nodes, limits: { log: 5 }, milliseconds: { votes: [1, 2] } })).toMatchObject({
+  expect(
+    commitConfig({ ...nodes, limits: { log: 5 }, milliseconds: { votes: [1, 2] } }),
+  ).toMatchObject({
     presumed: "abort",
     cooperative: true,
     takesOverAfter: 3,

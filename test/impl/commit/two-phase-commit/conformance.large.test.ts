@@ -31,6 +31,9 @@ describe("each step of every run is one of the spec", () => {
 
 describe("each state of every run is as promised", () => {
   test.each(Object.entries<Scenario>(promised))("%s", (_, scenario) => {
-    expect(explorePromised(scenario, commitRules)).toMatchObject({ ended: "exhausted", wrong: undefined });
+    expect(explorePromised(scenario, commitRules)).toMatchObject({
+      ended: "exhausted",
+      wrong: undefined,
+    });
   });
 });

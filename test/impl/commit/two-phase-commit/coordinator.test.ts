@@ -2,7 +2,18 @@ import { describe, expect, test } from "vitest";
 import type { CommitRecord, Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
-import { aborted, ack, committed, inquiry, no, Site, told, transfer, tx, vote } from "./transcript.ts";
+import {
+  aborted,
+  ack,
+  committed,
+  inquiry,
+  no,
+  Site,
+  told,
+  transfer,
+  tx,
+  vote,
+} from "./transcript.ts";
 
 const asked = (presumed: Presumed, more = {}) => {
   const site = new Site("c", { presumed });
@@ -74,7 +85,15 @@ describe("a transfer that commits", () => {
 describe("a transfer that aborts", () => {
   const late = "s#1 after 2: aborted (insufficient funds at b)";
   test.each<[Presumed, string[], string[]]>([
-    ["abort", ["append 2: decided 1.1 t: aborted (insufficient funds at b)", late, "a after 0: Decision 1.1 abort"], []],
+    [
+      "abort",
+      [
+        "append 2: decided 1.1 t: aborted (insufficient funds at b)",
+        late,
+        "a after 0: Decision 1.1 abort",
+      ],
+      [],
+    ],
     [
       "nothing",
       [
@@ -87,7 +106,11 @@ describe("a transfer that aborts", () => {
     ],
     [
       "commit",
-      ["s#1 after 0: aborted (insufficient funds at b)", "a after 0: Decision 1.1 abort", "set transaction 1.1 200-400"],
+      [
+        "s#1 after 0: aborted (insufficient funds at b)",
+        "a after 0: Decision 1.1 abort",
+        "set transaction 1.1 200-400",
+      ],
       ["append 3: end 1.1", "cancel transaction 1.1"],
     ],
   ])("%s presumed", (presumed, decided, ended) => {
@@ -127,9 +150,13 @@ describe("votes and inquiries", () => {
     const site = asked("abort");
     expect([site.hears("a", vote("yes")), site.hears("a", vote("yes"))]).toEqual([[], []]);
     const within = asked("abort", { to: { store: "a", account: "z" } });
-    expect(within.hears("b", vote("yes"))).toEqual(["reject b: transaction 1.1 is none of this store"]);
+    expect(within.hears("b", vote("yes"))).toEqual([
+      "reject b: transaction 1.1 is none of this store",
+    ]);
     expect(within.hears("z", vote("yes"))).toEqual(['reject z: "z" is none of the stores']);
-    expect(within.hears("a", told("commit"))).toEqual(["reject a: Decision is for stores, and this is the coordinator"]);
+    expect(within.hears("a", told("commit"))).toEqual([
+      "reject a: Decision is for stores, and this is the coordinator",
+    ]);
   });
 
   test("an inquiry about what is not decided waits for the decision", () => {
@@ -155,7 +182,9 @@ describe("a restart", () => {
     ["commit", "a commit", [collecting, decided(committed)], []],
   ] as const)("%s presumed, after %s", (presumed, _, more, [decision, to]) => {
     const { booted } = new Site("c", { presumed }, [...records, ...more]);
-    const expected = (to?.split(" ") ?? []).map((store) => `${store} after 0: Decision 4.1 ${decision}`);
+    const expected = (to?.split(" ") ?? []).map(
+      (store) => `${store} after 0: Decision 4.1 ${decision}`,
+    );
     expect(booted.filter((line) => line.includes("Decision"))).toEqual(expected);
     expect(booted.includes("set transaction 4.1 200-400")).toBe(decision !== undefined);
   });
@@ -168,7 +197,12 @@ describe("a restart", () => {
 });
 
 describe("a transfer that meets a lock", () => {
-  const locked = (number = 1): Message => ({ type: "Vote", tx: tx(number), vote: "no", reason: "locked" });
+  const locked = (number = 1): Message => ({
+    type: "Vote",
+    tx: tx(number),
+    vote: "no",
+    reason: "locked",
+  });
 
   test("is tried again as another transaction, and its clients hear of that", () => {
     const site = asked("abort");
@@ -199,11 +233,15 @@ describe("clients that ask again", () => {
     expect(site.asked(1, transfer("t"))).toEqual([]);
     expect(site.asked(7, transfer("t"), "other")).toEqual([]);
     expect(site.hears("b", no())).toContain("other#7 after 2: aborted (insufficient funds at b)");
-    expect(site.asked(8, transfer("t"), "other")).toEqual(["other#8 after 2: aborted (insufficient funds at b)"]);
+    expect(site.asked(8, transfer("t"), "other")).toEqual([
+      "other#8 after 2: aborted (insufficient funds at b)",
+    ]);
   });
 
   test("also after a restart", () => {
-    const site = new Site("c", {}, [{ type: "decided", tx: tx(), transfer: transfer("t"), outcome: committed }]);
+    const site = new Site("c", {}, [
+      { type: "decided", tx: tx(), transfer: transfer("t"), outcome: committed },
+    ]);
     expect(site.asked(1, transfer("t"))).toEqual(["s#1 after 0: committed"]);
   });
 
@@ -247,7 +285,8 @@ describe("clients that ask again", () => {
       site.state = state;
       for (const effect of effects) {
         if (effect.kind === "append") records.push(...effect.records);
-        if (effect.kind === "discard") records.splice(0, effect.upTo - (site.state.lsn - records.length));
+        if (effect.kind === "discard")
+          records.splice(0, effect.upTo - (site.state.lsn - records.length));
       }
     };
     const ids = ["t", "u", "v", "w", "x"];

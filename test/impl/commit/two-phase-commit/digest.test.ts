@@ -10,9 +10,17 @@ const [x, y, z] = [
 const transfer: Transfer = { type: "transfer", id: "t", from: x, to: y, amount: 5 };
 
 test("equal transfers have the same digest, in whatever order their fields stand", () => {
-  const other = { amount: 5, to: { account: "y", store: "b" }, from: x, id: "t", type: "transfer" } as const;
+  const other = {
+    amount: 5,
+    to: { account: "y", store: "b" },
+    from: x,
+    id: "t",
+    type: "transfer",
+  } as const;
   expect(digestOf(other)).toBe(digestOf(transfer));
-  expect(digestOf({ ...transfer, also: undefined } as unknown as Transfer)).toBe(digestOf(transfer));
+  expect(digestOf({ ...transfer, also: undefined } as unknown as Transfer)).toBe(
+    digestOf(transfer),
+  );
 });
 
 test("different ones do not", () => {

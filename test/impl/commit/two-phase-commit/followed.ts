@@ -1,9 +1,19 @@
 // A simulated run, each of whose transfers is held against the spec while it happens.
 import { type Watch, watch } from "../../../../checker/conform/watch.ts";
-import { type CommitOptions, commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { commitConstants, type Looked, twoPhaseCommitMapping } from "../../../../impl/commit/two-phase-commit/mapping.ts";
+import {
+  type CommitOptions,
+  commitConfig,
+} from "../../../../impl/commit/two-phase-commit/config.ts";
+import {
+  commitConstants,
+  type Looked,
+  twoPhaseCommitMapping,
+} from "../../../../impl/commit/two-phase-commit/mapping.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
-import { keyOf, type TransactionKey } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
+import {
+  keyOf,
+  type TransactionKey,
+} from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
 import type { Cluster, Event } from "../../../../impl/runtime/cluster.ts";
 import type { Observed, Observer } from "../../../../impl/runtime/simulator/simulation.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
@@ -46,7 +56,8 @@ export const follows = (options: CommitOptions): Observer<TwoPhaseCommit> => {
       for (const [key, watched] of watches) {
         if (!concerns(step, key)) continue;
         const outcome = watched.step(step, step.after);
-        if (outcome.verdict !== "conforms") return `transaction ${key} ${outcome.verdict}: ${outcome.divergence.class}`;
+        if (outcome.verdict !== "conforms")
+          return `transaction ${key} ${outcome.verdict}: ${outcome.divergence.class}`;
       }
       return undefined;
     },

@@ -1,6 +1,9 @@
 import { conformance } from "../../../../checker/testing/protocol/conformance.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { commitConstants, twoPhaseCommitMapping } from "../../../../impl/commit/two-phase-commit/mapping.ts";
+import {
+  commitConstants,
+  twoPhaseCommitMapping,
+} from "../../../../impl/commit/two-phase-commit/mapping.ts";
 import { flat } from "../../../../impl/commit/two-phase-commit/state.ts";
 import type { Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { shownTo } from "../../../../impl/kit/shown.mapping.ts";
@@ -27,7 +30,11 @@ const random = { nodes: 3, config: { takesOverAfter: 1, limits: { log: 6 } }, ne
 conformance({
   protocol: commit,
   spec: twoPhaseCommitRecovery,
-  mapping: (target) => shownTo(twoPhaseCommitMapping({ config, transfer: moved, tx: { start: 1, number: 1 } })(target), flat),
+  mapping: (target) =>
+    shownTo(
+      twoPhaseCommitMapping({ config, transfer: moved, tx: { start: 1, number: 1 } })(target),
+      flat,
+    ),
   config,
   model: accounts,
   explored: { "a transfer and a reader": { nodes: 3, requests, states: 22_436, large: true } },

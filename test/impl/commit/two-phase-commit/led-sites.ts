@@ -1,14 +1,24 @@
 // The sites of a cluster, and their messages, moved one by one by whoever leads them.
 import type { NotOffered } from "../../../../checker/conform/replay-tours.ts";
 import type { CommitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import type { Command, Message, Result } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import type {
+  Command,
+  Message,
+  Result,
+} from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Cluster, Envelope } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
 import { type Driver, plainDriver } from "../../../../impl/runtime/driver.ts";
-import { emptyDisk, type Host, lastLsn, type Moved, type UpHost } from "../../../../impl/runtime/host.ts";
+import {
+  emptyDisk,
+  type Host,
+  lastLsn,
+  type Moved,
+  type UpHost,
+} from "../../../../impl/runtime/host.ts";
 import { crash, handle, start, sync } from "../../../../impl/runtime/host-steps.ts";
 
 export type Performed = NotOffered | undefined;
@@ -34,7 +44,10 @@ export class LedSites {
   /** @param onMoved is called after each thing that a site has done */
   constructor(config: CommitConfig, rules: CommitRules, onMoved: (node: NodeId) => void) {
     this.nodes = [config.coordinator, ...config.participants];
-    this.driver = plainDriver(twoPhaseCommit(rules), Object.fromEntries(this.nodes.map((node) => [node, config])));
+    this.driver = plainDriver(
+      twoPhaseCommit(rules),
+      Object.fromEntries(this.nodes.map((node) => [node, config])),
+    );
     this.onMoved = onMoved;
   }
 
@@ -76,7 +89,10 @@ export class LedSites {
   asks(node: NodeId, seq: number, command: Command): Performed {
     const host = this.up(node);
     if (!host) return refused("the site is down");
-    return this.moved(node, handle(this.driver, node, host, { kind: "request", session: "s", seq, command }));
+    return this.moved(
+      node,
+      handle(this.driver, node, host, { kind: "request", session: "s", seq, command }),
+    );
   }
 
   fires(node: NodeId): Performed {
@@ -88,8 +104,12 @@ export class LedSites {
   /** Of what is pending the first record reaches the disk; or all. */
   flush(node: NodeId, all = false): Performed {
     const host = this.up(node);
-    if (!host || host.disk.pending.length === 0) return refused("nothing is on its way to the disk");
-    return this.moved(node, sync(this.driver, node, host, all ? lastLsn(host.disk) : host.disk.lsn + 1));
+    if (!host || host.disk.pending.length === 0)
+      return refused("nothing is on its way to the disk");
+    return this.moved(
+      node,
+      sync(this.driver, node, host, all ? lastLsn(host.disk) : host.disk.lsn + 1),
+    );
   }
 
   crashes(node: NodeId): undefined {
@@ -106,7 +126,11 @@ export class LedSites {
   }
 
   /** What has left the site is sent; otherwise it is made to send it again. */
-  sends(type: Message["type"], is: (sent: Sent) => boolean, again: () => Performed = () => undefined): Performed {
+  sends(
+    type: Message["type"],
+    is: (sent: Sent) => boolean,
+    again: () => Performed = () => undefined,
+  ): Performed {
     const isIt = (one: Sent) => one.message.type === type && is(one);
     const why = this.outbox.some(isIt) ? undefined : again();
     if (why !== undefined) return why;

@@ -3,7 +3,11 @@ import type { CommitConfig } from "../../../../impl/commit/two-phase-commit/conf
 import { replacing } from "../../../../impl/commit/two-phase-commit/joining.ts";
 import type { Command, CommitRecord } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
-import { isReplaced, logOf, toldOf } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
+import {
+  isReplaced,
+  logOf,
+  toldOf,
+} from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
 import { succeeding } from "../../../../impl/commit/two-phase-commit/successor.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { emptyDisk } from "../../../../impl/runtime/host.ts";
@@ -31,7 +35,14 @@ const [QUESTION, HAD_COMMITTED] = [7, 8];
 
 const losing = (state: Sites, node: string, first: CommitRecord): Step => {
   const disk = { ...emptyDisk, lsn: 1, records: [first] };
-  const host = { up: false, core: undefined, disk, held: [], timers: {}, choice: undefined } as const;
+  const host = {
+    up: false,
+    core: undefined,
+    disk,
+    held: [],
+    timers: {},
+    choice: undefined,
+  } as const;
   // What a store has sent ends with its connections. What a coordinator has sent is left for the fence to stop.
   const network = state.network.filter(({ from }) => node === "a" || from !== node);
   const after = deepFreeze({ ...state, nodes: { ...state.nodes, [node]: host }, network });
@@ -41,23 +52,37 @@ const losing = (state: Sites, node: string, first: CommitRecord): Step => {
 /** A resource manager may hold t from when it was asked until its store acknowledges a commit. */
 const mayHold = ({ nodes: { a, b }, network }: Sites): boolean => {
   const log = logOf(b.disk.records);
-  if (log === "empty") return network.some(({ to, message }) => to === "b" && message.type === "Prepare" && message.id === "t");
-  return log !== "commit" || network.some(({ from, message }) => from === "b" && message.type === "Ack" && isAwaited(a.core));
+  if (log === "empty")
+    return network.some(
+      ({ to, message }) => to === "b" && message.type === "Prepare" && message.id === "t",
+    );
+  return (
+    log !== "commit" ||
+    network.some(({ from, message }) => from === "b" && message.type === "Ack" && isAwaited(a.core))
+  );
 };
 
 const isAwaited = (a: Sites["nodes"][string]["core"]): boolean =>
-  a?.role === "coordinator" && a.startedAt !== null && a.start === 1 && a.transactions["1.1"]?.done.includes("b") === false;
+  a?.role === "coordinator" &&
+  a.startedAt !== null &&
+  a.start === 1 &&
+  a.transactions["1.1"]?.done.includes("b") === false;
 
 const isAllowed = (state: Sites, step: Step): boolean => {
   if (step.action !== "request") return true;
   const { session, command } = step.args;
   const { a, b } = state.nodes;
   if (session === "first") return !isReplaced(a.disk.records);
-  if (a.core?.role !== "coordinator" || a.core.term === undefined || a.core.reports !== undefined) return false;
+  if (a.core?.role !== "coordinator" || a.core.term === undefined || a.core.reports !== undefined)
+    return false;
   if (command.type !== "resolve") return true;
-  const hadCommitted = b.disk.records.some((one) => "joining" in one && one.joining === HAD_COMMITTED);
+  const hadCommitted = b.disk.records.some(
+    (one) => "joining" in one && one.joining === HAD_COMMITTED,
+  );
   const isCommitted = hadCommitted || toldOf(state, "t").includes("commit");
-  return a.core.inherited["1.1"]?.decision === null && isCommitted === (command.decision === "commit");
+  return (
+    a.core.inherited["1.1"]?.decision === null && isCommitted === (command.decision === "commit")
+  );
 };
 
 export const losingSites = (
@@ -66,15 +91,30 @@ export const losingSites = (
   { lost, more, again, ...faults }: Losses,
 ): System<TwoPhaseCommit> => {
   const sessions: Record<string, readonly Command[]> = {
-    first: [open("b"), open("c"), transfer("t", "b", "c"), ...(more ? [transfer("u", "b", "c")] : [])],
-    later: [...(again ? [transfer("t", "b", "c")] : []), ...(more ? [transfer("r9-v", "b", "c")] : [])],
+    first: [
+      open("b"),
+      open("c"),
+      transfer("t", "b", "c"),
+      ...(more ? [transfer("u", "b", "c")] : []),
+    ],
+    later: [
+      ...(again ? [transfer("t", "b", "c")] : []),
+      ...(more ? [transfer("r9-v", "b", "c")] : []),
+    ],
     commit: [{ type: "resolve", transaction: "1.1", decision: "commit" }],
     abort: [{ type: "resolve", transaction: "1.1", decision: "abort" }],
   };
   const requests = Object.entries(sessions).flatMap(([session, commands]) =>
     commands.map((command, seq) => ({ session, seq, command, to: nodeFor(command) })),
   );
-  const whole = system({ core, nodes: { a: config, b: config, c: config }, requests, copies: 1, unchecked: true, ...faults });
+  const whole = system({
+    core,
+    nodes: { a: config, b: config, c: config },
+    requests,
+    copies: 1,
+    unchecked: true,
+    ...faults,
+  });
   return {
     ...whole,
     *successors(state) {
@@ -83,7 +123,8 @@ export const losingSites = (
         if (isAllowed(state, step) && !(isOpening && step.action === "crash")) yield step;
       if (isOpening) return;
       const { a, b } = state.nodes;
-      if (lost.includes("a") && !isReplaced(a.disk.records)) yield losing(state, "a", succeeding(9));
+      if (lost.includes("a") && !isReplaced(a.disk.records))
+        yield losing(state, "a", succeeding(9));
       if (!lost.includes("b") || isReplaced(b.disk.records)) return;
       const question = logOf(b.disk.records) === "commit" ? HAD_COMMITTED : QUESTION;
       yield losing(state, "b", replacing(question));

@@ -1,14 +1,22 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
-import { type CommitNodeOptions, startCommitNode } from "../../../../impl/commit/two-phase-commit/embedded.ts";
+import {
+  type CommitNodeOptions,
+  startCommitNode,
+} from "../../../../impl/commit/two-phase-commit/embedded.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 
 test("a coordinator on an empty folder is refused and says what to do; the balances can be read", async () => {
   const home = temporaryFolder();
   const peers = { till: await freeAddress(), bank: await freeAddress() };
   const open = async (id: string, folder: string) => {
-    const node = await startCommitNode({ id, peers, coordinator: "till", data: join(home, folder) });
+    const node = await startCommitNode({
+      id,
+      peers,
+      coordinator: "till",
+      data: join(home, folder),
+    });
     onTestFinished(node.close);
     return node;
   };
@@ -17,7 +25,9 @@ test("a coordinator on an empty folder is refused and says what to do; the balan
   await expect.poll(() => till.node.connected(), { timeout: 30_000 }).toEqual(["bank"]);
   await till.close();
   const { node } = await open("till", "empty");
-  expect((await node.ended)?.message).toMatch(/its disk is another one.*--replace.*quorate in-doubt list/);
+  expect((await node.ended)?.message).toMatch(
+    /its disk is another one.*--replace.*quorate in-doubt list/,
+  );
   expect(await bank.balance({ account: "ann" })).toEqual({ type: "balance", amount: 5 });
 });
 
@@ -40,7 +50,12 @@ test("an empty store replaces a lost one; earlier transfers are not done again, 
   };
   const [till, east, west] = [await open("till"), await open("east"), await open("west")];
   const pay = (id: string) =>
-    till.transfer({ id, from: { store: "east", account: "ann" }, to: { store: "west", account: "bob" }, amount: 2 });
+    till.transfer({
+      id,
+      from: { store: "east", account: "ann" },
+      to: { store: "west", account: "bob" },
+      amount: 2,
+    });
   await east.open({ account: "ann", amount: 5 });
   await west.open({ account: "bob", amount: 0 });
   expect(await pay("first")).toEqual({ type: "committed" });
@@ -48,8 +63,14 @@ test("an empty store replaces a lost one; earlier transfers are not done again, 
 
   const anew = { data: join(home, "empty"), replace: true };
   const next = await open("west", anew);
-  await expect.poll(() => next.open({ account: "bob", amount: 2 }), { timeout: 30_000 }).toEqual({ type: "opened" });
-  expect([await pay("first"), await pay("second")]).toEqual([{ type: "committed" }, { type: "committed" }]);
-  const balances = () => Promise.all([east.balance({ account: "ann" }), next.balance({ account: "bob" })]);
+  await expect
+    .poll(() => next.open({ account: "bob", amount: 2 }), { timeout: 30_000 })
+    .toEqual({ type: "opened" });
+  expect([await pay("first"), await pay("second")]).toEqual([
+    { type: "committed" },
+    { type: "committed" },
+  ]);
+  const balances = () =>
+    Promise.all([east.balance({ account: "ann" }), next.balance({ account: "bob" })]);
   await expect.poll(balances, { timeout: 30_000 }).toMatchObject([{ amount: 1 }, { amount: 4 }]);
 });

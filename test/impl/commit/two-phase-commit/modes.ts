@@ -28,7 +28,10 @@ export interface Found {
 }
 
 /** A core that breaks its contract, or that throws, has been found out. */
-const found = async (where: string, look: () => Promise<Found | undefined>): Promise<Found | undefined> => {
+const found = async (
+  where: string,
+  look: () => Promise<Found | undefined>,
+): Promise<Found | undefined> => {
   try {
     return await look();
   } catch (error) {
@@ -38,10 +41,16 @@ const found = async (where: string, look: () => Promise<Found | undefined>): Pro
 };
 
 /** The place that is known to show it, alone; or all. */
-const placesOf = <T>(places: Readonly<Record<string, T>>, known: string | undefined): readonly (readonly [string, T])[] =>
+const placesOf = <T>(
+  places: Readonly<Record<string, T>>,
+  known: string | undefined,
+): readonly (readonly [string, T])[] =>
   Object.entries(places).filter(([where]) => known === undefined || known.includes(`, ${where}, `));
 
-const first = async <T>(all: Iterable<T>, look: (one: T) => Promise<Found | undefined>): Promise<Found | undefined> => {
+const first = async <T>(
+  all: Iterable<T>,
+  look: (one: T) => Promise<Found | undefined>,
+): Promise<Found | undefined> => {
   for (const one of all) {
     const wrong = await look(one);
     if (wrong) return wrong;
@@ -57,9 +66,12 @@ export const byConformance = (rules: CommitRules, known?: string): Promise<Found
   first(placesOf<Scenario>(quick, known), ([where, scenario]) =>
     found(where, async () => {
       const { instance, system, mapping } = conformance(scenario, rules);
-      const { verdict, states, divergence } = await conforms(instance, system, mapping, { samples: 0 });
+      const { verdict, states, divergence } = await conforms(instance, system, mapping, {
+        samples: 0,
+      });
       if (verdict === "conforms") return undefined;
-      if (verdict === "inconclusive" || divergence === undefined) throw new Error(`${where}: ${verdict}`);
+      if (verdict === "inconclusive" || divergence === undefined)
+        throw new Error(`${where}: ${verdict}`);
       return { what: divergence.class, where, after: states, steps: divergence.run.length + 1 };
     }),
   );
@@ -77,7 +89,9 @@ export const explorePromised = (scenario: Scenario, rules: CommitRules) => {
   const { transfer, other } = scenario;
   const isWrong = wrongAmong(other ? [transfer, other] : [transfer]);
   const { system } = systemOf(scenario, rules);
-  return explore<SystemState<TwoPhaseCommit>, unknown>(system, { wrongState: (sites) => wrongIn(sites) ?? isWrong(sites) });
+  return explore<SystemState<TwoPhaseCommit>, unknown>(system, {
+    wrongState: (sites) => wrongIn(sites) ?? isWrong(sites),
+  });
 };
 
 type Options = NonNullable<InstanceOptions<Commit>["allow"]>;
@@ -85,7 +99,10 @@ type Options = NonNullable<InstanceOptions<Commit>["allow"]>;
 const smallTours = (kind: string, allow: Options = {}) => [
   ...PRESUMED.map((presumed) => {
     const constants = { participants: 1, presumed, crashes: "everybody" } as const;
-    return instance(twoPhaseCommitRecovery, constants, { name: `1-${presumed}-crashes${kind}`, allow });
+    return instance(twoPhaseCommitRecovery, constants, {
+      name: `1-${presumed}-crashes${kind}`,
+      allow,
+    });
   }),
   ...PRESUMED.map((presumed) => {
     const constants = { participants: 2, presumed, transfer: true } as const;
@@ -102,7 +119,11 @@ const smallTours = (kind: string, allow: Options = {}) => [
 ];
 const largeTours = (kind: string, allow: Options = {}) =>
   PRESUMED.map((presumed) =>
-    instance(twoPhaseCommitRecovery, { participants: 2, presumed }, { name: `2-${presumed}${kind}`, allow }),
+    instance(
+      twoPhaseCommitRecovery,
+      { participants: 2, presumed },
+      { name: `2-${presumed}${kind}`, allow },
+    ),
   );
 export const tourInstances = smallTours("");
 export const largeTourInstances = largeTours("");
@@ -129,20 +150,34 @@ export const byTours = (rules: CommitRules, known?: string): Promise<Found | und
 };
 
 /** Runs with faults, from seeds, each held against the promises; the tape of the first that breaks one is shrunk. */
-export const bySimulation = (rules: CommitRules, seeds: number, known?: string): Found | undefined => {
+export const bySimulation = (
+  rules: CommitRules,
+  seeds: number,
+  known?: string,
+): Found | undefined => {
   const only = known && /seed (\d+)/.exec(known)?.[1];
-  const all = [0, FIRST_TAKING_OVER].flatMap((first) => Array.from({ length: seeds }, (_, i) => first + i));
+  const all = [0, FIRST_TAKING_OVER].flatMap((first) =>
+    Array.from({ length: seeds }, (_, i) => first + i),
+  );
   for (const seed of only ? [Number(only)] : all) {
     const shape = shapeOf(seed);
     const { failure, tape } = followedOutcomeOf(shape, { seed }, rules);
     if (failure === undefined) continue;
-    const found = { what: failure.kind, where: `seed ${seed}`, after: (seed % FIRST_TAKING_OVER) + 1 };
+    const found = {
+      what: failure.kind,
+      where: `seed ${seed}`,
+      after: (seed % FIRST_TAKING_OVER) + 1,
+    };
     // To shrink a tape takes longer than all else: how short it becomes is believed.
     const believed = known && /(\d+) steps$/.exec(known)?.[1];
     if (believed) return { ...found, steps: Number(believed) };
     const fails = (candidate: readonly number[]) =>
       followedOutcomeOf(shape, { tape: candidate }, rules).failure?.kind === failure.kind;
-    const shrunk = followedOutcomeOf(shape, { tape: shrink(tape, fails, { attempts: 300 }) }, rules);
+    const shrunk = followedOutcomeOf(
+      shape,
+      { tape: shrink(tape, fails, { attempts: 300 }) },
+      rules,
+    );
     return { ...found, steps: shrunk.failure?.event ?? failure.event };
   }
   return undefined;

@@ -2,7 +2,13 @@ import { describe, expect, test } from "vitest";
 import { answer, balance, inquiry, open, prepare, Site, told, tx } from "./transcript.ts";
 
 const opened = { type: "opened", account: "x", amount: 8 } as const;
-const prepared = { type: "prepared", tx: tx(), low: tx(), redo: [{ account: "x", balance: 3 }], writers: ["a", "b"] } as const;
+const prepared = {
+  type: "prepared",
+  tx: tx(),
+  low: tx(),
+  redo: [{ account: "x", balance: 3 }],
+  writers: ["a", "b"],
+} as const;
 const store = (options = {}) => new Site("a", options, [opened]);
 const inDoubt = (options = {}) => {
   const site = store(options);
@@ -39,7 +45,10 @@ describe("a vote", () => {
 
   test("no to a second transaction, as long as the first holds the account", () => {
     const site = inDoubt();
-    expect(site.hears("c", prepare(-1, 2))).toEqual(["append 3: carried out 1.2 abort", "c after 3: Vote 1.2 no: locked"]);
+    expect(site.hears("c", prepare(-1, 2))).toEqual([
+      "append 3: carried out 1.2 abort",
+      "c after 3: Vote 1.2 no: locked",
+    ]);
     site.hears("c", told("abort"));
     expect(site.hears("c", prepare(-1, 3))).toContain("append 5: prepared 1.3 x=7");
   });
@@ -75,7 +84,11 @@ describe("a vote", () => {
     const site = inDoubt();
     site.hears("c", told("abort"));
     site.hears("c", prepare(-1, 3, { low: tx(3) }));
-    expect([site.hears("c", prepare()), site.hears("b", inquiry()), site.hears("c", prepare(-1, 2))]).toEqual([[], [], []]);
+    expect([
+      site.hears("c", prepare()),
+      site.hears("b", inquiry()),
+      site.hears("c", prepare(-1, 2)),
+    ]).toEqual([[], [], []]);
     expect(site.hears("c", told("commit"))).toEqual(["c after 0: Ack 1.1"]);
   });
 });
@@ -101,12 +114,17 @@ describe("a decision", () => {
     ["commit", "commit", false],
     ["commit", "abort", true],
   ] as const)("%s presumed: whether a store acknowledges %s", (presumed, decision, does) => {
-    expect(inDoubt({ presumed }).hears("c", told(decision)).includes("c after 3: Ack 1.1")).toBe(does);
+    expect(inDoubt({ presumed }).hears("c", told(decision)).includes("c after 3: Ack 1.1")).toBe(
+      does,
+    );
   });
 
   test("to abort what was never heard of is kept, so that it cannot be prepared later", () => {
     const site = store({ presumed: "nothing" });
-    expect(site.hears("c", told("abort"))).toEqual(["append 2: carried out 1.1 abort", "c after 2: Ack 1.1"]);
+    expect(site.hears("c", told("abort"))).toEqual([
+      "append 2: carried out 1.1 abort",
+      "c after 2: Ack 1.1",
+    ]);
     expect(site.hears("c", prepare())).toEqual(["c after 2: Vote 1.1 no: refused"]);
   });
 
@@ -117,23 +135,37 @@ describe("a decision", () => {
   });
 
   test("of a stranger is rejected", () => {
-    expect(inDoubt().hears("b", told("commit"))).toEqual(['reject b: Decision is not for "b" to send to a store']);
-    expect(inDoubt().hears("z", answer("commit"))).toEqual(['reject z: Answer is not for "z" to send to a store']);
+    expect(inDoubt().hears("b", told("commit"))).toEqual([
+      'reject b: Decision is not for "b" to send to a store',
+    ]);
+    expect(inDoubt().hears("z", answer("commit"))).toEqual([
+      'reject z: Answer is not for "z" to send to a store',
+    ]);
   });
 });
 
 describe("in doubt", () => {
   test("it asks the coordinator and the other stores, again and again", () => {
     const site = inDoubt();
-    const asks = ["set transaction 1.1 300-600", "c after 0: Inquiry 1.1", "b after 0: Inquiry 1.1"];
+    const asks = [
+      "set transaction 1.1 300-600",
+      "c after 0: Inquiry 1.1",
+      "b after 0: Inquiry 1.1",
+    ];
     expect([site.fires(), site.fires()]).toEqual([asks, asks]);
-    expect(site.hears("b", answer("commit"))).toEqual(["append 3: carried out 1.1 commit", "cancel transaction 1.1"]);
+    expect(site.hears("b", answer("commit"))).toEqual([
+      "append 3: carried out 1.1 commit",
+      "cancel transaction 1.1",
+    ]);
     expect(site.fires()).toEqual([]);
     expect(site.hears("b", answer("commit"))).toEqual([]);
   });
 
   test("it asks the coordinator alone where stores do not help one another, and nobody before it has voted", () => {
-    expect(inDoubt({ cooperative: false }).fires()).toEqual(["set transaction 1.1 300-600", "c after 0: Inquiry 1.1"]);
+    expect(inDoubt({ cooperative: false }).fires()).toEqual([
+      "set transaction 1.1 300-600",
+      "c after 0: Inquiry 1.1",
+    ]);
     const site = store();
     site.hears("c", prepare());
     expect(site.fires()).toEqual(["set transaction 1.1 300-600"]);
@@ -144,12 +176,16 @@ describe("in doubt", () => {
     expect(site.hears("b", inquiry())).toEqual([]);
     site.hears("c", told("commit"));
     expect(site.hears("b", inquiry())).toEqual(["b after 3: Answer 1.1 commit"]);
-    expect(site.hears("b", inquiry(2))).toEqual(["append 4: carried out 1.2 abort", "b after 4: Answer 1.2 abort"]);
+    expect(site.hears("b", inquiry(2))).toEqual([
+      "append 4: carried out 1.2 abort",
+      "b after 4: Answer 1.2 abort",
+    ]);
   });
 });
 
 describe("a restart", () => {
-  const carriedOut = (decision: "commit" | "abort") => ({ type: "carriedOut", tx: tx(), decision }) as const;
+  const carriedOut = (decision: "commit" | "abort") =>
+    ({ type: "carriedOut", tx: tx(), decision }) as const;
 
   test("what was prepared is in doubt, and locked", () => {
     const site = new Site("a", {}, [opened, prepared]);
@@ -170,7 +206,9 @@ describe("a restart", () => {
   });
 
   test("a log of the other role is refused, and so is a name that nobody has", () => {
-    expect(() => new Site("a", {}, [{ type: "started", start: 1 }])).toThrow("this node was no participant");
+    expect(() => new Site("a", {}, [{ type: "started", start: 1 }])).toThrow(
+      "this node was no participant",
+    );
     expect(() => new Site("c", {}, [opened])).toThrow("this node was no coordinator");
     expect(() => new Site("z")).toThrow('"z" is none of the nodes c, a, b');
   });
@@ -183,6 +221,8 @@ describe("accounts", () => {
     expect(site.asked(2, open("x", 8))).toEqual(["s#2 after 1: opened"]);
     expect(site.asked(3, open("x", 9))).toEqual(['s#3 after 0: refused: "x" was opened with 8']);
     expect(site.asked(4, balance("x"))).toEqual(["s#4 after 1: balance 8"]);
-    expect(site.asked(5, balance("y"))).toEqual(['s#5 after 0: refused: "y" is no account of this store']);
+    expect(site.asked(5, balance("y"))).toEqual([
+      's#5 after 0: refused: "y" is no account of this store',
+    ]);
   });
 });

@@ -6,7 +6,11 @@ import { replacing } from "../../../../impl/commit/two-phase-commit/joining.ts";
 import type { Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { replacementMapping } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
-import { PRESUMED, type Presumed, variants } from "../../../../impl/commit/two-phase-commit/variants.ts";
+import {
+  PRESUMED,
+  type Presumed,
+  variants,
+} from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit-replacement.ts";
@@ -21,9 +25,22 @@ const long = { timeout: 3_600_000 };
 
 const held = (presumed: Presumed, losses: Losses, core = right) => {
   const takesOverAfter = presumed === "nothing" ? 0 : null;
-  const config = commitConfig({ coordinator: "a", participants: ["b", "c"], presumed, takesOverAfter, lockedTries: 0 });
-  const target = instance(twoPhaseCommitReplacement, { stores: 2, presumed: variants[presumed].presumes });
-  return [target, losingSites(core, config, losses), replacementMapping(target, config, "t")] as const;
+  const config = commitConfig({
+    coordinator: "a",
+    participants: ["b", "c"],
+    presumed,
+    takesOverAfter,
+    lockedTries: 0,
+  });
+  const target = instance(twoPhaseCommitReplacement, {
+    stores: 2,
+    presumed: variants[presumed].presumes,
+  });
+  return [
+    target,
+    losingSites(core, config, losses),
+    replacementMapping(target, config, "t"),
+  ] as const;
 };
 
 const SMALL: readonly Losses[] = [
@@ -38,14 +55,22 @@ const LARGE: readonly Losses[] = [
 ];
 
 for (const presumed of isLarge ? PRESUMED : (["abort"] as const)) {
-  test.each(isLarge ? LARGE : SMALL)(`${presumed} presumed, %j: all runs follow the spec`, long, async (losses) => {
-    expect((await conforms(...held(presumed, losses))).verdict).toBe("conforms");
-  });
+  test.each(isLarge ? LARGE : SMALL)(
+    `${presumed} presumed, %j: all runs follow the spec`,
+    long,
+    async (losses) => {
+      expect((await conforms(...held(presumed, losses))).verdict).toBe("conforms");
+    },
+  );
 
-  test.runIf(isLarge)(`${presumed} presumed: so do seeded runs with later transfers and more faults`, long, () => {
-    const losses = { lost: ["a", "b"], timers: 6, crashes: 2, more: true, again: true } as const;
-    expect(walked(...held(presumed, losses), 500).wrong).toBeUndefined();
-  });
+  test.runIf(isLarge)(
+    `${presumed} presumed: so do seeded runs with later transfers and more faults`,
+    long,
+    () => {
+      const losses = { lost: ["a", "b"], timers: 6, crashes: 2, more: true, again: true } as const;
+      expect(walked(...held(presumed, losses), 500).wrong).toBeUndefined();
+    },
+  );
 }
 
 /** Nodes that take each message of a type as if it had these fields. */
@@ -54,7 +79,9 @@ const misreading = (type: Message["type"], fields: object): Core<TwoPhaseCommit>
   step: (state, input) =>
     right.step(
       state,
-      input.kind === "message" && input.message.type === type ? { ...input, message: { ...input.message, ...fields } } : input,
+      input.kind === "message" && input.message.type === type
+        ? { ...input, message: { ...input.message, ...fields } }
+        : input,
     ),
 });
 
@@ -62,19 +89,36 @@ const takingOldIds: Core<TwoPhaseCommit> = {
   ...right,
   step: (state, input) => {
     const { term, ...asFirst } = state;
-    return right.step(input.kind === "request" && input.command.type === "transfer" ? asFirst : state, input);
+    return right.step(
+      input.kind === "request" && input.command.type === "transfer" ? asFirst : state,
+      input,
+    );
   },
 };
 
 test.runIf(isLarge).each<[string, Core<TwoPhaseCommit>, Losses["lost"]]>([
-  ["a new store votes in an earlier transaction", misreading("Decision", { next: tx(0, 0) }), ["b"]],
+  [
+    "a new store votes in an earlier transaction",
+    misreading("Decision", { next: tx(0, 0) }),
+    ["b"],
+  ],
   ["a fenced store votes", misreading("Prepare", { term: 9 }), ["a"]],
   ["a fenced store obeys the old coordinator", misreading("Decision", { term: 9 }), ["a"]],
-  ["the new coordinator presumes what no store knows", misreading("Report", { ended: tx(2) }), ["a"]],
-  ["a new store is taken for one that never voted", misreading("Report", { since: tx(0, 0) }), ["a", "b"]],
+  [
+    "the new coordinator presumes what no store knows",
+    misreading("Report", { ended: tx(2) }),
+    ["a"],
+  ],
+  [
+    "a new store is taken for one that never voted",
+    misreading("Report", { since: tx(0, 0) }),
+    ["a", "b"],
+  ],
   ["the new coordinator takes an old id", takingOldIds, ["a"]],
 ])("they leave it if %s", long, async (_, core, lost) => {
-  expect((await conforms(...held("abort", { lost, timers: 0, again: true }, core))).verdict).toBe("diverges");
+  expect((await conforms(...held("abort", { lost, timers: 0, again: true }, core))).verdict).toBe(
+    "diverges",
+  );
 });
 
 test("the new store asks until it has the answer to its own question, and then acknowledges old decisions", () => {
@@ -90,7 +134,7 @@ test("the new store asks until it has the answer to its own question, and then a
   expect(site.fires()).toContain("c after 1: Inquiry 0.7");
   expect(site.hears("c", { ...answer, next })).toHaveLength(2);
   expect(site.hears("c", { ...answer, next })).toEqual([]);
-  expect(site.hears("c", { type: "Decision", tx: { start: 1, number: 1 }, decision: "commit" })).toEqual([
-    "c after 0: Ack 1.1",
-  ]);
+  expect(
+    site.hears("c", { type: "Decision", tx: { start: 1, number: 1 }, decision: "commit" }),
+  ).toEqual(["c after 0: Ack 1.1"]);
 });

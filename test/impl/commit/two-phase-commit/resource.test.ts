@@ -1,7 +1,11 @@
 // A store whose data is in the hands of a resource manager, with real nodes: orders there, accounts elsewhere.
 import { expect, onTestFinished, test } from "vitest";
 import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
-import { type ResourceManager, type StartedCommitNode, startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
+import {
+  type ResourceManager,
+  type StartedCommitNode,
+  startCommitNode,
+} from "../../../../impl/entries/two-phase-commit.ts";
 import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { until } from "../../until.ts";
@@ -20,7 +24,8 @@ class Shop implements ResourceManager {
   }
   prepare(transaction: string, goods: string): void {
     this.#call("prepare", transaction);
-    if ([...this.sold, ...this.reserved.values()].includes(goods)) throw new Error(`${goods} is sold`);
+    if ([...this.sold, ...this.reserved.values()].includes(goods))
+      throw new Error(`${goods} is sold`);
     this.reserved.set(transaction, goods);
   }
   commit(transaction: string): void {
@@ -42,15 +47,26 @@ const site = async () => {
   const home = temporaryFolder();
   const peers = { till: await freeAddress(), bank: await freeAddress(), shop: await freeAddress() };
   const running = new Map<string, StartedCommitNode>();
-  onTestFinished(async () => void (await Promise.all([...running.values()].map((node) => node.close()))));
+  onTestFinished(
+    async () => void (await Promise.all([...running.values()].map((node) => node.close()))),
+  );
   const start = async (
     id: keyof typeof peers,
     resource?: ResourceManager,
     data: string = id,
     replace = false,
   ): Promise<StartedCommitNode> => {
-    const common = { id, peers, coordinator: "till", data: `${home}/${data}`, replace, timeoutMs: 60_000 };
-    const config = { milliseconds: { votes: [20_000, 20_001], inDoubt: [5_000, 10_000], again: [50, 100] } } as const;
+    const common = {
+      id,
+      peers,
+      coordinator: "till",
+      data: `${home}/${data}`,
+      replace,
+      timeoutMs: 60_000,
+    };
+    const config = {
+      milliseconds: { votes: [20_000, 20_001], inDoubt: [5_000, 10_000], again: [50, 100] },
+    } as const;
     const node = await startCommitNode({ ...common, config, ...(resource && { resource }) });
     running.set(id, node);
     return node;
@@ -62,7 +78,11 @@ const site = async () => {
   await bank.open({ account: "shop", amount: 0 });
   const buy = (goods: string, amount: number) =>
     till.transaction({
-      ...{ id: `${goods} for ${amount}`, from: { store: "bank", account: "ann" }, to: { store: "bank", account: "shop" } },
+      ...{
+        id: `${goods} for ${amount}`,
+        from: { store: "bank", account: "ann" },
+        to: { store: "bank", account: "shop" },
+      },
       ...{ amount, work: [{ store: "shop", work: goods }] },
     });
   return { shop, till, bank, store, start, buy };
@@ -73,13 +93,19 @@ test("goods change hands with the money, or neither does", { timeout: 120_000 },
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
   expect(await buy("lamp", 31)).toEqual({ type: "aborted", reason: "refused", store: "shop" });
-  expect(await buy("sofa", 900)).toEqual({ type: "aborted", reason: "insufficient funds", store: "bank" });
+  expect(await buy("sofa", 900)).toEqual({
+    type: "aborted",
+    reason: "insufficient funds",
+    store: "bank",
+  });
   await until("the shop has finished", () => shop.reserved.size === 0 && shop.sold.length === 1);
   expect(shop.sold).toEqual(["lamp"]);
   expect(await bank.balance({ account: "ann" })).toEqual({ type: "balance", amount: 70 });
 });
 
-test("a resource manager that dies before it commits does so when it is back", { timeout: 120_000 }, async () => {
+test("a resource manager that dies before it commits does so when it is back", {
+  timeout: 120_000,
+}, async () => {
   const { shop, bank, store, start, buy } = await site();
   shop.broken.add("commit");
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
@@ -94,7 +120,9 @@ test("a resource manager that dies before it commits does so when it is back", {
   expect(await buy("sofa", 20)).toEqual({ type: "committed" });
 });
 
-test("what was prepared and never voted for is aborted at the next start", { timeout: 120_000 }, async () => {
+test("what was prepared and never voted for is aborted at the next start", {
+  timeout: 120_000,
+}, async () => {
   const { shop, store, start, buy } = await site();
   await store.close();
   shop.reserved.set("1.7", "lamp");
@@ -132,8 +160,16 @@ test("a resource manager commits only what the store has on disk", async () => {
 
 test("a store without a resource manager refuses work, and so does a coordinator's client that names none", async () => {
   const { till } = await site();
-  const accounts = { from: { store: "bank", account: "ann" }, to: { store: "bank", account: "shop" }, amount: 1 };
-  const asked = (store: string) => till.transaction({ ...accounts, id: store, work: [{ store, work: "lamp" }] });
+  const accounts = {
+    from: { store: "bank", account: "ann" },
+    to: { store: "bank", account: "shop" },
+    amount: 1,
+  };
+  const asked = (store: string) =>
+    till.transaction({ ...accounts, id: store, work: [{ store, work: "lamp" }] });
   expect(await asked("bank")).toEqual({ type: "aborted", reason: "refused", store: "bank" });
-  expect(await asked("moon")).toMatchObject({ type: "refused", why: 'work[0].store: "moon" is none of the stores bank, shop' });
+  expect(await asked("moon")).toMatchObject({
+    type: "refused",
+    why: 'work[0].store: "moon" is none of the stores bank, shop',
+  });
 });

@@ -1,6 +1,12 @@
 // Small clusters, all of whose runs can be explored: one transfer, and what may befall the sites.
-import { type CommitOptions, commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { commitConstants, twoPhaseCommitMapping } from "../../../../impl/commit/two-phase-commit/mapping.ts";
+import {
+  type CommitOptions,
+  commitConfig,
+} from "../../../../impl/commit/two-phase-commit/config.ts";
+import {
+  commitConstants,
+  twoPhaseCommitMapping,
+} from "../../../../impl/commit/two-phase-commit/mapping.ts";
 import type { Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
@@ -11,7 +17,10 @@ import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/syst
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import { instance } from "../../../../specs/language/index.ts";
 
-type Bounds = Pick<SystemOptions<TwoPhaseCommit>, "crashes" | "losses" | "duplicates" | "timers" | "copies" | "keepsDiscarded">;
+type Bounds = Pick<
+  SystemOptions<TwoPhaseCommit>,
+  "crashes" | "losses" | "duplicates" | "timers" | "copies" | "keepsDiscarded"
+>;
 
 export interface Scenario {
   readonly options: Omit<CommitOptions, "coordinator" | "participants">;
@@ -76,20 +85,28 @@ const reading = (presumed: Presumed, bounds: Bounds): Scenario => ({
 const poor = { opened: [["a", "x", 4] as const, ["b", "y", 0] as const] };
 
 const each = <N extends string>(name: N, make: (presumed: Presumed) => Scenario) =>
-  Object.fromEntries(PRESUMED.map((presumed) => [`${name}, ${presumed} presumed`, make(presumed)])) as Record<
-    `${N}, ${Presumed} presumed`,
-    Scenario
-  >;
+  Object.fromEntries(
+    PRESUMED.map((presumed) => [`${name}, ${presumed} presumed`, make(presumed)]),
+  ) as Record<`${N}, ${Presumed} presumed`, Scenario>;
 
 /** All of these are held against the spec. The larger ones are for whoever has minutes. */
 /** Money for two stores: of three, one may be in doubt, and another may not have been asked. */
 const toTwo: Transfer = { ...across, also: [{ store: "d", account: "z", amount: 2 }] };
 /** The coordinator alone stops, and a store that is in doubt takes over after it has asked so often. */
 const takingOver = (presumed: Presumed, takesOverAfter: number, timers: number): Scenario =>
-  two(presumed, { crashes: 1, timers }, { options: { presumed, takesOverAfter }, storesStayUp: true });
+  two(
+    presumed,
+    { crashes: 1, timers },
+    { options: { presumed, takesOverAfter }, storesStayUp: true },
+  );
 /** The third has no such account, and refuses. */
 const three = (presumed: Presumed, bounds: Bounds, more: Partial<Scenario> = {}): Scenario =>
-  two(presumed, bounds, { options: { presumed, takesOverAfter: 0 }, stores: ["a", "b", "d"], transfer: toTwo, ...more });
+  two(presumed, bounds, {
+    options: { presumed, takesOverAfter: 0 },
+    stores: ["a", "b", "d"],
+    transfer: toTwo,
+    ...more,
+  });
 
 export const scenarios = {
   ...each("one store", (presumed) => one(presumed, { crashes: 2, timers: 2 })),
@@ -108,7 +125,11 @@ export const largeScenarios = {
     two(presumed, { crashes: 1, timers: 1 }, { options: { presumed, takesOverAfter: 0 } }),
   ),
   // With nothing or commit presumed there are 987,678 and 1,196,510 states, which conform as well, and take 4 GiB.
-  "three stores, coordinator crashes, abort presumed": three("abort", { crashes: 1, timers: 1 }, { storesStayUp: true }),
+  "three stores, coordinator crashes, abort presumed": three(
+    "abort",
+    { crashes: 1, timers: 1 },
+    { storesStayUp: true },
+  ),
   ...each("losing", (presumed) => two(presumed, { losses: 1, crashes: 1, timers: 2 })),
 };
 
@@ -130,27 +151,54 @@ export const promised = {
     other: { ...within, id: "u", amount: 3 },
     storesStayUp: true,
   },
-  "asking again": two("abort", { crashes: 1, timers: 0 }, { ...rich, attempts: 2, storesStayUp: true }),
-  ...each("starting over", (presumed) =>
-    two(presumed, { crashes: 1, timers: 0, keepsDiscarded: true }, { options: { presumed, limits: { log: 2 } } }),
+  "asking again": two(
+    "abort",
+    { crashes: 1, timers: 0 },
+    { ...rich, attempts: 2, storesStayUp: true },
   ),
-  "work that nobody can do": { ...one("abort", { timers: 0 }), transfer: { ...within, work: [{ store: "a", work: "order" }] } },
+  ...each("starting over", (presumed) =>
+    two(
+      presumed,
+      { crashes: 1, timers: 0, keepsDiscarded: true },
+      { options: { presumed, limits: { log: 2 } } },
+    ),
+  ),
+  "work that nobody can do": {
+    ...one("abort", { timers: 0 }),
+    transfer: { ...within, work: [{ store: "a", work: "order" }] },
+  },
 } satisfies Record<string, Scenario>;
 
 export type ScenarioName = keyof typeof scenarios;
 
 export const systemOf = (
-  { options, stores, opened, transfer, attempts = 1, storesStayUp = false, other, bounds }: Scenario,
+  {
+    options,
+    stores,
+    opened,
+    transfer,
+    attempts = 1,
+    storesStayUp = false,
+    other,
+    bounds,
+  }: Scenario,
   rules: CommitRules = commitRules,
 ) => {
-  const config = commitConfig({ coordinator: COORDINATOR, participants: stores, takesOverAfter: null, ...options });
+  const config = commitConfig({
+    coordinator: COORDINATOR,
+    participants: stores,
+    takesOverAfter: null,
+    ...options,
+  });
   const requests: ClientRequest<TwoPhaseCommit>[] = opened.map(([store, account, amount], i) => ({
     session: "s",
     seq: i + 1,
     command: { type: "open", account, amount },
     to: store,
   }));
-  const command = transfer.work ? { ...transfer, type: "transaction" as const, work: transfer.work } : transfer;
+  const command = transfer.work
+    ? { ...transfer, type: "transaction" as const, work: transfer.work }
+    : transfer;
   requests.push({ session: "s", seq: opened.length + 1, command, to: COORDINATOR, attempts });
   if (other) requests.push({ session: "r", seq: 1, command: other, to: COORDINATOR });
   const { crashes = 0, duplicates = 0 } = bounds;

@@ -1,5 +1,8 @@
 // Clusters in virtual time, with faults, held against what transfers promise.
-import { type CommitOptions, commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
+import {
+  type CommitOptions,
+  commitConfig,
+} from "../../../../impl/commit/two-phase-commit/config.ts";
 import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
@@ -7,7 +10,11 @@ import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commi
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
-import type { Observer, Outcome, Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
+import type {
+  Observer,
+  Outcome,
+  Simulation,
+} from "../../../../impl/runtime/simulator/simulation.ts";
 import type { Draw, Source } from "../../../../impl/runtime/simulator/tape.ts";
 import { follows } from "./followed.ts";
 import { keepsPromises, unsettled } from "./promises.ts";
@@ -61,7 +68,11 @@ export const outcomeOf = (of: Shape, source: Source, rules: CommitRules = commit
   simulate(simulationOf(of, rules), source);
 
 /** Held against the spec as well, where it can be. */
-export const followedOutcomeOf = (of: Shape, source: Source, rules: CommitRules = commitRules): Outcome => {
+export const followedOutcomeOf = (
+  of: Shape,
+  source: Source,
+  rules: CommitRules = commitRules,
+): Outcome => {
   const simulation = simulationOf(of, rules);
   if (of.repeats) return simulate(simulation, source);
   const observe = (): Observer<TwoPhaseCommit> => {
@@ -72,7 +83,10 @@ export const followedOutcomeOf = (of: Shape, source: Source, rules: CommitRules 
 };
 
 /** For one run only, since it numbers the transfers that its clients ask for. */
-export const simulationOf = ({ options, faults, repeats }: Shape, rules: CommitRules): Simulation<TwoPhaseCommit> => {
+export const simulationOf = (
+  { options, faults, repeats }: Shape,
+  rules: CommitRules,
+): Simulation<TwoPhaseCommit> => {
   const config = commitConfig(options);
   const asked = new Map<number, number>();
   const transfers: Transfer[] = [];
@@ -85,8 +99,13 @@ export const simulationOf = ({ options, faults, repeats }: Shape, rules: CommitR
     const to = place(draw);
     const isSame = from.store === to.store && from.account === to.account;
     const payer = isSame ? { ...from, account: from.account === "x" ? "y" : "x" } : from;
-    const more = config.takesOverAfter !== null && draw.choose(2) === 1 ? [{ ...place(draw), amount: 1 + draw.choose(4) }] : [];
-    const also = more.filter(({ store, account }) => store !== payer.store || account !== payer.account);
+    const more =
+      config.takesOverAfter !== null && draw.choose(2) === 1
+        ? [{ ...place(draw), amount: 1 + draw.choose(4) }]
+        : [];
+    const also = more.filter(
+      ({ store, account }) => store !== payer.store || account !== payer.account,
+    );
     const made: Transfer = {
       type: "transfer",
       id: `t${transfers.length}`,
@@ -112,7 +131,10 @@ export const simulationOf = ({ options, faults, repeats }: Shape, rules: CommitR
       return { to: store, command: { type: "balance", account } };
     }
     const isAgain = repeats && kind === 5 && transfers.length > 0;
-    return { to: COORDINATOR, command: isAgain ? transfers[draw.choose(transfers.length)] : transfer(draw) };
+    return {
+      to: COORDINATOR,
+      command: isAgain ? transfers[draw.choose(transfers.length)] : transfer(draw),
+    };
   };
   return {
     core: twoPhaseCommit(rules),

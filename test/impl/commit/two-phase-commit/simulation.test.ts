@@ -1,6 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { FIRST_TAKING_OVER, followedOutcomeOf, outcomeOf, shapeOf, shapes, takingOver } from "./simulated.ts";
+import {
+  FIRST_TAKING_OVER,
+  followedOutcomeOf,
+  outcomeOf,
+  shapeOf,
+  shapes,
+  takingOver,
+} from "./simulated.ts";
 import { PATIENCE, sizes } from "./sizes.ts";
 
 describe("clusters with faults keep their promises, and once healed come to an end", () => {
@@ -9,10 +16,13 @@ describe("clusters with faults keep their promises, and once healed come to an e
     `${seeds} seeds`,
     () => {
       const faults = new Map<string, number>();
-      for (const seed of [0, FIRST_TAKING_OVER].flatMap((first) => Array.from({ length: seeds / 2 }, (_, i) => first + i))) {
+      for (const seed of [0, FIRST_TAKING_OVER].flatMap((first) =>
+        Array.from({ length: seeds / 2 }, (_, i) => first + i),
+      )) {
         const { failure, statistics } = outcomeOf(shapeOf(seed), { seed });
         expect(failure, `seed ${seed}`).toBeUndefined();
-        for (const [kind, count] of Object.entries(statistics.faults)) faults.set(kind, (faults.get(kind) ?? 0) + count);
+        for (const [kind, count] of Object.entries(statistics.faults))
+          faults.set(kind, (faults.get(kind) ?? 0) + count);
       }
       expect([...faults].filter(([, count]) => count === 0)).toEqual([]);
     },

@@ -3,7 +3,9 @@ import { isLarge } from "../../../large.ts";
 
 export { isLarge };
 
-export const sizes = isLarge ? { seeds: 10_000, followed: 1_000, tapes: 2_000 } : { seeds: 60, followed: 10, tapes: 20 };
+export const sizes = isLarge
+  ? { seeds: 10_000, followed: 1_000, tapes: 2_000 }
+  : { seeds: 60, followed: 10, tapes: 20 };
 
 /** For each seeded bug, be the run large or not. */
 export const SEEDS_TO_KILL = 150;

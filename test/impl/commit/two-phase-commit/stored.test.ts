@@ -6,16 +6,32 @@ import { freeAddress } from "../../../../checker/testing/protocol/free-address.t
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 
-test("what the first release stored is there, and no transfer is done twice", { timeout: 60_000 }, async () => {
+test("what the first release stored is there, and no transfer is done twice", {
+  timeout: 60_000,
+}, async () => {
   const home = temporaryFolder();
   cpSync(join(import.meta.dirname, "stored"), home, { recursive: true });
   const peers = { till: await freeAddress(), east: await freeAddress(), west: await freeAddress() };
   const start = (id: keyof typeof peers) =>
-    startCommitNode({ id, peers, coordinator: "till", data: join(home, id), initialise: false, timeoutMs: 30_000 });
+    startCommitNode({
+      id,
+      peers,
+      coordinator: "till",
+      data: join(home, id),
+      initialise: false,
+      timeoutMs: 30_000,
+    });
   const [till, east, west] = await Promise.all([start("till"), start("east"), start("west")]);
-  const rent = { from: { store: "east", account: "alice" }, to: { store: "west", account: "bob" }, amount: 30, id: "rent" };
+  const rent = {
+    from: { store: "east", account: "alice" },
+    to: { store: "west", account: "bob" },
+    amount: 30,
+    id: "rent",
+  };
   expect(await till.transfer(rent)).toEqual({ type: "committed" });
-  expect(await till.transfer({ ...rent, id: "car", amount: 80 })).toMatchObject({ reason: "insufficient funds" });
+  expect(await till.transfer({ ...rent, id: "car", amount: 80 })).toMatchObject({
+    reason: "insufficient funds",
+  });
   expect(await east.balance({ account: "alice" })).toEqual({ type: "balance", amount: 70 });
   expect(await west.balance({ account: "bob" })).toEqual({ type: "balance", amount: 30 });
   await Promise.all([till, east, west].map((node) => node.close()));

@@ -15,24 +15,29 @@ interface Strictness {
   isRefused(before: State, step: Step): boolean;
 }
 
-const at = (s: State, { args }: Step, by: string) => s.participant[(args as Record<string, Participant>)[by]];
+const at = (s: State, { args }: Step, by: string) =>
+  s.participant[(args as Record<string, Participant>)[by]];
 
 export const stricter = {
   toldWhenDurable: {
     why: "the client hears of an abort when its record is on disk, so that it hears the same when it asks again",
-    isRefused: ({ coordinator }, { name }) => name === "coordinatorTellsClient" && coordinator.buffer.length > 0,
+    isRefused: ({ coordinator }, { name }) =>
+      name === "coordinatorTellsClient" && coordinator.buffer.length > 0,
   },
   forgottenWhenDurable: {
     why: "an abort is forgotten when its record is on disk, so that its client can ask again",
-    isRefused: ({ coordinator }, { name }) => name === "coordinatorForgets" && coordinator.buffer.length > 0,
+    isRefused: ({ coordinator }, { name }) =>
+      name === "coordinatorForgets" && coordinator.buffer.length > 0,
   },
   votedWhenDurable: {
     why: "a refusal is on disk before it is voted, so that a question that comes twice finds it again",
-    isRefused: (s, step) => step.name === "participantVotesNo" && at(s, step, "p").buffer.length > 0,
+    isRefused: (s, step) =>
+      step.name === "participantVotesNo" && at(s, step, "p").buffer.length > 0,
   },
   answeredWhenDurable: {
     why: "it tells others what is on its disk",
-    isRefused: (s, step) => step.name === "participantAnswers" && at(s, step, "p").buffer.length > 0,
+    isRefused: (s, step) =>
+      step.name === "participantAnswers" && at(s, step, "p").buffer.length > 0,
   },
   agreedWhenDurable: {
     why: "where it stands it says when that is on disk",
@@ -40,7 +45,8 @@ export const stricter = {
   },
   refusedFirst: {
     why: "who has not voted refuses, on its disk, before it agrees",
-    isRefused: (s, step) => step.name === "participantAgrees" && at(s, step, "q").state === "working",
+    isRefused: (s, step) =>
+      step.name === "participantAgrees" && at(s, step, "q").state === "working",
   },
   toldInDoubt: {
     why: "the new coordinator tells those who were in doubt when they agreed; of two stores, the other has shown it what to decide",
@@ -48,7 +54,8 @@ export const stricter = {
   },
   beginsAfresh: {
     why: "who has nothing on disk when it is back has not aborted: it is as if it had not been asked",
-    isRefused: (s, step) => step.name === "participantRestarts" && at(s, step, "p").stable.length === 0,
+    isRefused: (s, step) =>
+      step.name === "participantRestarts" && at(s, step, "p").stable.length === 0,
   },
 } satisfies Record<string, Strictness>;
 

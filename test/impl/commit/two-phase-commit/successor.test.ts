@@ -10,7 +10,8 @@ import { ack, inquiry, prepare, Site, told, transfer, tx } from "./transcript.ts
 const report = (state?: Standing, more: Partial<Report> = {}): Report => ({
   type: "Report",
   ...{ tx: tx(9, 0), ended: tx(0, 0), since: tx(0, 0) },
-  entries: state === undefined ? [] : [{ tx: tx(), id: "t", state, writers: ["a", "b"], changes: [] }],
+  entries:
+    state === undefined ? [] : [{ tx: tx(), id: "t", state, writers: ["a", "b"], changes: [] }],
   ...more,
 });
 const restarted = ({ state }: Site) => new Site(state.self, {}, [...checkpoint(state)]);
@@ -40,7 +41,8 @@ test("checkpoints keep each stage, and stores forget nothing that is in doubt", 
   site = restarted(site);
   expect(site.hears("a", inquiry())).toEqual([]);
   expect(site.asked(3, transfer("r9-u")).join()).toContain("Prepare 10.1 low 1.1");
-  const resolve = (decision: "commit" | "abort") => site.asked(4, { type: "resolve", transaction: "1.1", decision }).join();
+  const resolve = (decision: "commit" | "abort") =>
+    site.asked(4, { type: "resolve", transaction: "1.1", decision }).join();
   expect(resolve("commit")).toContain("a after 3: Decision 1.1 commit");
   site = restarted(site);
   expect(site.booted).toContain("b after 1: Decision 1.1 commit");

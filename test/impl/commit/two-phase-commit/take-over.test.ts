@@ -5,7 +5,11 @@ import { answer, inquiry, open, prepare, Site, told, tx } from "./transcript.ts"
 const opened = { type: "opened", account: "x", amount: 8 } as const;
 const writers = ["a", "b", "d"];
 const takeOver: Message = { type: "TakeOver", tx: tx() };
-const agreement = (state: "prepared" | "committed" | "aborted"): Message => ({ type: "Agreement", tx: tx(), state });
+const agreement = (state: "prepared" | "committed" | "aborted"): Message => ({
+  type: "Agreement",
+  tx: tx(),
+  state,
+});
 
 /** Of a transaction of three stores, after so many questions. */
 const inDoubt = (takesOverAfter: number | null = 0) => {
@@ -22,7 +26,12 @@ const asks = [set, asksCoordinator, "b after 0: Inquiry 1.1", "d after 0: Inquir
 describe("a store in doubt", () => {
   test("takes over when it has asked so often in vain, and goes on to ask the coordinator, which may come back", () => {
     const site = inDoubt(2);
-    expect([site.fires(), site.fires(), site.fires(), site.fires()]).toEqual([asks, asks, takesOver, takesOver]);
+    expect([site.fires(), site.fires(), site.fires(), site.fires()]).toEqual([
+      asks,
+      asks,
+      takesOver,
+      takesOver,
+    ]);
     expect(inDoubt(0).fires()).toEqual(takesOver);
   });
 
@@ -59,13 +68,19 @@ describe("a store in doubt", () => {
   test("decides nothing while all are in doubt; nor does it count one that agrees twice as two", () => {
     const site = inDoubt();
     site.fires();
-    expect([site.hears("b", agreement("prepared")), site.hears("b", agreement("prepared"))]).toEqual([[], []]);
+    expect([
+      site.hears("b", agreement("prepared")),
+      site.hears("b", agreement("prepared")),
+    ]).toEqual([[], []]);
     expect(site.hears("b", agreement("committed"))).toEqual([]);
     const [first] = site.hears("d", agreement("prepared"));
     expect(first).toBe("append 3: carried out 1.1 commit");
     const blocked = inDoubt();
     blocked.fires();
-    expect([blocked.hears("b", agreement("prepared")), blocked.hears("d", agreement("prepared"))]).toEqual([[], []]);
+    expect([
+      blocked.hears("b", agreement("prepared")),
+      blocked.hears("d", agreement("prepared")),
+    ]).toEqual([[], []]);
     expect(blocked.hears("c", told("abort"))[0]).toBe("append 3: carried out 1.1 abort");
   });
 
@@ -80,13 +95,25 @@ describe("a store in doubt", () => {
   test("takes no agreement from a store that has no part in it", () => {
     const site = new Site("a", { participants: ["a", "b", "z"] }, [opened]);
     site.hears("c", prepare());
-    expect(site.hears("z", agreement("aborted"))).toEqual(["reject z: transaction 1.1 is none of this store"]);
-    expect(site.hears("c", agreement("aborted"))).toEqual(['reject c: Agreement is not for "c" to send to a store']);
-    expect(site.hears("c", takeOver)).toEqual(['reject c: TakeOver is not for "c" to send to a store']);
+    expect(site.hears("z", agreement("aborted"))).toEqual([
+      "reject z: transaction 1.1 is none of this store",
+    ]);
+    expect(site.hears("c", agreement("aborted"))).toEqual([
+      'reject c: Agreement is not for "c" to send to a store',
+    ]);
+    expect(site.hears("c", takeOver)).toEqual([
+      'reject c: TakeOver is not for "c" to send to a store',
+    ]);
   });
 
   test("has forgotten when it restarts who has agreed, and how often it has asked", () => {
-    const prepared = { type: "prepared", tx: tx(), low: tx(), redo: [{ account: "x", balance: 3 }], writers } as const;
+    const prepared = {
+      type: "prepared",
+      tx: tx(),
+      low: tx(),
+      redo: [{ account: "x", balance: 3 }],
+      writers,
+    } as const;
     const site = new Site("a", { participants: writers, takesOverAfter: 1 }, [opened, prepared]);
     expect([site.fires(), site.fires()]).toEqual([asks, takesOver]);
     site.hears("b", agreement("aborted"));
@@ -106,7 +133,10 @@ describe("a store that lets another take over", () => {
 
   test("refuses first when it has not voted, and then votes no", () => {
     const site = new Site("a", {}, [opened]);
-    expect(site.hears("b", takeOver)).toEqual(["append 2: carried out 1.1 abort", "b after 2: Agreement 1.1 aborted"]);
+    expect(site.hears("b", takeOver)).toEqual([
+      "append 2: carried out 1.1 abort",
+      "b after 2: Agreement 1.1 aborted",
+    ]);
     expect(site.hears("c", prepare())).toEqual(["c after 2: Vote 1.1 no: refused"]);
   });
 

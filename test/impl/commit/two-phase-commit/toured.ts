@@ -4,7 +4,13 @@ import type { Result, Transfer } from "../../../../impl/commit/two-phase-commit/
 import { recall } from "../../../../impl/commit/two-phase-commit/remembered.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import type { Commit } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
-import { entryAt, logOf, messageOf, namesOf, transactionAt } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
+import {
+  entryAt,
+  logOf,
+  messageOf,
+  namesOf,
+  transactionAt,
+} from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
 import type { Transaction } from "../../../../impl/commit/two-phase-commit/state.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
 import type { Constants } from "../../../../specs/commit/two-phase-commit-recovery/commit-state.ts";
@@ -27,7 +33,11 @@ const BYSTANDER = "z";
  * What the spec allows and the sites never do is not offered, for one of the reasons in stricter.ts; any other is a mistake.
  */
 export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<Commit> => {
-  const { participants, presumed, transfer: areTransferred = false } = instance.constants as Constants;
+  const {
+    participants,
+    presumed,
+    transfer: areTransferred = false,
+  } = instance.constants as Constants;
   const stores = ["a", "b"].slice(0, participants);
   const config = commitConfig({
     coordinator: C,
@@ -63,16 +73,20 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
   });
   const votesAgain = (node: NodeId) => {
     const question = led.found("Prepare", ({ to }) => to === node);
-    return question && entryAt(names, led.cluster, node) ? led.deliver(question) : refused("it has not been asked");
+    return question && entryAt(names, led.cluster, node)
+      ? led.deliver(question)
+      : refused("it has not been asked");
   };
   const votes = (p: P, vote: string) => {
     const node = names.node(p);
-    const is = ({ from, message }: Sent) => from === node && message.type === "Vote" && message.vote === vote;
+    const is = ({ from, message }: Sent) =>
+      from === node && message.type === "Vote" && message.vote === vote;
     return led.sends("Vote", is, () => votesAgain(node));
   };
   const decisionTo = (to: P, decision: string) => (one: Sent) =>
     one.to === names.node(to) && "decision" in one.message && one.message.decision === decision;
-  const unlessDurable = (node: NodeId, why: string) => (led.hosts[node].disk.pending.length > 0 ? refused(why) : undefined);
+  const unlessDurable = (node: NodeId, why: string) =>
+    led.hosts[node].disk.pending.length > 0 ? refused(why) : undefined;
   const give = () => {
     const given = waiting;
     waiting = [];
@@ -82,7 +96,14 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
 
   return {
     start: ({ coordinator }) => {
-      [waiting, told, known, hasAsked, isOver, hasEnded] = [[], undefined, undefined, false, false, false];
+      [waiting, told, known, hasAsked, isOver, hasEnded] = [
+        [],
+        undefined,
+        undefined,
+        false,
+        false,
+        false,
+      ];
       led.begin();
       for (const [i, { store, account }] of [transfer.from, transfer.to].entries()) {
         led.asks(store, i + 1, { type: "open", account, amount: 8 });
@@ -118,9 +139,13 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       coordinatorReceivesReadOnly: NOT_HERE,
       coordinatorReceivesNo: ({ m }) => {
-        const vote = led.found("Vote", ({ from, message }) => names.participant(from) === m.from && "reason" in message)!;
+        const vote = led.found(
+          "Vote",
+          ({ from, message }) => names.participant(from) === m.from && "reason" in message,
+        )!;
         led.deliver(vote);
-        if (known && !known.done.includes(vote.from)) known = { ...known, done: [...known.done, vote.from] };
+        if (known && !known.done.includes(vote.from))
+          known = { ...known, done: [...known.done, vote.from] };
         return undefined;
       },
       coordinatorDecidesCommit: give,
@@ -134,7 +159,8 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
         told = led.reply;
         return undefined;
       },
-      coordinatorSendsDecision: ({ p, decision }) => led.sends("Decision", decisionTo(p, decision), () => led.fires(C)),
+      coordinatorSendsDecision: ({ p, decision }) =>
+        led.sends("Decision", decisionTo(p, decision), () => led.fires(C)),
       coordinatorReceivesAck: ({ m }) => {
         const ack = led.found("Ack", ({ from }) => names.participant(from) === m.from)!;
         waiting.push(ack);
@@ -142,22 +168,31 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       coordinatorEnds: () => {
         give();
-        if (transactionAt(names, led.cluster) !== undefined) return refused("the coordinator waits for more");
+        if (transactionAt(names, led.cluster) !== undefined)
+          return refused("the coordinator waits for more");
         [isOver, hasEnded] = [true, true];
         return undefined;
       },
       coordinatorForgets: () => {
         if (transactionAt(names, led.cluster) !== undefined) {
-          return unlessDurable(C, stricter.forgottenWhenDurable.why) ?? refused("the coordinator keeps it");
+          return (
+            unlessDurable(C, stricter.forgottenWhenDurable.why) ??
+            refused("the coordinator keeps it")
+          );
         }
         isOver = true;
         return undefined;
       },
       coordinatorPresumes: ({ m }) => {
-        const inquiry = led.found("Inquiry", ({ from, to }) => names.participant(from) === m.from && to === C);
+        const inquiry = led.found(
+          "Inquiry",
+          ({ from, to }) => names.participant(from) === m.from && to === C,
+        );
         const is = ({ to }: Sent) => names.participant(to) === m.from;
         led.outbox = led.outbox.filter((one) => !(one.message.type === "Decision" && is(one)));
-        return led.sends("Decision", is, () => (inquiry ? led.deliver(inquiry) : refused("it has not been asked")));
+        return led.sends("Decision", is, () =>
+          inquiry ? led.deliver(inquiry) : refused("it has not been asked"),
+        );
       },
       coordinatorFlushes: () => led.flush(C),
       coordinatorCrashes: () => {
@@ -172,7 +207,8 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
         return undefined;
       },
 
-      participantPrepares: ({ p }) => led.deliver(led.found("Prepare", ({ to }) => to === names.node(p))!),
+      participantPrepares: ({ p }) =>
+        led.deliver(led.found("Prepare", ({ to }) => to === names.node(p))!),
       participantVotesYes: ({ p }) => votes(p, "yes"),
       participantVotesNo: ({ p }) => {
         const said = votes(p, "no");
@@ -183,12 +219,14 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       participantAborts: ({ p }) => {
         const node = names.node(p);
         const question = led.found("Prepare", ({ to }) => to === node);
-        if (question?.message.type !== "Prepare") return led.hears(node, BYSTANDER, { type: "Inquiry", tx: TX });
+        if (question?.message.type !== "Prepare")
+          return led.hears(node, BYSTANDER, { type: "Inquiry", tx: TX });
         led.deliver({ ...question, message: { ...question.message, tx: { ...TX, number: 2 } } });
         led.flush(node, true);
         return led.deliver(question);
       },
-      participantReceivesDecision: ({ m }) => led.deliver(led.found("Decision", decisionTo(m.to, m.decision))!),
+      participantReceivesDecision: ({ m }) =>
+        led.deliver(led.found("Decision", decisionTo(m.to, m.decision))!),
       participantAcknowledges: ({ m }) => {
         const decision = led.found("Decision", decisionTo(m.to, m.decision))!;
         return led.sends(
@@ -207,7 +245,10 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       participantAnswers: ({ p, m, decision }) => {
         const node = names.node(p);
-        const inquiry = led.found("Inquiry", ({ from, to }) => names.participant(from) === m.from && to === node);
+        const inquiry = led.found(
+          "Inquiry",
+          ({ from, to }) => names.participant(from) === m.from && to === node,
+        );
         if (!inquiry) return refused("it has not been asked");
         const why = unlessDurable(node, stricter.answeredWhenDurable.why);
         if (why) return why;
@@ -218,7 +259,8 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
         );
       },
       participantReceivesAnswer: ({ m }) => {
-        if (entryAt(names, led.cluster, names.node(m.to)) === undefined) return refused("it is not in doubt");
+        if (entryAt(names, led.cluster, names.node(m.to)) === undefined)
+          return refused("it is not in doubt");
         return led.deliver(led.found("Answer", decisionTo(m.to, m.decision))!);
       },
       participantFlushes: ({ p }) => led.flush(names.node(p)),
@@ -228,7 +270,8 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       participantRestarts: ({ p }) => {
         const node = names.node(p);
-        if (logOf(names, led.cluster, node).stable.length === 0) return refused(stricter.beginsAfresh.why);
+        if (logOf(names, led.cluster, node).stable.length === 0)
+          return refused(stricter.beginsAfresh.why);
         return led.restarts(node);
       },
       participantTakesOver: ({ c }) => {
@@ -242,8 +285,12 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       participantAgrees: ({ q, m }) => {
         const node = names.node(q);
-        const request = led.found("TakeOver", ({ from, to }) => names.participant(from) === m.by && to === node)!;
-        if (entryAt(names, led.cluster, node) === undefined) return refused(stricter.refusedFirst.why);
+        const request = led.found(
+          "TakeOver",
+          ({ from, to }) => names.participant(from) === m.by && to === node,
+        )!;
+        if (entryAt(names, led.cluster, node) === undefined)
+          return refused(stricter.refusedFirst.why);
         const why = unlessDurable(node, stricter.agreedWhenDurable.why);
         if (why) return why;
         return led.sends(
@@ -254,7 +301,8 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       newCoordinatorDecides: ({ c, decision }) => {
         const shows = decision === "commit" ? "committed" : "aborted";
-        const is = ({ to, message }: Sent) => names.participant(to) === c && "state" in message && message.state === shows;
+        const is = ({ to, message }: Sent) =>
+          names.participant(to) === c && "state" in message && message.state === shows;
         const agreement = led.found("Agreement", is);
         return agreement ? led.deliver(agreement) : refused(stricter.refusedFirst.why);
       },
@@ -269,8 +317,12 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
     view: () => {
       const { stable, buffer } = logOf(names, led.cluster, C);
       const isShown = (word: string) => word !== "end" || hasEnded;
-      const hears = waiting.filter(({ message }) => message.type === "Vote").map(({ from }) => from);
-      const acknowledged = waiting.filter(({ message }) => message.type === "Ack").map(({ from }) => from);
+      const hears = waiting
+        .filter(({ message }) => message.type === "Vote")
+        .map(({ from }) => from);
+      const acknowledged = waiting
+        .filter(({ message }) => message.type === "Ack")
+        .map(({ from }) => from);
       const state = !led.hosts[C].up
         ? "down"
         : isOver
@@ -291,7 +343,14 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
         participant: participantsOf(names, led, areTransferred),
         messages: [
           ...led.sent.map(({ from, to, message }) => messageOf(names, from, to, message)),
-          ...(told === undefined ? [] : [{ type: "Reply", decision: told.type === "committed" ? "commit" : "abort" } as const]),
+          ...(told === undefined
+            ? []
+            : [
+                {
+                  type: "Reply",
+                  decision: told.type === "committed" ? "commit" : "abort",
+                } as const,
+              ]),
         ],
         history: unobserved,
       };

@@ -3,7 +3,13 @@ import { replayTours } from "../../../../checker/conform/replay-tours.ts";
 import { toursText } from "../../../../checker/report/conformance-text.ts";
 import { commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import { expectGolden } from "../../../golden.ts";
-import { largeStrictTourInstances, largeTourInstances, strictTourInstances, tourInstances, toursOf } from "./modes.ts";
+import {
+  largeStrictTourInstances,
+  largeTourInstances,
+  strictTourInstances,
+  tourInstances,
+  toursOf,
+} from "./modes.ts";
 import { isLarge, PATIENCE } from "./sizes.ts";
 import { stricter } from "./stricter.ts";
 import { toured } from "./toured.ts";
@@ -34,14 +40,24 @@ describe("the sites can be led along the steps of the spec, but for those that t
 });
 
 describe("where the spec allows no more than that, they can be led along all of it", () => {
-  test.each(each(strictTourInstances, largeStrictTourInstances))("%s", { timeout: PATIENCE }, (_, instance) => {
-    const { verdict, edges, replayed: taken, refusals } = replayed(instance);
-    expect({ verdict, taken, refusals }).toEqual({ verdict: "conforms", taken: edges, refusals: [] });
-  });
+  test.each(each(strictTourInstances, largeStrictTourInstances))(
+    "%s",
+    { timeout: PATIENCE },
+    (_, instance) => {
+      const { verdict, edges, replayed: taken, refusals } = replayed(instance);
+      expect({ verdict, taken, refusals }).toEqual({
+        verdict: "conforms",
+        taken: edges,
+        refusals: [],
+      });
+    },
+  );
 });
 
 test("of the spec's actions only these are never taken: of two stores in doubt, none has another to tell", () => {
-  expect([...actions].filter((name) => !offered.has(name))).toEqual(["newCoordinatorSendsDecision"]);
+  expect([...actions].filter((name) => !offered.has(name))).toEqual([
+    "newCoordinatorSendsDecision",
+  ]);
 });
 
 test("every reason is needed", () => {

@@ -1,6 +1,9 @@
 // A site of two-phase commit alone: what it is told, and what it then wants done, in lines.
 
-import { type CommitOptions, commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
+import {
+  type CommitOptions,
+  commitConfig,
+} from "../../../../impl/commit/two-phase-commit/config.ts";
 import type {
   Command,
   CommitRecord,
@@ -10,7 +13,10 @@ import type {
   Transfer,
 } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
-import { keyOf, type TransactionId } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
+import {
+  keyOf,
+  type TransactionId,
+} from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Effect, Input } from "../../../../impl/runtime/core.ts";
 import { effectLine } from "../../effect-line.ts";
@@ -21,8 +27,16 @@ export class Site {
   state: TwoPhaseCommit["state"];
   booted: readonly string[];
 
-  constructor(self: string, options: Partial<CommitOptions> = {}, records: readonly CommitRecord[] = [], lsn = records.length) {
-    const { state, effects } = twoPhaseCommit().boot(commitConfig({ ...THREE, ...options }), self, { lsn, records });
+  constructor(
+    self: string,
+    options: Partial<CommitOptions> = {},
+    records: readonly CommitRecord[] = [],
+    lsn = records.length,
+  ) {
+    const { state, effects } = twoPhaseCommit().boot(commitConfig({ ...THREE, ...options }), self, {
+      lsn,
+      records,
+    });
     this.state = state;
     this.booted = effects.map(lineOf);
   }
@@ -50,7 +64,11 @@ export class Site {
 }
 
 export const tx = (number = 1, start = 1): TransactionId => ({ start, number });
-export const open = (account: string, amount: number): Command => ({ type: "open", account, amount });
+export const open = (account: string, amount: number): Command => ({
+  type: "open",
+  account,
+  amount,
+});
 export const balance = (account: string): Command => ({ type: "balance", account });
 /** 5 from x at a to y at b. */
 export const transfer = (id: string, more: Partial<Transfer> = {}): Transfer => ({
@@ -69,12 +87,29 @@ export const prepare = (add = -5, number = 1, more: object = {}): Message => ({
   writers: ["a", "b"],
   ...more,
 });
-export const vote = (given: "yes" | "readOnly", number = 1): Message => ({ type: "Vote", tx: tx(number), vote: given });
-export const no = (number = 1): Message => ({ type: "Vote", tx: tx(number), vote: "no", reason: "insufficient funds" });
-export const told = (decision: "commit" | "abort", number = 1): Message => ({ type: "Decision", tx: tx(number), decision });
+export const vote = (given: "yes" | "readOnly", number = 1): Message => ({
+  type: "Vote",
+  tx: tx(number),
+  vote: given,
+});
+export const no = (number = 1): Message => ({
+  type: "Vote",
+  tx: tx(number),
+  vote: "no",
+  reason: "insufficient funds",
+});
+export const told = (decision: "commit" | "abort", number = 1): Message => ({
+  type: "Decision",
+  tx: tx(number),
+  decision,
+});
 export const ack = (number = 1): Message => ({ type: "Ack", tx: tx(number) });
 export const inquiry = (number = 1): Message => ({ type: "Inquiry", tx: tx(number) });
-export const answer = (decision: "commit" | "abort", number = 1): Message => ({ type: "Answer", tx: tx(number), decision });
+export const answer = (decision: "commit" | "abort", number = 1): Message => ({
+  type: "Answer",
+  tx: tx(number),
+  decision,
+});
 export const committed: Outcome = { type: "committed" };
 export const aborted: Outcome = { type: "aborted", reason: "timeout", store: "b" };
 
@@ -104,7 +139,9 @@ const messageText = (message: Message): string => {
     case "Prepare": {
       const operations = message.operations.map((one) => {
         if ("work" in one) return `work ${one.work}`;
-        return "add" in one ? `${one.account}${one.add < 0 ? "" : "+"}${one.add}` : `${one.account}>=${one.atLeast}`;
+        return "add" in one
+          ? `${one.account}${one.add < 0 ? "" : "+"}${one.add}`
+          : `${one.account}>=${one.atLeast}`;
       });
       return `${name} low ${keyOf(message.low)} ${operations.join(" ")} (${message.writers.join(" ")})`;
     }

@@ -1,10 +1,22 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { gCounter, lwwRegister, orSet, pnCounter, sequence } from "../../../../impl/entries/crdt.ts";
+import {
+  gCounter,
+  lwwRegister,
+  orSet,
+  pnCounter,
+  sequence,
+} from "../../../../impl/entries/crdt.ts";
 import { broken, laws } from "./replicated.ts";
 import { counter, growing, register, set, text } from "./types.ts";
 
-const all = { growing: laws(growing), counter: laws(counter), register: laws(register), set: laws(set), text: laws(text) };
+const all = {
+  growing: laws(growing),
+  counter: laws(counter),
+  register: laws(register),
+  set: laws(set),
+  text: laws(text),
+};
 
 describe.each(Object.entries(all))("%s", (_, laws) => {
   test.each(Object.entries(laws))("%s", (_, law) => {
@@ -54,14 +66,38 @@ test("a long text is merged", () => {
 
 test.each([
   ["no name", () => gCounter.increment({}, ""), "the name of the replica"],
-  ["a negative increment", () => pnCounter.increment(pnCounter.empty, "a", -1), "the increment is -1"],
-  ["a count that is not exact", () => gCounter.increment({ a: Number.MAX_SAFE_INTEGER }, "a"), "the count of a would exceed"],
-  ["a value that JSON cannot hold", () => lwwRegister.set(lwwRegister.create<unknown>(1), "a", undefined), "is undefined"],
-  ["a time that is none", () => lwwRegister.set(lwwRegister.create(1), "a", 2, Number.NaN), "the time is NaN"],
+  [
+    "a negative increment",
+    () => pnCounter.increment(pnCounter.empty, "a", -1),
+    "the increment is -1",
+  ],
+  [
+    "a count that is not exact",
+    () => gCounter.increment({ a: Number.MAX_SAFE_INTEGER }, "a"),
+    "the count of a would exceed",
+  ],
+  [
+    "a value that JSON cannot hold",
+    () => lwwRegister.set(lwwRegister.create<unknown>(1), "a", undefined),
+    "is undefined",
+  ],
+  [
+    "a time that is none",
+    () => lwwRegister.set(lwwRegister.create(1), "a", 2, Number.NaN),
+    "the time is NaN",
+  ],
   ["an element that is no text", () => orSet.add(orSet.empty, "a", 1 as never), "an element is 1"],
-  ["an index beyond the end", () => sequence.insert<string>(sequence.empty, "a", 1, "x"), "the index is 1"],
+  [
+    "an index beyond the end",
+    () => sequence.insert<string>(sequence.empty, "a", 1, "x"),
+    "the index is 1",
+  ],
   ["more than there is", () => sequence.remove(sequence.empty, 0, 1), "the count is 1"],
-  ["half a state", () => sequence.merge([{ id: [2, "a"], after: [1, "a"], value: "x" }], []), "Merge whole states"],
+  [
+    "half a state",
+    () => sequence.merge([{ id: [2, "a"], after: [1, "a"], value: "x" }], []),
+    "Merge whole states",
+  ],
 ])("refuses %s", (_, act, message) => {
   expect(act).toThrow(new RegExp(message));
 });

@@ -9,7 +9,12 @@ import {
   type Sequence,
   sequence,
 } from "../../../../impl/entries/crdt.ts";
-import { type AnySpec, instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  instance,
+  type Mapping,
+  unobserved,
+} from "../../../../specs/language/index.ts";
 import { crdtCounter } from "../../../../specs/replication/crdts/crdt-counter.ts";
 import { crdtRegister } from "../../../../specs/replication/crdts/crdt-register.ts";
 import { crdtSequence } from "../../../../specs/replication/crdts/crdt-sequence.ts";
@@ -35,16 +40,24 @@ interface State<S> {
   readonly replicas: readonly (Copy<S> & { readonly count: number })[];
   readonly sent: readonly Copy<S>[];
 }
-type Step = { readonly action: "update" | "merge"; readonly args: { readonly r: number; readonly does?: string } };
+type Step = {
+  readonly action: "update" | "merge";
+  readonly args: { readonly r: number; readonly does?: string };
+};
 
 const systemOf = <S>({ empty, updates, merge }: Library<S>) => ({
-  initial: (): State<S>[] => [{ replicas: REPLICAS.map(() => ({ state: empty, seen: [], count: 0 })), sent: [] }],
+  initial: (): State<S>[] => [
+    { replicas: REPLICAS.map(() => ({ state: empty, seen: [], count: 0 })), sent: [] },
+  ],
   *successors({ replicas, sent }: State<S>): Generator<Step & { state: State<S> }> {
     for (const [i, { state, seen, count }] of replicas.entries()) {
       const r = REPLICAS[i];
       for (const [does, update] of sent.length < UPDATES ? Object.entries(updates) : []) {
         const copy = { state: update(state, String(r)), seen: [...seen, sent.length + 1] };
-        const after = { replicas: replicas.with(i, { ...copy, count: count + 1 }), sent: [...sent, copy] };
+        const after = {
+          replicas: replicas.with(i, { ...copy, count: count + 1 }),
+          sent: [...sent, copy],
+        };
         yield { action: "update", args: { r, does }, state: after };
       }
       for (const other of sent) {
@@ -80,7 +93,11 @@ const counter: Library<PnCounter> = {
     decrement: (state, by) => pnCounter.decrement(state, by),
   },
   entries: ({ added, removed }) =>
-    Object.keys({ ...added, ...removed }).map((by) => ({ by: Number(by), added: added[by] ?? 0, removed: removed[by] ?? 0 })),
+    Object.keys({ ...added, ...removed }).map((by) => ({
+      by: Number(by),
+      added: added[by] ?? 0,
+      removed: removed[by] ?? 0,
+    })),
 };
 
 const register: Library<LwwRegister<string | null>> = {
@@ -97,7 +114,8 @@ const text: Library<Sequence<string>> = {
   ...sequence,
   updates: {
     "insert first": (state, by) => sequence.insert(state, by, 0, "x"),
-    "insert middle": (state, by) => sequence.insert(state, by, Math.floor(sequence.value(state).length / 2), "x"),
+    "insert middle": (state, by) =>
+      sequence.insert(state, by, Math.floor(sequence.value(state).length / 2), "x"),
     "insert last": (state, by) => sequence.insert(state, by, sequence.value(state).length, "x"),
     "delete first": (state) => sequence.remove(state, 0, Math.min(1, sequence.value(state).length)),
   },
@@ -118,20 +136,30 @@ describe("follows the spec, step by step", () => {
   const conforming = { verdict: "conforms", divergence: undefined };
 
   test("the counter", async () => {
-    expect(await verdictOf(instance(crdtCounter, { ...sizes, decrements: true }), counter)).toEqual(conforming);
+    expect(await verdictOf(instance(crdtCounter, { ...sizes, decrements: true }), counter)).toEqual(
+      conforming,
+    );
   });
   test("the register", async () => {
     expect(await verdictOf(instance(crdtRegister, sizes), register)).toEqual(conforming);
   });
   test("the sequence", async () => {
-    expect(await verdictOf(instance(crdtSequence, { ...sizes, middle: true }), text)).toEqual(conforming);
+    expect(await verdictOf(instance(crdtSequence, { ...sizes, middle: true }), text)).toEqual(
+      conforming,
+    );
   });
 
   test("not if a merge brings back what was deleted", async () => {
     const merge: typeof text.merge = (one, other) =>
       sequence
         .merge(one, other)
-        .map((item) => [...one, ...other].find(({ id, value }) => `${id}` === `${item.id}` && value) ?? item);
-    expect((await verdictOf(instance(crdtSequence, { ...sizes, middle: true }), { ...text, merge })).verdict).toBe("diverges");
+        .map(
+          (item) =>
+            [...one, ...other].find(({ id, value }) => `${id}` === `${item.id}` && value) ?? item,
+        );
+    expect(
+      (await verdictOf(instance(crdtSequence, { ...sizes, middle: true }), { ...text, merge }))
+        .verdict,
+    ).toBe("diverges");
   });
 });

@@ -29,14 +29,18 @@ const followed = async <S, C>(
   library: Type<S, C>,
   updates: Record<string, (replica: Replica<S, C>) => Updated<S, C>>,
 ) => {
-  type State = { readonly replicas: readonly Replica<S, C>[]; readonly sent: readonly Operation<C>[] };
+  type State = {
+    readonly replicas: readonly Replica<S, C>[];
+    readonly sent: readonly Operation<C>[];
+  };
   const system = {
     initial: (): State[] => [{ replicas: ["1", "2"].map(library.create), sent: [] }],
     key: (state: State) => JSON.stringify(state),
-    *successors({
-      replicas,
-      sent,
-    }: State): Generator<{ action: "update" | "receive"; args: { r: number; does: string }; state: State }> {
+    *successors({ replicas, sent }: State): Generator<{
+      action: "update" | "receive";
+      args: { r: number; does: string };
+      state: State;
+    }> {
       for (const [i, replica] of replicas.entries()) {
         for (const [does, update] of sent.length < UPDATES ? Object.entries(updates) : []) {
           const [after, operation] = update(replica);
@@ -62,7 +66,8 @@ const followed = async <S, C>(
       view: ({ replicas, sent }) => ({
         replica: (r) => {
           const { state, executed } = replicas[r - 1];
-          const those = (isIt: (one: Operation<C>) => boolean) => sent.flatMap((one, i) => (isIt(one) ? [i + 1] : []));
+          const those = (isIt: (one: Operation<C>) => boolean) =>
+            sent.flatMap((one, i) => (isIt(one) ? [i + 1] : []));
           // The library keeps only the last addition of each replica.
           const has = those((one) => (state as OpSet["state"]).x?.[one.by] === numberOf(one));
           return {
@@ -90,11 +95,16 @@ test("the counter follows the spec, but not if it executes an operation twice", 
   const receive: typeof opCounter.receive = (counter, operation) =>
     opCounter.receive({ ...counter, executed: operation.after }, operation);
   expect(await followed("counter", opCounter, { add: opCounter.add })).toBe("conforms");
-  expect(await followed("counter", { ...opCounter, receive }, { add: opCounter.add })).toBe("diverges");
+  expect(await followed("counter", { ...opCounter, receive }, { add: opCounter.add })).toBe(
+    "diverges",
+  );
 });
 
 test("the set follows the spec, but not if a removal takes away what it has not seen", async () => {
-  const updates = { add: (set: OpSet) => opSet.add(set, "x"), remove: (set: OpSet) => opSet.remove(set, "x") };
+  const updates = {
+    add: (set: OpSet) => opSet.add(set, "x"),
+    remove: (set: OpSet) => opSet.remove(set, "x"),
+  };
   const receive: typeof opSet.receive = (set, operation) => ({
     ...opSet.receive(set, operation),
     ...(operation.change[0] === "remove" && { state: {} }),
@@ -103,7 +113,11 @@ test("the set follows the spec, but not if a removal takes away what it has not 
   expect(await followed("set", { ...opSet, receive }, updates)).toBe("diverges");
 });
 
-const converges = <S, C>(name: string, type: Type<S, C>, update: (replica: Replica<S, C>, draw: Draw) => Updated<S, C>) =>
+const converges = <S, C>(
+  name: string,
+  type: Type<S, C>,
+  update: (replica: Replica<S, C>, draw: Draw) => Updated<S, C>,
+) =>
   test(`three replicas converge: ${name}`, () => {
     for (let seed = 0; seed < (isLarge ? 1_000 : 10); seed++) {
       const draw = new Tape({ seed });
@@ -111,26 +125,40 @@ const converges = <S, C>(name: string, type: Type<S, C>, update: (replica: Repli
       const sent: Operation<C>[] = [];
       for (let step = 0; step < 40; step++) {
         const i = draw.choose(3);
-        if (sent.length > 0 && draw.chance(0.7)) replicas[i] = type.receive(replicas[i], sent[draw.choose(sent.length)]);
-        else [replicas[i], sent[sent.length]] = JSON.parse(JSON.stringify(update(replicas[i], draw)));
+        if (sent.length > 0 && draw.chance(0.7))
+          replicas[i] = type.receive(replicas[i], sent[draw.choose(sent.length)]);
+        else
+          [replicas[i], sent[sent.length]] = JSON.parse(JSON.stringify(update(replicas[i], draw)));
       }
       const inOrder = sent.reduce(type.receive, type.create("z"));
       for (const replica of replicas)
-        expect(JSON.stringify({ ...sent.reduceRight(type.receive, replica), name: "z" })).toBe(JSON.stringify(inOrder));
+        expect(JSON.stringify({ ...sent.reduceRight(type.receive, replica), name: "z" })).toBe(
+          JSON.stringify(inOrder),
+        );
     }
   });
 
-converges("counter", opCounter, (counter, draw) => opCounter.add(counter, [1, -1, 2 ** 53 - 1][draw.choose(3)]));
-converges("register", { create: (name) => opRegister.create(name, 0), receive: opRegister.receive<number> }, (register, draw) =>
-  opRegister.set(register, draw.choose(99)),
+converges("counter", opCounter, (counter, draw) =>
+  opCounter.add(counter, [1, -1, 2 ** 53 - 1][draw.choose(3)]),
 );
-converges("set", opSet, (set, draw) => (draw.chance(0.6) ? opSet.add : opSet.remove)(set, ["x", "__proto__"][draw.choose(2)]));
-converges("sequence", { create: opSequence.create<string>, receive: opSequence.receive<string> }, (list, draw) => {
-  const { length } = opSequence.value(list);
-  return length > 0 && draw.chance(0.3)
-    ? opSequence.remove(list, draw.choose(length))
-    : opSequence.insert(list, draw.choose(length + 1), "ab");
-});
+converges(
+  "register",
+  { create: (name) => opRegister.create(name, 0), receive: opRegister.receive<number> },
+  (register, draw) => opRegister.set(register, draw.choose(99)),
+);
+converges("set", opSet, (set, draw) =>
+  (draw.chance(0.6) ? opSet.add : opSet.remove)(set, ["x", "__proto__"][draw.choose(2)]),
+);
+converges(
+  "sequence",
+  { create: opSequence.create<string>, receive: opSequence.receive<string> },
+  (list, draw) => {
+    const { length } = opSequence.value(list);
+    return length > 0 && draw.chance(0.3)
+      ? opSequence.remove(list, draw.choose(length))
+      : opSequence.insert(list, draw.choose(length + 1), "ab");
+  },
+);
 
 test("what is no operation is refused", () => {
   const counter = opCounter.create("a");

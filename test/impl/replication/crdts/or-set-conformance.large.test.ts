@@ -31,7 +31,10 @@ const disagreement = (library: typeof orSet): Copy | undefined => {
         reach({ replicas: replicas.with(i, copy), sent: [...sent, copy] });
       }
       for (const other of sent) {
-        const copy = { ours: library.merge(ours, other.ours), specified: type.merge(specified, other.specified) };
+        const copy = {
+          ours: library.merge(ours, other.ours),
+          specified: type.merge(specified, other.specified),
+        };
         reach({ replicas: replicas.with(i, copy), sent });
       }
     }

@@ -75,8 +75,12 @@ export const laws = <S, U>(type: DataType<S, U>) => {
     });
   return {
     "merging is commutative": ofThree((a, b) => isSame(merge(a, b), merge(b, a))),
-    "merging is associative": ofThree((a, b, c) => isSame(merge(merge(a, b), c), merge(a, merge(b, c)))),
-    "merging is idempotent": ofThree((a, b) => isSame(merge(a, a), a) && isSame(merge(merge(a, b), b), merge(a, b))),
+    "merging is associative": ofThree((a, b, c) =>
+      isSame(merge(merge(a, b), c), merge(a, merge(b, c))),
+    ),
+    "merging is idempotent": ofThree(
+      (a, b) => isSame(merge(a, a), a) && isSame(merge(merge(a, b), b), merge(a, b)),
+    ),
     "states are plain JSON": ofThree((a) => isSame(JSON.parse(JSON.stringify(a)), a)),
     "a state shows what it has seen": fc.property(steps, (steps) => {
       const { made, sent } = run(type, steps);
@@ -87,15 +91,19 @@ export const laws = <S, U>(type: DataType<S, U>) => {
         ),
       );
     }),
-    "the same updates give the same state, in any order": fc.property(steps, fc.infiniteStream(fc.nat()), (steps, draws) => {
-      const { sent } = run(type, steps);
-      const inOrder = sent.map(({ state }) => state).reduce(merge);
-      const shuffled = sent
-        .map(({ state }) => ({ state, place: draws.next().value as number }))
-        .sort((a, b) => a.place - b.place);
-      const again = [...shuffled, ...shuffled.slice(0, 3)].map(({ state }) => state);
-      return isSame(again.reduce(merge), inOrder);
-    }),
+    "the same updates give the same state, in any order": fc.property(
+      steps,
+      fc.infiniteStream(fc.nat()),
+      (steps, draws) => {
+        const { sent } = run(type, steps);
+        const inOrder = sent.map(({ state }) => state).reduce(merge);
+        const shuffled = sent
+          .map(({ state }) => ({ state, place: draws.next().value as number }))
+          .sort((a, b) => a.place - b.place);
+        const again = [...shuffled, ...shuffled.slice(0, 3)].map(({ state }) => state);
+        return isSame(again.reduce(merge), inOrder);
+      },
+    ),
   };
 };
 

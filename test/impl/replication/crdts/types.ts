@@ -25,12 +25,16 @@ export const growing: DataType<GCounter, number> = {
 
 export const counter: DataType<PnCounter, number> = {
   ...pnCounter,
-  update: (state, by, does) => (does < 0 ? pnCounter.decrement(state, by, -does) : pnCounter.increment(state, by, does)),
+  update: (state, by, does) =>
+    does < 0 ? pnCounter.decrement(state, by, -does) : pnCounter.increment(state, by, does),
   updates: fc.integer({ min: -5, max: 5 }),
   isRight: (state, seen) => pnCounter.value(state) === sum(seen.map(({ does }) => does)),
 };
 
-export const register: DataType<LwwRegister<string | null>, { readonly value: string; readonly now: number }> = {
+export const register: DataType<
+  LwwRegister<string | null>,
+  { readonly value: string; readonly now: number }
+> = {
   ...lwwRegister,
   empty: lwwRegister.create(null),
   update: (state, by, { value, now }) => lwwRegister.set(state, by, value, now),
@@ -38,18 +42,23 @@ export const register: DataType<LwwRegister<string | null>, { readonly value: st
   isRight: (state, seen) =>
     seen.length === 0
       ? state.value === null
-      : seen.some(({ number, does }) => does.value === state.value && !seen.some(({ after }) => after.has(number))),
+      : seen.some(
+          ({ number, does }) =>
+            does.value === state.value && !seen.some(({ after }) => after.has(number)),
+        ),
 };
 
 export const set: DataType<OrSet, { readonly adds: boolean; readonly element: string }> = {
   ...orSet,
-  update: (state, by, { adds, element }) => (adds ? orSet.add(state, by, element) : orSet.remove(state, element)),
+  update: (state, by, { adds, element }) =>
+    adds ? orSet.add(state, by, element) : orSet.remove(state, element),
   updates: fc.record({ adds: fc.boolean(), element: fc.constantFrom("x", "__proto__") }),
   isRight: (state, seen) =>
     ["x", "__proto__"].every((element) => {
       const ours = seen.filter(({ does }) => does.element === element);
       const isIn = ours.some(
-        ({ number, does }) => does.adds && !ours.some((removal) => !removal.does.adds && removal.after.has(number)),
+        ({ number, does }) =>
+          does.adds && !ours.some((removal) => !removal.does.adds && removal.after.has(number)),
       );
       return orSet.has(state, element) === isIn && orSet.value(state).includes(element) === isIn;
     }),

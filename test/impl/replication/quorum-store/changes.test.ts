@@ -28,5 +28,9 @@ test("so it is where one node is of an earlier release", { timeout: 3_600_000 },
 
 test("a replica that forgets its promises lets a change be lost", { timeout: 600_000 }, () => {
   const wrong = rulesWith("breaksPromise");
-  expect(Array.from({ length: 500 }, (_, seed) => seed).some((seed) => runOf(seed, wrong).wrong !== undefined)).toBe(true);
+  expect(
+    Array.from({ length: 500 }, (_, seed) => seed).some(
+      (seed) => runOf(seed, wrong).wrong !== undefined,
+    ),
+  ).toBe(true);
 });

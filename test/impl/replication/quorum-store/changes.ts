@@ -68,7 +68,11 @@ type Fields = Readonly<Record<"claim" | "promised" | "outbid" | "range" | "joini
 export const runOf = (seed: number, rules: QuorumRules = quorumRules, hasEarlier = false) => {
   const all = nodes.slice(0, seed % 4 === 3 ? 5 : 3);
   const asked = hasEarlier ? all.filter((node) => node !== "c") : all;
-  const options = { nodes: all, retry: { milliseconds: [20, 40], times: 2 }, limits: { log: 6, writes: 9 } } as const;
+  const options = {
+    nodes: all,
+    retry: { milliseconds: [20, 40], times: 2 },
+    limits: { log: 6, writes: 9 },
+  } as const;
   const config = quorumStoreConfig(options);
   const answers = new Map<string, number>();
   let history: readonly Seen[] = [];
@@ -81,12 +85,24 @@ export const runOf = (seed: number, rules: QuorumRules = quorumRules, hasEarlier
         next: (draw) => ({ to: asked[draw.choose(asked.length)], command: next(draw, 2) }),
       },
       faulty: 8_000,
-      faults: { loss: 0.2, delay: 0.3, latency: 30, crashes: 4, pauses: 2, partitions: 2, crashesOnAppend: 0.1 },
+      faults: {
+        loss: 0.2,
+        delay: 0.3,
+        latency: 30,
+        crashes: 4,
+        pauses: 2,
+        partitions: 2,
+        crashesOnAppend: 0.1,
+      },
       observe: () => ({
         step: (step) => {
-          const replies = step.after.replies.map((reply) => ({ ...reply, result: seenOf(reply.result) }));
+          const replies = step.after.replies.map((reply) => ({
+            ...reply,
+            result: seenOf(reply.result),
+          }));
           if (step.after.replies !== step.before.replies)
-            for (const { result } of step.after.replies) answers.set(result.type, (answers.get(result.type) ?? 0) + 1);
+            for (const { result } of step.after.replies)
+              answers.set(result.type, (answers.get(result.type) ?? 0) + 1);
           history = continued(history, step, { ...step.after, replies } as never);
           return undefined;
         },
@@ -94,6 +110,7 @@ export const runOf = (seed: number, rules: QuorumRules = quorumRules, hasEarlier
     },
     { seed },
   );
-  const wrong = failure?.what ?? (isLinearizable(history, model) ? undefined : JSON.stringify(history));
+  const wrong =
+    failure?.what ?? (isLinearizable(history, model) ? undefined : JSON.stringify(history));
   return { wrong, answers };
 };

@@ -2,10 +2,14 @@ import { expect, test } from "vitest";
 import { keysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
 import { copy, Node, put } from "./transcript.ts";
 
-const repair = (counter: number, key = "k") => ({ type: "Repair", key, copy: copy("x", `${counter}:b.1.1`) }) as const;
+const repair = (counter: number, key = "k") =>
+  ({ type: "Repair", key, copy: copy("x", `${counter}:b.1.1`) }) as const;
 
 test("after enough records the log starts over, and the old ones may go once the new ones are durable", () => {
-  const node = new Node({ limits: { log: 4 } }, { lsn: 1, records: [{ type: "Started", start: 2 }] });
+  const node = new Node(
+    { limits: { log: 4 } },
+    { lsn: 1, records: [{ type: "Started", start: 2 }] },
+  );
   for (const counter of [1, 2, 3]) expect(node.hears("b", repair(counter))).toHaveLength(1);
   expect(node.hears("b", repair(4))).toEqual([
     "append 5: Copy k=x@4:b.1.1",
@@ -24,7 +28,9 @@ test("with many keys it starts over when there are twice as many records", () =>
   node.hears("b", repair(2, "k1"));
   const later = [2, 3, 4, 5].flatMap((i) => node.hears("b", repair(2, `k${i}`)));
   expect(later.filter((line) => !line.includes(": Copy"))).toEqual([]);
-  expect([3, 4, 5].flatMap((i) => node.hears("b", repair(i, "k1")))).toContain("discard to 13 after 18");
+  expect([3, 4, 5].flatMap((i) => node.hears("b", repair(i, "k1")))).toContain(
+    "discard to 13 after 18",
+  );
 });
 
 test("no step writes more than a chunk again, and what is written meanwhile is kept", () => {
@@ -44,7 +50,12 @@ test("no step writes more than a chunk again, and what is written meanwhile is k
 test("a copy's acknowledgment still waits for the record that came first", () => {
   const node = new Node({ limits: { log: 1 } });
   for (const counter of [1, 2, 3, 4]) node.hears("b", repair(counter));
-  const lines = node.hears("b", { type: "Store", op: { start: 1, number: 1 }, key: "k", copy: copy("x", "5:b.1.1") });
+  const lines = node.hears("b", {
+    type: "Store",
+    op: { start: 1, number: 1 },
+    key: "k",
+    copy: copy("x", "5:b.1.1"),
+  });
   expect(lines).toEqual([
     "append 5: Copy k=x@5:b.1.1",
     "b after 5: Stored 1.1",
@@ -60,5 +71,7 @@ test("the writes that are known are said again", () => {
     ...node.durable(node.state.lsn),
     ...node.durable(node.state.lsn),
   ]);
-  expect(lines).toContain("append 10: Started 1, Write s#3@3:a.1.3, Write s#4@4:a.1.4, Copy k=x@4:a.1.4");
+  expect(lines).toContain(
+    "append 10: Started 1, Write s#3@3:a.1.3, Write s#4@4:a.1.4, Copy k=x@4:a.1.4",
+  );
 });

@@ -11,7 +11,13 @@ test.each([
   [5, 3],
 ])("of %i replicas the majority is %i", (count, majority) => {
   const config = quorumStoreConfig({ nodes: Array.from({ length: count }, (_, i) => `n${i}`) });
-  expect(config).toMatchObject({ read: majority, write: majority, writeBack: true, readRepair: true, catchUp: true });
+  expect(config).toMatchObject({
+    read: majority,
+    write: majority,
+    writeBack: true,
+    readRepair: true,
+    catchUp: true,
+  });
 });
 
 test("one limit is changed and the others stay", () => {
@@ -26,10 +32,18 @@ test.each([
   [{ nodes, read: 0 }, "read: 0 is not a whole number, 1 to 3"],
   [{ nodes, write: 4 }, "write: 4 is not a whole number, 1 to 3"],
   [{ nodes, write: 1.5 }, "write: 1.5 is not a whole number, 1 to 3"],
-  [{ nodes, retry: { milliseconds: [9, 5] } }, "retry.milliseconds[0]: 9 is not a whole number, 1 to 5"],
+  [
+    { nodes, retry: { milliseconds: [9, 5] } },
+    "retry.milliseconds[0]: 9 is not a whole number, 1 to 5",
+  ],
   [{ nodes, retry: { times: -1 } }, "retry.times: -1 is not a whole number, 0 or more"],
-  [{ nodes, limits: { chunk: { keys: 0, units: 1 } } }, "limits.chunk.keys: 0 is not a whole number, 1 or more"],
+  [
+    { nodes, limits: { chunk: { keys: 0, units: 1 } } },
+    "limits.chunk.keys: 0 is not a whole number, 1 or more",
+  ],
   [{ nodes, limits: { log: Number.NaN } }, "limits.log: NaN is not a whole number, 1 or more"],
 ] as const)("%j is refused", (options, message) => {
-  expect(() => quorumStoreConfig(options as Parameters<typeof quorumStoreConfig>[0])).toThrow(message);
+  expect(() => quorumStoreConfig(options as Parameters<typeof quorumStoreConfig>[0])).toThrow(
+    message,
+  );
 });

@@ -40,8 +40,13 @@ describe("a write", () => {
     node.asked(1, put("x"), "s");
     node.asked(1, put("y"), "t");
     node.durable(1);
-    const stores = [node.hears("b", answer(1, null)), node.hears("b", answer(2, null))].map(([, , line]) => line);
-    expect(stores).toEqual(["b after 2: Store 1.1 k=x@1:a.1.1", "b after 4: Store 1.2 k=y@1:a.1.2"]);
+    const stores = [node.hears("b", answer(1, null)), node.hears("b", answer(2, null))].map(
+      ([, , line]) => line,
+    );
+    expect(stores).toEqual([
+      "b after 2: Store 1.1 k=x@1:a.1.1",
+      "b after 4: Store 1.2 k=y@1:a.1.2",
+    ]);
   });
 
   test("a node that restarts calls itself something new, and its first writes wait until the log says so", () => {
@@ -100,14 +105,20 @@ describe("a read", () => {
     const node = holding(first, { writeBack: false, readRepair: false });
     node.asked(1, get());
     node.durable(2);
-    expect(node.hears("c", answer(1, second))).toEqual(["cancel operation 1", "s#1 after 0: value two@2:c.1.5"]);
+    expect(node.hears("c", answer(1, second))).toEqual([
+      "cancel operation 1",
+      "s#1 after 0: value two@2:c.1.5",
+    ]);
   });
 
   test("of a key that was never written", () => {
     const node = new Node();
     node.asked(1, get());
     node.durable(1);
-    expect(node.hears("c", answer(1, null))).toEqual(["cancel operation 1", "s#1 after 0: value none"]);
+    expect(node.hears("c", answer(1, null))).toEqual([
+      "cancel operation 1",
+      "s#1 after 0: value none",
+    ]);
   });
 
   test("its own copy does not count before it is durable", () => {
@@ -124,10 +135,18 @@ describe("a read", () => {
   test("one replica alone reads and writes", () => {
     const node = new Node({ nodes: ["a"] });
     expect(node.asked(1, put("x"))).toEqual(["append 1: Started 1", "set operation 1 150-300"]);
-    const appended = ["append 2: Write s#1@1:a.1.1", "append 3: Copy k=x@1:a.1.1", "set operation 1 150-300"];
+    const appended = [
+      "append 2: Write s#1@1:a.1.1",
+      "append 3: Copy k=x@1:a.1.1",
+      "set operation 1 150-300",
+    ];
     expect(node.durable(1)).toEqual(appended);
     expect(node.durable(3)).toEqual(["cancel operation 1", "s#1 after 0: written 1:a.1.1"]);
-    expect(node.asked(2, get())).toEqual(["set operation 2 150-300", "cancel operation 2", "s#2 after 0: value x@1:a.1.1"]);
+    expect(node.asked(2, get())).toEqual([
+      "set operation 2 150-300",
+      "cancel operation 2",
+      "s#2 after 0: value x@1:a.1.1",
+    ]);
   });
 });
 
@@ -150,8 +169,18 @@ describe("replies that do not count", () => {
   test.each([
     ["a second answer of the same replica", asking, "b", [answer(1, null), answer(1, first)]],
     ["an acknowledgment while it asks", asking, "b", [stored(1), stored(1)]],
-    ["an answer to an operation before the restart", asking, "b", [answer(1, null), answer(1, null, 0)]],
-    ["an answer to an operation that is not there", asking, "b", [answer(2, null), answer(2, null)]],
+    [
+      "an answer to an operation before the restart",
+      asking,
+      "b",
+      [answer(1, null), answer(1, null, 0)],
+    ],
+    [
+      "an answer to an operation that is not there",
+      asking,
+      "b",
+      [answer(2, null), answer(2, null)],
+    ],
     ["a second acknowledgment of the same replica", storing, "b", [stored(1), stored(1)]],
     ["an answer while it stores", storing, "d", [answer(1, null), answer(1, second)]],
     ["an acknowledgment from before the restart", storing, "d", [stored(1, 0), stored(1, 2)]],
@@ -206,7 +235,10 @@ describe("time", () => {
     node.hears("c", answer(1, null));
     node.durable(3);
     node.hears("b", stored(1));
-    expect(node.fires("operation 1")).toEqual(["c after 2: Store 1.1 k=x@1:a.1.1", "set operation 1 150-300"]);
+    expect(node.fires("operation 1")).toEqual([
+      "c after 2: Store 1.1 k=x@1:a.1.1",
+      "set operation 1 150-300",
+    ]);
   });
 
   test("a read that writes back writes nothing new: it is unavailable", () => {

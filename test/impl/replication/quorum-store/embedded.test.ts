@@ -15,8 +15,13 @@ test("a store in a program: what it answered is kept", async () => {
   const data = join(folder(), "data");
   const store = await startStore({ data });
   expect(await store.put({ key: "colour", value: "blue" })).toMatchObject({ type: "written" });
-  expect(await store.cas({ key: "colour", expected: "red", value: "green" })).toEqual({ type: "different", value: "blue" });
-  expect(await store.cas({ key: "colour", expected: "blue", value: "green" })).toMatchObject({ type: "written" });
+  expect(await store.cas({ key: "colour", expected: "red", value: "green" })).toEqual({
+    type: "different",
+    value: "blue",
+  });
+  expect(await store.cas({ key: "colour", expected: "blue", value: "green" })).toMatchObject({
+    type: "written",
+  });
   await store.put({ key: "size", value: "" });
   await store.put({ key: "weight", value: "7" });
   expect(await store.delete({ key: "weight" })).toMatchObject({ type: "written" });
@@ -26,9 +31,14 @@ test("a store in a program: what it answered is kept", async () => {
   expect(await again.get({ key: "colour" })).toMatchObject({ type: "value", value: "green" });
   expect(await again.get({ key: "weight" })).toEqual({ type: "value", value: null, version: null });
   expect(await again.list()).toEqual({ type: "keys", keys: ["colour", "size"] });
-  expect(await again.cas({ key: "weight", expected: null, value: "8" })).toMatchObject({ type: "written" });
+  expect(await again.cas({ key: "weight", expected: null, value: "8" })).toMatchObject({
+    type: "written",
+  });
   expect(await again.list({ after: "colour", most: 1 })).toEqual({ type: "keys", keys: ["size"] });
-  expect(await again.list({ most: 0 })).toMatchObject({ type: "refused", why: expect.stringContaining("1 to 10000") });
+  expect(await again.list({ most: 0 })).toMatchObject({
+    type: "refused",
+    why: expect.stringContaining("1 to 10000"),
+  });
   await again.close();
 });
 
@@ -37,7 +47,9 @@ test("three nodes count together, each through its own and through clients", asy
   const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
   const config = { limits: { chunk: { keys: 4, units: 100 } } };
   const nodes = await Promise.all(
-    (["a", "b", "c"] as const).map((id) => startStore({ id, peers, data: join(home, id), config, timeoutMs: 60_000 })),
+    (["a", "b", "c"] as const).map((id) =>
+      startStore({ id, peers, data: join(home, id), config, timeoutMs: 60_000 }),
+    ),
   );
   const client = connectStore({ at: [peers.b, peers.c], timeoutMs: 60_000 });
   const count = async (store: typeof client): Promise<void> => {
@@ -45,7 +57,8 @@ test("three nodes count together, each through its own and through clients", asy
       const found = await store.get({ key: "count" });
       if (found.type !== "value") continue;
       const value = String(Number(found.value) + 1);
-      if ((await store.cas({ key: "count", expected: found.value, value })).type === "written") done++;
+      if ((await store.cas({ key: "count", expected: found.value, value })).type === "written")
+        done++;
     }
   };
   // A change that meets another may be of unknown outcome; these would be counted twice. So they take turns.
@@ -55,7 +68,10 @@ test("three nodes count together, each through its own and through clients", asy
   const keys = Array.from({ length: 11 }, (_, i) => `item ${String(i).padStart(2, "0")}`);
   await Promise.all(keys.map((key, i) => nodes[i % 3].put({ key, value: "x" })));
   await nodes[0].delete({ key: keys[5] });
-  expect(await client.list({ prefix: "item" })).toEqual({ type: "keys", keys: keys.filter((_, i) => i !== 5) });
+  expect(await client.list({ prefix: "item" })).toEqual({
+    type: "keys",
+    keys: keys.filter((_, i) => i !== 5),
+  });
   await client.close();
   await Promise.all(nodes.map((node) => node.close()));
 });
@@ -67,8 +83,12 @@ test("a value is kept as it was given, or refused with the reason", async () => 
   const client = connectStore({ at: [store.node.address] });
   await client.put({ key: "k", value });
   for (const { put } of [store, client]) {
-    await expect(put({ key: "k", value: Buffer.of(0xff) as never })).rejects.toThrow("value is a Buffer");
-    await expect(put({ key: "k", value: 7 as never })).rejects.toThrow(/value: .*expected string.*\(got 7\)/);
+    await expect(put({ key: "k", value: Buffer.of(0xff) as never })).rejects.toThrow(
+      "value is a Buffer",
+    );
+    await expect(put({ key: "k", value: 7 as never })).rejects.toThrow(
+      /value: .*expected string.*\(got 7\)/,
+    );
   }
   await client.close();
   await store.close();

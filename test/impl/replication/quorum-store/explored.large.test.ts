@@ -17,9 +17,11 @@ test("each conforms, and is explored whole", async () => {
   const rows: string[] = [];
   const matched = new Set<string>();
   for (const [name, scenario] of Object.entries<Scenario>(scenarios)) {
-    const { target, states, transitions, depth, mostCandidates, actions, insensitive } = await explored(scenario);
+    const { target, states, transitions, depth, mostCandidates, actions, insensitive } =
+      await explored(scenario);
     expect({ name, insensitive }).toEqual({ name, insensitive: [] });
-    for (const [action, { matched: count }] of Object.entries(actions)) if (count > 0) matched.add(action);
+    for (const [action, { matched: count }] of Object.entries(actions))
+      if (count > 0) matched.add(action);
     const counts = `states=${states} transitions=${transitions} depth=${depth} candidates=${mostCandidates}`;
     rows.push(`${name.padEnd(18)} ${counts.padEnd(60)} ${target}`);
   }
@@ -31,12 +33,19 @@ test("each conforms, and is explored whole", async () => {
     "clientWritesBack",
     "clientWritesNext",
   ];
-  expect([...matched].sort()).toEqual([...expected, "replicaAnswers", "replicaStores", "replicaStoresLate"]);
+  expect([...matched].sort()).toEqual([
+    ...expected,
+    "replicaAnswers",
+    "replicaStores",
+    "replicaStoresLate",
+  ]);
   expectGolden("quorum-store-explored", `${rows.join("\n")}\n`);
 });
 
 test.runIf(isLarge)("so do larger ones", { timeout: 3_600_000 }, async () => {
-  for (const [name, scenario] of Object.entries<Scenario & { readonly states: number }>(largeScenarios)) {
+  for (const [name, scenario] of Object.entries<Scenario & { readonly states: number }>(
+    largeScenarios,
+  )) {
     const { states } = await explored(scenario);
     expect({ name, states }).toEqual({ name, states: scenario.states });
   }

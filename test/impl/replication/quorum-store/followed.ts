@@ -2,10 +2,17 @@
 import type { Outcome } from "../../../../checker/conform/follower.ts";
 import { watch } from "../../../../checker/conform/watch.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import { type Plan, quorumStoreMapping, registerConstants } from "../../../../impl/replication/quorum-store/mapping.ts";
+import {
+  type Plan,
+  quorumStoreMapping,
+  registerConstants,
+} from "../../../../impl/replication/quorum-store/mapping.ts";
 import type { Keyed } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
-import { compareVersions, type Version } from "../../../../impl/replication/quorum-store/version.ts";
+import {
+  compareVersions,
+  type Version,
+} from "../../../../impl/replication/quorum-store/version.ts";
 import { keyedIn } from "../../../../impl/replication/quorum-store/ways.mapping.ts";
 import type { NodeId, Request } from "../../../../impl/runtime/core.ts";
 import { instance } from "../../../../specs/language/index.ts";
@@ -15,7 +22,9 @@ import type { Run, Step } from "./simulated.ts";
 /** Key by key; the first outcome that is none to be glad of. */
 export const followed = (run: Run): Outcome => {
   const keys = new Set(
-    run.steps.flatMap((step) => (step.action === "request" ? keyedIn(step.args) : []).map(({ command }) => command.key)),
+    run.steps.flatMap((step) =>
+      (step.action === "request" ? keyedIn(step.args) : []).map(({ command }) => command.key),
+    ),
   );
   let outcome: Outcome = { verdict: "conforms" };
   for (const key of keys) if (outcome.verdict === "conforms") outcome = followedKey(run, key);
@@ -27,7 +36,8 @@ const followedKey = (run: Run, key: string): Outcome => {
   const plan = planOf(run, key);
   const against = instance(quorumRegister, registerConstants(config, plan));
   const heard = heardIn(run);
-  const isHeard = (request: Id, from: NodeId, reply: string) => heard.has(`${idOf(request)} ${from} ${reply}`);
+  const isHeard = (request: Id, from: NodeId, reply: string) =>
+    heard.has(`${idOf(request)} ${from} ${reply}`);
   const watched = watch(against, quorumStoreMapping(config.nodes, plan, isHeard)(against));
   let outcome = watched.start(run.begin);
   for (const step of run.steps) {
@@ -40,7 +50,8 @@ const followedKey = (run: Run, key: string): Outcome => {
 /** What other keys' messages do, a later step's state shows as well: nothing, or that the log is longer. */
 const concerns = (step: Step, key: string): boolean => {
   if (step.action === "lose" || step.action === "duplicate") return false;
-  if (step.action === "request") return keyedIn(step.args).some(({ command }) => command.key === key);
+  if (step.action === "request")
+    return keyedIn(step.args).some(({ command }) => command.key === key);
   if (step.action !== "deliver") return true;
   const { to, message } = step.args;
   if ("key" in message) return message.key === key;
@@ -59,13 +70,18 @@ const planOf = ({ steps }: Run, key: string): Plan => {
   const requests = new Map<string, Keyed>();
   const chosen = new Map<string, Version>();
   for (const { action, args, effects } of steps) {
-    for (const one of action === "request" ? keyedIn(args) : []) if (one.command.key === key) requests.set(idOf(one), one);
-    for (const record of effects.flatMap((effect) => (effect.kind === "append" ? effect.records : [])))
+    for (const one of action === "request" ? keyedIn(args) : [])
+      if (one.command.key === key) requests.set(idOf(one), one);
+    for (const record of effects.flatMap((effect) =>
+      effect.kind === "append" ? effect.records : [],
+    ))
       if (record.type === "Write") chosen.set(idOf(record), { ...record.version, counter: 0 });
   }
   const never: Version = { counter: 1, node: "", start: 0, operation: 0 };
   const versionOf = (id: string) => chosen.get(id) ?? never;
-  return [...requests].sort(([a], [b]) => compareVersions(versionOf(a), versionOf(b))).map(([, request]) => request);
+  return [...requests]
+    .sort(([a], [b]) => compareVersions(versionOf(a), versionOf(b)))
+    .map(([, request]) => request);
 };
 
 /** Which replies were counted, as far as that shows, and may have been: the reply that ends a phase is taken for one. */
@@ -89,4 +105,5 @@ const heardIn = ({ steps }: Run): ReadonlySet<string> => {
   return heard;
 };
 
-const operationOf = ({ before }: Step, node: NodeId, number: number) => before.nodes[node].core?.operations[number];
+const operationOf = ({ before }: Step, node: NodeId, number: number) =>
+  before.nodes[node].core?.operations[number];

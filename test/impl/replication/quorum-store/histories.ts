@@ -17,22 +17,35 @@ export interface Operation {
  */
 export const notLinearizable = (history: readonly Operation[]): string | undefined => {
   const keys = new Set(history.map(({ command }) => command.key));
-  return [...keys].find((key) => !isLinearizable(history.filter(({ command }) => command.key === key)));
+  return [...keys].find(
+    (key) => !isLinearizable(history.filter(({ command }) => command.key === key)),
+  );
 };
 
 /** An operation that is called at the very time at which another returns comes after it. */
 const isLinearizable = (history: readonly Operation[]): boolean => {
-  const timed = history.flatMap(({ command, called, returned, result }, process): { at: number; event: HistoryEvent }[] => {
-    const isPut = command.type === "put";
-    if (isPut ? result?.type === "unavailable" || result?.type === "refused" : result?.type !== "value") return [];
-    const call = { process, f: command.type, value: isPut ? command.value : null };
-    const invocation = { at: called, event: { ...call, type: "invoke" as const } };
-    if (result?.type !== "written" && result?.type !== "value") return [invocation];
-    const value = result.type === "value" ? result.value : call.value;
-    return [invocation, { at: returned, event: { ...call, type: "ok", value } }];
-  });
+  const timed = history.flatMap(
+    ({ command, called, returned, result }, process): { at: number; event: HistoryEvent }[] => {
+      const isPut = command.type === "put";
+      if (
+        isPut
+          ? result?.type === "unavailable" || result?.type === "refused"
+          : result?.type !== "value"
+      )
+        return [];
+      const call = { process, f: command.type, value: isPut ? command.value : null };
+      const invocation = { at: called, event: { ...call, type: "invoke" as const } };
+      if (result?.type !== "written" && result?.type !== "value") return [invocation];
+      const value = result.type === "value" ? result.value : call.value;
+      return [invocation, { at: returned, event: { ...call, type: "ok", value } }];
+    },
+  );
   const isInvocation = ({ event }: (typeof timed)[number]) => Number(event.type === "invoke");
-  const events = timed.sort((a, b) => a.at - b.at || isInvocation(a) - isInvocation(b)).map(({ event }) => event);
+  const events = timed
+    .sort((a, b) => a.at - b.at || isInvocation(a) - isInvocation(b))
+    .map(({ event }) => event);
   if (events.every(({ type }) => type === "invoke")) return true;
-  return checkHistory(events, { model: "key-value", consistency: "linearizable" }).verdict === "holds";
+  return (
+    checkHistory(events, { model: "key-value", consistency: "linearizable" }).verdict === "holds"
+  );
 };

@@ -50,7 +50,12 @@ export const showsClients = (run: Run): boolean =>
 export const showsSpec = (run: Run): boolean => followed(run).verdict === "diverges";
 
 /** The tape of a run that shows the bug, made simpler. */
-const simpler = ({ outcome, shape }: Run, bug: BugName, shows: (run: Run) => boolean, attempts: number): string => {
+const simpler = (
+  { outcome, shape }: Run,
+  bug: BugName,
+  shows: (run: Run) => boolean,
+  attempts: number,
+): string => {
   const fails = (tape: readonly number[]) => shows(runOf(shape, { tape }, rulesWith(bug)));
   return `${outcome.tape.length} decisions, ${shrink(outcome.tape, fails, { attempts }).length} when shrunk`;
 };
@@ -67,8 +72,15 @@ const random =
 
 /** Tapes that fast-check makes up. Its own shrinking takes minutes where a run has a thousand decisions. */
 const madeUp: Mode = (bug) => {
-  const property = fc.property(anyRun, ([shape, tape]) => !showsClients(runOf(shapes[shape], { tape }, rulesWith(bug))));
-  const { counterexample, numRuns } = fc.check(property, { seed: 1, numRuns: tapes, endOnFailure: true });
+  const property = fc.property(
+    anyRun,
+    ([shape, tape]) => !showsClients(runOf(shapes[shape], { tape }, rulesWith(bug))),
+  );
+  const { counterexample, numRuns } = fc.check(property, {
+    seed: 1,
+    numRuns: tapes,
+    endOnFailure: true,
+  });
   if (!counterexample) return undefined;
   const [[shape, tape]] = counterexample;
   const run = runOf(shapes[shape], { tape }, rulesWith(bug));
@@ -76,11 +88,15 @@ const madeUp: Mode = (bug) => {
 };
 
 /** A cluster, and what is decided in it; what comes after the tape is decided for the plainest. */
-export const anyRun = fc.tuple(fc.nat(shapes.length - 1), fc.array(fc.nat(30), { maxLength: 1_000, size: "max" }));
+export const anyRun = fc.tuple(
+  fc.nat(shapes.length - 1),
+  fc.array(fc.nat(30), { maxLength: 1_000, size: "max" }),
+);
 
 /** With compare-and-set, which the spec does not have. */
 const changing: Mode = (bug) => {
-  for (let seed = 0; seed < CHANGES; seed++) if (changesOf(seed, rulesWith(bug)).wrong !== undefined) return `seed ${seed}`;
+  for (let seed = 0; seed < CHANGES; seed++)
+    if (changesOf(seed, rulesWith(bug)).wrong !== undefined) return `seed ${seed}`;
   return undefined;
 };
 const CHANGES = 150;

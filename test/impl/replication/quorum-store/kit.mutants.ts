@@ -5,7 +5,10 @@ import { store } from "../../../../impl/replication/quorum-store/store.ts";
 export { store };
 
 export const mutants: Record<string, Mutant<typeof store.schema, Replica>> = {
-  "a copy is acknowledged before it is on disk": { mistake: { early: ["Stored"] }, foundBy: "explored" },
+  "a copy is acknowledged before it is on disk": {
+    mistake: { early: ["Stored"] },
+    foundBy: "explored",
+  },
   "copies are not replayed": {
     mistake: { apply: { Copy: (state, record, at) => at && store.apply.Copy(state, record, at) } },
     foundBy: "simulated",

@@ -1,7 +1,11 @@
 import { conformance, type Model } from "../../../../checker/testing/protocol/conformance.ts";
 import { shownTo } from "../../../../impl/kit/shown.mapping.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import { type Plan, quorumStoreMapping, registerConstants } from "../../../../impl/replication/quorum-store/mapping.ts";
+import {
+  type Plan,
+  quorumStoreMapping,
+  registerConstants,
+} from "../../../../impl/replication/quorum-store/mapping.ts";
 import type { Command, KeyCommand } from "../../../../impl/replication/quorum-store/messages.ts";
 import { flat } from "../../../../impl/replication/quorum-store/state.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
@@ -12,7 +16,10 @@ const model: Model<string | null, Command> = {
   initial: null,
   apply: (current, command) => {
     const { state, result } = register.apply(current, command as KeyCommand);
-    return { state, result: command.type !== "get" && result.type === "value" ? { type: "written" } : result };
+    return {
+      state,
+      result: command.type !== "get" && result.type === "value" ? { type: "written" } : result,
+    };
   },
   open: ["unknown"],
   undone: ["unavailable"],
@@ -43,8 +50,24 @@ conformance({
     "2 nodes": { ...race("a", "b"), states: 120 },
     "2 nodes, one crash": { ...race("a", "b"), crashes: 1, states: 916, large: true },
   },
-  toured: { "3 nodes": { ...race("a", "b", "c"), never: ["clientAsksAgain"], steps: [1871, 8623], large: true } },
-  simulated: { nodes: 3, seeds: 10, next: (draw, count) => registerCommand(draw, count, `k${Math.floor(count / 6)}`) },
-  processes: { module, nodes: 3, next: (draw, count) => registerCommand(draw, count, `k${count % 8}`), large: true },
+  toured: {
+    "3 nodes": {
+      ...race("a", "b", "c"),
+      never: ["clientAsksAgain"],
+      steps: [1871, 8623],
+      large: true,
+    },
+  },
+  simulated: {
+    nodes: 3,
+    seeds: 10,
+    next: (draw, count) => registerCommand(draw, count, `k${Math.floor(count / 6)}`),
+  },
+  processes: {
+    module,
+    nodes: 3,
+    next: (draw, count) => registerCommand(draw, count, `k${count % 8}`),
+    large: true,
+  },
   mutants,
 });

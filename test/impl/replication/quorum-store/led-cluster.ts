@@ -1,13 +1,23 @@
 // A cluster that goes nowhere by itself: messages and results stay where they are until somebody takes them further.
 
-import type { Command, Result, StoreRecord } from "../../../../impl/replication/quorum-store/messages.ts";
+import type {
+  Command,
+  Result,
+  StoreRecord,
+} from "../../../../impl/replication/quorum-store/messages.ts";
 import { durableCopy } from "../../../../impl/replication/quorum-store/planned.mapping.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type Copy, compareVersions } from "../../../../impl/replication/quorum-store/version.ts";
 import type { Envelope } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
 import type { Driver } from "../../../../impl/runtime/driver.ts";
-import { emptyDisk, type Host, lastLsn, type Moved, type UpHost } from "../../../../impl/runtime/host.ts";
+import {
+  emptyDisk,
+  type Host,
+  lastLsn,
+  type Moved,
+  type UpHost,
+} from "../../../../impl/runtime/host.ts";
 import { crash, handle, start, sync } from "../../../../impl/runtime/host-steps.ts";
 
 type Which = (envelope: Envelope<QuorumStore>) => boolean;
@@ -32,7 +42,11 @@ export class LedCluster {
   }
 
   durable(node: NodeId): Copy | null {
-    return durableCopy({ nodes: this.hosts, network: [], requests: [], replies: [] }, node, this.key);
+    return durableCopy(
+      { nodes: this.hosts, network: [], requests: [], replies: [] },
+      node,
+      this.key,
+    );
   }
 
   /** Whether the node's durable copy is this one or newer. */
@@ -44,7 +58,10 @@ export class LedCluster {
   /** Whether the node has this copy in its log, where it is not durable yet. */
   isPending(node: NodeId, copy: Copy | null): boolean {
     const pending = this.up(node)?.disk.pending ?? [];
-    return copy !== null && pending.some((record) => record.type === "Copy" && record.copy.value === copy.value);
+    return (
+      copy !== null &&
+      pending.some((record) => record.type === "Copy" && record.copy.value === copy.value)
+    );
   }
 
   /** The first such message leaves the network. */
@@ -74,7 +91,11 @@ export class LedCluster {
 
   request(node: NodeId, session: string, command: Command): void {
     const host = this.up(node);
-    if (host) this.moved(node, handle(this.driver, node, host, { kind: "request", session, seq: 1, command }));
+    if (host)
+      this.moved(
+        node,
+        handle(this.driver, node, host, { kind: "request", session, seq: 1, command }),
+      );
   }
 
   sync(node: NodeId): void {
@@ -86,7 +107,10 @@ export class LedCluster {
     const host = this.up(node);
     const left = host?.disk.pending.findIndex(isLeft) ?? 0;
     if (host && host.disk.pending.length > 0 && left !== 0)
-      this.moved(node, sync(this.driver, node, host, left < 0 ? lastLsn(host.disk) : host.disk.lsn + left));
+      this.moved(
+        node,
+        sync(this.driver, node, host, left < 0 ? lastLsn(host.disk) : host.disk.lsn + left),
+      );
   }
 
   /** What is not durable is lost. */
@@ -101,7 +125,8 @@ export class LedCluster {
   private moved(node: NodeId, { host, leaving }: Moved<QuorumStore>): void {
     this.hosts[node] = host;
     for (const effect of leaving) {
-      if (effect.kind === "send") this.network.push({ from: node, to: effect.to, message: effect.message });
+      if (effect.kind === "send")
+        this.network.push({ from: node, to: effect.to, message: effect.message });
       else this.results.set(effect.session, effect.result);
     }
   }

@@ -47,7 +47,9 @@ export class LedOperation {
     if (node === this.at) {
       if (this.isLost || this.cluster.durable(node)?.value !== this.own?.value) return false;
     } else {
-      const ask = this.cluster.take((envelope) => envelope.to === node && this.isOf(envelope, "Ask"));
+      const ask = this.cluster.take(
+        (envelope) => envelope.to === node && this.isOf(envelope, "Ask"),
+      );
       if (!ask) return false;
       this.cluster.deliver(ask);
     }
@@ -57,7 +59,9 @@ export class LedOperation {
 
   endAsking(): boolean {
     if (this.isLost || !this.answered.has(this.at)) return false;
-    this.cluster.deliverAll((envelope) => this.isOf(envelope, "Answer") && this.answered.has(envelope.from));
+    this.cluster.deliverAll(
+      (envelope) => this.isOf(envelope, "Answer") && this.answered.has(envelope.from),
+    );
     // The version is durable before anybody stores the copy, the coordinator included.
     this.cluster.syncBut(this.at, ({ type }) => type === "Copy");
     this.isStoring = true;
@@ -73,16 +77,21 @@ export class LedOperation {
       if (!cluster.up(node) || this.isLost || !cluster.holds(node, copy)) return false;
     }
     this.stored.add(node);
-    cluster.deliverAll((envelope) => this.isOf(envelope, "Stored") && this.stored.has(envelope.from));
+    cluster.deliverAll(
+      (envelope) => this.isOf(envelope, "Stored") && this.stored.has(envelope.from),
+    );
     return true;
   }
 
   /** It went on with too few answers, or a write was done that too few have stored; of a read the answers say who has. */
   isEarly(read: number, write: number): boolean {
     if (this.isTold || this.isLost) return false;
-    const stored = [...new Set([...this.stored, this.at])].filter((node) => this.cluster.holds(node, this.copy));
+    const stored = [...new Set([...this.stored, this.at])].filter((node) =>
+      this.cluster.holds(node, this.copy),
+    );
     const isDone = this.result !== undefined;
-    if (this.isStoring) return this.request.command.type === "put" && isDone && stored.length < write;
+    if (this.isStoring)
+      return this.request.command.type === "put" && isDone && stored.length < write;
     const wentOn = isDone || this.operation?.phase === "storing";
     return wentOn && new Set([...this.answered, this.at]).size < read;
   }
@@ -95,13 +104,21 @@ export class LedOperation {
     const { operation, result } = this;
     const { command } = this.request;
     if (result === undefined) return operation?.copy ?? null;
-    if (result.type === "written" && command.type === "put") return { version: result.version, value: command.value };
-    return result.type === "value" && result.version ? { version: result.version, value: result.value ?? "" } : null;
+    if (result.type === "written" && command.type === "put")
+      return { version: result.version, value: command.value };
+    return result.type === "value" && result.version
+      ? { version: result.version, value: result.value ?? "" }
+      : null;
   }
 
   /** A message between its coordinator and somebody else. */
   private isOf({ from, to, message }: Envelope<QuorumStore>, type: Message["type"]): boolean {
     const coordinator = type === "Ask" || type === "Store" ? from : to;
-    return message.type === type && "op" in message && message.op.number === this.number && coordinator === this.at;
+    return (
+      message.type === type &&
+      "op" in message &&
+      message.op.number === this.number &&
+      coordinator === this.at
+    );
   }
 }

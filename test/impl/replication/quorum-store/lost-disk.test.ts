@@ -21,29 +21,48 @@ const next = (random: (below: number) => number, count: number): Call => {
 };
 
 const toldOf = (call: Call, result: Result | undefined) => {
-  if (result?.type === "written" && call.type !== "get") return { type: "value" as const, value: call.value };
-  return result?.type === "value" || result?.type === "different" ? { type: result.type, value: result.value } : undefined;
+  if (result?.type === "written" && call.type !== "get")
+    return { type: "value" as const, value: call.value };
+  return result?.type === "value" || result?.type === "different"
+    ? { type: result.type, value: result.value }
+    : undefined;
 };
 
 const judged = (core: Core<QuorumStore>, seed: number) => {
   const { history, state } = runOf(core, config, seed, { next, steps: 300 });
   const done = history.filter(({ result }) => result?.type !== "unavailable");
-  const told = done.map((one) => ({ ...one, call: one.call as Call, result: toldOf(one.call as Call, one.result as Result) }));
+  const told = done.map((one) => ({
+    ...one,
+    call: one.call as Call,
+    result: toldOf(one.call as Call, one.result as Result),
+  }));
   const answered = told.filter(({ result }) => result !== undefined).map(({ id }) => id);
-  const operations = told.map((one) => ({ ...one, after: new Set(answered.filter((id) => one.after.has(id))) }));
-  return { holds: linearizable(operations, casRegister<string | null>(null)), isJoined: state.joining === null };
+  const operations = told.map((one) => ({
+    ...one,
+    after: new Set(answered.filter((id) => one.after.has(id))),
+  }));
+  return {
+    holds: linearizable(operations, casRegister<string | null>(null)),
+    isJoined: state.joining === null,
+  };
 };
 
 const SEEDS = isLarge ? 50_000 : 200;
 
 test(`${SEEDS} seeds: histories are linearizable`, () => {
-  const runs = Array.from({ length: SEEDS }, (_, seed) => ({ seed, ...judged(liveQuorumStore(), seed) }));
+  const runs = Array.from({ length: SEEDS }, (_, seed) => ({
+    seed,
+    ...judged(liveQuorumStore(), seed),
+  }));
   expect(runs.filter(({ holds }) => !holds)).toEqual([]);
   expect(runs.filter(({ isJoined }) => isJoined).length).toBeGreaterThan(SEEDS / 2);
 });
 
 test("so they are not if the node counts at once", () => {
-  const wrong: Core<QuorumStore> = { ...liveQuorumStore(), replacing: (start) => ({ type: "Started", start }) };
+  const wrong: Core<QuorumStore> = {
+    ...liveQuorumStore(),
+    replacing: (start) => ({ type: "Started", start }),
+  };
   expect(Array.from({ length: 5_000 }).some((_, seed) => !judged(wrong, seed).holds)).toBe(true);
 });
 
@@ -57,9 +76,14 @@ test.each([
   node.durable(node.state.lsn);
   node.durable(node.state.lsn);
   node.hears("c", { type: "Ask", op: op(1), key: "k", claim: versionOf("9:c.1.1") });
-  expect(node.hears("b", { type: "Answer", op: op(1), copy: copy("x", "1:a.0.1"), promised: versionOf("1:a.1.1") })[0]).toBe(
-    first,
-  );
+  expect(
+    node.hears("b", {
+      type: "Answer",
+      op: op(1),
+      copy: copy("x", "1:a.0.1"),
+      promised: versionOf("1:a.1.1"),
+    })[0],
+  ).toBe(first);
 });
 
 test("a read forgets what a replica answered before it lost its disk", () => {

@@ -27,7 +27,13 @@ const scene = (core: Core<QuorumStore>, clients: number, faults: number) => {
   const constants = registerConstants(config, requests);
   return [
     instance(quorumReplacement, constants),
-    losingDisk({ core, nodes: { a: config, b: config, c: config }, requests, crashes: faults, timers: faults }),
+    losingDisk({
+      core,
+      nodes: { a: config, b: config, c: config },
+      requests,
+      crashes: faults,
+      timers: faults,
+    }),
     replacementMapping(instance(quorumRegister, constants), config.nodes, requests, "b"),
   ] as const;
 };
@@ -49,10 +55,15 @@ test.runIf(isLarge)("all runs of one write follow the spec", async () => {
   expect(result.verdict, conformanceText(target, result)).toBe("conforms");
 });
 
-test.runIf(isLarge)("a coordinator that goes on counting the lost disk leaves the spec", async () => {
-  const step: typeof right.step = (state, input) => {
-    const next = right.step(state, input);
-    return input.kind === "message" && input.message.type === "List" ? { ...next, state } : next;
-  };
-  expect((await conforms(...scene({ ...right, step }, 1, 0), { samples: 0 })).verdict).toBe("diverges");
-});
+test.runIf(isLarge)(
+  "a coordinator that goes on counting the lost disk leaves the spec",
+  async () => {
+    const step: typeof right.step = (state, input) => {
+      const next = right.step(state, input);
+      return input.kind === "message" && input.message.type === "List" ? { ...next, state } : next;
+    };
+    expect((await conforms(...scene({ ...right, step }, 1, 0), { samples: 0 })).verdict).toBe(
+      "diverges",
+    );
+  },
+);

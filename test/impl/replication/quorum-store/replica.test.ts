@@ -3,11 +3,15 @@ import { copy, Node, op } from "./transcript.ts";
 
 const older = copy("old", "1:b.1.1");
 const newer = copy("new", "2:b.1.2");
-const store = (number: number, one: typeof older) => ({ type: "Store", op: op(number), key: "k", copy: one }) as const;
+const store = (number: number, one: typeof older) =>
+  ({ type: "Store", op: op(number), key: "k", copy: one }) as const;
 const ask = { type: "Ask", op: op(9), key: "k" } as const;
 
 test("a copy is acknowledged once it is durable", () => {
-  expect(new Node().hears("b", store(1, older))).toEqual(["append 1: Copy k=old@1:b.1.1", "b after 1: Stored 1.1"]);
+  expect(new Node().hears("b", store(1, older))).toEqual([
+    "append 1: Copy k=old@1:b.1.1",
+    "b after 1: Stored 1.1",
+  ]);
 });
 
 test("the newest is kept, whatever comes after; what is acknowledged is what is held", () => {
@@ -41,7 +45,9 @@ test("a reader is told of the newest copy once that is durable", () => {
 
 test("a repair is kept and answered by nothing", () => {
   const node = new Node();
-  expect(node.hears("b", { type: "Repair", key: "k", copy: newer })).toEqual(["append 1: Copy k=new@2:b.1.2"]);
+  expect(node.hears("b", { type: "Repair", key: "k", copy: newer })).toEqual([
+    "append 1: Copy k=new@2:b.1.2",
+  ]);
   expect(node.hears("b", { type: "Repair", key: "k", copy: older })).toEqual([]);
 });
 
@@ -63,6 +69,10 @@ test("keys are kept apart, the names of objects' own members among them", () => 
     expect(node.hears("b", { ...ask, key })).toEqual(["b after 0: Answer 1.9 nothing"]);
     node.hears("b", { type: "Repair", key, copy: copy(`of ${key}`, "1:b.1.1") });
   }
-  expect(node.hears("b", { ...ask, key: "__proto__" })).toEqual(["b after 1: Answer 1.9 of __proto__@1:b.1.1"]);
-  expect(node.hears("b", { ...ask, key: "constructor" })).toEqual(["b after 2: Answer 1.9 of constructor@1:b.1.1"]);
+  expect(node.hears("b", { ...ask, key: "__proto__" })).toEqual([
+    "b after 1: Answer 1.9 of __proto__@1:b.1.1",
+  ]);
+  expect(node.hears("b", { ...ask, key: "constructor" })).toEqual([
+    "b after 2: Answer 1.9 of constructor@1:b.1.1",
+  ]);
 });

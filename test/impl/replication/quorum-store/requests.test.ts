@@ -41,8 +41,11 @@ describe("a request that is repeated", () => {
   test("with another command is refused", () => {
     const node = new Node(alone);
     written(node, 1, "x");
-    const refused = ['s#1 after 0: refused: request 1 of session "s" was another command; number a new request anew'];
-    for (const command of [put("y"), put("x", { w: 1 }), get()]) expect(node.asked(1, command)).toEqual(refused);
+    const refused = [
+      's#1 after 0: refused: request 1 of session "s" was another command; number a new request anew',
+    ];
+    for (const command of [put("y"), put("x", { w: 1 }), get()])
+      expect(node.asked(1, command)).toEqual(refused);
     node.asked(2, put("x"));
     expect(node.asked(2, put("y"))).toEqual([expect.stringContaining("was another command")]);
   });
@@ -50,7 +53,8 @@ describe("a request that is repeated", () => {
   test("is forgotten after twice as many others, if it is a write", () => {
     const node = new Node({ ...alone, limits: { writes: 2 } });
     for (const seq of [1, 2, 3, 4]) written(node, seq, "x");
-    for (const seq of [1, 2, 3, 4]) expect(node.asked(seq, put("x"))).toEqual([`s#${seq} after 0: written ${seq}:a.1.${seq}`]);
+    for (const seq of [1, 2, 3, 4])
+      expect(node.asked(seq, put("x"))).toEqual([`s#${seq} after 0: written ${seq}:a.1.${seq}`]);
     written(node, 5, "x");
     expect(node.asked(3, put("x"))).toEqual(["s#3 after 0: written 3:a.1.3"]);
     expect(node.asked(1, put("x"))).toContain("append 12: Write s#1@6:a.1.6");
@@ -85,7 +89,9 @@ describe("a request that is repeated", () => {
       "set operation 2 150-300",
     ]);
     node.durable(4);
-    expect(node.hears("c", { type: "Stored", op: op(2) })).toContain("s#1 after 0: written 1:a.1.1");
+    expect(node.hears("c", { type: "Stored", op: op(2) })).toContain(
+      "s#1 after 0: written 1:a.1.1",
+    );
   });
 
   test("is begun if it was given up before it had a version, for then nothing was written", () => {
@@ -116,11 +122,31 @@ test.each<[string, unknown, string]>([
   ["no key", put("x", { key: "" }), "key: it is empty; give one unit at least"],
   ["a long key", get({ key: "12345" }), "key: 5 UTF-16 units are too many; at most 4 are allowed"],
   ["a long value", put("123456"), "value: 6 UTF-16 units are too many; at most 5 are allowed"],
-  ["half a pair in a key", get({ key: "\ud83d" }), "key: it is no well-formed Unicode, half a surrogate pair stands alone"],
-  ["half a pair in a value", put("a\udc00"), "value: it is no well-formed Unicode, half a surrogate pair stands alone"],
-  ["R of nobody", get({ r: 0 }), "r: 0 is no number of replicas; there are 3, so 1 to 3 is allowed"],
-  ["R of too many", put("x", { r: 4 }), "r: 4 is no number of replicas; there are 3, so 1 to 3 is allowed"],
-  ["W and a half", put("x", { w: 1.5 }), "w: 1.5 is no number of replicas; there are 3, so 1 to 3 is allowed"],
+  [
+    "half a pair in a key",
+    get({ key: "\ud83d" }),
+    "key: it is no well-formed Unicode, half a surrogate pair stands alone",
+  ],
+  [
+    "half a pair in a value",
+    put("a\udc00"),
+    "value: it is no well-formed Unicode, half a surrogate pair stands alone",
+  ],
+  [
+    "R of nobody",
+    get({ r: 0 }),
+    "r: 0 is no number of replicas; there are 3, so 1 to 3 is allowed",
+  ],
+  [
+    "R of too many",
+    put("x", { r: 4 }),
+    "r: 4 is no number of replicas; there are 3, so 1 to 3 is allowed",
+  ],
+  [
+    "W and a half",
+    put("x", { w: 1.5 }),
+    "w: 1.5 is no number of replicas; there are 3, so 1 to 3 is allowed",
+  ],
 ])("%s is refused", (_, command, why) => {
   const node = new Node({ limits: { key: 4, value: 5 } });
   const [line, ...more] = node.asked(1, command as Command);
@@ -130,5 +156,7 @@ test.each<[string, unknown, string]>([
 
 test("what is at the limits is taken", () => {
   const node = new Node({ limits: { key: 4, value: 5 } });
-  expect(node.asked(1, put("12\ud83d\ude00.", { key: "1234", r: 3, w: 3 }))).toContain("append 1: Started 1");
+  expect(node.asked(1, put("12\ud83d\ude00.", { key: "1234", r: 3, w: 3 }))).toContain(
+    "append 1: Started 1",
+  );
 });

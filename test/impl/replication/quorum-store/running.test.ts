@@ -18,10 +18,27 @@ const cluster = "store";
 const core = quorumStore();
 type Nodes = Record<string, RunningNode<QuorumStore>>;
 
-const started = async (data: string, self: string, others: Nodes, initialise: boolean, more = {}): Promise<void> => {
+const started = async (
+  data: string,
+  self: string,
+  others: Nodes,
+  initialise: boolean,
+  more = {},
+): Promise<void> => {
   const config = quorumStoreConfig({ nodes: names, limits: { log: 8 } });
   const peers = Object.fromEntries(names.map((name) => [name, nowhere]));
-  const options = { core, config, cluster, self, peers, listen: loopback(), initialise, isMessage, isCommand, limits: quick };
+  const options = {
+    core,
+    config,
+    cluster,
+    self,
+    peers,
+    listen: loopback(),
+    initialise,
+    isMessage,
+    isCommand,
+    limits: quick,
+  };
   const node = await startNode<QuorumStore>({ ...options, data: join(data, self), ...more });
   onTestFinished(() => node.stop());
   others[self] = node;
@@ -40,7 +57,14 @@ const store = async (more = {}) => {
 };
 
 const clientOf = (node: RunningNode<QuorumStore>) => {
-  const options = { addresses: [node.address], cluster, protocol: core.name, version: core.version, isResult, limits: quick };
+  const options = {
+    addresses: [node.address],
+    cluster,
+    protocol: core.name,
+    version: core.version,
+    isResult,
+    limits: quick,
+  };
   const client = connect<QuorumStore>({ ...options, timeoutMs: 30_000 });
   onTestFinished(() => client.close());
   return client;
@@ -53,7 +77,10 @@ test("what one node was given another returns", async () => {
   const { nodes } = await store();
   const [a, b] = [clientOf(nodes.a), clientOf(nodes.b)];
   expect(await b.request(get("k"))).toEqual({ type: "value", value: null, version: null });
-  expect(await a.request(put("k", "x"))).toMatchObject({ type: "written", version: { counter: 1, node: "a" } });
+  expect(await a.request(put("k", "x"))).toMatchObject({
+    type: "written",
+    version: { counter: 1, node: "a" },
+  });
   expect(await b.request(get("k"))).toMatchObject({ type: "value", value: "x" });
   expect(await a.request({ ...put("k", "x"), w: 7 })).toMatchObject({ type: "refused" });
 });
@@ -63,12 +90,15 @@ test("with one node down it goes on; with two it is unavailable; who comes back 
   const a = clientOf(nodes.a);
   for (let i = 0; i < 10; i++) await a.request(put(`k${i}`, "old"));
   await nodes.c.stop();
-  for (let i = 0; i < 10; i++) expect(await a.request(put(`k${i}`, "new"))).toMatchObject({ type: "written" });
+  for (let i = 0; i < 10; i++)
+    expect(await a.request(put(`k${i}`, "new"))).toMatchObject({ type: "written" });
   await nodes.b.stop();
   expect(await a.request(put("k0", "lost"))).toMatchObject({ type: "unavailable" });
   await started(data, "c", nodes, false);
   const isThere = (i: number) => heldOf(nodes.c.state.copies, `k${i}`)?.copy.value === "new";
-  await until("c to hold what it missed", () => Array.from({ length: 10 }, (_, i) => i).every(isThere));
+  await until("c to hold what it missed", () =>
+    Array.from({ length: 10 }, (_, i) => i).every(isThere),
+  );
   expect(await clientOf(nodes.c).request(get("k5"))).toMatchObject({ type: "value", value: "new" });
 });
 
@@ -77,7 +107,8 @@ test("a node that was cut off catches up when it is back, though messages for it
   await until("a and c are connected", () => nodes.a.connected().includes("c"));
   nodes.a.moved("c", nowhere);
   const a = clientOf(nodes.a);
-  for (let i = 0; i < 5; i++) expect(await a.request(put(`k${i}`, "new"))).toMatchObject({ type: "written" });
+  for (let i = 0; i < 5; i++)
+    expect(await a.request(put(`k${i}`, "new"))).toMatchObject({ type: "written" });
   nodes.a.moved("c", nodes.c.address);
   const isThere = (i: number) => heldOf(nodes.c.state.copies, `k${i}`)?.copy.value === "new";
   await until("c to hold what it missed", () => [0, 1, 2, 3, 4].every(isThere));
@@ -93,14 +124,20 @@ test("a node that lost its disk is one of no quorum until it has caught up", asy
   const now: Nodes = {};
   await started(data, "c", now, false);
   await started(data, "b", now, true, { replace: true });
-  await until("b and c are connected", () => now.b.connected().includes("c") && now.c.connected().includes("b"));
+  await until(
+    "b and c are connected",
+    () => now.b.connected().includes("c") && now.c.connected().includes("b"),
+  );
   // These two are a majority, and neither knows of the value that was acknowledged.
   expect(await clientOf(now.c).request(get("k"))).toMatchObject({ type: "unavailable" });
   await started(data, "a", now, false);
   await until("b has joined", () => now.b.state.joining === null);
   await now.a.stop();
   expect(await clientOf(now.c).request(get("k"))).toMatchObject({ type: "value", value: "x" });
-  expect(await clientOf(now.b).request(put("k", "y"))).toMatchObject({ type: "written", version: { counter: 2 } });
+  expect(await clientOf(now.b).request(put("k", "y"))).toMatchObject({
+    type: "written",
+    version: { counter: 2 },
+  });
 });
 
 test("what was acknowledged outlives all nodes", async () => {
@@ -110,5 +147,7 @@ test("what was acknowledged outlives all nodes", async () => {
   const again: Nodes = {};
   for (const name of names) await started(data, name, again, false);
   expect(await clientOf(again.c).request(get("k"))).toMatchObject({ type: "value", value: "kept" });
-  expect(await clientOf(again.b).request(put("k", "next"))).toMatchObject({ version: { counter: 2, node: "b", start: 2 } });
+  expect(await clientOf(again.b).request(put("k", "next"))).toMatchObject({
+    version: { counter: 2, node: "b", start: 2 },
+  });
 });

@@ -1,8 +1,14 @@
 // Small clusters, all of whose runs can be explored: what clients ask of whom, and what may befall the nodes.
 
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
-import { type QuorumStoreOptions, quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import { quorumStoreMapping, registerConstants } from "../../../../impl/replication/quorum-store/mapping.ts";
+import {
+  type QuorumStoreOptions,
+  quorumStoreConfig,
+} from "../../../../impl/replication/quorum-store/config.ts";
+import {
+  quorumStoreMapping,
+  registerConstants,
+} from "../../../../impl/replication/quorum-store/mapping.ts";
 import type { Keyed } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
@@ -12,7 +18,10 @@ import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
 
 type Asked = ClientRequest<QuorumStore> & Keyed;
-type Bounds = Pick<SystemOptions<QuorumStore>, "crashes" | "losses" | "duplicates" | "timers" | "within">;
+type Bounds = Pick<
+  SystemOptions<QuorumStore>,
+  "crashes" | "losses" | "duplicates" | "timers" | "within"
+>;
 
 export interface Scenario {
   readonly options: QuorumStoreOptions;
@@ -26,13 +35,21 @@ export interface Scenario {
 let sessions = 0;
 const put = (to: string, value: string): Asked => ask(to, { type: "put", key: "k", value });
 const get = (to: string): Asked => ask(to, { type: "get", key: "k" });
-const ask = (to: string, command: Asked["command"]): Asked => ({ to, session: `s${++sessions}`, seq: 1, command });
+const ask = (to: string, command: Asked["command"]): Asked => ({
+  to,
+  session: `s${++sessions}`,
+  seq: 1,
+  command,
+});
 /** Each when the one before has been answered. */
 const then = (...asked: readonly Asked[]): readonly Asked[] =>
   asked.map((one, i) => ({ ...one, session: asked[0].session, seq: i + 1 }));
 
 /** Each option alone, so that a scenario is as small as it may be: no tries again, no repair, no catching up. */
-const cluster = (nodes: readonly string[], options: Partial<QuorumStoreOptions> = {}): QuorumStoreOptions => ({
+const cluster = (
+  nodes: readonly string[],
+  options: Partial<QuorumStoreOptions> = {},
+): QuorumStoreOptions => ({
   nodes,
   readRepair: false,
   catchUp: false,
@@ -95,14 +112,26 @@ export const scenarios = {
     requests: [put("a", "x"), get("b")],
     bounds: { crashes: 1, timers: 0 },
   },
-  twoWriters: { options: cluster(two), requests: [put("a", "x"), put("b", "y")], bounds: { timers: 0 } },
+  twoWriters: {
+    options: cluster(two),
+    requests: [put("a", "x"), put("b", "y")],
+    bounds: { timers: 0 },
+  },
   oneAfterTheOther: {
     options: cluster(two, { write: 1, read: 2 }),
     requests: [...then(put("a", "x"), put("a", "y")), get("b")],
     bounds: { timers: 0 },
   },
-  crashing: { options: cluster(two), requests: [put("a", "x"), get("b")], bounds: { crashes: 1, timers: 0 } },
-  doubled: { options: cluster(three), requests: [put("a", "x")], bounds: { duplicates: 1, timers: 0 } },
+  crashing: {
+    options: cluster(two),
+    requests: [put("a", "x"), get("b")],
+    bounds: { crashes: 1, timers: 0 },
+  },
+  doubled: {
+    options: cluster(three),
+    requests: [put("a", "x")],
+    bounds: { duplicates: 1, timers: 0 },
+  },
   restarting: {
     options: cluster(two, { write: 1, read: 2 }),
     requests: [get("a"), put("b", "x"), get("a")],
@@ -132,7 +161,12 @@ export const scenarios = {
 
 /** Three replicas, with how many states there are. */
 export const largeScenarios = {
-  three: { options: cluster(three), requests: [put("a", "x"), get("b")], bounds: { timers: 0 }, states: 17_141 },
+  three: {
+    options: cluster(three),
+    requests: [put("a", "x"), get("b")],
+    bounds: { timers: 0 },
+    states: 17_141,
+  },
   repairing: {
     options: cluster(three, { writeBack: false, readRepair: true }),
     requests: [put("a", "x"), get("b")],
@@ -150,10 +184,15 @@ export const largeScenarios = {
 export type ScenarioName = keyof typeof scenarios;
 
 /** The scenario as a system to explore, and the spec that it is held against. */
-export const conformance = ({ options, requests, catchingUp = [], bounds }: Scenario, rules: QuorumRules = quorumRules) => {
+export const conformance = (
+  { options, requests, catchingUp = [], bounds }: Scenario,
+  rules: QuorumRules = quorumRules,
+) => {
   const config = quorumStoreConfig(options);
   const against = instance(quorumRegister, registerConstants(config, requests));
-  const nodes = Object.fromEntries(config.nodes.map((node) => [node, { ...config, catchUp: catchingUp.includes(node) }]));
+  const nodes = Object.fromEntries(
+    config.nodes.map((node) => [node, { ...config, catchUp: catchingUp.includes(node) }]),
+  );
   return {
     instance: against,
     // One message more that is equal is as good as lost: replicas and coordinators ignore the second, whichever it is.

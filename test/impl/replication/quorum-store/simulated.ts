@@ -1,14 +1,21 @@
 // Clusters in virtual time, with faults: what their clients are told, and what happens in them, held against what is promised.
 
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
-import { type QuorumStoreOptions, quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
+import {
+  type QuorumStoreOptions,
+  quorumStoreConfig,
+} from "../../../../impl/replication/quorum-store/config.ts";
 import type { Command } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
 import type { Cluster } from "../../../../impl/runtime/cluster.ts";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
-import type { Observed, Outcome, Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
+import type {
+  Observed,
+  Outcome,
+  Simulation,
+} from "../../../../impl/runtime/simulator/simulation.ts";
 import type { Draw, Source } from "../../../../impl/runtime/simulator/tape.ts";
 import type { Operation } from "./histories.ts";
 
@@ -82,7 +89,10 @@ export const runOf = (of: Shape, source: Source, rules: QuorumRules = quorumRule
 };
 
 /** For one run only, since it numbers the values that its clients write. */
-export const simulationOf = ({ options, faults, repeats }: Shape, rules: QuorumRules): Simulation<QuorumStore> => {
+export const simulationOf = (
+  { options, faults, repeats }: Shape,
+  rules: QuorumRules,
+): Simulation<QuorumStore> => {
   const config = quorumStoreConfig(options);
   const next = requests();
   return {
@@ -125,13 +135,19 @@ export const historyOf = ({ steps }: Run): readonly Operation[] => {
       const { session, seq, command } = step.args;
       const id = `${session} ${seq}`;
       if (command.type !== "list" && !operations.has(id))
-        operations.set(id, { command, called: at, returned: Number.POSITIVE_INFINITY, result: undefined });
+        operations.set(id, {
+          command,
+          called: at,
+          returned: Number.POSITIVE_INFINITY,
+          result: undefined,
+        });
     }
     if (step.after.replies === step.before.replies) return;
     for (const { session, seq, result } of step.after.replies) {
       const id = `${session} ${seq}`;
       const operation = operations.get(id);
-      if (operation && operation.result === undefined) operations.set(id, { ...operation, returned: at + 0.5, result });
+      if (operation && operation.result === undefined)
+        operations.set(id, { ...operation, returned: at + 0.5, result });
     }
   });
   return [...operations.values()];

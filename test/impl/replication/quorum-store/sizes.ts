@@ -8,7 +8,13 @@ export const sizes = isLarge
       seeds: 10_000,
       followed: 2_000,
       tapes: 5_000,
-      killing: { seeds: 2_000, followed: 300, tapes: 1_000, shrinking: 1_000, shrinkingFollowed: 300 },
+      killing: {
+        seeds: 2_000,
+        followed: 300,
+        tapes: 1_000,
+        shrinking: 1_000,
+        shrinkingFollowed: 300,
+      },
     }
   : {
       seeds: 60,

@@ -9,9 +9,15 @@ test("what the first release stored is there, and can be changed", async () => {
   const data = temporaryFolder();
   cpSync(join(import.meta.dirname, "stored"), data, { recursive: true });
   const store = await startStore({ data, initialise: false });
-  expect(await store.get({ key: "colour" })).toMatchObject({ type: "value", value: "green é😀", version: { counter: 2 } });
+  expect(await store.get({ key: "colour" })).toMatchObject({
+    type: "value",
+    value: "green é😀",
+    version: { counter: 2 },
+  });
   expect(await store.list()).toEqual({ type: "keys", keys: ["__proto__", "colour"] });
-  expect(await store.cas({ key: "colour", expected: "green é😀", value: "red" })).toMatchObject({ version: { counter: 3 } });
+  expect(await store.cas({ key: "colour", expected: "green é😀", value: "red" })).toMatchObject({
+    version: { counter: 3 },
+  });
   await store.close();
   const again = await startStore({ data });
   expect(await again.get({ key: "colour" })).toMatchObject({ value: "red" });

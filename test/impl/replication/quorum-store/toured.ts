@@ -6,8 +6,15 @@
 import type { Driver } from "../../../../checker/conform/replay-tours.ts";
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import type { OperationView, Plan, Register } from "../../../../impl/replication/quorum-store/mapping.ts";
-import { type Planned, planned } from "../../../../impl/replication/quorum-store/planned.mapping.ts";
+import type {
+  OperationView,
+  Plan,
+  Register,
+} from "../../../../impl/replication/quorum-store/mapping.ts";
+import {
+  type Planned,
+  planned,
+} from "../../../../impl/replication/quorum-store/planned.mapping.ts";
 import type { QuorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
 import { plainDriver } from "../../../../impl/runtime/driver.ts";
 import { type Instance, unobserved } from "../../../../specs/language/index.ts";
@@ -21,14 +28,25 @@ const NOT_OFFERED = "not offered";
 const KEY = "k";
 
 export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver<Register> => {
-  const { replicas, write, read, writeBack = false, readRepair = false, clients } = instance.constants as Constants;
+  const {
+    replicas,
+    write,
+    read,
+    writeBack = false,
+    readRepair = false,
+    clients,
+  } = instance.constants as Constants;
   const nodes = ["a", "b", "c", "d", "e"].slice(0, replicas);
   const config = quorumStoreConfig({ nodes, write, read, writeBack, readRepair, catchUp: false });
-  const driver = plainDriver(quorumStore(rules), Object.fromEntries(nodes.map((node) => [node, config])));
+  const driver = plainDriver(
+    quorumStore(rules),
+    Object.fromEntries(nodes.map((node) => [node, config])),
+  );
   const plan: Plan = clients.flat().map((kind, i) => ({
     session: `s${i}`,
     seq: 1,
-    command: kind === "write" ? { type: "put", key: KEY, value: `v${i}` } : { type: "get", key: KEY },
+    command:
+      kind === "write" ? { type: "put", key: KEY, value: `v${i}` } : { type: "get", key: KEY },
   }));
   const names = planned(instance, nodes, plan);
   /** Each operation has a coordinator of its own, so that nothing of another waits in its log. */
@@ -37,7 +55,8 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
   let cluster = new LedCluster(driver, KEY);
   let asked = new Map<Op, LedOperation>();
 
-  const endAsking = ({ op }: { readonly op: Op }) => (asked.get(op)!.endAsking() ? undefined : NOT_OFFERED);
+  const endAsking = ({ op }: { readonly op: Op }) =>
+    asked.get(op)!.endAsking() ? undefined : NOT_OFFERED;
 
   return {
     start: () => {
@@ -52,7 +71,8 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
         asked.set(op, new LedOperation(cluster, coordinator(op), names.requestOf(op)));
         return undefined;
       },
-      replicaAnswers: ({ op, r }) => (asked.get(op)!.isAnswered(names.node(r)) ? undefined : NOT_OFFERED),
+      replicaAnswers: ({ op, r }) =>
+        asked.get(op)!.isAnswered(names.node(r)) ? undefined : NOT_OFFERED,
       clientAsksAgain: NOT_OFFERED,
       clientReturns: ({ op }) => {
         if (!asked.get(op)!.endAsking()) return NOT_OFFERED;
@@ -62,7 +82,8 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
       clientWritesBack: endAsking,
       clientWritesNext: endAsking,
       clientWrites: NOT_OFFERED,
-      replicaStores: ({ op, r }) => (asked.get(op)!.isStored(names.node(r)) ? undefined : NOT_OFFERED),
+      replicaStores: ({ op, r }) =>
+        asked.get(op)!.isStored(names.node(r)) ? undefined : NOT_OFFERED,
       clientIsAcknowledged: ({ op }) => {
         if (asked.get(op)!.isLost) return NOT_OFFERED;
         asked.get(op)!.isTold = true;
@@ -70,11 +91,16 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
       },
       replicaStoresLate: ({ r, m }) => {
         const node = names.node(r);
-        const own = [...asked.values()].find(({ at, copy }) => at === node && cluster.isPending(at, copy));
+        const own = [...asked.values()].find(
+          ({ at, copy }) => at === node && cluster.isPending(at, copy),
+        );
         if (own?.copy && names.writer(own.copy.value) === m.value) cluster.sync(node);
         else {
           const isStored = cluster.hasStored(node, ({ message }) => {
-            return (message.type === "Store" || message.type === "Repair") && names.writer(message.copy.value) === m.value;
+            return (
+              (message.type === "Store" || message.type === "Repair") &&
+              names.writer(message.copy.value) === m.value
+            );
           });
           if (!isStored) return NOT_OFFERED;
         }
@@ -112,15 +138,27 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
 };
 
 /** What is done too early is done, and not yet in the spec. */
-const operationView = (names: Planned, one: LedOperation | undefined, read: number, write: number): OperationView => ({
-  phase: one === undefined ? "waiting" : one.isTold || one.isEarly(read, write) ? "done" : unobserved,
+const operationView = (
+  names: Planned,
+  one: LedOperation | undefined,
+  read: number,
+  write: number,
+): OperationView => ({
+  phase:
+    one === undefined ? "waiting" : one.isTold || one.isEarly(read, write) ? "done" : unobserved,
   answered: unobserved,
-  copy: one?.isStoring && !one.isTold && one.copy ? { ...names.copy(one.copy), writer: unobserved } : unobserved,
+  copy:
+    one?.isStoring && !one.isTold && one.copy
+      ? { ...names.copy(one.copy), writer: unobserved }
+      : unobserved,
 });
 
 const resultView = (names: Planned, one: LedOperation | undefined) => {
   const result = one?.isTold ? one.result : undefined;
   if (result?.type === "written") return { type: "Written" as const };
   if (result?.type !== "value") return { type: "None" as const };
-  return { type: "Value" as const, value: result.value === null ? null : names.writer(result.value) };
+  return {
+    type: "Value" as const,
+    value: result.value === null ? null : names.writer(result.value),
+  };
 };

@@ -1,7 +1,10 @@
 // A node of the quorum store alone: what it is told, and what it then wants done, in lines.
 
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
-import { type QuorumStoreOptions, quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
+import {
+  type QuorumStoreOptions,
+  quorumStoreConfig,
+} from "../../../../impl/replication/quorum-store/config.ts";
 import type {
   Command,
   Get,
@@ -26,7 +29,11 @@ export class Node {
   booted: readonly string[];
 
   constructor(options: Partial<QuorumStoreOptions> = {}, disk: Durable<QuorumStore> = NOTHING) {
-    const { state, effects } = quorumStore().boot(quorumStoreConfig({ ...THREE, ...options }), "a", disk);
+    const { state, effects } = quorumStore().boot(
+      quorumStoreConfig({ ...THREE, ...options }),
+      "a",
+      disk,
+    );
     this.state = state;
     this.booted = effects.map(lineOf);
   }
@@ -53,27 +60,38 @@ export class Node {
   step = this.#step;
 }
 
-export const put = (value: string, more: Partial<Put> = {}): Put => ({ type: "put", key: "k", value, ...more });
+export const put = (value: string, more: Partial<Put> = {}): Put => ({
+  type: "put",
+  key: "k",
+  value,
+  ...more,
+});
 export const get = (more: Partial<Get> = {}): Get => ({ type: "get", key: "k", ...more });
 export const op = (number: number, start = 1): OperationId => ({ start, number });
 
 /** `copy("new", "2:b.1.4")`: counter 2, node b, its first start, fourth operation. */
-export const copy = (value: string, version: string): Copy => ({ value, version: versionOf(version) });
+export const copy = (value: string, version: string): Copy => ({
+  value,
+  version: versionOf(version),
+});
 export const versionOf = (text: string): Version => {
   const [, counter, node, start, operation] = /^(\d+):(.+)\.(\d+)\.(\d+)$/.exec(text)!;
   return { counter: Number(counter), node, start: Number(start), operation: Number(operation) };
 };
 
 const idText = ({ start, number }: OperationId) => `${start}.${number}`;
-const versionText = ({ counter, node, start, operation }: Version) => `${counter}:${node}.${start}.${operation}`;
-const copyText = (one: Copy | null) => (one === null ? "nothing" : `${one.value}@${versionText(one.version)}`);
+const versionText = ({ counter, node, start, operation }: Version) =>
+  `${counter}:${node}.${start}.${operation}`;
+const copyText = (one: Copy | null) =>
+  one === null ? "nothing" : `${one.value}@${versionText(one.version)}`;
 
 const messageText = (message: Message): string => {
   switch (message.type) {
     case "Ask":
       return `Ask ${idText(message.op)} ${message.key}${message.claim ? ` for ${versionText(message.claim)}` : ""}`;
     case "Answer":
-      if (message.outbid) return `Answer ${idText(message.op)} outbid ${message.outbid} by ${versionText(message.promised!)}`;
+      if (message.outbid)
+        return `Answer ${idText(message.op)} outbid ${message.outbid} by ${versionText(message.promised!)}`;
       return `Answer ${idText(message.op)} ${copyText(message.copy)}`;
     case "Store":
       return `Store ${idText(message.op)} ${message.key}=${copyText(message.copy)}`;

@@ -1,5 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { Command, Message, Result } from "../../../../impl/replication/quorum-store/messages.ts";
+import type {
+  Command,
+  Message,
+  Result,
+} from "../../../../impl/replication/quorum-store/messages.ts";
 import { isCommand, isMessage, isResult } from "../../../../impl/replication/quorum-store/wire.ts";
 import { copy, op, versionOf } from "./transcript.ts";
 
@@ -17,7 +21,12 @@ const messages: Message[] = [
   { type: "Repair", key: "k", copy: one },
   { type: "List", after: null },
   { type: "List", after: "k" },
-  { type: "Versions", after: null, versions: [{ key: "k", version: versionOf("1:a.1.1") }], more: false },
+  {
+    type: "Versions",
+    after: null,
+    versions: [{ key: "k", version: versionOf("1:a.1.1") }],
+    more: false,
+  },
   { type: "Pull", keys: ["k"] },
   {
     type: "Copies",
@@ -41,26 +50,35 @@ const commands: Command[] = [
 /** The value with each of its fields, at every depth, once left out and once of another type. */
 const spoilt = (value: unknown): unknown[] => {
   if (typeof value !== "object" || value === null) return [Symbol("another type")];
-  const without = Array.isArray(value) ? [] : Object.keys(value).map((key) => ({ ...value, [key]: undefined }));
+  const without = Array.isArray(value)
+    ? []
+    : Object.keys(value).map((key) => ({ ...value, [key]: undefined }));
   const inside = Object.entries(value).flatMap(([key, field]) =>
-    spoilt(field).map((other) => (Array.isArray(value) ? value.with(Number(key), other) : { ...value, [key]: other })),
+    spoilt(field).map((other) =>
+      Array.isArray(value) ? value.with(Number(key), other) : { ...value, [key]: other },
+    ),
   );
   return [...without, ...inside, 7];
 };
 
 const leavesOut = (other: unknown, optional: ReadonlySet<string>): boolean =>
   Object.entries(Object(other)).some(
-    ([key, value]) => (optional.has(key) && value === undefined) || (typeof value === "object" && leavesOut(value, optional)),
+    ([key, value]) =>
+      (optional.has(key) && value === undefined) ||
+      (typeof value === "object" && leavesOut(value, optional)),
   );
 
 describe("messages", () => {
   test.each(messages)("$type is one", (message) => expect(isMessage(message)).toBe(true));
-  test.each(messages)("$type without a field, or with another kind of value in one, is none", (message) => {
-    const optional = new Set(["claim", "promised", "outbid", "deleted", "range"]);
-    const wrong = spoilt(message).filter((other) => !leavesOut(other, optional));
-    expect(wrong.length).toBeGreaterThan(3);
-    expect(wrong.filter(isMessage)).toEqual([]);
-  });
+  test.each(messages)(
+    "$type without a field, or with another kind of value in one, is none",
+    (message) => {
+      const optional = new Set(["claim", "promised", "outbid", "deleted", "range"]);
+      const wrong = spoilt(message).filter((other) => !leavesOut(other, optional));
+      expect(wrong.length).toBeGreaterThan(3);
+      expect(wrong.filter(isMessage)).toEqual([]);
+    },
+  );
   test.each([-1, 0.5, 2 ** 53, "1"])("%s counts nothing", (number) => {
     expect(isMessage({ type: "Stored", op: { start: 1, number } })).toBe(false);
   });
@@ -70,7 +88,9 @@ describe("commands", () => {
   test.each(commands)("%j is one", (command) => expect(isCommand(command)).toBe(true));
   test.each(commands)("%j spoilt is none", (command) => {
     const optional = new Set(["w", "r", "writeBack", "readRepair", "prefix", "after", "most"]);
-    expect(spoilt(command).filter((other) => isCommand(other) && !leavesOut(other, optional))).toEqual([]);
+    expect(
+      spoilt(command).filter((other) => isCommand(other) && !leavesOut(other, optional)),
+    ).toEqual([]);
   });
   test.each([null, undefined, "get", [], { type: "erase", key: "k" }])("%j is none", (value) =>
     expect(isCommand(value)).toBe(false),
@@ -88,5 +108,7 @@ const results: Result[] = [
 
 describe("results", () => {
   test.each(results)("%j is one", (result) => expect(isResult(result)).toBe(true));
-  test.each(results)("%j spoilt is none", (result) => expect(spoilt(result).filter(isResult)).toEqual([]));
+  test.each(results)("%j spoilt is none", (result) =>
+    expect(spoilt(result).filter(isResult)).toEqual([]),
+  );
 });

@@ -11,10 +11,20 @@ import { versionOf } from "./transcript.ts";
 
 const MOST = 3;
 const write = (seq: number, session = "s"): Write => ({
-  ...{ session, seq, version: versionOf(`${seq}:a.1.${seq}`), digest: "d", lsn: 0, isStored: false },
+  ...{
+    session,
+    seq,
+    version: versionOf(`${seq}:a.1.${seq}`),
+    digest: "d",
+    lsn: 0,
+    isStored: false,
+  },
 });
 const after = (count: number) =>
-  Array.from({ length: count }, (_, i) => write(i + 1)).reduce((all, one) => withWrite(all, one, MOST), writesOf([], MOST));
+  Array.from({ length: count }, (_, i) => write(i + 1)).reduce(
+    (all, one) => withWrite(all, one, MOST),
+    writesOf([], MOST),
+  );
 const known = (count: number) => allWrites(after(count)).map(({ seq }) => seq);
 
 test.each([
@@ -23,9 +33,12 @@ test.each([
   [4, [1, 2, 3, 4]],
   [6, [1, 2, 3, 4, 5, 6]],
   [7, [4, 5, 6, 7]],
-])("of %i the latest are known, at least as many as are wanted and at most twice as many", (count, seqs) => {
-  expect(known(count).sort()).toEqual(seqs);
-});
+])(
+  "of %i the latest are known, at least as many as are wanted and at most twice as many",
+  (count, seqs) => {
+    expect(known(count).sort()).toEqual(seqs);
+  },
+);
 
 test("each is found by its session and number", () => {
   const writes = withWrite(after(4), write(1, "t"), MOST);

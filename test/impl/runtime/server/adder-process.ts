@@ -18,8 +18,15 @@ const files: Files = {
   open: async (path, how) => {
     const file = await realFiles.open(path, how);
     const bad = () =>
-      disk === "fails" ? Promise.reject(new Error("EIO: i/o error, fdatasync")) : new Promise<void>(() => undefined);
-    return { write: file.write, truncate: file.truncate, close: file.close, sync: () => (isBad ? bad() : file.sync()) };
+      disk === "fails"
+        ? Promise.reject(new Error("EIO: i/o error, fdatasync"))
+        : new Promise<void>(() => undefined);
+    return {
+      write: file.write,
+      truncate: file.truncate,
+      close: file.close,
+      sync: () => (isBad ? bad() : file.sync()),
+    };
   },
 };
 
@@ -37,7 +44,9 @@ process.exitCode = await runNode<Adder>(
     },
   },
   (node) => {
-    process.on("message", ({ peer, address }: { peer: string; address: Address }) => node.moved(peer, address));
+    process.on("message", ({ peer, address }: { peer: string; address: Address }) =>
+      node.moved(peer, address),
+    );
     process.on("disconnect", () => void node.stop());
     process.send?.({ address: node.address });
   },

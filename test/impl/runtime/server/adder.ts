@@ -25,24 +25,40 @@ interface State {
 export interface Adder {
   readonly config: { readonly peer: NodeId };
   readonly state: State;
-  readonly message: ({ readonly type: "Copy" } & Entry) | { readonly type: "Copied"; readonly id: string };
-  readonly record: ({ readonly type: "Added" } & Entry) | { readonly type: "Snapshot"; readonly entries: readonly Entry[] };
+  readonly message:
+    | ({ readonly type: "Copy" } & Entry)
+    | { readonly type: "Copied"; readonly id: string };
+  readonly record:
+    | ({ readonly type: "Added" } & Entry)
+    | { readonly type: "Snapshot"; readonly entries: readonly Entry[] };
   readonly command:
     | { readonly type: "Add"; readonly amount: number }
     | { readonly type: "Sum" }
     | { readonly type: "Toss"; readonly of: number };
-  readonly result: { readonly type: "Total"; readonly total: number } | { readonly type: "Tossed"; readonly index: number };
+  readonly result:
+    | { readonly type: "Total"; readonly total: number }
+    | { readonly type: "Tossed"; readonly index: number };
   readonly timer: "again";
 }
 
 export const isMessage = isMatching(
-  P.union({ type: "Copy", id: P.string, amount: P.number } as const, { type: "Copied", id: P.string } as const),
+  P.union(
+    { type: "Copy", id: P.string, amount: P.number } as const,
+    { type: "Copied", id: P.string } as const,
+  ),
 );
 export const isCommand = isMatching(
-  P.union({ type: "Add", amount: P.number } as const, { type: "Sum" } as const, { type: "Toss", of: P.number } as const),
+  P.union(
+    { type: "Add", amount: P.number } as const,
+    { type: "Sum" } as const,
+    { type: "Toss", of: P.number } as const,
+  ),
 );
 export const isResult = isMatching(
-  P.union({ type: "Total", total: P.number } as const, { type: "Tossed", index: P.number } as const),
+  P.union(
+    { type: "Total", total: P.number } as const,
+    { type: "Tossed", index: P.number } as const,
+  ),
 );
 
 type Wanted = Effect<Adder>[];
@@ -59,7 +75,10 @@ const write = (draft: Draft<State>, wanted: Wanted, { id, amount }: Entry): void
   draft.added[id] = { amount, lsn: draft.lsn };
   draft.total += amount;
   if (++draft.sinceSnapshot < SNAPSHOT) return;
-  const entries = Object.entries(current(draft.added)).map(([key, entry]) => ({ id: key, amount: entry.amount }));
+  const entries = Object.entries(current(draft.added)).map(([key, entry]) => ({
+    id: key,
+    amount: entry.amount,
+  }));
   wanted.push({ kind: "append", lsn: ++draft.lsn, records: [{ type: "Snapshot", entries }] });
   wanted.push({ kind: "discard", upTo: draft.lsn - 1, after: draft.lsn });
   draft.sinceSnapshot = 0;
@@ -70,8 +89,20 @@ const copy = (draft: Draft<State>, wanted: Wanted, id: string): void => {
   wanted.push({ kind: "send", to: draft.peer, message: { type: "Copy", id, amount }, after: lsn });
 };
 
-const total = (draft: Draft<State>, wanted: Wanted, session: string, seq: number, after: Lsn): void => {
-  wanted.push({ kind: "reply", session, seq, result: { type: "Total", total: draft.total }, after });
+const total = (
+  draft: Draft<State>,
+  wanted: Wanted,
+  session: string,
+  seq: number,
+  after: Lsn,
+): void => {
+  wanted.push({
+    kind: "reply",
+    session,
+    seq,
+    result: { type: "Total", total: draft.total },
+    after,
+  });
 };
 
 const booted = (peer: NodeId, lsn: Lsn, records: readonly Adder["record"][]): State => {
@@ -109,19 +140,33 @@ export const adder: Core<Adder> = {
           const { session, seq } = draft.tossing.shift()!;
           wanted.push({ kind: "reply", session, seq, result: { type: "Tossed", index }, after: 0 });
         })
-        .with({ kind: "message", message: { type: "Copy" } }, ({ from, message: { id, amount } }) => {
-          if (from !== draft.peer) return void wanted.push({ kind: "reject", from, why: "it is not the peer" });
-          if (!(id in draft.added)) write(draft, wanted, { id, amount });
-          wanted.push({ kind: "send", to: from, message: { type: "Copied", id }, after: draft.added[id].lsn });
-        })
+        .with(
+          { kind: "message", message: { type: "Copy" } },
+          ({ from, message: { id, amount } }) => {
+            if (from !== draft.peer)
+              return void wanted.push({ kind: "reject", from, why: "it is not the peer" });
+            if (!(id in draft.added)) write(draft, wanted, { id, amount });
+            wanted.push({
+              kind: "send",
+              to: from,
+              message: { type: "Copied", id },
+              after: draft.added[id].lsn,
+            });
+          },
+        )
         .with({ kind: "message", message: { type: "Copied" } }, ({ from, message: { id } }) => {
           const asked = draft.asking[id];
           if (!(id in draft.added))
-            return void wanted.push({ kind: "reject", from, why: `it copied ${id}, which is not here` });
+            return void wanted.push({
+              kind: "reject",
+              from,
+              why: `it copied ${id}, which is not here`,
+            });
           if (!asked) return;
           total(draft, wanted, asked.session, asked.seq, draft.added[id].lsn);
           delete draft.asking[id];
-          if (Object.keys(draft.asking).length === 0) wanted.push({ kind: "cancelTimer", timer: "again" });
+          if (Object.keys(draft.asking).length === 0)
+            wanted.push({ kind: "cancelTimer", timer: "again" });
         })
         .with({ kind: "timer" }, () => {
           for (const id of Object.keys(draft.asking)) copy(draft, wanted, id);

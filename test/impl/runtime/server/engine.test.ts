@@ -24,7 +24,12 @@ const puppet: Core<Puppet> = {
   }),
   step: ({ inputs }, input) => ({
     state: { inputs: [...inputs, input] },
-    effects: input.kind === "message" ? input.message.effects : input.kind === "request" ? input.command.effects : [],
+    effects:
+      input.kind === "message"
+        ? input.message.effects
+        : input.kind === "request"
+          ? input.command.effects
+          : [],
   }),
 };
 
@@ -66,9 +71,13 @@ interface Stage {
   readonly kinds: () => string[];
 }
 
-const textIn = ({ effects }: Puppet["message"]): string => (effects[0].kind === "reject" ? effects[0].from : "");
+const textIn = ({ effects }: Puppet["message"]): string =>
+  effects[0].kind === "reject" ? effects[0].from : "";
 
-const stage = (disk = { lsn: 0, records: [] as Puppet["record"][] }, around: Partial<Surroundings<Puppet>> = {}): Stage => {
+const stage = (
+  disk = { lsn: 0, records: [] as Puppet["record"][] },
+  around: Partial<Surroundings<Puppet>> = {},
+): Stage => {
   const log: string[] = [];
   let running: { resolve(lsn: number): void; reject(error: Error): void } | undefined;
   let syncs = 0;
@@ -96,7 +105,8 @@ const stage = (disk = { lsn: 0, records: [] as Puppet["record"][] }, around: Par
   return {
     node,
     log,
-    want: (...effects) => node.take({ kind: "message", from: "b", message: { type: "Do", effects } }),
+    want: (...effects) =>
+      node.take({ kind: "message", from: "b", message: { type: "Do", effects } }),
     synced: async (upTo) => {
       running?.resolve(upTo);
       await turn();
@@ -118,7 +128,13 @@ afterEach(() => void vi.useRealTimers());
 describe("what leaves, and when", () => {
   test("at once what waits for nothing, the rest when its record is durable, and the core hears of it afterwards", async () => {
     const { want, log, synced, kinds } = stage();
-    want(note(1, "x", "y"), say("b", "now"), say("b", "later", 2), answer("sooner", 1), answer("now too"));
+    want(
+      note(1, "x", "y"),
+      say("b", "now"),
+      say("b", "later", 2),
+      answer("sooner", 1),
+      answer("now too"),
+    );
     expect(log).toEqual(["append x,y", "send b now", "reply s 1 now too"]);
     await synced(1);
     expect(log.slice(3)).toEqual(["reply s 1 sooner"]);
@@ -173,11 +189,16 @@ describe("choices", () => {
 });
 
 describe("timers", () => {
-  const set = (timer: "one" | "two", ms: number): Effect<Puppet> => ({ kind: "setTimer", timer, milliseconds: [ms, ms] });
+  const set = (timer: "one" | "two", ms: number): Effect<Puppet> => ({
+    kind: "setTimer",
+    timer,
+    milliseconds: [ms, ms],
+  });
 
   test("fire once; set again they start anew; cancelled they do not fire", () => {
     const { want, node } = stage();
-    const fired = () => node.state.inputs.flatMap((input) => (input.kind === "timer" ? [input.timer] : []));
+    const fired = () =>
+      node.state.inputs.flatMap((input) => (input.kind === "timer" ? [input.timer] : []));
     want(set("one", 100), set("two", 150));
     vi.advanceTimersByTime(60);
     want(set("one", 100));
@@ -206,8 +227,16 @@ describe("failures", () => {
   });
 
   test.each<[string, Effect<Puppet>[], string]>([
-    ["numbers a record wrongly", [note(7, "x")], "numbers its records from 7, but the log goes on at 1"],
-    ["waits for a record that is not there", [answer("x", 1)], "waits for record 1, but the last one appended before it is 0"],
+    [
+      "numbers a record wrongly",
+      [note(7, "x")],
+      "numbers its records from 7, but the log goes on at 1",
+    ],
+    [
+      "waits for a record that is not there",
+      [answer("x", 1)],
+      "waits for record 1, but the last one appended before it is 0",
+    ],
     ["sends to nobody", [say("c", "x")], 'goes to "c", who is none of the nodes a, b'],
   ])("of a core that %s: told once, and nothing of it is done", async (_, effects, why) => {
     const { want, log } = stage();
@@ -231,7 +260,9 @@ describe("failures", () => {
     const refuse = () => {
       throw new Error("not plain");
     };
-    const { want, log } = stage(undefined, { log: { append: refuse, sync: async () => 0, discard: async () => undefined } });
+    const { want, log } = stage(undefined, {
+      log: { append: refuse, sync: async () => 0, discard: async () => undefined },
+    });
     want(note(1, "x"), say("b", "x"));
     expect(log).toEqual(["failed not plain"]);
   });

@@ -9,20 +9,30 @@ import { LiveHost } from "../../../../impl/runtime/server/live-host.ts";
 import { append, reply, type Scripted, send } from "../scripted.ts";
 
 /** What a step wants, with `after` counted back from the last record; or how much of what is pending is synced. */
-type Move = { readonly wants: readonly (readonly [kind: number, back: number])[] } | { readonly synced: number };
+type Move =
+  | { readonly wants: readonly (readonly [kind: number, back: number])[] }
+  | { readonly synced: number };
 
 const moves: fc.Arbitrary<readonly Move[]> = fc.array(
-  fc.oneof(fc.record({ wants: fc.array(fc.tuple(fc.nat(3), fc.nat(4)), { maxLength: 5 }) }), fc.record({ synced: fc.nat(3) })),
+  fc.oneof(
+    fc.record({ wants: fc.array(fc.tuple(fc.nat(3), fc.nat(4)), { maxLength: 5 }) }),
+    fc.record({ synced: fc.nat(3) }),
+  ),
   { maxLength: 30 },
 );
 
-const effectsOf = (wants: readonly (readonly [number, number])[], from: number): readonly Effect<Scripted>[] => {
+const effectsOf = (
+  wants: readonly (readonly [number, number])[],
+  from: number,
+): readonly Effect<Scripted>[] => {
   let last = from;
   return wants.map(([kind, back], i): Effect<Scripted> => {
     if (kind === 0) return append(++last, `record ${last}`);
     const after = Math.max(0, last - back);
     if (kind === 1) return send("b", `message ${i} after ${after}`, after);
-    return kind === 2 ? reply(`answer ${i} after ${after}`, after) : { kind: "discard", upTo: after, after };
+    return kind === 2
+      ? reply(`answer ${i} after ${after}`, after)
+      : { kind: "discard", upTo: after, after };
   });
 };
 
@@ -31,7 +41,12 @@ test("what leaves, and when, is the same", async () => {
   await fc.assert(
     fc.property(moves, (all) => {
       let next: Step<Scripted> = { state: {} as never, effects: [] };
-      const driver: Driver<Scripted> = { name: "any", nodes: ["a", "b"], boot: () => next, step: () => next };
+      const driver: Driver<Scripted> = {
+        name: "any",
+        nodes: ["a", "b"],
+        boot: () => next,
+        step: () => next,
+      };
       let host: UpHost<Scripted> = start(driver, "a", emptyDisk).host;
       const discarded: number[] = [0];
       const nothing = () => undefined;
@@ -39,7 +54,12 @@ test("what leaves, and when, is the same", async () => {
         ...{ append: nothing, setTimer: nothing, cancelTimer: nothing, rejected: nothing },
         discard: (upTo) => void discarded.push(upTo),
       });
-      const request = { kind: "request", session: "s", seq: 1, command: { type: "do", what: "it" } } as const;
+      const request = {
+        kind: "request",
+        session: "s",
+        seq: 1,
+        command: { type: "do", what: "it" },
+      } as const;
       for (const move of all) {
         let leaving: readonly Leaving<Scripted>[];
         let expected: ReturnType<typeof handle<Scripted>>;
@@ -57,7 +77,10 @@ test("what leaves, and when, is the same", async () => {
         }
         host = expected.host;
         expect(leaving).toEqual(expected.leaving);
-        expect([live.pending, Math.max(...discarded)]).toEqual([host.disk.pending.length, host.disk.discarded]);
+        expect([live.pending, Math.max(...discarded)]).toEqual([
+          host.disk.pending.length,
+          host.disk.discarded,
+        ]);
       }
     }),
     { numRuns: 300, seed: 1 },

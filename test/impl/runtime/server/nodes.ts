@@ -4,7 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { NodeEvent } from "../../../../impl/runtime/server/node-event.ts";
-import { type NodeOptions, type RunningNode, startNode } from "../../../../impl/runtime/server/start-node.ts";
+import {
+  type NodeOptions,
+  type RunningNode,
+  startNode,
+} from "../../../../impl/runtime/server/start-node.ts";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { type Client, type ClientOptions, connect } from "../../../../impl/runtime/tcp/client.ts";
 import type { Ground } from "../../../../impl/runtime/wal/open-log.ts";
@@ -51,7 +55,10 @@ export const introduce = (a: Standing, b: Standing): void => {
   b.node.moved("a", a.node.address);
 };
 
-export const adderClient = (addresses: readonly Address[], options: Partial<ClientOptions<Adder>> = {}): Client<Adder> => {
+export const adderClient = (
+  addresses: readonly Address[],
+  options: Partial<ClientOptions<Adder>> = {},
+): Client<Adder> => {
   const { name: protocol, version } = adder;
   const client = connect<Adder>({
     ...{ addresses, cluster, protocol, version, isResult, limits: quick, timeoutMs: 60_000 },

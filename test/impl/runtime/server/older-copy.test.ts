@@ -14,8 +14,10 @@ import { until } from "../../until.ts";
 const startPaxos = (options: Standing) => start(casPaxos, options);
 type Node = Awaited<ReturnType<typeof startStore | typeof startPaxos>>;
 
-const isJoined = ({ node: { state } }: Node): boolean => ("state" in state ? state.state : state).joining === null;
-const oldIn = (folder: string): string[] => readdirSync(folder).filter((name) => name.startsWith(".old"));
+const isJoined = ({ node: { state } }: Node): boolean =>
+  ("state" in state ? state.state : state).joining === null;
+const oldIn = (folder: string): string[] =>
+  readdirSync(folder).filter((name) => name.startsWith(".old"));
 const logIn = (folder: string): Buffer[] =>
   ["identity.json", "segment-0000000000000001.wal"].map((name) => readFileSync(join(folder, name)));
 
@@ -31,7 +33,10 @@ const backedUp = async (startOne: (options: Standing) => Promise<Node>) => {
   const a = await open("a");
   for (const key of ["early", "k"]) {
     const b = await open("b");
-    await until("a and b are connected", () => a.node.connected().includes("b") && b.node.connected().includes("a"));
+    await until(
+      "a and b are connected",
+      () => a.node.connected().includes("b") && b.node.connected().includes("a"),
+    );
     await b.put({ key, value: "x" });
     await b.close();
     if (key === "early") cpSync(folder, backup, { recursive: true });
@@ -79,7 +84,10 @@ test.each([0, 2])(
     const a = await open("a");
     await until("b has joined anew", () => b.node.incarnation !== incarnation && isJoined(b));
     await a.close();
-    expect([await b.get({ key: "k" }), await c.get({ key: "later" })]).toMatchObject([{ value: "x" }, { value: "4" }]);
+    expect([await b.get({ key: "k" }), await c.get({ key: "later" })]).toMatchObject([
+      { value: "x" },
+      { value: "4" },
+    ]);
   },
 );
 
@@ -101,7 +109,9 @@ test("a copy that is started beside its original stops", async () => {
 });
 
 test("where one replica is enough for a write, the node stops", async () => {
-  const { open, restore, folder } = await backedUp((options) => startStore({ ...options, config: { write: 1 } }));
+  const { open, restore, folder } = await backedUp((options) =>
+    startStore({ ...options, config: { write: 1 } }),
+  );
   restore();
   const [, b] = [await open("a"), await open("b")];
   expect((await b.node.ended)?.message).toMatch(/its folder is an older copy.*--replace/);
@@ -110,14 +120,22 @@ test("where one replica is enough for a write, the node stops", async () => {
 
 test("wherever setting the log aside is interrupted, the next start finishes it", async () => {
   const { open, restore, folder, backup } = await backedUp(startPaxos);
-  const owner = { cluster: "quorate", node: "b", protocol: casPaxos.name, version: casPaxos.version };
+  const owner = {
+    cluster: "quorate",
+    node: "b",
+    protocol: casPaxos.name,
+    version: casPaxos.version,
+  };
   // Three files go, three come, and the folder gets its name.
   for (let renames = 0; renames < 7; renames++) {
     restore();
     let left = renames;
     const { files, lock } = realGround;
-    const rename = (from: string, to: string) => (left-- > 0 ? files.rename(from, to) : Promise.reject(new Error("EIO")));
-    await expect(setAside(folder, owner, { lock, files: { ...files, rename } })).rejects.toThrow("cannot be set aside: EIO");
+    const rename = (from: string, to: string) =>
+      left-- > 0 ? files.rename(from, to) : Promise.reject(new Error("EIO"));
+    await expect(setAside(folder, owner, { lock, files: { ...files, rename } })).rejects.toThrow(
+      "cannot be set aside: EIO",
+    );
     const b = await open("b");
     expect(isJoined(b)).toBe(false);
     await b.close();

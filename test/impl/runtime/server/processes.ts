@@ -8,14 +8,22 @@ export interface NodeProcess {
   readonly child: ChildProcess;
   /** Rejects if the process ends before it runs a node. */
   readonly address: Promise<Address>;
-  readonly ended: Promise<{ readonly status: number | null; readonly signal: NodeJS.Signals | null }>;
+  readonly ended: Promise<{
+    readonly status: number | null;
+    readonly signal: NodeJS.Signals | null;
+  }>;
   stderr(): string;
   tell(peer: string, address: Address): void;
 }
 
 const program = built("test/impl/runtime/server/adder-process.ts");
 
-export const startProcess = (self: string, data: string, port: number, ...more: string[]): NodeProcess => {
+export const startProcess = (
+  self: string,
+  data: string,
+  port: number,
+  ...more: string[]
+): NodeProcess => {
   const child = spawn(process.execPath, [program, self, data, String(port), ...more], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });

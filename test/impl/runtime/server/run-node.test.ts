@@ -12,7 +12,9 @@ const linesOf = (process: NodeProcess): string[] =>
     .trimEnd()
     .split("\n")
     .map((line) => line.replace(/^\d{4}-\d\d-\d\dT[\d:.]+Z /, "TIME "))
-    .map((line) => line.replace(/[0-9a-f]{32}/g, "INCARNATION").replace(/127\.0\.0\.1:(?!9\b)\d+/g, "ADDRESS"));
+    .map((line) =>
+      line.replace(/[0-9a-f]{32}/g, "INCARNATION").replace(/127\.0\.0\.1:(?!9\b)\d+/g, "ADDRESS"),
+    );
 
 describe("a process that runs a node", () => {
   test("stops at SIGTERM and SIGINT, says on stderr what matters, and starts again from its disk", async () => {
@@ -54,7 +56,9 @@ describe("a process that runs a node", () => {
   test("ends with status 1 when its disk fails, and says so", async () => {
     const process = startProcess("a", join(folder(), "a"), 0, "new", "fails");
     const client = adderClient([await process.address]);
-    await expect(client.request(add(1), { timeoutMs: 2000 })).rejects.toMatchObject({ outcome: "unknown" });
+    await expect(client.request(add(1), { timeoutMs: 2000 })).rejects.toMatchObject({
+      outcome: "unknown",
+    });
     expect(await process.ended).toEqual({ status: 1, signal: null });
     expect(linesOf(process).find((line) => line.includes("failed"))).toMatch(
       /^TIME a failed: The log in .* has failed: EIO: i\/o error, fdatasync\. The process must/,
@@ -65,7 +69,9 @@ describe("a process that runs a node", () => {
     const process = startProcess("a", join(folder(), "a"), 0, "old");
     expect(await process.ended).toEqual({ status: 2, signal: null });
     expect(linesOf(process)).toEqual([
-      expect.stringMatching(/^TIME a cannot start: .* holds no log\. If node a of cluster two never/),
+      expect.stringMatching(
+        /^TIME a cannot start: .* holds no log\. If node a of cluster two never/,
+      ),
     ]);
   });
 });
@@ -73,10 +79,12 @@ describe("a process that runs a node", () => {
 /** Two processes, each killed and started again at will, always at the same address. */
 const cluster = async () => {
   const data = folder();
-  const start = (self: "a" | "b", port: number, age: "new" | "old") => startProcess(self, join(data, self), port, age);
+  const start = (self: "a" | "b", port: number, age: "new" | "old") =>
+    startProcess(self, join(data, self), port, age);
   const running = { a: start("a", 0, "new"), b: start("b", 0, "new") };
   const at: Record<"a" | "b", Address> = { a: await running.a.address, b: await running.b.address };
-  const introduce = (self: "a" | "b") => running[self].tell(self === "a" ? "b" : "a", at[self === "a" ? "b" : "a"]);
+  const introduce = (self: "a" | "b") =>
+    running[self].tell(self === "a" ? "b" : "a", at[self === "a" ? "b" : "a"]);
   introduce("a");
   introduce("b");
   return {

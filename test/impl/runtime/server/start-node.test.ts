@@ -60,8 +60,12 @@ test("a request that is asked again after the node's restart is done once", asyn
 test("choices are drawn", async () => {
   const { a } = await twoNodes();
   const client = adderClient([a.node.address]);
-  const tossed = await Promise.all(Array.from({ length: 200 }, () => client.request({ type: "Toss", of: 2 })));
-  expect(new Set(tossed.map((result) => result.type === "Tossed" && result.index))).toEqual(new Set([0, 1]));
+  const tossed = await Promise.all(
+    Array.from({ length: 200 }, () => client.request({ type: "Toss", of: 2 })),
+  );
+  expect(new Set(tossed.map((result) => result.type === "Tossed" && result.index))).toEqual(
+    new Set([0, 1]),
+  );
 });
 
 test("what is discarded goes from the disk, and is not missed", async () => {
@@ -71,14 +75,22 @@ test("what is discarded goes from the disk, and is not missed", async () => {
   await a.node.stop();
   const back = await startAdder("a", join(data, "a"));
   introduce(back, b);
-  expect(await adderClient([back.node.address]).request(sum)).toEqual({ type: "Total", total: 120 });
+  expect(await adderClient([back.node.address]).request(sum)).toEqual({
+    type: "Total",
+    total: 120,
+  });
 });
 
 test("what the core makes nothing of is told and counted", async () => {
   const { a, b } = await twoNodes();
   await b.node.stop();
   const other = stranger(a.node.address);
-  const hello = { cluster: "two", protocol: "adder", node: "b", incarnation: b.node.incarnation } as const;
+  const hello = {
+    cluster: "two",
+    protocol: "adder",
+    node: "b",
+    incarnation: b.node.incarnation,
+  } as const;
   other.send(helloFrame(hello));
   await other.welcome();
   other.sendFrame("message", { type: "Copied", id: "no such" });
@@ -102,7 +114,12 @@ test("each step of the core is told, from its boot on", async () => {
 
 test("a node that is stopped finishes what it has taken, and its clients hear of it", async () => {
   const disk = hanging();
-  const a = await startAdder("a", join(folder(), "a"), { initialise: true }, { files: disk.files, lock: lockDirectory });
+  const a = await startAdder(
+    "a",
+    join(folder(), "a"),
+    { initialise: true },
+    { files: disk.files, lock: lockDirectory },
+  );
   const client = adderClient([a.node.address]);
   await client.request({ type: "Toss", of: 1 });
   disk.hang();
@@ -119,7 +136,9 @@ test("a node that is stopped finishes what it has taken, and its clients hear of
 describe("a node that cannot start says why, and leaves nothing open", () => {
   test("without an address", async () => {
     const { listen: _, ...options } = optionsOf("a", folder());
-    await expect(startNode({ ...options, peers: { b: nowhere } })).rejects.toThrow('node "a" needs an address');
+    await expect(startNode({ ...options, peers: { b: nowhere } })).rejects.toThrow(
+      'node "a" needs an address',
+    );
   });
 
   test("without a log, unless it is new", async () => {
@@ -130,7 +149,9 @@ describe("a node that cannot start says why, and leaves nothing open", () => {
   test("at an address that is taken; then elsewhere, on the same log", async () => {
     const data = join(folder(), "a");
     const { a } = await twoNodes();
-    await expect(startAdder("a", data, { initialise: true, listen: a.node.address })).rejects.toThrow("EADDRINUSE");
+    await expect(
+      startAdder("a", data, { initialise: true, listen: a.node.address }),
+    ).rejects.toThrow("EADDRINUSE");
     await startAdder("a", data);
   });
 
@@ -148,19 +169,26 @@ describe("a disk", () => {
     rmSync(join(data, "b"), { recursive: true });
     const wiped = await startAdder("b", join(data, "b"), { initialise: true });
     wiped.node.moved("a", a.node.address);
-    expect(await wiped.node.ended).toMatchObject({ message: expect.stringContaining("its disk is another one") });
+    expect(await wiped.node.ended).toMatchObject({
+      message: expect.stringContaining("its disk is another one"),
+    });
     await a.node.stop();
     const again = await startAdder("a", join(data, "a"));
     const rewiped = await startAdder("b", join(data, "b"));
     rewiped.node.moved("a", again.node.address);
-    expect(await rewiped.node.ended).toMatchObject({ message: expect.stringContaining("its disk is another one") });
+    expect(await rewiped.node.ended).toMatchObject({
+      message: expect.stringContaining("its disk is another one"),
+    });
     expect(again.node.connected()).toEqual([]);
   });
 
   test("that is an older copy of itself does not let its node in", async () => {
     const { a, b, data } = await twoNodes();
     await b.node.stop();
-    cpSync(join(data, "b"), join(data, "copy"), { recursive: true, filter: (path) => !path.endsWith("lock") });
+    cpSync(join(data, "b"), join(data, "copy"), {
+      recursive: true,
+      filter: (path) => !path.endsWith("lock"),
+    });
     const again = await startAdder("b", join(data, "b"));
     introduce(a, again);
     await adderClient([a.node.address]).request(add(1));
@@ -194,15 +222,29 @@ describe("a disk", () => {
     const b = await startAdder("b", join(data, "b"), { initialise: true });
     introduce(c, b);
     const client = adderClient([c.node.address]);
-    await until("they have met", () => c.node.connected().length === 1 && b.node.connected().length === 1);
+    await until(
+      "they have met",
+      () => c.node.connected().length === 1 && b.node.connected().length === 1,
+    );
     broken = true;
-    await expect(client.request(add(1), { timeoutMs: 1500 })).rejects.toMatchObject({ outcome: "unknown" });
+    await expect(client.request(add(1), { timeoutMs: 1500 })).rejects.toMatchObject({
+      outcome: "unknown",
+    });
     const error = await c.node.ended;
-    expect(error).toMatchObject({ code: "input-output", message: expect.stringContaining("The process must stop") });
-    expect(kindsOf(c.events).filter((kind) => kind === "failed" || kind === "stopped")).toEqual(["failed"]);
-    const steps = c.events.flatMap((event) => (event.kind === "step" && event.input ? [event.input.kind] : []));
+    expect(error).toMatchObject({
+      code: "input-output",
+      message: expect.stringContaining("The process must stop"),
+    });
+    expect(kindsOf(c.events).filter((kind) => kind === "failed" || kind === "stopped")).toEqual([
+      "failed",
+    ]);
+    const steps = c.events.flatMap((event) =>
+      event.kind === "step" && event.input ? [event.input.kind] : [],
+    );
     expect(steps).toEqual(["request"]);
-    await expect(client.request(add(2), { timeoutMs: 200 })).rejects.toMatchObject({ outcome: "not-sent" });
+    await expect(client.request(add(2), { timeoutMs: 200 })).rejects.toMatchObject({
+      outcome: "not-sent",
+    });
   });
 });
 

@@ -12,7 +12,9 @@ import { until } from "../../until.ts";
 const nodesOf = async () => {
   const home = temporaryFolder();
   const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
-  const starting = (["a", "b", "c"] as const).map((id) => start(raft(keyValue), { id, peers, data: `${home}/${id}` }));
+  const starting = (["a", "b", "c"] as const).map((id) =>
+    start(raft(keyValue), { id, peers, data: `${home}/${id}` }),
+  );
   const nodes = await Promise.all(starting);
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.close()))));
   return { nodes, peers };
@@ -28,18 +30,33 @@ test("a node of any protocol says how it is, and who is behind", async () => {
     return found !== undefined && Object.values(found.peers).every(({ behind }) => behind === 0);
   });
   const leader = (await leading())!;
-  expect(leader).toMatchObject({ schema: 1, protocol: "raft-key-value", cluster: "quorate", also: { leader: leader.node } });
+  expect(leader).toMatchObject({
+    schema: 1,
+    protocol: "raft-key-value",
+    cluster: "quorate",
+    also: { leader: leader.node },
+  });
   expect(leader.log.bytes).toBeGreaterThan(100);
   expect(leader.log.last).toBeGreaterThan(0);
-  const peer = { connected: true, waiting: 0, dropped: 0, behind: 0, silentSeconds: expect.any(Number) };
-  expect(Object.values(leader.peers)).toEqual(Array(2).fill({ address: expect.any(String), ...peer }));
+  const peer = {
+    connected: true,
+    waiting: 0,
+    dropped: 0,
+    behind: 0,
+    silentSeconds: expect.any(Number),
+  };
+  expect(Object.values(leader.peers)).toEqual(
+    Array(2).fill({ address: expect.any(String), ...peer }),
+  );
   expect((await all())[0].requests).toEqual({ taken: 1, answered: 1, clients: 0 });
 
   const metrics = await serveMetrics(nodes[0].node, 0);
   const text = await (await fetch(`http://127.0.0.1:${metrics.port}/metrics`)).text();
   expect(text).toContain("quorate_requests_taken 1");
   expect(text).toContain('quorate_peer_connected{peer="b"} 1');
-  expect(text).toMatch(/quorate_info\{node="a",cluster="quorate",protocol="raft-key-value",version="2",role="\w+"\} 1/);
+  expect(text).toMatch(
+    /quorate_info\{node="a",cluster="quorate",protocol="raft-key-value",version="2",role="\w+"\} 1/,
+  );
   await metrics.close();
 
   await nodes[2].close();

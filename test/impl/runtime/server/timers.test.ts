@@ -6,7 +6,9 @@ import { timers } from "../../../../impl/runtime/server/timers.ts";
 test("a timer waits for what sockets have delivered while the process stood still, and may be set anew by it", async () => {
   const fired: string[] = [];
   const clock = timers<"patience">((name) => void fired.push(name));
-  const server = createServer((socket) => void socket.once("data", () => clock.set("patience", [60_000, 60_000])));
+  const server = createServer(
+    (socket) => void socket.once("data", () => clock.set("patience", [60_000, 60_000])),
+  );
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
   await Promise.all([once(server, "connection"), once(socket, "connect")]);

@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
-import { drawRates, faultsOf, noFaults, usualFaults } from "../../../../impl/runtime/simulator/faults.ts";
+import {
+  drawRates,
+  faultsOf,
+  noFaults,
+  usualFaults,
+} from "../../../../impl/runtime/simulator/faults.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 
 test("each run draws its own rates, never beyond the worst, and leaves kinds out", () => {

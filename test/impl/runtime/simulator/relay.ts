@@ -11,7 +11,12 @@ export interface Relay {
     readonly lsn: number;
     readonly counts: Readonly<Record<string, number>>;
   };
-  readonly message: { readonly type: "pass"; readonly origin: NodeId; readonly session: string; readonly seq: number };
+  readonly message: {
+    readonly type: "pass";
+    readonly origin: NodeId;
+    readonly session: string;
+    readonly seq: number;
+  };
   readonly record: { readonly type: "passed"; readonly session: string; readonly seq: number };
   readonly command: { readonly type: "pass" };
   readonly result: { readonly type: "passed" };
@@ -35,16 +40,33 @@ const withSpreading: Count = (state, session, records) => ({
 const relay = (name: string, count: Count): Core<Relay> => ({
   name,
   version: 1,
-  boot: ({ next }, self, disk) => ({ state: { self, next, lsn: disk.lsn, counts: {} }, effects: [] }),
+  boot: ({ next }, self, disk) => ({
+    state: { self, next, lsn: disk.lsn, counts: {} },
+    effects: [],
+  }),
   step: (state, input) => {
     switch (input.kind) {
       case "request":
-        return passed(state, count, { type: "pass", origin: state.self, session: input.session, seq: input.seq });
+        return passed(state, count, {
+          type: "pass",
+          origin: state.self,
+          session: input.session,
+          seq: input.seq,
+        });
       case "message": {
         const { origin, session, seq } = input.message;
         if (origin !== state.self) return passed(state, count, input.message);
-        const reply = { kind: "reply", session, seq, result: { type: "passed" }, after: 0 } as const;
-        return { state: count(state, session, 0), effects: [reply, { kind: "cancelTimer", timer: "idle" }] };
+        const reply = {
+          kind: "reply",
+          session,
+          seq,
+          result: { type: "passed" },
+          after: 0,
+        } as const;
+        return {
+          state: count(state, session, 0),
+          effects: [reply, { kind: "cancelTimer", timer: "idle" }],
+        };
       }
       default:
         return { state, effects: [] };
@@ -64,7 +86,10 @@ const passed = (state: Relay["state"], count: Count, message: Relay["message"]):
   return { state: count(state, session, 1), effects };
 };
 
-export const relays = { immer: relay("relay with immer", withImmer), spreading: relay("relay with spreading", withSpreading) };
+export const relays = {
+  immer: relay("relay with immer", withImmer),
+  spreading: relay("relay with spreading", withSpreading),
+};
 
 export const ring: Readonly<Record<"a" | "b" | "c", Relay["config"]>> = {
   a: { next: "b" },

@@ -6,7 +6,11 @@ import { counting, watched } from "./watched.ts";
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
 describe("what goes wrong", () => {
-  const crowded = { ...counting(), workload: { ...counting().workload, clients: 8 }, faults: { latency: 100 } };
+  const crowded = {
+    ...counting(),
+    workload: { ...counting().workload, clients: 8 },
+    faults: { latency: 100 },
+  };
 
   test("every kind of fault occurs, and is counted", () => {
     const total: Partial<Record<FaultKind, number>> = {};
@@ -16,7 +20,8 @@ describe("what goes wrong", () => {
       expect(failure).toBeUndefined();
       for (const [kind, count] of Object.entries(statistics.faults) as [FaultKind, number][])
         total[kind] = (total[kind] ?? 0) + count;
-      for (const [kind, count] of Object.entries(statistics.steps)) steps[kind] = (steps[kind] ?? 0) + count;
+      for (const [kind, count] of Object.entries(statistics.steps))
+        steps[kind] = (steps[kind] ?? 0) + count;
       expect(statistics.events).toBe(Object.values(statistics.steps).reduce((a, b) => a + b));
     }
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
@@ -39,11 +44,23 @@ describe("what goes wrong", () => {
     ["fullDisk", { fullDisks: 5 }],
     ["skew", { skew: 3 }],
   ])("%s comes from its own rate alone", (kind, rate) => {
-    const none = { loss: 0, duplication: 0, delay: 0, latency: 1, crashes: 0, pauses: 0, partitions: 0 };
+    const none = {
+      loss: 0,
+      duplication: 0,
+      delay: 0,
+      latency: 1,
+      crashes: 0,
+      pauses: 0,
+      partitions: 0,
+    };
     const faults = { ...none, fullDisks: 0, crashesOnAppend: 0, syncErrors: 0, skew: 1 };
     const total = (rates: object) =>
       seeds(40).reduce(
-        (sum, seed) => sum + simulate({ ...crowded, faults: { ...faults, ...rates } }, { seed }).statistics.faults[kind],
+        (sum, seed) =>
+          sum +
+          simulate({ ...crowded, faults: { ...faults, ...rates } }, { seed }).statistics.faults[
+            kind
+          ],
         0,
       );
     expect(total(rate)).toBeGreaterThan(5);
@@ -52,10 +69,20 @@ describe("what goes wrong", () => {
 });
 
 describe("what a fault does", () => {
-  const quiet = { loss: 0, duplication: 0, delay: 0, latency: 1, crashes: 0, pauses: 0, partitions: 0 };
+  const quiet = {
+    loss: 0,
+    duplication: 0,
+    delay: 0,
+    latency: 1,
+    crashes: 0,
+    pauses: 0,
+    partitions: 0,
+  };
   const none = { ...quiet, fullDisks: 0, crashesOnAppend: 0, syncErrors: 0, skew: 1 };
   const stepsWith = (faults: object) =>
-    seeds(20).flatMap((seed) => watched({ ...counting(), faults: { ...none, ...faults } }, { seed }).steps);
+    seeds(20).flatMap(
+      (seed) => watched({ ...counting(), faults: { ...none, ...faults } }, { seed }).steps,
+    );
   /** The longest that a node has something pending and does not sync. */
   const longestWrite = (steps: ReturnType<typeof stepsWith>) => {
     let longest = 0;

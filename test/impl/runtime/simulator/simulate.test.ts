@@ -39,43 +39,60 @@ describe("a run is a function of its seed, and of its tape", () => {
     const { outcome } = watched(counting(), { tape: [] });
     expect(outcome.failure).toBeUndefined();
     expect(outcome.statistics).toMatchObject({ asked: 3, answered: 3 });
-    expect(Object.values(outcome.statistics.faults)).toEqual(Object.values(outcome.statistics.faults).map(() => 0));
+    expect(Object.values(outcome.statistics.faults)).toEqual(
+      Object.values(outcome.statistics.faults).map(() => 0),
+    );
   });
 });
 
 describe("the explorer's world and the simulator's are one", () => {
   /** The state that the explorer would have, with this much left of everything. */
   const asExplored = ({ nodes, network, requests, replies }: Cluster<Tally>, open: number) => {
-    const sorted = <T>(bag: readonly T[]) => [...bag].sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
+    const sorted = <T>(bag: readonly T[]) =>
+      [...bag].sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
     const left = { requests: [open], crashes: 1, losses: 1, duplicates: 1, timers: 1 };
-    return { nodes, network: sorted(network), requests: sorted(requests), replies: sorted(replies), left };
+    return {
+      nodes,
+      network: sorted(network),
+      requests: sorted(requests),
+      replies: sorted(replies),
+      left,
+    };
   };
   const explorer = ({ nodes, core }: Simulation<Tally>, step: Event<Tally>) => {
     const requests = step.action === "request" ? [{ ...step.args, to: step.args.node }] : [];
     return system({ core, nodes, requests, keepsDiscarded: true });
   };
 
-  test.each(seeds(12))("seed %i: each step is one of the explorer's, and leads to the same state", (seed) => {
-    const simulation = counting();
-    const { steps } = watched(simulation, { seed });
-    expect(asExplored(steps[0].before, 0).nodes).toEqual([...explorer(simulation, steps[0]).initial()][0].nodes);
-    for (const step of steps) {
-      const { successors } = explorer(simulation, step);
-      const before = asExplored(step.before, step.action === "request" ? 1 : 0);
-      const isKnown =
-        step.action === "request" &&
-        step.before.replies.some(({ session, seq }) => session === step.args.session && seq === step.args.seq);
-      if (isKnown) continue;
-      const found = [...successors(before)].find(
-        ({ action, args }) => action === step.action && textOf(args) === textOf(step.args),
+  test.each(seeds(12))(
+    "seed %i: each step is one of the explorer's, and leads to the same state",
+    (seed) => {
+      const simulation = counting();
+      const { steps } = watched(simulation, { seed });
+      expect(asExplored(steps[0].before, 0).nodes).toEqual(
+        [...explorer(simulation, steps[0]).initial()][0].nodes,
       );
-      if (found === undefined) throw new Error(`no step ${step.action} ${textOf(step.args)} from ${textOf(before)}`);
-      const { left: _, ...after } = found.state;
-      const { left: __, ...observed } = asExplored(step.after, 0);
-      expect(observed).toEqual(after);
-      expect(step.effects).toEqual(found.effects);
-    }
-  });
+      for (const step of steps) {
+        const { successors } = explorer(simulation, step);
+        const before = asExplored(step.before, step.action === "request" ? 1 : 0);
+        const isKnown =
+          step.action === "request" &&
+          step.before.replies.some(
+            ({ session, seq }) => session === step.args.session && seq === step.args.seq,
+          );
+        if (isKnown) continue;
+        const found = [...successors(before)].find(
+          ({ action, args }) => action === step.action && textOf(args) === textOf(step.args),
+        );
+        if (found === undefined)
+          throw new Error(`no step ${step.action} ${textOf(step.args)} from ${textOf(before)}`);
+        const { left: _, ...after } = found.state;
+        const { left: __, ...observed } = asExplored(step.after, 0);
+        expect(observed).toEqual(after);
+        expect(step.effects).toEqual(found.effects);
+      }
+    },
+  );
 
   test("what was shown before a step is what was shown after the one before it, and does not change any more", () => {
     const texts: string[] = [];
@@ -90,7 +107,9 @@ describe("the explorer's world and the simulator's are one", () => {
 
 describe("a healed cluster", () => {
   test("that asks only once for what may be lost gets nowhere, and it is said who waits for what", () => {
-    const failures = seeds(30).map((seed) => simulate(counting("primary never asks again"), { seed }).failure);
+    const failures = seeds(30).map(
+      (seed) => simulate(counting("primary never asks again"), { seed }).failure,
+    );
     const stuck = failures.filter((failure) => failure?.kind === "no progress");
     expect(stuck.length).toBeGreaterThan(5);
     expect(stuck[0]?.what).toMatch(
@@ -103,7 +122,8 @@ describe("a healed cluster", () => {
     const unsettled = ({ network }: Cluster<Tally>) => (network.length >= 0 ? "peace" : undefined);
     const { failure } = simulate({ ...counting(), unsettled }, { seed: 1 });
     expect(failure).toMatchObject({ kind: "no progress", stuck: ["peace"] });
-    const isQuiet = ({ network }: Cluster<Tally>) => (network.length > 0 ? "messages are under way" : undefined);
+    const isQuiet = ({ network }: Cluster<Tally>) =>
+      network.length > 0 ? "messages are under way" : undefined;
     expect(simulate({ ...counting(), unsettled: isQuiet }, { seed: 1 }).failure).toBeUndefined();
   });
 
@@ -114,7 +134,8 @@ describe("a healed cluster", () => {
     expect(outcomes.filter(({ failure }) => failure !== undefined)).toEqual([]);
     const sessions = new Set<string>();
     const observe = () => ({
-      step: ({ after }: { after: Cluster<Tally> }) => void after.requests.forEach(({ session }) => sessions.add(session)),
+      step: ({ after }: { after: Cluster<Tally> }) =>
+        void after.requests.forEach(({ session }) => sessions.add(session)),
     });
     for (const seed of seeds(20)) simulate({ ...run, observe }, { seed });
     expect([...sessions].some((session) => session.includes("."))).toBe(true);
@@ -131,12 +152,17 @@ describe("a mistake", () => {
     expect(found.length).toBeGreaterThan(2);
     expect(found.every(({ failure }) => failure?.kind === "observed")).toBe(true);
     const lengths = found.slice(0, isLarge ? 5 : 1).map(({ tape }) => {
-      const shrunk = shrink(tape, (shorter) => simulate(run, { tape: shorter }).failure?.kind === "observed");
+      const shrunk = shrink(
+        tape,
+        (shorter) => simulate(run, { tape: shorter }).failure?.kind === "observed",
+      );
       const { outcome, steps } = watched(run, { tape: shrunk });
       expect(outcome.failure?.what).toMatch(/^number \d+ was told to c\d, and is lost$/);
       expect(steps.filter(({ action }) => action === "crash")).toHaveLength(1);
       if (isLarge)
-        expect(shrunk).toEqual(shrink(tape, (shorter) => simulate(run, { tape: shorter }).failure?.kind === "observed"));
+        expect(shrunk).toEqual(
+          shrink(tape, (shorter) => simulate(run, { tape: shorter }).failure?.kind === "observed"),
+        );
       return { entries: shrunk.filter((entry) => entry > 0).length, steps: steps.length };
     });
     for (const { entries, steps } of lengths) {
@@ -161,9 +187,13 @@ describe("a mistake", () => {
   test("of the core ends the run, and says where", () => {
     const { failure } = simulate(one({ "do it": [append(2, "x")] }), { tape: [] });
     expect(failure).toMatchObject({ kind: "contract", event: 0 });
-    expect(failure?.what).toBe("scripted, node a: the effect `append` numbers its records from 2, but the log goes on at 1.");
+    expect(failure?.what).toBe(
+      "scripted, node a: the effect `append` numbers its records from 2, but the log goes on at 1.",
+    );
     expect(
-      simulate(one({ "do it": [reply("it", 0), { ...reply("it", 0), seq: 9 } as never] }), { tape: [] }).failure?.what,
+      simulate(one({ "do it": [reply("it", 0), { ...reply("it", 0), seq: 9 } as never] }), {
+        tape: [],
+      }).failure?.what,
     ).toContain("which nobody made");
   });
 
@@ -175,7 +205,10 @@ describe("a mistake", () => {
       },
     };
     const { failure } = simulate({ ...one({}), core: broken }, { tape: [] });
-    expect(failure).toMatchObject({ kind: "threw", what: expect.stringMatching(/^node a, step on \{.*"do".*\}: oh$/) });
+    expect(failure).toMatchObject({
+      kind: "threw",
+      what: expect.stringMatching(/^node a, step on \{.*"do".*\}: oh$/),
+    });
     const observe = () => ({
       step: () => {
         throw new Error("mine");
@@ -186,7 +219,10 @@ describe("a mistake", () => {
 
   test("that never ends is one of too many steps", () => {
     const forever = one({ "do it": [send("a", "x", 0)], "note x": [send("a", "x", 0)] });
-    expect(simulate({ ...forever, events: 500 }, { tape: [] }).failure).toMatchObject({ kind: "endless", event: 501 });
+    expect(simulate({ ...forever, events: 500 }, { tape: [] }).failure).toMatchObject({
+      kind: "endless",
+      event: 501,
+    });
   });
 });
 
@@ -206,7 +242,9 @@ test("choices are drawn, as steps of their own", () => {
       observe: () => ({
         step: ({ action, args, before }) => {
           if (action === "choice") drawn.add(args.index);
-          return action !== "choice" && before.nodes.a.choice !== undefined ? "something came before the choice" : undefined;
+          return action !== "choice" && before.nodes.a.choice !== undefined
+            ? "something came before the choice"
+            : undefined;
         },
       }),
       events: 30,
@@ -218,6 +256,11 @@ test("choices are drawn, as steps of their own", () => {
 
 test("a workload that asks a stranger is told so", () => {
   const { workload, ...rest } = counting();
-  const run = { ...rest, workload: { ...workload, next: () => ({ to: "q", command: { type: "count" } as const }) } };
-  expect(() => simulate(run, { seed: 1 })).toThrow('The workload\'s `next` asks "q"; the nodes are p, b.');
+  const run = {
+    ...rest,
+    workload: { ...workload, next: () => ({ to: "q", command: { type: "count" } as const }) },
+  };
+  expect(() => simulate(run, { seed: 1 })).toThrow(
+    'The workload\'s `next` asks "q"; the nodes are p, b.',
+  );
 });

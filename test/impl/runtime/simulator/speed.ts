@@ -14,7 +14,11 @@ const simulation = (core: keyof typeof relays, isObserved: boolean): Simulation<
     impatient: "asks again",
   },
   faulty: 120_000,
-  ...(isObserved && { observe: () => ({ step: ({ after }) => (after.network.length > 1_000 ? "crowded" : undefined) }) }),
+  ...(isObserved && {
+    observe: () => ({
+      step: ({ after }) => (after.network.length > 1_000 ? "crowded" : undefined),
+    }),
+  }),
 });
 
 const measure = (run: Simulation<Relay>, seeds: number): number => {
@@ -35,6 +39,8 @@ for (const core of ["spreading", "immer"] as const) {
     const run = simulation(core, isObserved);
     measure(run, 3);
     const rate = Math.max(...[1, 2, 3].map(() => measure(run, 10)));
-    process.stdout.write(`${core}${isObserved ? ", observed" : ""}: ${Math.round(rate).toLocaleString("en")} events/s\n`);
+    process.stdout.write(
+      `${core}${isObserved ? ", observed" : ""}: ${Math.round(rate).toLocaleString("en")} events/s\n`,
+    );
   }
 }

@@ -38,7 +38,11 @@ test("any list of whole numbers is a tape", async () => {
     fc.property(fc.array(fc.nat()), (entries) => {
       const tape = new Tape({ tape: entries });
       for (const [ten, three, , five] of many(tape)) {
-        expect([Number(ten) < 10, Number(three) < 3, Number(five) >= 5 && Number(five) <= 9]).toEqual([true, true, true]);
+        expect([
+          Number(ten) < 10,
+          Number(three) < 3,
+          Number(five) >= 5 && Number(five) <= 9,
+        ]).toEqual([true, true, true]);
       }
       expect(many(new Tape({ tape: tape.entries }))).toEqual(many(new Tape({ tape: entries })));
     }),
@@ -69,7 +73,9 @@ describe("chances are what they say", () => {
   });
 
   test("a choice among none is refused", () => {
-    expect(() => new Tape({ seed: 1 }).choose(0)).toThrow("A choice among 0 possibilities is none; at least one is needed.");
+    expect(() => new Tape({ seed: 1 }).choose(0)).toThrow(
+      "A choice among 0 possibilities is none; at least one is needed.",
+    );
   });
 });
 
@@ -78,7 +84,8 @@ test("random numbers have 32 bits, all of which vary, and seeds next to one anot
   for (const seed of [0, 1, 2, 2 ** 32, 2 ** 40 + 1]) {
     const drawn = numbers(seed);
     expect(drawn.every((n) => Number.isInteger(n) && n >= 0 && n < 2 ** 32)).toBe(true);
-    for (let bit = 0; bit < 32; bit++) expect(drawn.filter((n) => (n >>> bit) & 1).length / 1_000).toBeCloseTo(0.5, 0.9);
+    for (let bit = 0; bit < 32; bit++)
+      expect(drawn.filter((n) => (n >>> bit) & 1).length / 1_000).toBeCloseTo(0.5, 0.9);
   }
   expect(new Set([0, 1, 2, 2 ** 32, 2 ** 40 + 1].map((seed) => numbers(seed)[0])).size).toBe(5);
 });

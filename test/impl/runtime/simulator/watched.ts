@@ -1,5 +1,9 @@
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
-import type { Observed, Outcome, Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
+import type {
+  Observed,
+  Outcome,
+  Simulation,
+} from "../../../../impl/runtime/simulator/simulation.ts";
 import type { Source } from "../../../../impl/runtime/simulator/tape.ts";
 import { lostNumber, type Mistake, pair, type Tally, tally } from "../tally.ts";
 
@@ -18,7 +22,10 @@ export const counting = (mistake?: Mistake): Simulation<Tally> => ({
 });
 
 /** A run, and every step of it. */
-export const watched = (simulation: Simulation<Tally>, source: Source): { outcome: Outcome; steps: Observed<Tally>[] } => {
+export const watched = (
+  simulation: Simulation<Tally>,
+  source: Source,
+): { outcome: Outcome; steps: Observed<Tally>[] } => {
   const steps: Observed<Tally>[] = [];
   const observe = () => {
     const inner = simulation.observe?.();

@@ -16,8 +16,10 @@ const open = async (address: Address, allowHalfOpen = false): Promise<Socket> =>
   return socket;
 };
 
-const closed = (socket: Socket): Promise<unknown> => new Promise((resolve) => socket.on("close", resolve));
-const ends = (promise: Promise<unknown>): Promise<boolean> => Promise.race([promise.then(() => true), sleep(20_000, false)]);
+const closed = (socket: Socket): Promise<unknown> =>
+  new Promise((resolve) => socket.on("close", resolve));
+const ends = (promise: Promise<unknown>): Promise<boolean> =>
+  Promise.race([promise.then(() => true), sleep(20_000, false)]);
 
 const secureNode = async (limits: object) => {
   const security = securityOf(authority().issue("ann"));
@@ -44,7 +46,10 @@ test("a handshake that stalls or trickles is closed, and a finished one is not",
   expect(await ends(Promise.all([closed(silent), closed(slow)]))).toBe(true);
   const reasons = events.flatMap((event) => (event.kind === "closed" ? [event.why] : []));
   expect(reasons).toEqual(Array(2).fill("no TLS handshake within 1000 ms"));
-  expect(await talking.request({ type: "Say", text: "after" })).toEqual({ type: "Said", text: "after" });
+  expect(await talking.request({ type: "Say", text: "after" })).toEqual({
+    type: "Said",
+    text: "after",
+  });
 });
 
 test("the oldest handshake gives way when too many are pending", async () => {
@@ -59,7 +64,9 @@ test("a status that fails closes the connection, and not the process", async () 
   const status = () => Promise.reject(new Error("no status"));
   const { transport, events } = await parrot("ann", { peers: {}, status });
   await expect(askStatus(transport.address, 20_000)).rejects.toThrow();
-  expect(events).toContainEqual(expect.objectContaining({ why: "the status could not be sent: no status" }));
+  expect(events).toContainEqual(
+    expect.objectContaining({ why: "the status could not be sent: no status" }),
+  );
 });
 
 test("a Redis client that was refused and stays connected does not block the close", async () => {

@@ -12,6 +12,11 @@ test.each([
   expect(addressOf(addressText({ host, port }))).toEqual({ host, port });
 });
 
-test.each(["", "host", "host:", "host:70000", "::1:7001", "host:-1", "host:1:2", "host:7001 "])("%j is no address", (text) => {
-  expect(() => addressOf(text)).toThrow(`${JSON.stringify(text)} is no address; one is host:port`);
-});
+test.each(["", "host", "host:", "host:70000", "::1:7001", "host:-1", "host:1:2", "host:7001 "])(
+  "%j is no address",
+  (text) => {
+    expect(() => addressOf(text)).toThrow(
+      `${JSON.stringify(text)} is no address; one is host:port`,
+    );
+  },
+);

@@ -11,7 +11,9 @@ const divided = async () => {
   const [ann, bob] = [await parrot("ann"), await parrot("bob")];
   const asking = client([ann.transport.address, bob.transport.address], { isBound: () => true });
   [ann.mute, bob.mute] = [true, true];
-  const one = asking.request(say("one"), { timeoutMs: 200 }).catch(({ outcome }: RequestFailed) => outcome);
+  const one = asking
+    .request(say("one"), { timeoutMs: 200 })
+    .catch(({ outcome }: RequestFailed) => outcome);
   await until("ann is asked", () => ann.asked.length === 1);
   await ann.transport.close();
   expect(await one).toBe("unknown");
@@ -43,7 +45,9 @@ test("what is new waits for its turn, so that a node that is always asked more i
 test("what is new is asked of who is connected once nothing is under way that belongs elsewhere", async () => {
   const { bob, asking, two, answerTwo } = await divided();
   bob.mute = false;
-  const one = asking.request(say("one"), { seq: 1, timeoutMs: 100 }).catch(({ outcome }: RequestFailed) => outcome);
+  const one = asking
+    .request(say("one"), { seq: 1, timeoutMs: 100 })
+    .catch(({ outcome }: RequestFailed) => outcome);
   const three = asking.request(say("three"));
   expect([await one, (await three).text]).toEqual(["unknown", "three"]);
   answerTwo();

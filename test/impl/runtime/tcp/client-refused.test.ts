@@ -14,7 +14,11 @@ describe("a request that no node can make anything of", () => {
   test("is refused at once, and those beside it are answered", async () => {
     const ann = await parrot("ann");
     const asking = client([ann.transport.address]);
-    const [before, refused, after] = [asking.request(say("a")), failure(asking.request(nonsense)), asking.request(say("b"))];
+    const [before, refused, after] = [
+      asking.request(say("a")),
+      failure(asking.request(nonsense)),
+      asking.request(say("b")),
+    ];
     expect(await refused).toMatchObject({
       outcome: "not-sent",
       message: expect.stringMatching(/^refused: no command of parrot: .*: it was not done$/),
@@ -25,7 +29,9 @@ describe("a request that no node can make anything of", () => {
 
   test("is refused here if it is no object, and leaves nothing behind", async () => {
     const asking = client([nowhere], { isBound: ({ type }) => type === "Say", timeoutMs: 1 });
-    await expect(asking.request(null as unknown as ReturnType<typeof say>)).rejects.toThrow("a command is an object");
+    await expect(asking.request(null as unknown as ReturnType<typeof say>)).rejects.toThrow(
+      "a command is an object",
+    );
     // A timer that had been left behind would end the process by now.
     expect(await failure(asking.request(say("a")))).toMatchObject({ outcome: "not-sent" });
   });

@@ -32,7 +32,8 @@ const puppetNode = async () => {
       decoder.push(chunk);
       for (let frame = decoder.next(); frame; frame = decoder.next()) {
         frames.push(frame);
-        if (frame.type === "hello") socket.write(number === 1 ? hello : Buffer.concat([hello, reply]));
+        if (frame.type === "hello")
+          socket.write(number === 1 ? hello : Buffer.concat([hello, reply]));
         else if (number === 1) socket.destroy();
       }
     });
@@ -63,7 +64,9 @@ describe("when a connection is lost", () => {
     ann.mute = false;
     between.cut();
     expect(await answer).toEqual({ type: "Said", text: "hello" });
-    expect(ann.asked).toEqual([1, 1].map((seq) => ({ session: asking.session, seq, text: "hello" })));
+    expect(ann.asked).toEqual(
+      [1, 1].map((seq) => ({ session: asking.session, seq, text: "hello" })),
+    );
   });
 
   test("what is to be asked once is not asked again: its outcome is unknown", async () => {
@@ -79,7 +82,10 @@ describe("when a connection is lost", () => {
       outcome: "unknown",
       message: expect.stringContaining("the connection was lost before the answer"),
     });
-    expect(await asking.request(say("hello again"), { once: true })).toEqual({ type: "Said", text: "hello again" });
+    expect(await asking.request(say("hello again"), { once: true })).toEqual({
+      type: "Said",
+      text: "hello again",
+    });
     expect(ann.asked.map(({ text }) => text)).toEqual(["hello", "hello again"]);
   });
 
@@ -112,7 +118,10 @@ describe("when a connection is lost", () => {
       // Asked for again by its number, it still belongs to ann.
       const again = await parrot("ann", { listen: ann.transport.address });
       expect(await asking.request(say("hello"), { seq })).toEqual({ type: "Said", text: "hello" });
-      expect([again.asked.map(({ text }) => text), bob.asked.map(({ text }) => text)]).toEqual([["hello"], ["new"]]);
+      expect([again.asked.map(({ text }) => text), bob.asked.map(({ text }) => text)]).toEqual([
+        ["hello"],
+        ["new"],
+      ]);
     });
 
     test("has an unknown outcome if that node has lost its disk", async () => {
@@ -172,7 +181,10 @@ describe("a request that has no answer in time", () => {
       message: "no answer within 300 ms: whether it was done is unknown",
     });
     ann.mute = false;
-    expect(await asking.request(say("hello"), { seq: error.seq })).toEqual({ type: "Said", text: "hello" });
+    expect(await asking.request(say("hello"), { seq: error.seq })).toEqual({
+      type: "Said",
+      text: "hello",
+    });
     expect(ann.asked.map(({ seq }) => seq)).toEqual([1, 1]);
     await asking.request(say("next"));
     expect(ann.asked.at(-1)?.seq).toBe(2);
@@ -184,21 +196,34 @@ describe("a request that has no answer in time", () => {
     const asking = client([ann.transport.address]);
     const { seq } = await failure(asking.request(say("hello"), { timeoutMs: 100 }));
     await ann.transport.close();
-    expect(await failure(asking.request(say("hello"), { seq, timeoutMs: 100 }))).toMatchObject({ outcome: "unknown", seq });
+    expect(await failure(asking.request(say("hello"), { seq, timeoutMs: 100 }))).toMatchObject({
+      outcome: "unknown",
+      seq,
+    });
     await asking.close();
-    expect(await failure(asking.request(say("hello"), { seq }))).toMatchObject({ outcome: "unknown", seq });
+    expect(await failure(asking.request(say("hello"), { seq }))).toMatchObject({
+      outcome: "unknown",
+      seq,
+    });
   });
 
-  test.each([2 ** 31, Number.POSITIVE_INFINITY])("is waited for, however long %d ms are", async (timeoutMs) => {
-    const ann = await parrot("ann");
-    expect(await client([ann.transport.address]).request(say("hello"), { timeoutMs })).toEqual({ type: "Said", text: "hello" });
-  });
+  test.each([2 ** 31, Number.POSITIVE_INFINITY])(
+    "is waited for, however long %d ms are",
+    async (timeoutMs) => {
+      const ann = await parrot("ann");
+      expect(await client([ann.transport.address]).request(say("hello"), { timeoutMs })).toEqual({
+        type: "Said",
+        text: "hello",
+      });
+    },
+  );
 
   test("was not done if it reached nobody", async () => {
     const error = await failure(client([nowhere]).request(say("hello"), { timeoutMs: 100 }));
     expect(error).toMatchObject({
       outcome: "not-sent",
-      message: "no answer within 100 ms (127.0.0.1:9: ECONNREFUSED): it was not sent, so it was not done",
+      message:
+        "no answer within 100 ms (127.0.0.1:9: ECONNREFUSED): it was not sent, so it was not done",
     });
   });
 });
@@ -241,7 +266,9 @@ describe("a client that no node wants", () => {
 
 test("a result that the client does not understand is no result", async () => {
   const ann = await parrot("ann");
-  const asking = client([ann.transport.address], { isResult: (value): value is never => value === undefined });
+  const asking = client([ann.transport.address], {
+    isResult: (value): value is never => value === undefined,
+  });
   expect(await failure(asking.request(say("hello")))).toMatchObject({
     outcome: "unknown",
     message: "the answer is no result of parrot: whether it was done is unknown",
@@ -260,7 +287,9 @@ describe("mistakes of the caller", () => {
   test("a number that is under way already", async () => {
     const asking = client([nowhere]);
     const first = failure(asking.request(say("hello")));
-    await expect(asking.request(say("hello"), { seq: 1 })).rejects.toThrow("request 1 of this session is under way already");
+    await expect(asking.request(say("hello"), { seq: 1 })).rejects.toThrow(
+      "request 1 of this session is under way already",
+    );
     await asking.close();
     expect((await first).message).toMatch(/^the client was closed/);
   });
@@ -278,6 +307,8 @@ test("a client that is closed leaves, and asks nothing more", async () => {
   await until("it is asked", () => ann.asked.length === 1);
   await asking.close();
   expect(await answer).toMatchObject({ outcome: "unknown" });
-  await until("ann notices", () => ann.events.some((event) => event.kind === "closed" && event.from === asking.session));
+  await until("ann notices", () =>
+    ann.events.some((event) => event.kind === "closed" && event.from === asking.session),
+  );
   await expect(asking.request(say("late"))).rejects.toThrow("the client was closed");
 });

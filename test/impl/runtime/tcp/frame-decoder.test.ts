@@ -17,7 +17,8 @@ const decoded = (chunks: readonly Uint8Array[], most = MOST) => {
 };
 
 function* rest(decoder: ReturnType<typeof frameDecoder>) {
-  for (let frame = decoder.next(); frame; frame = decoder.next()) yield { type: frame.type, payload: [...frame.payload] };
+  for (let frame = decoder.next(); frame; frame = decoder.next())
+    yield { type: frame.type, payload: [...frame.payload] };
 }
 
 const type = fc.constantFrom<FrameType>("hello", "refusal", "message", "request", "reply", "beat");
@@ -25,7 +26,11 @@ const frame = fc.record({ type, payload: fc.uint8Array({ maxLength: 300 }) });
 
 /** The bytes cut at these places, which may coincide: then a chunk is empty. */
 const cutAt = (bytes: Buffer, places: readonly number[]): Buffer[] => {
-  const sorted = [0, ...places.map((place) => place % (bytes.length + 1)).sort((a, b) => a - b), bytes.length];
+  const sorted = [
+    0,
+    ...places.map((place) => place % (bytes.length + 1)).sort((a, b) => a - b),
+    bytes.length,
+  ];
   return sorted.slice(1).map((place, index) => bytes.subarray(sorted[index], place));
 };
 
@@ -34,10 +39,17 @@ const streamOf = (frames: readonly { type: FrameType; payload: Uint8Array }[]): 
 
 test("frames come out as they went in, however the stream is cut", () => {
   fc.assert(
-    fc.property(fc.array(frame, { maxLength: 8 }), fc.array(fc.nat(3000), { maxLength: 12 }), (frames, places) => {
-      const wanted = frames.map(({ type, payload }) => ({ type, payload: [...payload] }));
-      expect(decoded(cutAt(streamOf(frames), places))).toEqual({ frames: wanted, partial: false });
-    }),
+    fc.property(
+      fc.array(frame, { maxLength: 8 }),
+      fc.array(fc.nat(3000), { maxLength: 12 }),
+      (frames, places) => {
+        const wanted = frames.map(({ type, payload }) => ({ type, payload: [...payload] }));
+        expect(decoded(cutAt(streamOf(frames), places))).toEqual({
+          frames: wanted,
+          partial: false,
+        });
+      },
+    ),
     { numRuns: 2000 },
   );
 });
@@ -50,7 +62,8 @@ test("two frames, cut at every place and at every two places, and byte by byte",
   const stream = streamOf(frames);
   const wanted = frames.map(({ type, payload }) => ({ type, payload: [...payload] }));
   for (let i = 0; i <= stream.length; i++)
-    for (let j = i; j <= stream.length; j++) expect(decoded(cutAt(stream, [i, j])).frames).toEqual(wanted);
+    for (let j = i; j <= stream.length; j++)
+      expect(decoded(cutAt(stream, [i, j])).frames).toEqual(wanted);
   expect(decoded([...stream].map((byte) => Uint8Array.of(byte))).frames).toEqual(wanted);
 });
 
@@ -91,11 +104,23 @@ describe("what can never become a frame is refused at once", () => {
   const unknown = frameOf("beat", new Uint8Array());
   test.each([
     ["a length too small for version and type", header(1), "a frame has length 1; the least is 2"],
-    ["a length above the limit, from four bytes", header(MOST + 3), "payload of 4097 bytes; here the most is 4096"],
+    [
+      "a length above the limit, from four bytes",
+      header(MOST + 3),
+      "payload of 4097 bytes; here the most is 4096",
+    ],
     ["the longest length there is", header(0xffffffff), "here the most is 4096"],
-    ["another version, before the rest has come", header(100, 0, 0, 0, 0, 9), "a frame has version 9; this side knows 1"],
+    [
+      "another version, before the rest has come",
+      header(100, 0, 0, 0, 0, 9),
+      "a frame has version 9; this side knows 1",
+    ],
     ["text of another protocol", Buffer.from("GET / HTTP/1.1\r\n\r\n"), "here the most is 4096"],
-    ["a checksum of other bytes", Buffer.concat([unknown.subarray(0, 9), Buffer.of(3)]), "checksum"],
+    [
+      "a checksum of other bytes",
+      Buffer.concat([unknown.subarray(0, 9), Buffer.of(3)]),
+      "checksum",
+    ],
   ])("%s", (_, bytes, why) => {
     expect(() => decoded([bytes])).toThrow(Malformed);
     expect(() => decoded([bytes])).toThrow(why);

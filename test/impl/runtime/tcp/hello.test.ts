@@ -12,8 +12,18 @@ describe("a hello that is refused is told why, and the connection closed", () =>
   test.each<[string, Partial<NodeHello | ClientHello>, string, string]>([
     ["another cluster", { cluster: "zoo" }, "cluster", 'cluster "zoo" met cluster "aviary"'],
     ["another protocol", { protocol: "raft" }, "protocol", 'protocol "raft" met protocol "parrot"'],
-    ["another version", { version: 2 }, "version", "version 2 of parrot met version 1: run one version everywhere"],
-    ["a node of no member's name", { node: "eve" }, "unknown-node", 'node "eve" is no member of the cluster'],
+    [
+      "another version",
+      { version: 2 },
+      "version",
+      "version 2 of parrot met version 1: run one version everywhere",
+    ],
+    [
+      "a node of no member's name",
+      { node: "eve" },
+      "unknown-node",
+      'node "eve" is no member of the cluster',
+    ],
     [
       "a member with another disk",
       { incarnation },
@@ -21,15 +31,27 @@ describe("a hello that is refused is told why, and the connection closed", () =>
       'node "bob" was known as incarnation disk of bob and comes as',
     ],
     ["itself", { node: "ann", incarnation: "disk of ann" }, "self", 'node "ann" reached itself'],
-    ["another one of its name", { node: "ann", incarnation }, "self", 'two nodes call themselves "ann"'],
-    ["a client of another cluster", { role: "client", session: "s", cluster: "zoo" }, "cluster", 'cluster "zoo" met'],
+    [
+      "another one of its name",
+      { node: "ann", incarnation },
+      "self",
+      'two nodes call themselves "ann"',
+    ],
+    [
+      "a client of another cluster",
+      { role: "client", session: "s", cluster: "zoo" },
+      "cluster",
+      'cluster "zoo" met',
+    ],
   ])("%s", async (_, hello, code, why) => {
     const ann = await parrot("ann", { met: new Map([["bob", "disk of bob"]]) });
     const other = stranger(ann.transport.address);
     other.send(helloFrame(hello));
     expect(await other.refusal()).toMatchObject({ code, why: expect.stringContaining(why) });
     expect(other.received).toHaveLength(1);
-    await until("ann says so", () => ann.events.some((event) => event.kind === "closed" && event.why.includes(why)));
+    await until("ann says so", () =>
+      ann.events.some((event) => event.kind === "closed" && event.why.includes(why)),
+    );
   });
 
   test("no hello at all", async () => {
@@ -39,12 +61,24 @@ describe("a hello that is refused is told why, and the connection closed", () =>
   });
 
   test.each([
-    ["a message instead", frameOf("message", packed({ type: "Heard", text: "psst" })), "a message before the hello"],
+    [
+      "a message instead",
+      frameOf("message", packed({ type: "Heard", text: "psst" })),
+      "a message before the hello",
+    ],
     ["no map", frameOf("hello", packed([1])), "the hello is not one of Quorate's"],
-    ["another magic", frameOf("hello", packed({ magic: "kafka" })), "the hello is not one of Quorate's"],
+    [
+      "another magic",
+      frameOf("hello", packed({ magic: "kafka" })),
+      "the hello is not one of Quorate's",
+    ],
     ["an empty name", helloFrame({ node: "" }), "the hello is not one of Quorate's"],
     ["one of 5,000 bytes", helloFrame({ cluster: "x".repeat(5000) }), "here the most is 4096"],
-    ["two at once", Buffer.concat([helloFrame(), helloFrame()]), "a hello before the hello was answered"],
+    [
+      "two at once",
+      Buffer.concat([helloFrame(), helloFrame()]),
+      "a hello before the hello was answered",
+    ],
   ])("%s", async (_, bytes, why) => {
     const ann = await parrot("ann");
     const other = stranger(ann.transport.address);
@@ -57,7 +91,9 @@ describe("who dials checks who answers", () => {
   test("a node that reaches itself says so", async () => {
     const ann = await parrot("ann");
     ann.transport.moved("bob", ann.transport.address);
-    await until("a refusal", () => ann.events.some((event) => event.kind === "unreachable" && event.refusal?.code === "self"));
+    await until("a refusal", () =>
+      ann.events.some((event) => event.kind === "unreachable" && event.refusal?.code === "self"),
+    );
     expect(ann.transport.connected()).toEqual([]);
   });
 
@@ -66,21 +102,29 @@ describe("who dials checks who answers", () => {
     const [ann, col] = [await parrot("ann", { peers }), await parrot("col", { peers })];
     ann.transport.moved("bob", col.transport.address);
     await until("a refusal", () =>
-      ann.events.some((event) => event.kind === "unreachable" && event.refusal?.code === "wrong-node"),
+      ann.events.some(
+        (event) => event.kind === "unreachable" && event.refusal?.code === "wrong-node",
+      ),
     );
-    expect(ann.events.find((event) => event.kind === "unreachable" && event.refusal)).toMatchObject({
-      why: 'node "col" answers at the address of "bob"',
-    });
+    expect(ann.events.find((event) => event.kind === "unreachable" && event.refusal)).toMatchObject(
+      {
+        why: 'node "col" answers at the address of "bob"',
+      },
+    );
   });
 
   test("both ends of two clusters hear of it, and neither sends a message", async () => {
     const [ann, bob] = [await parrot("ann"), await parrot("bob", { cluster: "zoo" })];
     ann.transport.moved("bob", bob.transport.address);
     ann.transport.send("bob", { type: "Heard", text: "psst" });
-    await until("a refusal", () => ann.events.some((event) => event.kind === "unreachable" && event.refusal));
-    expect(ann.events.find((event) => event.kind === "unreachable" && event.refusal)).toMatchObject({
-      refusal: { code: "cluster", why: 'cluster "aviary" met cluster "zoo"' },
-    });
+    await until("a refusal", () =>
+      ann.events.some((event) => event.kind === "unreachable" && event.refusal),
+    );
+    expect(ann.events.find((event) => event.kind === "unreachable" && event.refusal)).toMatchObject(
+      {
+        refusal: { code: "cluster", why: 'cluster "aviary" met cluster "zoo"' },
+      },
+    );
     expect(bob.heard).toEqual([]);
   });
 });
@@ -155,7 +199,8 @@ describe("a node is met once", () => {
       await until("the older one is closed", () => first.closed);
       expect(second.closed).toBe(false);
     }
-    const replaced = () => ann.events.filter((event) => event.kind === "closed" && /^replaced/.test(event.why));
+    const replaced = () =>
+      ann.events.filter((event) => event.kind === "closed" && /^replaced/.test(event.why));
     await until("ann says so of both", () => replaced().length === 2);
   });
 });

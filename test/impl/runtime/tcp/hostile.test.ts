@@ -26,7 +26,10 @@ const work = async (limits = {}): Promise<Work> => {
   const loop = (async () => {
     while (!over) {
       bob.transport.send("ann", heard(String(sent++)));
-      expect(await asking.request(say(String(answered)))).toEqual({ type: "Said", text: String(answered++) });
+      expect(await asking.request(say(String(answered)))).toEqual({
+        type: "Said",
+        text: String(answered++),
+      });
     }
   })();
   onTestFinished(() => {
@@ -39,12 +42,17 @@ const work = async (limits = {}): Promise<Work> => {
       await until("ten more answers", () => answered >= last + 10);
       over = true;
       await loop;
-      await until("all messages have come", () => ann.heard.filter(({ from }) => from === "bob").length === sent);
+      await until(
+        "all messages have come",
+        () => ann.heard.filter(({ from }) => from === "bob").length === sent,
+      );
       expect(told).toBeGreaterThan(0);
       const mine = [asking.session, "bob"];
-      expect(ann.events.slice(before).filter((event) => event.kind === "closed" && mine.includes(event.from ?? ""))).toEqual(
-        [],
-      );
+      expect(
+        ann.events
+          .slice(before)
+          .filter((event) => event.kind === "closed" && mine.includes(event.from ?? "")),
+      ).toEqual([]);
     },
   };
 };
@@ -68,7 +76,11 @@ const bytes = {
 describe("after a hello", () => {
   const asNode = [
     ["a wrong checksum", bytes.checksum, "checksum"],
-    ["a message that the guard refuses", bytes.guard, 'no message of parrot: {"type":"Heard","text":7}'],
+    [
+      "a message that the guard refuses",
+      bytes.guard,
+      'no message of parrot: {"type":"Heard","text":7}',
+    ],
     ["a message of no known type", bytes.otherType, "no message of parrot"],
     ["what is not plain", bytes.notPlain, "JSON cannot say"],
     ["four gigabytes, it says", bytes.huge, "here the most is 16777216"],
@@ -82,7 +94,11 @@ describe("after a hello", () => {
     ["a request without a number", request(say("psst")), "not a number and what goes with it"],
     ["a number that is none", request([0.5, say("psst")]), "not a number and what goes with it"],
     ["a message", message(heard("psst")), "a message from a client"],
-    ["a megabyte and one byte", frameOf("request", new Uint8Array(2 ** 20 + 1)), "here the most is 1048576"],
+    [
+      "a megabyte and one byte",
+      frameOf("request", new Uint8Array(2 ** 20 + 1)),
+      "here the most is 1048576",
+    ],
     [
       "what is nested 17 deep",
       frameOf("request", Buffer.concat([Buffer.alloc(17, 0x91), Buffer.of(1)])),
@@ -92,7 +108,9 @@ describe("after a hello", () => {
   const col = helloFrame({ node: "col", incarnation: "disk of col" });
   const cases = [
     ...asNode.map(([name, sent, why]) => [name, "a node", col, sent, why] as const),
-    ...asClient.map(([name, sent, why]) => [name, "a client", clientHello("mallory"), sent, why] as const),
+    ...asClient.map(
+      ([name, sent, why]) => [name, "a client", clientHello("mallory"), sent, why] as const,
+    ),
   ];
 
   test.each(cases)("%s, from %s", async (_, __, hello, sent, why) => {
@@ -114,7 +132,9 @@ describe("after a hello", () => {
     other.send(Buffer.concat([message(heard("before")), bytes.guard, message(heard("after"))]));
     expect((await other.refusal())?.code).toBe("malformed");
     await goesOn();
-    expect(ann.heard.filter(({ from }) => from === "col")).toEqual([{ from: "col", text: "before" }]);
+    expect(ann.heard.filter(({ from }) => from === "col")).toEqual([
+      { from: "col", text: "before" },
+    ]);
   });
 
   test("a frame that drips in byte by byte, and never ends", async () => {
@@ -138,7 +158,9 @@ describe("after a hello", () => {
     await other.welcome();
     other.send(message(heard("psst")).subarray(0, -1));
     other.socket.end();
-    await until("it is closed", () => ann.events.some((event) => event.kind === "closed" && event.from === "col"));
+    await until("it is closed", () =>
+      ann.events.some((event) => event.kind === "closed" && event.from === "col"),
+    );
     const closed = ann.events.find((event) => event.kind === "closed" && event.from === "col");
     expect(closed).toMatchObject({ why: "closed by the other side in the middle of a frame" });
     await goesOn();
@@ -150,7 +172,8 @@ describe("after a hello", () => {
     other.send(clientHello("deaf"));
     await other.welcome();
     other.socket.pause();
-    const closed = () => ann.events.find((event) => event.kind === "closed" && event.from === "deaf");
+    const closed = () =>
+      ann.events.find((event) => event.kind === "closed" && event.from === "deaf");
     const long = request([1, say("x".repeat(100_000))]);
     while (!closed() && !other.socket.destroyed) {
       other.send(long);
@@ -196,7 +219,10 @@ describe("before a hello", () => {
       await until("it is connected", () => other.socket.readyState === "open");
       crowd.push(other);
     }
-    expect(await crowd[0].refusal()).toEqual({ code: "busy", why: "too many connections without a hello" });
+    expect(await crowd[0].refusal()).toEqual({
+      code: "busy",
+      why: "too many connections without a hello",
+    });
     await until("seven are gone", () => crowd.filter(({ closed }) => closed).length === 7);
     expect(crowd.slice(7).some(({ closed }) => closed)).toBe(false);
     const polite = client([ann.transport.address]);

@@ -25,13 +25,18 @@ const follow = (link: Links["link"], run: Run): void => {
     run.map(([action, text]) => {
       const message = ids[Number(text)];
       const m = { type: "Data", from: unobserved, to: unobserved, message } as const;
-      return [action, { does: action === "send" ? { action, args: { message } } : { action, args: { m } } }];
+      return [
+        action,
+        { does: action === "send" ? { action, args: { message } } : { action, args: { m } } },
+      ];
     }),
   );
 };
 
 const delivered = (run: Run, text: string) =>
-  until(`message ${text} is delivered`, () => run.some((step) => step[0] === "deliver" && step[1] === text));
+  until(`message ${text} is delivered`, () =>
+    run.some((step) => step[0] === "deliver" && step[1] === text),
+  );
 
 /** Three requests that are not answered. The connection is cut after the first has arrived, and before the second can. */
 const ask = async (run: Run, address: Address): Promise<void> => {
@@ -50,7 +55,10 @@ test("messages between nodes have a fair-loss link", async () => {
   // A busy machine must not end a connection.
   const options = { peers: {}, limits: { silentBeats: 4_000 } };
   const ann = await parrot("ann", options);
-  const bob = await parrot("bob", { ...options, message: (_, { text }) => void run.push(["deliver", text]) });
+  const bob = await parrot("bob", {
+    ...options,
+    message: (_, { text }) => void run.push(["deliver", text]),
+  });
   const between = await relay(bob.transport.address);
   bob.transport.joined("ann", ann.transport.address);
   ann.transport.joined("bob", between.address);
@@ -72,7 +80,10 @@ test("messages between nodes have a fair-loss link", async () => {
 
 test("requests have a stubborn link to the transport, which is neither of the others", async () => {
   const run: Run = [];
-  const bob = await parrot("bob", { peers: {}, request: (_session, _seq, { text }) => void run.push(["deliver", text]) });
+  const bob = await parrot("bob", {
+    peers: {},
+    request: (_session, _seq, { text }) => void run.push(["deliver", text]),
+  });
   await ask(run, bob.transport.address);
   follow("stubborn", run);
   expect(() => follow("fair-loss", run)).toThrow(/deliver/);
@@ -97,7 +108,10 @@ test("requests have a perfect link to a protocol of the kit", async () => {
       serve: { Say: (_, { text }) => void run.push(["deliver", text]) },
     },
   );
-  const { node, close } = await start(listener, { data: temporaryFolder(), cluster: common.cluster });
+  const { node, close } = await start(listener, {
+    data: temporaryFolder(),
+    cluster: common.cluster,
+  });
   onTestFinished(() => close());
   await ask(run, node.address);
   follow("perfect", run);

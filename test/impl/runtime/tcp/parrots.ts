@@ -3,7 +3,11 @@ import { isMatching, P } from "ts-pattern";
 import { onTestFinished } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { type Client, type ClientOptions, connect } from "../../../../impl/runtime/tcp/client.ts";
-import { openTransport, type Transport, type TransportOptions } from "../../../../impl/runtime/tcp/transport.ts";
+import {
+  openTransport,
+  type Transport,
+  type TransportOptions,
+} from "../../../../impl/runtime/tcp/transport.ts";
 import type { TransportEvent } from "../../../../impl/runtime/tcp/transport-event.ts";
 
 export interface Parrot {
@@ -31,7 +35,13 @@ export const loopback = (port = 0): Address => ({ host: "127.0.0.1", port });
 export const nowhere = loopback(9);
 
 /** Beats that are quick enough for a test to wait for some of them. */
-export const quick = { beatMs: 25, helloBeats: 40, silentBeats: 20, backoffMs: [5, 50], lingerMs: 100 } as const;
+export const quick = {
+  beatMs: 25,
+  helloBeats: 40,
+  silentBeats: 20,
+  backoffMs: [5, 50],
+  lingerMs: 100,
+} as const;
 
 export const common = { cluster: "aviary", protocol: "parrot", version: 1 } as const;
 
@@ -39,7 +49,10 @@ const isMessage = isMatching({ type: "Heard", text: P.string } as const);
 const isCommand = isMatching({ type: "Say", text: P.string } as const);
 const isResult = isMatching({ type: "Said", text: P.string } as const);
 
-export const parrot = async (self: string, options: Partial<TransportOptions<Parrot>> = {}): Promise<Parroting> => {
+export const parrot = async (
+  self: string,
+  options: Partial<TransportOptions<Parrot>> = {},
+): Promise<Parroting> => {
   const node = { heard: [], asked: [], events: [], mute: false } as unknown as {
     -readonly [K in keyof Parroting]: Parroting[K];
   };
@@ -65,14 +78,19 @@ export const parrot = async (self: string, options: Partial<TransportOptions<Par
 };
 
 /** Two that know where the other is. */
-export const pair = async (options: Partial<TransportOptions<Parrot>> = {}): Promise<{ ann: Parroting; bob: Parroting }> => {
+export const pair = async (
+  options: Partial<TransportOptions<Parrot>> = {},
+): Promise<{ ann: Parroting; bob: Parroting }> => {
   const [ann, bob] = [await parrot("ann", options), await parrot("bob", options)];
   ann.transport.moved("bob", bob.transport.address);
   bob.transport.moved("ann", ann.transport.address);
   return { ann, bob };
 };
 
-export const client = (addresses: readonly Address[], options: Partial<ClientOptions<Parrot>> = {}): Client<Parrot> => {
+export const client = (
+  addresses: readonly Address[],
+  options: Partial<ClientOptions<Parrot>> = {},
+): Client<Parrot> => {
   const connected = connect<Parrot>({
     ...common,
     addresses,

@@ -12,7 +12,8 @@ test("plain JSON comes back as it was, but for a key that would reach prototypes
     fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => {
       // MessagePack has no minus zero, as little as JSON text does.
       const text = JSON.stringify(value);
-      if (text.includes('"__proto__":')) expect(() => packed(JSON.parse(text))).toThrow("__proto__");
+      if (text.includes('"__proto__":'))
+        expect(() => packed(JSON.parse(text))).toThrow("__proto__");
       else expect(unpacked(packed(JSON.parse(text)))).toEqual(JSON.parse(text));
     }),
     { numRuns: 5000 },
@@ -74,9 +75,17 @@ describe("what is refused before anything is made of it", () => {
   const deep = (depth: number) => Buffer.concat([Buffer.alloc(depth, 0x91), Buffer.of(1)]);
   test.each([
     ["nothing", Buffer.of(), "ends before its value"],
-    ["a list of four billion in five bytes", Buffer.from("ddffffffff", "hex"), "ends before its value"],
+    [
+      "a list of four billion in five bytes",
+      Buffer.from("ddffffffff", "hex"),
+      "ends before its value",
+    ],
     ["a map of four billion", Buffer.from("dfffffffff", "hex"), "ends before its value"],
-    ["lists of millions in one another", Buffer.from("dd01000000".repeat(50), "hex"), "ends before its value"],
+    [
+      "lists of millions in one another",
+      Buffer.from("dd01000000".repeat(50), "hex"),
+      "ends before its value",
+    ],
     ["a text of four billion", Buffer.from("dbffffffff", "hex"), "ends before its value"],
     ["a million lists in one another", deep(1_000_000), "nests deeper than 48"],
     ["half a surrogate pair", encode("\ud800"), "not Unicode"],
@@ -89,23 +98,34 @@ describe("what is refused before anything is made of it", () => {
     ["an extension", encode(new ExtData(7, new Uint8Array(20))), "JSON cannot say"],
     ["the code that is never used", Buffer.of(0xc1), "JSON cannot say"],
     ["a key that is a number", Buffer.of(0x81, 1, 1), "a key that is no text"],
-    ["a second key that is a list", Buffer.of(0x82, 0xa1, 0x61, 1, 0x90, 1), "a key that is no text"],
+    [
+      "a second key that is a list",
+      Buffer.of(0x82, 0xa1, 0x61, 1, 0x90, 1),
+      "a key that is no text",
+    ],
     ["a key that would reach prototypes", encode(JSON.parse('{"__proto__": 1}')), "__proto__"],
   ])("%s", (_, bytes, why) => {
     expect(() => unpacked(bytes)).toThrow(Malformed);
     expect(() => unpacked(bytes)).toThrow(why);
   });
 
-  test.each([DEPTH.request, DEPTH.message])("%d lists in one another pass on both sides, one more on neither", (depth) => {
-    expect(unpacked(packed(nested(depth), depth), depth)).toEqual(nested(depth));
-    expect(() => packed(nested(depth + 1), depth)).toThrow();
-    expect(() => unpacked(deep(depth + 1), depth)).toThrow(Malformed);
-  });
-
-  test.each(["\ud800", `${"x".repeat(300)}\udc00`, Number.NaN, Number.POSITIVE_INFINITY, new Date(0), Buffer.of(1)])(
-    "nobody sends %s",
-    (value) => {
-      expect(() => packed({ value })).toThrow(Malformed);
+  test.each([DEPTH.request, DEPTH.message])(
+    "%d lists in one another pass on both sides, one more on neither",
+    (depth) => {
+      expect(unpacked(packed(nested(depth), depth), depth)).toEqual(nested(depth));
+      expect(() => packed(nested(depth + 1), depth)).toThrow();
+      expect(() => unpacked(deep(depth + 1), depth)).toThrow(Malformed);
     },
   );
+
+  test.each([
+    "\ud800",
+    `${"x".repeat(300)}\udc00`,
+    Number.NaN,
+    Number.POSITIVE_INFINITY,
+    new Date(0),
+    Buffer.of(1),
+  ])("nobody sends %s", (value) => {
+    expect(() => packed({ value })).toThrow(Malformed);
+  });
 });

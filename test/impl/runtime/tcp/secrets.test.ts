@@ -49,34 +49,43 @@ test("no TLS error contains a key, wherever and however it was given", () => {
     for (const mistake of [{ key: form }, { cert: form }, { key: form, ca: lines.join("\n") }]) {
       const error = errorOf(() => securityOf({ ...good, ...mistake } as never));
       expect(error).toMatch(/^RangeError: tls\.(key|cert|ca): /);
-      for (const secret of [lines[1].slice(0, 20), base64.slice(100, 120)]) expect(error).not.toContain(secret);
+      for (const secret of [lines[1].slice(0, 20), base64.slice(100, 120)])
+        expect(error).not.toContain(secret);
     }
 });
 
-test.each(["redis://me:hunter2@127.0.0.1:1", "me:hunter2@127.0.0.1:1", "redis://me:hunter2,x@127.0.0.1:1"])(
-  "the password of %s is not repeated",
-  async (url) => {
-    const node = ["run", "raft", "--id", "a", "--data", temporaryFolder()];
-    const errors = [
-      errorOf(() => placesOf(url)),
-      faultsIn(z.object({ address: z.number() }).safeParse({ address: url }).error!, { address: url }),
-      await stderrOf("status", "--at", url),
-      await stderrOf("status", `--url=${url}`),
-      await stderrOf(...node, "--peers", url),
-      await stderrOf(...node, "--peers", `a=${url}`),
-      await stderrOf(...node, "--listen", url),
-      await stderrOf(...node, "--listen", "127.0.0.1:0", "--redis", url),
-    ];
-    for (const error of errors) expect(error).not.toMatch(/hunter2|^$/);
-  },
-);
+test.each([
+  "redis://me:hunter2@127.0.0.1:1",
+  "me:hunter2@127.0.0.1:1",
+  "redis://me:hunter2,x@127.0.0.1:1",
+])("the password of %s is not repeated", async (url) => {
+  const node = ["run", "raft", "--id", "a", "--data", temporaryFolder()];
+  const errors = [
+    errorOf(() => placesOf(url)),
+    faultsIn(z.object({ address: z.number() }).safeParse({ address: url }).error!, {
+      address: url,
+    }),
+    await stderrOf("status", "--at", url),
+    await stderrOf("status", `--url=${url}`),
+    await stderrOf(...node, "--peers", url),
+    await stderrOf(...node, "--peers", `a=${url}`),
+    await stderrOf(...node, "--listen", url),
+    await stderrOf(...node, "--listen", "127.0.0.1:0", "--redis", url),
+  ];
+  for (const error of errors) expect(error).not.toMatch(/hunter2|^$/);
+});
 
 test("the command line does not repeat a key", async () => {
   const ours = authority();
   const { cert, ca } = ours.issue("one");
   const key = readFileSync(ours.issue("other").key, "utf8");
   const status = ["status", "--at", "127.0.0.1:1", "--tls-cert", cert, "--tls-ca", ca];
-  for (const rest of [["--tls-key", key], [`--tls-kye=${key}`], [key], ["--tls-key", ...key.trim().split(/\s+/)]]) {
+  for (const rest of [
+    ["--tls-key", key],
+    [`--tls-kye=${key}`],
+    [key],
+    ["--tls-key", ...key.trim().split(/\s+/)],
+  ]) {
     const error = await stderrOf(...status, ...rest);
     expect(error).toMatch(/is not the key|unknown option/);
     expect(error).not.toContain(key.split("\n")[2]);

@@ -10,7 +10,9 @@ import { isLoopback, securityOf, type TlsOptions } from "../../../../impl/runtim
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { authority } from "./certificates.ts";
 
-test("peers, clients and operators prove who they are, and others get nothing", { timeout: 60_000 }, async () => {
+test("peers, clients and operators prove who they are, and others get nothing", {
+  timeout: 60_000,
+}, async () => {
   const ours = authority();
   const home = temporaryFolder();
   const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
@@ -27,25 +29,40 @@ test("peers, clients and operators prove who they are, and others get nothing", 
       ...(tls && { tls }),
     });
   // Node c has no certificate, so that the other two are the majority.
-  const nodes = await Promise.all([starting("a", ours.issue("a")), starting("b", ours.issue("b")), starting("c")]);
+  const nodes = await Promise.all([
+    starting("a", ours.issue("a")),
+    starting("b", ours.issue("b")),
+    starting("c"),
+  ]);
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.close()))));
   const tls = ours.issue("client");
   const client = connect(casPaxos, { at: [peers.b], tls, timeoutMs: 30_000 });
-  expect(await client.put({ key: "colour", value: "blue" })).toEqual({ type: "value", value: "blue" });
+  expect(await client.put({ key: "colour", value: "blue" })).toEqual({
+    type: "value",
+    value: "blue",
+  });
   await client.close();
   const { peers: seen } = await askStatus(peers.a, 10_000, securityOf(tls));
   expect([seen.b.connected, seen.c.connected]).toEqual([true, false]);
 
   const of = async (stranger?: TlsOptions): Promise<string> => {
-    const asking = connect(casPaxos, { at: [peers.a], timeoutMs: 1_000, ...(stranger && { tls: stranger }) });
-    const failure = await asking.get({ key: "colour" }).then(JSON.stringify, (error: Error) => error.message);
+    const asking = connect(casPaxos, {
+      at: [peers.a],
+      timeoutMs: 1_000,
+      ...(stranger && { tls: stranger }),
+    });
+    const failure = await asking
+      .get({ key: "colour" })
+      .then(JSON.stringify, (error: Error) => error.message);
     await asking.close();
     return failure;
   };
   const another = authority().issue("stranger");
   expect(await of()).toMatch(/no answer within 1000 ms.*was not sent/);
   expect(await of(another)).toContain("self-signed certificate in certificate chain");
-  expect(await of({ ...another, ca: tls.ca })).toContain("the certificate of who connected is not trusted: ");
+  expect(await of({ ...another, ca: tls.ca })).toContain(
+    "the certificate of who connected is not trusted: ",
+  );
   expect(lines.some((line) => line.includes("the other side does not use TLS"))).toBe(true);
 });
 
@@ -54,7 +71,9 @@ test("whoever has no certificate gets none by taking up a session again", async 
   const node = await start(casPaxos, { data: `${temporaryFolder()}/a`, tls: ours.issue("a") });
   onTestFinished(node.close);
   const { ca } = securityOf(ours.issue("client"));
-  const said = (session?: Buffer): Promise<{ readonly text: string; readonly ticket: Buffer | undefined }> =>
+  const said = (
+    session?: Buffer,
+  ): Promise<{ readonly text: string; readonly ticket: Buffer | undefined }> =>
     new Promise((resolve, reject) => {
       let [text, ticket] = ["", undefined as Buffer | undefined];
       const socket = connectTls({ ...node.node.address, ca, ...(session && { session }) });
@@ -82,7 +101,9 @@ test("a node that others can reach says that it uses no TLS", () => {
 test("files that cannot be used are named", () => {
   const ours = authority();
   const [one, other] = [ours.issue("one"), ours.issue("other")];
-  expect(() => securityOf({ ...one, cert: "/nowhere.pem" })).toThrow("tls.cert: cannot read /nowhere.pem: ENOENT");
+  expect(() => securityOf({ ...one, cert: "/nowhere.pem" })).toThrow(
+    "tls.cert: cannot read /nowhere.pem: ENOENT",
+  );
   expect(() => securityOf({ ...one, key: other.key })).toThrow(
     `tls.key: ${other.key} is not the key of the certificate ${one.cert}`,
   );

@@ -55,6 +55,16 @@ export const stranger = (to: Address): Stranger => {
 };
 
 export const helloFrame = (hello: Partial<Hello> = {}): Buffer =>
-  frameOf("hello", helloPayload({ ...common, role: "node", node: "bob", incarnation: "disk of bob", ...hello } as Hello));
+  frameOf(
+    "hello",
+    helloPayload({
+      ...common,
+      role: "node",
+      node: "bob",
+      incarnation: "disk of bob",
+      ...hello,
+    } as Hello),
+  );
 
-export const clientHello = (session: string): Buffer => helloFrame({ role: "client", session } as Partial<Hello>);
+export const clientHello = (session: string): Buffer =>
+  helloFrame({ role: "client", session } as Partial<Hello>);

@@ -8,7 +8,8 @@ import { relay } from "./relay.ts";
 import { stranger } from "./stranger.ts";
 
 const texts = (all: readonly { text: string }[]) => all.map(({ text }) => text);
-const numbers = (count: number, from = 0) => Array.from({ length: count }, (_, i) => String(from + i));
+const numbers = (count: number, from = 0) =>
+  Array.from({ length: count }, (_, i) => String(from + i));
 
 test("messages go both ways, in order, and say from whom they are", async () => {
   const { ann, bob } = await pair();
@@ -27,7 +28,10 @@ test("an attempt that is given up when the node stops does not call the peer unr
   const silent = new Server((socket) => sockets.push(socket.resume()));
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void silent.close());
-  const ann = await parrot("ann", { peers: { bob: loopback((silent.address() as AddressInfo).port) }, limits: {} });
+  const ann = await parrot("ann", {
+    peers: { bob: loopback((silent.address() as AddressInfo).port) },
+    limits: {},
+  });
   await until("ann has called", () => sockets.length > 0);
   await ann.transport.close();
   expect(ann.events.map(({ kind }) => kind)).not.toContain("unreachable");
@@ -65,11 +69,11 @@ test("a long message holds back its repetitions for a while, and nothing else", 
   long.encoded("bob", "State", 2 ** 25);
   long.encoded("col", "State", 2 ** 24);
   now.mockReturnValue(1_999);
-  expect([long.isUnderWay("bob", "State"), long.isUnderWay("bob", "Beat"), long.isUnderWay("col", "State")]).toEqual([
-    true,
-    false,
-    false,
-  ]);
+  expect([
+    long.isUnderWay("bob", "State"),
+    long.isUnderWay("bob", "Beat"),
+    long.isUnderWay("col", "State"),
+  ]).toEqual([true, false, false]);
   now.mockReturnValue(2_000);
   expect(long.isUnderWay("bob", "State")).toBe(false);
 });
@@ -77,12 +81,16 @@ test("a long message holds back its repetitions for a while, and nothing else", 
 test("no more parts are kept than a message may have", () => {
   const parts = new Parts(10);
   parts.add(Buffer.alloc(10));
-  expect(() => parts.end(Buffer.alloc(1))).toThrow("a message has 11 bytes or more; here the most is 10");
+  expect(() => parts.end(Buffer.alloc(1))).toThrow(
+    "a message has 11 bytes or more; here the most is 10",
+  );
 });
 
 test("to send to nobody's name is a mistake of the caller", async () => {
   const ann = await parrot("ann");
-  expect(() => ann.transport.send("eve", heard("psst"))).toThrow('there is no peer "eve"; there are bob');
+  expect(() => ann.transport.send("eve", heard("psst"))).toThrow(
+    'there is no peer "eve"; there are bob',
+  );
 });
 
 test("an address that is taken is an error at once", async () => {
@@ -117,7 +125,9 @@ describe("a peer that comes and goes", () => {
 
   test("attempts that fail are counted, and told with their reason", async () => {
     const ann = await parrot("ann");
-    await until("three attempts", () => ann.events.some((event) => event.kind === "unreachable" && event.attempt === 3));
+    await until("three attempts", () =>
+      ann.events.some((event) => event.kind === "unreachable" && event.attempt === 3),
+    );
     expect(ann.events.find(({ kind }) => kind === "unreachable")).toMatchObject({
       peer: "bob",
       why: "ECONNREFUSED",
@@ -160,8 +170,12 @@ describe("a connection that is open at one end only", () => {
     ann.transport.send("bob", heard("before"));
     await until("the first", () => bob.heard.length === 1);
     between.freeze();
-    await until("ann notices", () => ann.events.some((event) => event.kind === "disconnected" && /silent/.test(event.why)));
-    await until("bob notices", () => bob.events.some((event) => event.kind === "closed" && /silent/.test(event.why)));
+    await until("ann notices", () =>
+      ann.events.some((event) => event.kind === "disconnected" && /silent/.test(event.why)),
+    );
+    await until("bob notices", () =>
+      bob.events.some((event) => event.kind === "closed" && /silent/.test(event.why)),
+    );
     between.thaw();
     ann.transport.send("bob", heard("after"));
     await until("the second", () => bob.heard.length === 2);
@@ -169,7 +183,10 @@ describe("a connection that is open at one end only", () => {
 
   test("an idle connection is not a silent one", async () => {
     const { ann, bob } = await pair({ limits: { silentBeats: 12 } });
-    await until("they are connected", () => ann.transport.connected().length + bob.transport.connected().length === 2);
+    await until(
+      "they are connected",
+      () => ann.transport.connected().length + bob.transport.connected().length === 2,
+    );
     const started = performance.now();
     await until("forty beats have passed", () => performance.now() - started > 40 * quick.beatMs);
     expect(ann.events.filter(({ kind }) => kind === "disconnected")).toEqual([]);
@@ -178,12 +195,16 @@ describe("a connection that is open at one end only", () => {
 
   test("a node that reads nothing for a while is alive, and does not take its peers for silent", async () => {
     const { ann, bob } = await pair({ limits: { silentBeats: 12 } });
-    await until("they are connected", () => ann.transport.connected().length + bob.transport.connected().length === 2);
+    await until(
+      "they are connected",
+      () => ann.transport.connected().length + bob.transport.connected().length === 2,
+    );
     ann.transport.pause();
     const started = performance.now();
     await until("forty beats have passed", () => performance.now() - started > 40 * quick.beatMs);
     ann.transport.resume();
-    for (const { events } of [ann, bob]) expect(events.filter(({ kind }) => kind === "disconnected")).toEqual([]);
+    for (const { events } of [ann, bob])
+      expect(events.filter(({ kind }) => kind === "disconnected")).toEqual([]);
   });
 });
 
@@ -204,7 +225,10 @@ test("a node that is a worker of node:cluster has its port to itself", async () 
   const listen = vi.spyOn(Server.prototype, "listen");
   onTestFinished(() => listen.mockRestore());
   await parrot("ann");
-  expect(listen).toHaveBeenCalledWith(expect.objectContaining({ exclusive: true }), expect.anything());
+  expect(listen).toHaveBeenCalledWith(
+    expect.objectContaining({ exclusive: true }),
+    expect.anything(),
+  );
 });
 
 test("a node is told that messages for it were dropped, once the others have come", async () => {
@@ -222,7 +246,11 @@ test.each([
 ])("told to listen at %s without TLS, a node warns: %s", async (host, warns) => {
   // In fact it stays on loopback.
   const { listen } = Server.prototype;
-  const spy = vi.spyOn(Server.prototype, "listen").mockImplementation(function (this: Server, options, done) {
+  const spy = vi.spyOn(Server.prototype, "listen").mockImplementation(function (
+    this: Server,
+    options,
+    done,
+  ) {
     return listen.call(this, { ...options, ...loopback() }, done);
   });
   onTestFinished(() => spy.mockRestore());

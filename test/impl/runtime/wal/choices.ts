@@ -12,7 +12,10 @@ export const drawn = (seed: number): Choose => {
 };
 
 /** Every sequence of choices that a run can make, up to this many runs: returns whether these were all. */
-export const everyChoice = async (most: number, run: (choose: Choose) => Promise<void>): Promise<boolean> => {
+export const everyChoice = async (
+  most: number,
+  run: (choose: Choose) => Promise<void>,
+): Promise<boolean> => {
   const made: { chosen: number; of: number }[] = [];
   for (let runs = 0; runs < most; runs++) {
     let at = 0;
@@ -20,7 +23,8 @@ export const everyChoice = async (most: number, run: (choose: Choose) => Promise
       if (at === made.length) made.push({ chosen: 0, of });
       return made[at++].chosen;
     });
-    while (made.length > 0 && made[made.length - 1].chosen + 1 === made[made.length - 1].of) made.pop();
+    while (made.length > 0 && made[made.length - 1].chosen + 1 === made[made.length - 1].of)
+      made.pop();
     if (made.length === 0) return true;
     made[made.length - 1].chosen++;
   }

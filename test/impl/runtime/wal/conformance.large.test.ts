@@ -2,7 +2,12 @@
 // no cells: the test makes the spec's records, and what comes back after a crash must be the spec's log.
 import { expect, test } from "vitest";
 import { watch } from "../../../../checker/conform/watch.ts";
-import { type AnySpec, instance, type Mapping, unobserved } from "../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  instance,
+  type Mapping,
+  unobserved,
+} from "../../../../specs/language/index.ts";
 import { writeAheadLog } from "../../../../specs/storage/log-truncation.ts";
 import { drawn } from "./choices.ts";
 import { FakeDisk } from "./fake-disk.ts";
@@ -39,7 +44,9 @@ const run = async (at: number, seed: number, spoil?: (disk: FakeDisk) => void) =
     const append = (action: Step["action"], record: object) => {
       records = [...records, record];
       // Long enough for a second segment.
-      log.append([{ type: "line", number: records.length, text: JSON.stringify(record).padEnd(100) }]);
+      log.append([
+        { type: "line", number: records.length, text: JSON.stringify(record).padEnd(100) },
+      ]);
       step(action);
     };
     for (const by of [1, 2]) {

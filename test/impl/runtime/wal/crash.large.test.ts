@@ -15,9 +15,22 @@ const ahead: Operation = { does: "reopen", options: { segmentBytes: 1_000, ahead
 const workloads: Record<string, readonly Operation[]> = {
   "batches of several records": [append(1, 20, 3), sync, append(60), append(2), sync, append(5)],
   "segments that roll": [append(200), sync, append(150), sync, append(300), sync, append(10), sync],
-  "discards of whole segments": [append(300), sync, append(300), sync, append(300), sync, discard, append(9)],
+  "discards of whole segments": [
+    append(300),
+    sync,
+    append(300),
+    sync,
+    append(300),
+    sync,
+    discard,
+    append(9),
+  ],
   "peers and reopening": [meet("a"), append(30), { does: "reopen" }, append(4), sync, meet("c")],
-  "zeros written ahead": [ahead, ...[1, 170, 15, 2, 700, 200, 3].flatMap((size) => [append(size), sync]), ahead],
+  "zeros written ahead": [
+    ahead,
+    ...[1, 170, 15, 2, 700, 200, 3].flatMap((size) => [append(size), sync]),
+    ahead,
+  ],
 };
 
 const at =
@@ -114,11 +127,17 @@ for (const [error, code] of [
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   {
     weight: 4,
-    arbitrary: fc.record({ does: fc.constant("append"), sizes: fc.array(fc.nat(250), { minLength: 1, maxLength: 4 }) }),
+    arbitrary: fc.record({
+      does: fc.constant("append"),
+      sizes: fc.array(fc.nat(250), { minLength: 1, maxLength: 4 }),
+    }),
   },
   { weight: 3, arbitrary: fc.constant(sync) },
   { weight: 2, arbitrary: fc.record({ does: fc.constant("discard"), keep: fc.nat(5) }) },
-  { weight: 1, arbitrary: fc.record({ does: fc.constant("meet"), peer: fc.constantFrom("a", "c", "d") }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({ does: fc.constant("meet"), peer: fc.constantFrom("a", "c", "d") }),
+  },
   { weight: 1, arbitrary: fc.constantFrom<Operation>({ does: "reopen" }, ahead) },
 );
 
@@ -133,18 +152,22 @@ const life = fc.record({
 test("any lives of a node, one after the other", async () => {
   const ends = { done: 0, died: 0, failed: 0 };
   await fc.assert(
-    fc.asyncProperty(fc.array(life, { minLength: 1, maxLength: 6 }), fc.nat(), async (lives, seed) => {
-      const choose = drawn(seed);
-      const history = new History();
-      let disk = new FakeDisk();
-      for (const { operations, call, fault, power } of lives) {
-        const faults = at(call, fault);
-        disk = power ? disk.powerFailed(choose, faults) : disk.restarted(faults);
-        const end = await run(history, disk, operations);
-        ends[typeof end === "string" ? end : "failed"]++;
-      }
-      await expectToGoOn(history, disk.powerFailed(choose), choose);
-    }),
+    fc.asyncProperty(
+      fc.array(life, { minLength: 1, maxLength: 6 }),
+      fc.nat(),
+      async (lives, seed) => {
+        const choose = drawn(seed);
+        const history = new History();
+        let disk = new FakeDisk();
+        for (const { operations, call, fault, power } of lives) {
+          const faults = at(call, fault);
+          disk = power ? disk.powerFailed(choose, faults) : disk.restarted(faults);
+          const end = await run(history, disk, operations);
+          ends[typeof end === "string" ? end : "failed"]++;
+        }
+        await expectToGoOn(history, disk.powerFailed(choose), choose);
+      },
+    ),
     { numRuns: 1500 },
   );
   for (const count of Object.values(ends)) expect(count).toBeGreaterThan(100);

@@ -4,7 +4,14 @@ import type { Files, OpenFile } from "../../../../impl/runtime/wal/files.ts";
 /** One of `of` possibilities, from 0. */
 export type Choose = (of: number) => number;
 
-export type CallKind = "create" | "write" | "truncate" | "sync" | "rename" | "remove" | "syncFolder";
+export type CallKind =
+  | "create"
+  | "write"
+  | "truncate"
+  | "sync"
+  | "rename"
+  | "remove"
+  | "syncFolder";
 
 /** What becomes of a call that changes something: an error, or the end of the process while it runs. */
 export type Fault = { readonly error: string } | "die" | undefined;
@@ -37,7 +44,12 @@ export class FakeDisk {
   #isDead = false;
   #die!: () => void;
 
-  constructor(fault: Faults = () => undefined, choose: Choose = () => 0, names: Names = new Map(), onDisk = new Map(names)) {
+  constructor(
+    fault: Faults = () => undefined,
+    choose: Choose = () => 0,
+    names: Names = new Map(),
+    onDisk = new Map(names),
+  ) {
     this.#fault = fault;
     this.#choose = choose;
     this.#names = names;
@@ -69,7 +81,13 @@ export class FakeDisk {
   edit(path: string, change: (bytes: Buffer) => Buffer | undefined): void {
     const changed = change(Buffer.from(this.#names.get(path)?.bytes ?? []));
     for (const names of [this.#names, this.#namesOnDisk])
-      if (changed) names.set(path, { bytes: changed, onDisk: Buffer.from(changed), dirty: new Set(), isSizeDirty: false });
+      if (changed)
+        names.set(path, {
+          bytes: changed,
+          onDisk: Buffer.from(changed),
+          dirty: new Set(),
+          isSizeDirty: false,
+        });
       else names.delete(path);
   }
 
@@ -78,7 +96,13 @@ export class FakeDisk {
   }
 
   /** Runs a call that changes something, unless it ends the process: then it is pending, and never returns. */
-  async #call(kind: CallKind, path: string, change: () => void, isBarrier = false, onError = () => {}): Promise<void> {
+  async #call(
+    kind: CallKind,
+    path: string,
+    change: () => void,
+    isBarrier = false,
+    onError = () => {},
+  ): Promise<void> {
     if (this.#isDead) return new Promise(() => {});
     const fault = this.#fault(this.calls.length, kind, path);
     this.calls.push({ kind, path });
@@ -89,7 +113,9 @@ export class FakeDisk {
     }
     if (fault) {
       onError();
-      throw Object.assign(new Error(`${fault.error}: made up, ${kind} '${path}'`), { code: fault.error });
+      throw Object.assign(new Error(`${fault.error}: made up, ${kind} '${path}'`), {
+        code: fault.error,
+      });
     }
     change();
   }
@@ -97,7 +123,9 @@ export class FakeDisk {
   readonly files: Files = {
     makeFolder: async () => {},
     list: async (folder) =>
-      this.paths().flatMap((path) => (path.startsWith(`${folder}/`) ? [path.slice(folder.length + 1)] : [])),
+      this.paths().flatMap((path) =>
+        path.startsWith(`${folder}/`) ? [path.slice(folder.length + 1)] : [],
+      ),
     read: async (path) => {
       const inode = this.#names.get(path);
       return inode && Buffer.from(inode.bytes);
@@ -105,7 +133,12 @@ export class FakeDisk {
     open: async (path, how) => {
       if (how === "new")
         await this.#call("create", path, () => {
-          const inode: Inode = { bytes: Buffer.alloc(0), onDisk: Buffer.alloc(0), dirty: new Set(), isSizeDirty: false };
+          const inode: Inode = {
+            bytes: Buffer.alloc(0),
+            onDisk: Buffer.alloc(0),
+            dirty: new Set(),
+            isSizeDirty: false,
+          };
           this.#rename((names) => names.set(path, inode));
         });
       const inode = this.#names.get(path);
@@ -140,9 +173,11 @@ export class FakeDisk {
   #open(path: string, inode: Inode): OpenFile {
     const write = (bytes: Uint8Array, offset: number): void => {
       const end = offset + bytes.length;
-      if (end > inode.bytes.length) inode.bytes = Buffer.concat([inode.bytes, Buffer.alloc(end - inode.bytes.length)]);
+      if (end > inode.bytes.length)
+        inode.bytes = Buffer.concat([inode.bytes, Buffer.alloc(end - inode.bytes.length)]);
       inode.bytes.set(bytes, offset);
-      for (let sector = Math.floor(offset / SECTOR); sector * SECTOR < end; sector++) inode.dirty.add(sector);
+      for (let sector = Math.floor(offset / SECTOR); sector * SECTOR < end; sector++)
+        inode.dirty.add(sector);
       if (end > inode.onDisk.length) inode.isSizeDirty = true;
     };
     return {
@@ -182,12 +217,18 @@ export class FakeDisk {
  * possibility is always chosen, everything was written.
  */
 const survivor = ({ bytes, onDisk, dirty, isSizeDirty }: Inode, choose: Choose): Inode => {
-  const sizes = isSizeDirty ? [onDisk.length, (onDisk.length + bytes.length) >> 1, bytes.length] : [onDisk.length];
-  const left = Buffer.alloc(sizes[choose(sizes.length)], dirty.size > 0 && choose(2) === 1 ? 0x5a : 0);
+  const sizes = isSizeDirty
+    ? [onDisk.length, (onDisk.length + bytes.length) >> 1, bytes.length]
+    : [onDisk.length];
+  const left = Buffer.alloc(
+    sizes[choose(sizes.length)],
+    dirty.size > 0 && choose(2) === 1 ? 0x5a : 0,
+  );
   onDisk.copy(left);
   for (const sector of dirty) {
     const at = sector * SECTOR;
-    if (at < left.length && choose(2) === 1) left.set(bytes.subarray(at, Math.min(at + SECTOR, left.length)), at);
+    if (at < left.length && choose(2) === 1)
+      left.set(bytes.subarray(at, Math.min(at + SECTOR, left.length)), at);
   }
   return { bytes: left, onDisk: Buffer.from(left), dirty: new Set(), isSizeDirty: false };
 };

@@ -36,7 +36,8 @@ const kill = async ({ child, ended }: Started): Promise<void> => {
   expect(await ended).toBe("SIGKILL");
 };
 
-const made = async (): Promise<void> => (await openLog(directory, { ...REAL, initialise: true })).log.close();
+const made = async (): Promise<void> =>
+  (await openLog(directory, { ...REAL, initialise: true })).log.close();
 
 test("killed in the middle of appending, again and again: what it was told is durable is there, and nothing else than it appended", async () => {
   await made();
@@ -96,7 +97,9 @@ test("several that want a dead process's log at once: one gets it", async () => 
       expect(taker.said[0]).toMatch(`locked: Process ${holders[0].pid} `);
     await kill(holders[0]);
   }
-  expect((await readdir(join(directory, "lock"))).length, "the dead are cleared away").toBeLessThan(4);
+  expect((await readdir(join(directory, "lock"))).length, "the dead are cleared away").toBeLessThan(
+    4,
+  );
 });
 
 test("the folders above a new one are made; a wiped one is refused until it is initialised, as another incarnation", async () => {
@@ -105,7 +108,9 @@ test("the folders above a new one are made; a wiped one is refused until it is i
   const { log } = await openLog<Lines>(directory, { ...REAL, initialise: true });
   log.append([lineOf(1)]);
   await log.close();
-  await expect(openLog(directory, { ...REAL, initialise: true })).rejects.toMatchObject({ code: "already-initialised" });
+  await expect(openLog(directory, { ...REAL, initialise: true })).rejects.toMatchObject({
+    code: "already-initialised",
+  });
   await rm(directory, { recursive: true });
   await mkdir(directory);
   await expect(openLog(directory, REAL)).rejects.toMatchObject({ code: "not-initialised" });

@@ -49,12 +49,18 @@ describe("fragments", () => {
 
   test("are bounded and can be encoded, whichever part of the value is large", () => {
     const keys = Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`key ${i}`, i]));
-    const value = { text: `a${"😀".repeat(500)}`, nested: [[Array(300).fill("item")], keys], constructor: keys };
+    const value = {
+      text: `a${"😀".repeat(500)}`,
+      nested: [[Array(300).fill("item")], keys],
+      constructor: keys,
+    };
     const fragments = [...splitValue(value, 100)];
-    expect(Math.max(...fragments.map((fragment) => sizeOf(fragment.value)))).toBeLessThanOrEqual(102);
-    expect(JSON.stringify(joinFragments(fragments.map(encodeRecord).flatMap(decodeRecords) as never))).toBe(
-      JSON.stringify(value),
+    expect(Math.max(...fragments.map((fragment) => sizeOf(fragment.value)))).toBeLessThanOrEqual(
+      102,
     );
+    expect(
+      JSON.stringify(joinFragments(fragments.map(encodeRecord).flatMap(decodeRecords) as never)),
+    ).toBe(JSON.stringify(value));
   });
 
   test("keep a field named __proto__ as data", () => {
@@ -91,7 +97,9 @@ test("long JSON arrives whole in slices of any length", () =>
   ));
 
 test("JSON that fits into a string stays plain, for nodes of earlier releases", async () => {
-  const real = await vi.importActual<{ stringifyLong: typeof stringifyLong }>("../../../../impl/kit/long-json.ts");
+  const real = await vi.importActual<{ stringifyLong: typeof stringifyLong }>(
+    "../../../../impl/kit/long-json.ts",
+  );
   expect(real.stringifyLong([{ a: "\n" }])).toEqual({ text: '[{"a":"\\n"}]' });
 });
 
@@ -112,7 +120,12 @@ const list = replicated({
 type AnyProtocol = Protocol<Schema, unknown>;
 
 /** Boots a single node on a log, whose writes are durable at once. The log keeps the records that may be discarded. */
-const boot = (protocol: AnyProtocol, options: CoreOptions, found: readonly Tagged[], makeCore = liveCoreOf) => {
+const boot = (
+  protocol: AnyProtocol,
+  options: CoreOptions,
+  found: readonly Tagged[],
+  makeCore = liveCoreOf,
+) => {
   const core = makeCore(protocol, options);
   const node = { log: [...found], discarded: 0, push: (_item: string): unknown => undefined };
   const timers = new Set<string>();
@@ -121,7 +134,8 @@ const boot = (protocol: AnyProtocol, options: CoreOptions, found: readonly Tagge
   const settle = ({ state, effects }: ReturnType<typeof core.boot>): void => {
     memory = state;
     for (const effect of effects) {
-      if (effect.kind === "append") node.log.push(...(effect.records.map(encodeRecord).flatMap(decodeRecords) as Tagged[]));
+      if (effect.kind === "append")
+        node.log.push(...(effect.records.map(encodeRecord).flatMap(decodeRecords) as Tagged[]));
       if (effect.kind === "reply") result = effect.result;
       if (effect.kind === "discard") node.discarded = effect.upTo;
       if (effect.kind === "setTimer") timers.add(effect.timer);
@@ -133,9 +147,12 @@ const boot = (protocol: AnyProtocol, options: CoreOptions, found: readonly Tagge
   node.push = (item) => {
     result = undefined;
     const command = { type: "push", item } as never;
-    settle(core.step(memory, { kind: "request", session: `after ${found.length}`, seq: ++seq, command }));
+    settle(
+      core.step(memory, { kind: "request", session: `after ${found.length}`, seq: ++seq, command }),
+    );
     for (let round = 0; result === undefined && round < 5; round++)
-      for (const timer of [...timers]) if (timers.delete(timer)) settle(core.step(memory, { kind: "timer", timer }));
+      for (const timer of [...timers])
+        if (timers.delete(timer)) settle(core.step(memory, { kind: "timer", timer }));
     return result;
   };
   const config = configOf(protocol, { nodes: ["a"] });
@@ -143,40 +160,42 @@ const boot = (protocol: AnyProtocol, options: CoreOptions, found: readonly Tagge
   return node;
 };
 
-describe.for([raft(list), multiPaxos(list), zab(list), leaderFollower(list)] as unknown as AnyProtocol[])(
-  "$name",
-  (protocol) => {
-    const options = { slack: 4, maxRecordSize: 200 };
+describe.for([
+  raft(list),
+  multiPaxos(list),
+  zab(list),
+  leaderFollower(list),
+] as unknown as AnyProtocol[])("$name", (protocol) => {
+  const options = { slack: 4, maxRecordSize: 200 };
 
-    test.for([liveCoreOf, coreOf])(
-      "writes bounded records, and loses nothing if a restart is cut off anywhere (%#)",
-      (makeCore) => {
-        const first = boot(protocol, { maxRecordSize: 200 }, [], makeCore);
-        for (let i = 0; i < 12; i++) first.push("x".repeat(50));
-        // The restart finds a long log, and writes a checkpoint.
-        const { log, discarded } = boot(protocol, options, first.log, makeCore);
-        expect(discarded).toBeGreaterThan(0);
-        expect(Math.max(...log.map(sizeOf))).toBeLessThan(330);
-        const expected = { type: "pushed", length: 13, characters: 601 };
-        for (let end = first.log.length; end <= log.length; end++)
-          expect(boot(protocol, options, log.slice(0, end), makeCore).push("y")).toEqual(expected);
-      },
-    );
+  test.for([liveCoreOf, coreOf])(
+    "writes bounded records, and loses nothing if a restart is cut off anywhere (%#)",
+    (makeCore) => {
+      const first = boot(protocol, { maxRecordSize: 200 }, [], makeCore);
+      for (let i = 0; i < 12; i++) first.push("x".repeat(50));
+      // The restart finds a long log, and writes a checkpoint.
+      const { log, discarded } = boot(protocol, options, first.log, makeCore);
+      expect(discarded).toBeGreaterThan(0);
+      expect(Math.max(...log.map(sizeOf))).toBeLessThan(330);
+      const expected = { type: "pushed", length: 13, characters: 601 };
+      for (let end = first.log.length; end <= log.length; end++)
+        expect(boot(protocol, options, log.slice(0, end), makeCore).push("y")).toEqual(expected);
+    },
+  );
 
-    test("starts from any suffix of the records that a checkpoint replaces", () => {
-      const node = boot(protocol, options, []);
-      for (let i = 0; i < 20; i++) node.push("x".repeat(300));
-      expect(node.discarded).toBeGreaterThan(0);
-      expect(Math.max(...node.log.map(sizeOf))).toBeLessThan(330);
-      for (let from = Math.max(0, node.discarded - 40); from <= node.discarded; from++)
-        expect(boot(protocol, options, node.log.slice(from)).push("y")).toEqual({
-          type: "pushed",
-          length: 21,
-          characters: 6_001,
-        });
-    });
-  },
-);
+  test("starts from any suffix of the records that a checkpoint replaces", () => {
+    const node = boot(protocol, options, []);
+    for (let i = 0; i < 20; i++) node.push("x".repeat(300));
+    expect(node.discarded).toBeGreaterThan(0);
+    expect(Math.max(...node.log.map(sizeOf))).toBeLessThan(330);
+    for (let from = Math.max(0, node.discarded - 40); from <= node.discarded; from++)
+      expect(boot(protocol, options, node.log.slice(from)).push("y")).toEqual({
+        type: "pushed",
+        length: 21,
+        characters: 6_001,
+      });
+  });
+});
 
 test("by default, Raft splits a long tail of its log when it restarts", () => {
   const protocol = raft(list) as unknown as AnyProtocol;
@@ -190,13 +209,16 @@ test("by default, Raft splits a long tail of its log when it restarts", () => {
 test.for([
   ["raft", raft(keyValue)],
   ["leader-follower", leaderFollower(keyValue)],
-] as const)("%s opens a stored log with fragments and a snapshot of several lines", async ([name, protocol]) => {
-  const data = temporaryFolder();
-  cpSync(join(import.meta.dirname, "stored", name), data, { recursive: true });
-  const node = await start(protocol as unknown as AnyProtocol, { data });
-  onTestFinished(node.close);
-  for (let key = 0; key < 12; key++)
-    expect(await node.node.request({ type: "get", key: `key ${key}` } as never)).toMatchObject({
-      value: `${key} ${"é😀".repeat(20)}`,
-    });
-});
+] as const)(
+  "%s opens a stored log with fragments and a snapshot of several lines",
+  async ([name, protocol]) => {
+    const data = temporaryFolder();
+    cpSync(join(import.meta.dirname, "stored", name), data, { recursive: true });
+    const node = await start(protocol as unknown as AnyProtocol, { data });
+    onTestFinished(node.close);
+    for (let key = 0; key < 12; key++)
+      expect(await node.node.request({ type: "get", key: `key ${key}` } as never)).toMatchObject({
+        value: `${key} ${"é😀".repeat(20)}`,
+      });
+  },
+);

@@ -21,7 +21,11 @@ const ballast = replicated({
   apply: {
     grow: ({ blocks, pads }, { megabytes }) => {
       blocks.push(...Array(megabytes).fill(BLOCK));
-      return { type: "size", characters: blocks.reduce((sum, block) => sum + block.length, 0), pads };
+      return {
+        type: "size",
+        characters: blocks.reduce((sum, block) => sum + block.length, 0),
+        pads,
+      };
     },
     pad: (state) => ({ type: "size", characters: 0, pads: ++state.pads }),
   },
@@ -29,30 +33,54 @@ const ballast = replicated({
 
 const protocols = [raft(ballast), leaderFollower(ballast) as never];
 
-test.for(protocols)("$name restarts with more than 256 MiB of log after a snapshot that exceeds a string", async (protocol) => {
-  const options = { data: temporaryFolder(), timeoutMs: 600_000 };
-  let node = await start(protocol, options);
-  onTestFinished(() => node.close());
-  await node.grow({ megabytes: 560 });
-  for (let i = 0; i < 300; i++) await node.pad({ text: BLOCK });
-  for (const _ of ["on the old checkpoint", "on the new one"]) {
-    await node.close();
-    node = await start(protocol, options);
-    expect(await node.grow({ megabytes: 0 })).toEqual({ type: "size", characters: 560 * MB, pads: 300 });
-  }
-});
+test.for(protocols)(
+  "$name restarts with more than 256 MiB of log after a snapshot that exceeds a string",
+  async (protocol) => {
+    const options = { data: temporaryFolder(), timeoutMs: 600_000 };
+    let node = await start(protocol, options);
+    onTestFinished(() => node.close());
+    await node.grow({ megabytes: 560 });
+    for (let i = 0; i < 300; i++) await node.pad({ text: BLOCK });
+    for (const _ of ["on the old checkpoint", "on the new one"]) {
+      await node.close();
+      node = await start(protocol, options);
+      expect(await node.grow({ megabytes: 0 })).toEqual({
+        type: "size",
+        characters: 560 * MB,
+        pads: 300,
+      });
+    }
+  },
+);
 
 test("Raft sends a new member a snapshot that exceeds a string", async () => {
   const home = temporaryFolder();
   const [a, b] = [await freeAddress(), await freeAddress()];
-  const common = { timeoutMs: 600_000, config: { keep: 2, election: [20_000, 21_000] as [number, number] } };
-  const first = await start(raft(ballast), { ...common, id: "a", peers: { a }, data: join(home, "a") });
+  const common = {
+    timeoutMs: 600_000,
+    config: { keep: 2, election: [20_000, 21_000] as [number, number] },
+  };
+  const first = await start(raft(ballast), {
+    ...common,
+    id: "a",
+    peers: { a },
+    data: join(home, "a"),
+  });
   onTestFinished(first.close);
   await first.grow({ megabytes: 560 });
   for (let i = 0; i < 10; i++) await first.pad({ text: "" });
-  const second = await start(raft(ballast), { ...common, id: "b", peers: { a, b }, join: true, data: join(home, "b") });
+  const second = await start(raft(ballast), {
+    ...common,
+    id: "b",
+    peers: { a, b },
+    join: true,
+    data: join(home, "b"),
+  });
   onTestFinished(second.close);
-  await first.node.request({ type: "add-member", id: "b", address: addressText(b) } as never, 600_000);
+  await first.node.request(
+    { type: "add-member", id: "b", address: addressText(b) } as never,
+    600_000,
+  );
   const { blocks, pads } = second.node.state.state.machine as ReturnType<typeof ballast.initial>;
   expect([blocks.filter((block) => block === BLOCK).length, pads]).toEqual([560, 10]);
 });

@@ -44,10 +44,15 @@ test("held, it is refused, the holder itself included; released, it can be taken
 
 test("of many at once, one gets it, whoever had it before", async () => {
   for (let round = 0; round < 20; round++) {
-    const outcomes = await Promise.allSettled(Array.from({ length: 8 }, () => lockDirectory(directory)));
-    const held = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
+    const outcomes = await Promise.allSettled(
+      Array.from({ length: 8 }, () => lockDirectory(directory)),
+    );
+    const held = outcomes.flatMap((outcome) =>
+      outcome.status === "fulfilled" ? [outcome.value] : [],
+    );
     expect(held).toHaveLength(1);
-    for (const outcome of outcomes) if (outcome.status === "rejected") expect(outcome.reason).toEqual(locked);
+    for (const outcome of outcomes)
+      if (outcome.status === "rejected") expect(outcome.reason).toEqual(locked);
     await held[0].release();
   }
 });
@@ -82,7 +87,9 @@ test("one that is so slow that the link it makes was made and removed meanwhile 
     expect(existsSync(join(directory, "lock", "2"))).toBe(false);
   };
   await expect(lockDirectory(directory)).rejects.toEqual(locked);
-  expect((await readdir(join(directory, "lock"))).filter((name) => /^\d+$/.test(name))).toEqual(["3"]);
+  expect((await readdir(join(directory, "lock"))).filter((name) => /^\d+$/.test(name))).toEqual([
+    "3",
+  ]);
   await holder?.release();
 });
 

@@ -131,7 +131,14 @@ describe("discarding", () => {
     const { disk, log } = await filled();
     await log.discard(3);
     expect(kinds(disk).slice(0, 5)).toEqual(["create", "write", "sync", "rename", "syncFolder"]);
-    expect(kinds(disk).slice(5)).toEqual(["remove", "syncFolder", "remove", "syncFolder", "remove", "syncFolder"]);
+    expect(kinds(disk).slice(5)).toEqual([
+      "remove",
+      "syncFolder",
+      "remove",
+      "syncFolder",
+      "remove",
+      "syncFolder",
+    ]);
   });
 
   test("waits until the log is durable up to `after`", async () => {
@@ -148,7 +155,11 @@ describe("discarding", () => {
 
   test("what was never appended cannot be discarded, nor waited for", async () => {
     const { log } = await filled();
-    for (const action of [() => log.discard(6), () => log.discard(1, 6), () => log.discard(Number.NaN)])
+    for (const action of [
+      () => log.discard(6),
+      () => log.discard(1, 6),
+      () => log.discard(Number.NaN),
+    ])
       expect(await refusal(action)).toMatchObject({ code: "misuse" });
     expect(log.failure).toBeUndefined();
   });
@@ -162,7 +173,10 @@ describe("an error of the disk", () => {
   ] as const)
     test(`${error}: whoever waits is told, and everything after is refused with the same`, async () => {
       let failing = false;
-      const { disk, log } = await fresh(400, new FakeDisk((_, kind) => (failing && kind === "sync" ? { error } : undefined)));
+      const { disk, log } = await fresh(
+        400,
+        new FakeDisk((_, kind) => (failing && kind === "sync" ? { error } : undefined)),
+      );
       failing = true;
       log.append([line(1)]);
       const waiting = [log.sync(), log.discard(1), log.rememberPeer("a", "x")];
@@ -178,12 +192,15 @@ describe("an error of the disk", () => {
         () => log.rememberPeer("b", "x"),
         () => log.forgetPeer("b"),
       ];
-      for (const action of [...actions, () => log.close(), () => log.close()]) expect(await refusal(action)).toBe(log.failure);
+      for (const action of [...actions, () => log.close(), () => log.close()])
+        expect(await refusal(action)).toBe(log.failure);
       expect(disk.calls.length).toBe(before);
     });
 
   test("its message says what happened and that the process must stop", async () => {
-    const full = new FakeDisk((_, kind, path) => (kind === "write" && path.endsWith(".wal") ? { error: "ENOSPC" } : undefined));
+    const full = new FakeDisk((_, kind, path) =>
+      kind === "write" && path.endsWith(".wal") ? { error: "ENOSPC" } : undefined,
+    );
     const { log } = await fresh(400, full);
     log.append([line(1)]);
     expect(String(await refusal(() => log.sync()))).toBe(
@@ -199,7 +216,9 @@ describe("an error of the disk", () => {
     process.on("unhandledRejection", hear);
     const { log } = await fresh(
       400,
-      new FakeDisk((_, kind, path) => (kind === "write" && path.endsWith(".wal") ? { error: "EIO" } : undefined)),
+      new FakeDisk((_, kind, path) =>
+        kind === "write" && path.endsWith(".wal") ? { error: "EIO" } : undefined,
+      ),
     );
     log.append([line(1)]);
     void log.discard(1);
@@ -265,7 +284,10 @@ describe("peers", () => {
     await log.rememberPeer("a", "first");
     expect(disk.calls).toEqual([]);
     const error = await refusal(() => log.rememberPeer("a", "second"));
-    expect(error).toMatchObject({ code: "peer-replaced", message: expect.stringMatching(/incarnation second; it was first/) });
+    expect(error).toMatchObject({
+      code: "peer-replaced",
+      message: expect.stringMatching(/incarnation second; it was first/),
+    });
     expect([log.failure, [...log.peers]]).toEqual([undefined, [["a", "first"]]]);
     await log.close();
     const { log: again } = await openOn(disk);
@@ -277,7 +299,11 @@ describe("peers", () => {
 
   test("two that ask at once do not overwrite one another", async () => {
     const { disk, log } = await fresh();
-    await Promise.all([log.rememberPeer("a", "1"), log.rememberPeer("c", "2"), log.rememberPeer("d", "3")]);
+    await Promise.all([
+      log.rememberPeer("a", "1"),
+      log.rememberPeer("c", "2"),
+      log.rememberPeer("d", "3"),
+    ]);
     await log.close();
     expect(new Map((await openOn(disk)).log.peers)).toEqual(
       new Map([

@@ -34,7 +34,13 @@ class Tree {
 test("each is on disk before the next is made in it", async () => {
   const tree = new Tree();
   await makeFolder("/srv/q/a", tree.folders);
-  expect(tree.calls).toEqual(["sync /", "make /srv/q", "sync /srv", "make /srv/q/a", "sync /srv/q"]);
+  expect(tree.calls).toEqual([
+    "sync /",
+    "make /srv/q",
+    "sync /srv",
+    "make /srv/q/a",
+    "sync /srv/q",
+  ]);
   expect([...tree.onDisk]).toEqual(["/", "/srv", "/srv/q", "/srv/q/a"]);
 });
 

@@ -19,15 +19,18 @@ const pretendPlatform = (value: NodeJS.Platform): void => {
 test.each([
   ["win32", "Windows"],
   ["aix", "aix"],
-] as const)("on %s, what needs durable files fails before it writes any", async (platform, name) => {
-  const folder = temporaryFolder();
-  pretendPlatform(platform);
-  const message = new RegExp(`cannot run on ${name}: .* only on Linux and macOS`);
-  await expect(start(casPaxos, { data: join(folder, "data") })).rejects.toThrow(message);
-  await expect(replaceFile(join(folder, "file"), "text")).rejects.toThrow(message);
-  await expect(fileDisks.create(join(folder, "disk"))).rejects.toThrow(message);
-  expect(readdirSync(folder)).toEqual([]);
-});
+] as const)(
+  "on %s, what needs durable files fails before it writes any",
+  async (platform, name) => {
+    const folder = temporaryFolder();
+    pretendPlatform(platform);
+    const message = new RegExp(`cannot run on ${name}: .* only on Linux and macOS`);
+    await expect(start(casPaxos, { data: join(folder, "data") })).rejects.toThrow(message);
+    await expect(replaceFile(join(folder, "file"), "text")).rejects.toThrow(message);
+    await expect(fileDisks.create(join(folder, "disk"))).rejects.toThrow(message);
+    expect(readdirSync(folder)).toEqual([]);
+  },
+);
 
 describe("on macOS, a lock whose socket refuses connections", () => {
   /** On Linux, a plain file refuses a connection as a full backlog does on macOS. */
@@ -41,7 +44,8 @@ describe("on macOS, a lock whose socket refuses connections", () => {
     pretendPlatform("darwin");
     return directory;
   };
-  const linksIn = (directory: string) => readdirSync(join(directory, "lock")).filter((name) => /^\d+$/.test(name));
+  const linksIn = (directory: string) =>
+    readdirSync(join(directory, "lock")).filter((name) => /^\d+$/.test(name));
   const onLinux = test.runIf(process.platform === "linux");
 
   onLinux("is held while its process runs", async () => {
@@ -50,7 +54,10 @@ describe("on macOS, a lock whose socket refuses connections", () => {
 
   onLinux.for([
     ["has ended", () => lockedBy(spawnSync("true").pid)],
-    ["id was reused", () => lockedBy(process.pid, new Date(Date.now() - 1_000 * process.uptime() - 60_000))],
+    [
+      "id was reused",
+      () => lockedBy(process.pid, new Date(Date.now() - 1_000 * process.uptime() - 60_000)),
+    ],
   ] as const)("is taken over if its process %s", async ([, makeDirectory]) => {
     const directory = makeDirectory();
     await (await lockDirectory(directory)).release();
@@ -58,21 +65,26 @@ describe("on macOS, a lock whose socket refuses connections", () => {
   });
 });
 
-const sourceOf = (path: string): string => JSON.stringify(join(import.meta.dirname, "../../../../impl", path));
+const sourceOf = (path: string): string =>
+  JSON.stringify(join(import.meta.dirname, "../../../../impl", path));
 
 /** Runs a module in a new process, after a command of the shell. */
 const runModule = async (folder: string, text: string, before = ":"): Promise<string> => {
   const file = join(folder, "main.mjs");
   writeFileSync(file, text);
   const args = ["-c", `${before}; exec "$0" --import tsx "$1"`, process.execPath, file];
-  return (await promisify(execFile)("bash", args, { env: { ...process.env, TSX_DISABLE_CACHE: "1" } })).stdout;
+  return (
+    await promisify(execFile)("bash", args, { env: { ...process.env, TSX_DISABLE_CACHE: "1" } })
+  ).stdout;
 };
 
-test.runIf(process.platform === "linux")("a worker of node:cluster locks a folder with a long path", async () => {
-  const folder = temporaryFolder();
-  const output = await runModule(
-    folder,
-    `import cluster from "node:cluster";
+test.runIf(process.platform === "linux")(
+  "a worker of node:cluster locks a folder with a long path",
+  async () => {
+    const folder = temporaryFolder();
+    const output = await runModule(
+      folder,
+      `import cluster from "node:cluster";
     if (cluster.isPrimary) cluster.fork();
     else {
       const { lockDirectory } = await import(${sourceOf("runtime/wal/lock.ts")});
@@ -80,9 +92,10 @@ test.runIf(process.platform === "linux")("a worker of node:cluster locks a folde
       console.log(await lock(), await lock());
       cluster.worker.disconnect();
     }`,
-  );
-  expect(output).toBe("held locked\n");
-});
+    );
+    expect(output).toBe("held locked\n");
+  },
+);
 
 test("a short write is an error, and leaves the old file", async () => {
   const folder = temporaryFolder();

@@ -7,7 +7,13 @@ import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
 import { built } from "../../../build.setup.ts";
 import type { Lines } from "./workload.ts";
 
-export const REAL = { cluster: "bank", node: "b", protocol: "lines", version: 1, segmentBytes: 20_000 };
+export const REAL = {
+  cluster: "bank",
+  node: "b",
+  protocol: "lines",
+  version: 1,
+  segmentBytes: 20_000,
+};
 
 /** Tests import its source, and start what that is compiled to. */
 const program = built("test/impl/runtime/wal/process.ts");
@@ -24,7 +30,9 @@ export interface Started {
 
 /** `hold`: opens the log and waits. `append`: appends without end, and says how far the log is durable. */
 export const start = (role: "hold" | "append", directory: string): Started => {
-  const child = spawn(process.execPath, [program, role, directory], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [program, role, directory], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const said: string[] = [];
   let heard = () => {};
   createInterface({ input: child.stdout! }).on("line", (line) => {
@@ -45,7 +53,11 @@ export const start = (role: "hold" | "append", directory: string): Started => {
 };
 
 /** Which record has this number: its length depends on it, so that frames end anywhere. */
-export const lineOf = (number: number): Lines["record"] => ({ type: "line", number, text: "x".repeat((number * 37) % 500) });
+export const lineOf = (number: number): Lines["record"] => ({
+  type: "line",
+  number,
+  text: "x".repeat((number * 37) % 500),
+});
 
 const append = async (directory: string): Promise<never> => {
   const { log, durable } = await openLog<Lines>(directory, REAL);

@@ -20,7 +20,10 @@ describe("what comes back as it was", () => {
       Number.MAX_SAFE_INTEGER,
       1e300,
     ],
-    "objects in lists in objects": { a: [{ b: {} }, []], "a key with spaces": { constructor: 1, toString: 2 } },
+    "objects in lists in objects": {
+      a: [{ b: {} }, []],
+      "a key with spaces": { constructor: 1, toString: 2 },
+    },
     "an object without a prototype": Object.assign(Object.create(null), { a: 1 }),
     "as deep as allowed": nested(64),
   };

@@ -18,7 +18,19 @@ const LAST = "data/segment-0000000000000005.wal";
 /** A log of three segments: records 1 to 3 in two frames, 4 in one, 5 to 8 in three. */
 const template = (async () => {
   const disk = new FakeDisk();
-  const batches = [append(10, 20), sync, append(100), sync, append(260), sync, append(9), sync, append(5, 6), sync, append(7)];
+  const batches = [
+    append(10, 20),
+    sync,
+    append(100),
+    sync,
+    append(260),
+    sync,
+    append(9),
+    sync,
+    append(5, 6),
+    sync,
+    append(7),
+  ];
   expect(await run(new History(), disk, [{ does: "meet", peer: "a" }, ...batches])).toBe("done");
   expect(disk.paths()).toEqual(["data/identity.json", "data/peers.json", FIRST, MIDDLE, LAST]);
   return disk;
@@ -27,7 +39,8 @@ const template = (async () => {
 /** A disk of its own, since all of the template is synced. */
 const sample = async (): Promise<FakeDisk> => (await template).powerFailed(() => 0);
 
-const sizeOf = async (disk: FakeDisk, path: string): Promise<number> => (await disk.files.read(path))!.length;
+const sizeOf = async (disk: FakeDisk, path: string): Promise<number> =>
+  (await disk.files.read(path))!.length;
 
 const flipped = (offset: number) => (bytes: Buffer) => {
   bytes[offset] ^= 0x10;
@@ -42,7 +55,8 @@ const framesOf = async (disk: FakeDisk, path = LAST): Promise<number[]> => {
   return starts;
 };
 
-const numbersIn = async (disk: FakeDisk): Promise<number[]> => (await openOn(disk)).durable.records.map(({ number }) => number);
+const numbersIn = async (disk: FakeDisk): Promise<number[]> =>
+  (await openOn(disk)).durable.records.map(({ number }) => number);
 
 const refusalOf = (disk: FakeDisk, options: Partial<LogOptions> = {}): Promise<LogError> =>
   openOn(disk, options).then(
@@ -59,7 +73,11 @@ test("one bit of any byte is flipped: refused, unless it is in the last frame of
       disk.edit(path, flipped(offset));
       const mayBeTorn = path === LAST && offset >= lastFrame;
       found[mayBeTorn ? "torn" : "refused"]++;
-      if (mayBeTorn) expect(await openOn(disk)).toMatchObject({ durable: { lsn: 7 }, torn: { file: LAST, offset: lastFrame } });
+      if (mayBeTorn)
+        expect(await openOn(disk)).toMatchObject({
+          durable: { lsn: 7 },
+          torn: { file: LAST, offset: lastFrame },
+        });
       else expect((await refusalOf(disk)).code, `byte ${offset} of ${path}`).toBe("corrupt");
     }
   expect(found.torn).toBeGreaterThan(40);
@@ -74,7 +92,8 @@ for (const path of ["data/identity.json", "data/peers.json"])
       const disk = await sample();
       disk.edit(path, flipped(offset));
       const outcome = await openOn(disk).catch((error: LogError) => error.code);
-      if (typeof outcome === "string") refused += Number(["corrupt", "other-identity"].includes(outcome));
+      if (typeof outcome === "string")
+        refused += Number(["corrupt", "other-identity"].includes(outcome));
       else expect([...outcome.log.peers]).toEqual([["a", "of a"]]);
     }
     expect(refused).toBeGreaterThan(0.8 * size);
@@ -96,8 +115,10 @@ test("the last segment is cut at any byte: its whole frames are there, and what 
 describe("a tail that a crash can leave is cut off", () => {
   const tails: Record<string, (end: Buffer) => Buffer> = {
     zeros: () => Buffer.alloc(5000),
-    rubbish: () => Buffer.from(Array.from({ length: 5000 }, (_, i) => (i * i * 31 + (i >> 3)) & 255)),
-    "zeros for the header of a frame, and the rest of it": (frame) => Buffer.concat([Buffer.alloc(28), frame.subarray(28)]),
+    rubbish: () =>
+      Buffer.from(Array.from({ length: 5000 }, (_, i) => (i * i * 31 + (i >> 3)) & 255)),
+    "zeros for the header of a frame, and the rest of it": (frame) =>
+      Buffer.concat([Buffer.alloc(28), frame.subarray(28)]),
     "less than a header": () => Buffer.from([1]),
   };
   for (const [name, tail] of Object.entries(tails))
@@ -105,7 +126,10 @@ describe("a tail that a crash can leave is cut off", () => {
       const disk = await sample();
       const [, , lastFrame, end] = await framesOf(disk);
       disk.edit(LAST, (bytes) => Buffer.concat([bytes, tail(bytes.subarray(lastFrame))]));
-      expect(await openOn(disk)).toMatchObject({ durable: { lsn: 8 }, torn: { file: LAST, offset: end } });
+      expect(await openOn(disk)).toMatchObject({
+        durable: { lsn: 8 },
+        torn: { file: LAST, offset: end },
+      });
       expect(await sizeOf(disk, LAST)).toBe(end);
       expect(await openOn(disk)).not.toHaveProperty("torn");
     });
@@ -133,8 +157,13 @@ test("what a client wrote cannot pass for a later frame", async () => {
 
 test("files that were being written when a process was killed are removed; dot files and lost+found are let be", async () => {
   const disk = await sample();
-  const left = ["identity.json.unfinished", "peers.json.unfinished", "segment-0000000000000009.wal.unfinished"];
-  for (const name of [...left, ".DS_Store", "lost+found"]) disk.edit(`data/${name}`, () => Buffer.from("half"));
+  const left = [
+    "identity.json.unfinished",
+    "peers.json.unfinished",
+    "segment-0000000000000009.wal.unfinished",
+  ];
+  for (const name of [...left, ".DS_Store", "lost+found"])
+    disk.edit(`data/${name}`, () => Buffer.from("half"));
   expect(await numbersIn(disk)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
   expect(disk.paths()).toEqual([
     "data/.DS_Store",
@@ -155,7 +184,9 @@ test("initialising that was interrupted starts over, but not over records", asyn
   const fresh = new FakeDisk();
   await (await openOn(fresh, { initialise: true })).log.close();
   fresh.edit("data/identity.json", () => undefined);
-  expect(await openOn(fresh, { initialise: true })).toMatchObject({ durable: { lsn: 0, records: [] } });
+  expect(await openOn(fresh, { initialise: true })).toMatchObject({
+    durable: { lsn: 0, records: [] },
+  });
 });
 
 test("an incarnation is drawn when a directory is initialised, and stays", async () => {
@@ -176,14 +207,20 @@ const signed = (segment: Buffer): Buffer => {
 };
 
 // Each is a directory that must not be opened; the transcript holds what the operator is told.
-type Damage = (disk: FakeDisk, frames: readonly number[]) => Partial<LogOptions> | undefined | void | Promise<void>;
+type Damage = (
+  disk: FakeDisk,
+  frames: readonly number[],
+) => Partial<LogOptions> | undefined | void | Promise<void>;
 
 const refusals: Record<string, [code: LogError["code"], Damage]> = {
   "an empty directory, for a node that has a name": [
     "not-initialised",
     (disk) => disk.paths().forEach((path) => disk.edit(path, () => undefined)),
   ],
-  "segments without an identity": ["not-initialised", (disk) => disk.edit("data/identity.json", () => undefined)],
+  "segments without an identity": [
+    "not-initialised",
+    (disk) => disk.edit("data/identity.json", () => undefined),
+  ],
   "initialised a second time": ["already-initialised", () => ({ initialise: true })],
   "another cluster": ["other-identity", () => ({ cluster: "library" })],
   "another node": ["other-identity", () => ({ node: "c" })],
@@ -198,14 +235,32 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
       disk.edit(FIRST, () => bytes);
     },
   ],
-  "a file that no log has": ["foreign", (disk) => disk.edit("data/notes.txt", () => Buffer.from("hello"))],
-  "a segment renamed by hand": ["foreign", (disk) => disk.edit("data/segment-0000000000000009.wal.bak", () => Buffer.from(""))],
-  "an identity that is none": ["corrupt", (disk) => disk.edit("data/identity.json", () => Buffer.from("{}"))],
+  "a file that no log has": [
+    "foreign",
+    (disk) => disk.edit("data/notes.txt", () => Buffer.from("hello")),
+  ],
+  "a segment renamed by hand": [
+    "foreign",
+    (disk) => disk.edit("data/segment-0000000000000009.wal.bak", () => Buffer.from("")),
+  ],
+  "an identity that is none": [
+    "corrupt",
+    (disk) => disk.edit("data/identity.json", () => Buffer.from("{}")),
+  ],
   "no peers": ["corrupt", (disk) => disk.edit("data/peers.json", () => undefined)],
-  "peers that are none": ["corrupt", (disk) => disk.edit("data/peers.json", () => Buffer.from("[]"))],
-  "all segments gone": ["corrupt", (disk) => [FIRST, MIDDLE, LAST].forEach((path) => disk.edit(path, () => undefined))],
+  "peers that are none": [
+    "corrupt",
+    (disk) => disk.edit("data/peers.json", () => Buffer.from("[]")),
+  ],
+  "all segments gone": [
+    "corrupt",
+    (disk) => [FIRST, MIDDLE, LAST].forEach((path) => disk.edit(path, () => undefined)),
+  ],
   "a segment gone in the middle": ["corrupt", (disk) => disk.edit(MIDDLE, () => undefined)],
-  "an earlier segment cut short": ["corrupt", (disk) => disk.edit(FIRST, (bytes) => bytes.subarray(0, -1))],
+  "an earlier segment cut short": [
+    "corrupt",
+    (disk) => disk.edit(FIRST, (bytes) => bytes.subarray(0, -1)),
+  ],
   "an earlier segment that lost its last frame": [
     "corrupt",
     async (disk) => {
@@ -213,7 +268,10 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
       disk.edit(FIRST, (bytes) => bytes.subarray(0, second));
     },
   ],
-  "more after an earlier segment": ["corrupt", (disk) => disk.edit(MIDDLE, (bytes) => Buffer.concat([bytes, Buffer.alloc(9)]))],
+  "more after an earlier segment": [
+    "corrupt",
+    (disk) => disk.edit(MIDDLE, (bytes) => Buffer.concat([bytes, Buffer.alloc(9)])),
+  ],
   "a bad header of the last segment": ["corrupt", (disk) => disk.edit(LAST, flipped(20))],
   "an empty last segment": ["corrupt", (disk) => disk.edit(LAST, () => Buffer.alloc(0))],
   "a last segment that is no segment": [
@@ -235,8 +293,14 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
       disk.edit(MIDDLE, () => bytes);
     },
   ],
-  "bad records before a later frame": ["corrupt", (disk, [, second]) => disk.edit(LAST, flipped(second + 30))],
-  "a bad header before a later frame": ["corrupt", (disk, [first]) => disk.edit(LAST, flipped(first + 2))],
+  "bad records before a later frame": [
+    "corrupt",
+    (disk, [, second]) => disk.edit(LAST, flipped(second + 30)),
+  ],
+  "a bad header before a later frame": [
+    "corrupt",
+    (disk, [first]) => disk.edit(LAST, flipped(first + 2)),
+  ],
   "bad records before a later frame whose records are torn": [
     "corrupt",
     (disk, [, second]) => disk.edit(LAST, (bytes) => flipped(second + 30)(bytes.subarray(0, -1))),
@@ -251,13 +315,19 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
   ],
   "a frame in the place of another": [
     "corrupt",
-    (disk, [first, second]) => disk.edit(LAST, (bytes) => Buffer.concat([bytes.subarray(0, first), bytes.subarray(second)])),
+    (disk, [first, second]) =>
+      disk.edit(LAST, (bytes) => Buffer.concat([bytes.subarray(0, first), bytes.subarray(second)])),
   ],
   "a frame that followed another one": [
     "corrupt",
     (disk, [, , last]) =>
       disk.edit(LAST, (bytes) => {
-        const { bytes: frame } = frameOf([bytes.subarray(last + FRAME_HEADER)], 8, 0x12345678, bytes.readUInt32BE(16));
+        const { bytes: frame } = frameOf(
+          [bytes.subarray(last + FRAME_HEADER)],
+          8,
+          0x12345678,
+          bytes.readUInt32BE(16),
+        );
         return Buffer.concat([bytes.subarray(0, last), frame]);
       }),
   ],

@@ -25,10 +25,23 @@ export type Operation =
   | { readonly does: "reopen"; readonly options?: Partial<LogOptions> };
 
 export const DIRECTORY = "data";
-export const OWNER: LogOptions = { cluster: "bank", node: "b", protocol: "lines", version: 1, segmentBytes: 400 };
+export const OWNER: LogOptions = {
+  cluster: "bank",
+  node: "b",
+  protocol: "lines",
+  version: 1,
+  segmentBytes: 400,
+};
 
-export const openOn = (disk: FakeDisk, options: Partial<LogOptions> = {}): Promise<OpenedLog<Lines>> =>
-  openLog<Lines>(DIRECTORY, { ...OWNER, ...options }, { files: disk.files, lock: async () => ({ release: async () => {} }) });
+export const openOn = (
+  disk: FakeDisk,
+  options: Partial<LogOptions> = {},
+): Promise<OpenedLog<Lines>> =>
+  openLog<Lines>(
+    DIRECTORY,
+    { ...OWNER, ...options },
+    { files: disk.files, lock: async () => ({ release: async () => {} }) },
+  );
 
 /** What a process did and was told, in this life and those before it. */
 export class History {
@@ -66,7 +79,10 @@ export const openedBy = async (history: History, disk: FakeDisk): Promise<Opened
 };
 
 /** Everything that was durable is there, what is there is what was appended, and nothing was discarded too much or too early. */
-const expectTrue = ({ incarnation, appended, told, met, discards }: History, { log, durable }: OpenedLog<Lines>): void => {
+const expectTrue = (
+  { incarnation, appended, told, met, discards }: History,
+  { log, durable }: OpenedLog<Lines>,
+): void => {
   if (incarnation !== undefined) expect(log.identity.incarnation).toBe(incarnation);
   expect(durable.lsn).toBeGreaterThanOrEqual(told);
   expect(durable.lsn).toBeLessThanOrEqual(appended.length);
@@ -99,10 +115,17 @@ export const run = async (
 
 type OpenLog = OpenedLog<Lines>["log"];
 
-const perform = async (history: History, disk: FakeDisk, log: OpenLog, operation: Operation): Promise<OpenLog> => {
+const perform = async (
+  history: History,
+  disk: FakeDisk,
+  log: OpenLog,
+  operation: Operation,
+): Promise<OpenLog> => {
   switch (operation.does) {
     case "append":
-      expect(log.append(operation.sizes.map((size) => history.line(size)))).toBe(history.appended.length);
+      expect(log.append(operation.sizes.map((size) => history.line(size)))).toBe(
+        history.appended.length,
+      );
       return log;
     case "sync":
       history.told = await log.sync();

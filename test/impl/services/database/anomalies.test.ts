@@ -11,7 +11,11 @@ const number = async (tx: Transaction, key: string): Promise<number> => Number(a
  * Transactions that take their steps in turn the first time they run: the first of all, then the second of all. Each is told what it had
  * to be tried again for.
  */
-const together = async (isolation: Isolation, first: Readonly<Record<string, string>>, transactions: readonly Step[][]) => {
+const together = async (
+  isolation: Isolation,
+  first: Readonly<Record<string, string>>,
+  transactions: readonly Step[][],
+) => {
   const cluster = virtualCluster({ seed: 1, isolation });
   const db = cluster.client();
   const work = async () => {
@@ -57,7 +61,10 @@ const withdraw = (from: string): Step[] => {
 test("write skew: snapshots show it, locks do not", async () => {
   const accounts = { ann: "50", tom: "50" };
   const both = [withdraw("ann"), withdraw("tom")];
-  expect(await together("snapshot", accounts, both)).toEqual({ rows: { ann: "-50", tom: "-50" }, reasons: [] });
+  expect(await together("snapshot", accounts, both)).toEqual({
+    rows: { ann: "-50", tom: "-50" },
+    reasons: [],
+  });
   const { rows, reasons } = await together("serializable", accounts, both);
   expect(reasons).toEqual(["deadlock"]);
   expect(Object.values(rows).sort()).toEqual(["-50", "50"]);
@@ -78,13 +85,20 @@ test.each(["snapshot", "serializable"] as const)("%s: no update is lost", async 
   expect(reasons).toEqual([isolation === "snapshot" ? "conflict" : "deadlock"]);
 });
 
-test.each(["snapshot", "serializable"] as const)("%s: a second look finds no phantom", async (isolation) => {
-  const found: string[][] = [];
-  const look: Step = async (tx) => void found.push((await tx.list({ prefix: "task-" })).map(({ key }) => key));
-  const { rows } = await together(isolation, { "task-1": "" }, [[look, look], [(tx) => tx.put("task-2", "")]]);
-  expect(found).toEqual([["task-1"], ["task-1"]]);
-  expect(Object.keys(rows)).toEqual(["task-1", "task-2"]);
-});
+test.each(["snapshot", "serializable"] as const)(
+  "%s: a second look finds no phantom",
+  async (isolation) => {
+    const found: string[][] = [];
+    const look: Step = async (tx) =>
+      void found.push((await tx.list({ prefix: "task-" })).map(({ key }) => key));
+    const { rows } = await together(isolation, { "task-1": "" }, [
+      [look, look],
+      [(tx) => tx.put("task-2", "")],
+    ]);
+    expect(found).toEqual([["task-1"], ["task-1"]]);
+    expect(Object.keys(rows)).toEqual(["task-1", "task-2"]);
+  },
+);
 
 test("phantoms: who may add a task only while there are none", async () => {
   const add = (task: string): Step[] => {

@@ -11,7 +11,10 @@ export interface Bank {
 }
 
 /** All totals that anybody saw, and the least that an account ever had. */
-export const bank = async (cluster: Cluster, { clients, transfers }: Bank): Promise<{ totals: number[]; least: number }> => {
+export const bank = async (
+  cluster: Cluster,
+  { clients, transfers }: Bank,
+): Promise<{ totals: number[]; least: number }> => {
   const { draw } = cluster;
   const totals = new Set<number>();
   let least = EACH;
@@ -29,14 +32,19 @@ export const bank = async (cluster: Cluster, { clients, transfers }: Bank): Prom
       const to = (from + 1 + draw.choose(ACCOUNTS.length - 1)) % ACCOUNTS.length;
       const amount = 1 + draw.choose(EACH);
       const transfer = db.transaction(async (tx) => {
-        const [payer, payee] = [Number(await tx.get(ACCOUNTS[from])), Number(await tx.get(ACCOUNTS[to]))];
+        const [payer, payee] = [
+          Number(await tx.get(ACCOUNTS[from])),
+          Number(await tx.get(ACCOUNTS[to])),
+        ];
         if (payer < amount) return;
         await tx.put(ACCOUNTS[from], String(payer - amount));
         await tx.put(ACCOUNTS[to], String(payee + amount));
       });
       // Whatever came of it, nothing may be split.
       const looks = i % 3 === 0 ? [transfer, total()] : [transfer];
-      for (const { reason } of (await Promise.allSettled(looks)).filter((one) => one.status === "rejected"))
+      for (const { reason } of (await Promise.allSettled(looks)).filter(
+        (one) => one.status === "rejected",
+      ))
         if (!(reason instanceof TransactionFailed)) throw reason;
     }
   };

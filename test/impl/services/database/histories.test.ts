@@ -37,13 +37,20 @@ test.each(["serializable", "snapshot"] as const)(
   },
 );
 
-test.each(["serializable", "snapshot"] as const)("%s: no money is lost or made", { timeout: 3_600_000 }, async (isolation) => {
-  for (const seed of seeds) {
-    const { totals, least } = await bank(virtualCluster({ seed, isolation, faults }), { clients: 4, transfers: 6 });
-    expect({ seed, totals }).toEqual({ seed, totals: [600] });
-    expect(least).toBeGreaterThanOrEqual(0);
-  }
-});
+test.each(["serializable", "snapshot"] as const)(
+  "%s: no money is lost or made",
+  { timeout: 3_600_000 },
+  async (isolation) => {
+    for (const seed of seeds) {
+      const { totals, least } = await bank(virtualCluster({ seed, isolation, faults }), {
+        clients: 4,
+        transfers: 6,
+      });
+      expect({ seed, totals }).toEqual({ seed, totals: [600] });
+      expect(least).toBeGreaterThanOrEqual(0);
+    }
+  },
+);
 
 interface Mutant {
   readonly isolation: Isolation;
@@ -60,7 +67,9 @@ const mutants: Readonly<Record<string, Mutant>> = {
     mistake: {
       lock: (state, command) => {
         const answer = apply.lock(state, command);
-        const shared = state.locks.filter((one) => !one.isExclusive && one.transaction === command.transaction);
+        const shared = state.locks.filter(
+          (one) => !one.isExclusive && one.transaction === command.transaction,
+        );
         for (const lock of shared) state.locks.splice(state.locks.indexOf(lock), 1);
         return answer;
       },
@@ -72,7 +81,10 @@ const mutants: Readonly<Record<string, Mutant>> = {
   },
   "the last committer wins": {
     isolation: "snapshot",
-    mistake: { prepare: (state, command) => apply.prepare(state, { ...command, snapshot: Number.MAX_SAFE_INTEGER }) },
+    mistake: {
+      prepare: (state, command) =>
+        apply.prepare(state, { ...command, snapshot: Number.MAX_SAFE_INTEGER }),
+    },
   },
   "a range leaves while somebody has locks there": {
     ...{ isolation: "serializable", moves: true, large: true },
@@ -82,13 +94,20 @@ const mutants: Readonly<Record<string, Mutant>> = {
 
 const chosen = Object.entries(mutants).filter(([, { large }]) => isLarge || !large);
 
-test.each(chosen)("finds the mistake: %s", { timeout: 600_000 }, async (_, { isolation, mistake, moves = false }) => {
-  const protocol = databaseOf({ directory, shard: { ...shard, apply: { ...apply, ...mistake } } as typeof shard });
-  let isFound = false;
-  for (let seed = 0; seed < 50 && !isFound; seed++)
-    isFound = wrongWith(await run({ isolation, moves, protocol }, seed), isolation) !== undefined;
-  expect(isFound).toBe(true);
-});
+test.each(chosen)(
+  "finds the mistake: %s",
+  { timeout: 600_000 },
+  async (_, { isolation, mistake, moves = false }) => {
+    const protocol = databaseOf({
+      directory,
+      shard: { ...shard, apply: { ...apply, ...mistake } } as typeof shard,
+    });
+    let isFound = false;
+    for (let seed = 0; seed < 50 && !isFound; seed++)
+      isFound = wrongWith(await run({ isolation, moves, protocol }, seed), isolation) !== undefined;
+    expect(isFound).toBe(true);
+  },
+);
 
 test("snapshots show write skew to transactions that meet often enough", async () => {
   let isShown = false;

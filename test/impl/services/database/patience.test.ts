@@ -15,6 +15,11 @@ test("a transaction gives up waiting for a lock, and leaves nothing behind", asy
     );
     return Promise.race([writing.catch((error) => error), time.sleep(3_000)]);
   });
-  expect(await cluster.until(work)).toMatchObject({ name: "TransactionFailed", outcome: "aborted" });
-  expect(await cluster.until(holder.transaction((tx) => tx.list(), { patienceMs: 1_000 }))).toEqual([]);
+  expect(await cluster.until(work)).toMatchObject({
+    name: "TransactionFailed",
+    outcome: "aborted",
+  });
+  expect(await cluster.until(holder.transaction((tx) => tx.list(), { patienceMs: 1_000 }))).toEqual(
+    [],
+  );
 });

@@ -22,7 +22,10 @@ export interface ProcessCluster extends Cluster {
   readonly faults: { kills: number; cuts: number };
 }
 
-export const processCluster = async (isolation: Isolation, seed: number): Promise<ProcessCluster> => {
+export const processCluster = async (
+  isolation: Isolation,
+  seed: number,
+): Promise<ProcessCluster> => {
   const home = folder();
   const draw = new Tape({ seed });
   const addresses = {} as Record<Name, Address>;
@@ -41,7 +44,9 @@ export const processCluster = async (isolation: Isolation, seed: number): Promis
 
   const nodes = {} as Record<Name, Process>;
   const start = async (node: Name, ...more: string[]): Promise<void> => {
-    const peers = NODES.map((peer) => `${peer}=${addressText(links[node][peer]?.at ?? addresses[peer])}`).join();
+    const peers = NODES.map(
+      (peer) => `${peer}=${addressText(links[node][peer]?.at ?? addresses[peer])}`,
+    ).join();
     const place = ["--id", node, "--peers", peers, "--data", join(home, node), ...more];
     nodes[node] = quorate("run", "database", "--isolation", isolation, "--keep", "200", ...place);
     await ready(nodes[node]);

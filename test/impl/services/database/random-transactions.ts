@@ -2,7 +2,11 @@
 // value, so that a value tells who wrote it, and the last one in which order all versions came.
 import type { Transaction } from "../../../../impl/services/database/client/transaction.ts";
 import { TransactionFailed } from "../../../../impl/services/database/client/transaction-failed.ts";
-import type { Committed, TransactionHistory, VersionRead } from "../../../../specs/histories/dependencies.ts";
+import type {
+  Committed,
+  TransactionHistory,
+  VersionRead,
+} from "../../../../specs/histories/dependencies.ts";
 import type { Client, Cluster } from "./cluster.ts";
 
 export const KEYS = ["a", "b", "m", "n", "y", "z"];
@@ -45,7 +49,8 @@ export const randomTransactions = async (
   const body = async (tx: Transaction, one: Tried): Promise<void> => {
     const { written } = one;
     const found = (key: string, value: string | null, scanned: boolean): void => {
-      if (!written.has(key)) one.reads.push({ key, from: writersOf(value).at(-1) ?? null, scanned });
+      if (!written.has(key))
+        one.reads.push({ key, from: writersOf(value).at(-1) ?? null, scanned });
     };
     for (let step = 0; step < 1 + draw.choose(4); step++) {
       const key = KEYS[draw.choose(KEYS.length)];
@@ -70,7 +75,9 @@ export const randomTransactions = async (
     let tries = 0;
     const run = async (tx: Transaction): Promise<void> => {
       if (last) last.outcome = "aborted";
-      const after = new Set(tried.filter(({ outcome }) => outcome === "committed").map(({ id }) => id));
+      const after = new Set(
+        tried.filter(({ outcome }) => outcome === "committed").map(({ id }) => id),
+      );
       last = { id: `${name}.${++tries}`, reads: [], written: new Set(), after, outcome: "open" };
       tried.push(last);
       await body(tx, last);
@@ -105,7 +112,9 @@ export const randomTransactions = async (
     const db = cluster.client();
     while (!isOver) {
       const key = KEYS[draw.choose(KEYS.length)];
-      const change = [() => db.split(key), () => db.move(key, draw.choose(3)), () => db.merge(key)][draw.choose(3)];
+      const change = [() => db.split(key), () => db.move(key, draw.choose(3)), () => db.merge(key)][
+        draw.choose(3)
+      ];
       // Not all of them make sense, and nodes may be down.
       await change().catch(() => undefined);
       await time.sleep(draw.choose(200));
@@ -123,18 +132,26 @@ export const randomTransactions = async (
   };
   const versions = await cluster.until(work());
   const lost = tried.flatMap(({ id, written, outcome }) =>
-    outcome === "committed" ? [...written].filter((key) => !versions.get(key)?.includes(id)).map((key) => `${id}: ${key}`) : [],
+    outcome === "committed"
+      ? [...written].filter((key) => !versions.get(key)?.includes(id)).map((key) => `${id}: ${key}`)
+      : [],
   );
   return { history: historyOf(tried, versions), lost, retries };
 };
 
-const historyOf = (tried: readonly Tried[], versions: ReadonlyMap<string, readonly string[]>): History => {
+const historyOf = (
+  tried: readonly Tried[],
+  versions: ReadonlyMap<string, readonly string[]>,
+): History => {
   const written = new Set([...versions.values()].flat());
   const readers = new Set(tried.flatMap(({ reads }) => reads.map(({ from }) => from)));
   // Whose writes are seen has committed. Of the others nobody knows, and they concern nobody.
-  const isCommitted = ({ id, outcome }: Tried) => outcome === "committed" || (outcome === "open" && written.has(id));
+  const isCommitted = ({ id, outcome }: Tried) =>
+    outcome === "committed" || (outcome === "open" && written.has(id));
   const committed: Committed<string, string>[] = tried.filter(isCommitted);
-  const aborted = tried.filter((one) => !isCommitted(one) && (one.outcome === "aborted" || readers.has(one.id)));
+  const aborted = tried.filter(
+    (one) => !isCommitted(one) && (one.outcome === "aborted" || readers.has(one.id)),
+  );
   return {
     committed,
     aborted: new Set(aborted.map(({ id }) => id)),

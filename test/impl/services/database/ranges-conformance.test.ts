@@ -4,7 +4,11 @@ import { conforms } from "../../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
 import { rangeTable } from "../../../../impl/partitioning/range-table.ts";
 import { directory, type ShardRange } from "../../../../impl/services/database/directory.ts";
-import { type RangeStep, type Ranges, rangesMapping } from "../../../../impl/services/database/ranges.mapping.ts";
+import {
+  type RangeStep,
+  type Ranges,
+  rangesMapping,
+} from "../../../../impl/services/database/ranges.mapping.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
 import type { Span } from "../../../../impl/transactions/lock-manager.ts";
 import { oneKey, twoKeys } from "../../../../specs/partitioning/range-partitioning.instances.ts";
@@ -35,16 +39,26 @@ const first = (): State => {
   return { directory: { ...all, shards: 2 }, shards, movers: [] };
 };
 
-const systemOf = ({ apply }: typeof shard, keys: number): TransitionSystem<State, RangeStep["args"], RangeStep["action"]> => {
-  const goOn = ({ directory: all, shards }: State, { range, span }: Mover, step: (typeof STEPS)[number]): void => {
+const systemOf = (
+  { apply }: typeof shard,
+  keys: number,
+): TransitionSystem<State, RangeStep["args"], RangeStep["action"]> => {
+  const goOn = (
+    { directory: all, shards }: State,
+    { range, span }: Mover,
+    step: (typeof STEPS)[number],
+  ): void => {
     const { from, owner, epoch } = range;
     const source = range.source as number;
     if (step === "close") apply.close(shards[source], { type: "close", ...span, epoch });
     else if (step === "copy") {
       const page = apply.leaving(shards[source], { type: "leaving", ...span });
-      if (page.type === "page") apply.receive(shards[owner], { type: "receive", ...span, epoch, rows: page.rows });
-    } else if (step === "take") apply.take(shards[owner], { type: "take", ...span, epoch, oldest: 0 });
-    else if (step === "settled") directory.apply.settled(all, { type: "settled", key: from, epoch });
+      if (page.type === "page")
+        apply.receive(shards[owner], { type: "receive", ...span, epoch, rows: page.rows });
+    } else if (step === "take")
+      apply.take(shards[owner], { type: "take", ...span, epoch, oldest: 0 });
+    else if (step === "settled")
+      directory.apply.settled(all, { type: "settled", key: from, epoch });
     else apply.drop(shards[source], { type: "drop", ...span, epoch });
   };
   return {
@@ -56,12 +70,19 @@ const systemOf = ({ apply }: typeof shard, keys: number): TransitionSystem<State
         for (const action of ["split", "merge"] as const) {
           const state = copy();
           directory.apply[action](state.directory, { type: action, key: nameOf(key) } as never);
-          if (state.directory.ranges.length !== before.directory.ranges.length) yield { action, args: { key }, state };
+          if (state.directory.ranges.length !== before.directory.ranges.length)
+            yield { action, args: { key }, state };
         }
         for (const at of [0, 1]) {
           const state = copy();
           const writes = [{ key: String(key), value: "v" }];
-          const command = { transaction, begins: true, writes, snapshot: null, commits: { at: 0, shards: [] } };
+          const command = {
+            transaction,
+            begins: true,
+            writes,
+            snapshot: null,
+            commits: { at: 0, shards: [] },
+          };
           const answer = apply.prepare(state.shards[at], { type: "prepare", ...command });
           if (answer.type === "committed") yield { action: "write", args: { at, key }, state };
         }
@@ -70,7 +91,10 @@ const systemOf = ({ apply }: typeof shard, keys: number): TransitionSystem<State
           const state = copy();
           directory.apply.move(state.directory, { type: "move", key: nameOf(key), to });
           const { ranges } = state.directory;
-          const range = ranges.find(({ from, epoch }, i) => from === nameOf(key) && epoch > before.directory.ranges[i].epoch);
+          const range = ranges.find(
+            ({ from, epoch }, i) =>
+              from === nameOf(key) && epoch > before.directory.ranges[i].epoch,
+          );
           if (range === undefined) continue;
           const span = { from: range.from, until: rangeTable.untilOf(ranges, range) };
           state.movers.push({ range, span, next: 0 }, { range, span, next: 0 });
@@ -83,7 +107,11 @@ const systemOf = ({ apply }: typeof shard, keys: number): TransitionSystem<State
         const state = copy();
         goOn(state, mover, step);
         state.movers[i].next++;
-        yield { action: step, args: { at: mover.range.source ?? 0, key: Number(mover.range.from) }, state };
+        yield {
+          action: step,
+          args: { at: mover.range.source ?? 0, key: Number(mover.range.from) },
+          state,
+        };
       }
     },
   };
@@ -97,11 +125,15 @@ const followed = (of: typeof shard, [keys, instance]: Sized) =>
 const small: Sized = [1, oneKey];
 const sizes: readonly Sized[] = isLarge ? [small, [2, twoKeys]] : [small];
 
-test.each(sizes)("every interleaving follows the spec, keys: %i", { timeout: 600_000 }, async (...size) => {
-  const { verdict, divergence } = await followed(shard, size);
-  expect(divergence).toBeUndefined();
-  expect(verdict).toBe("conforms");
-});
+test.each(sizes)(
+  "every interleaving follows the spec, keys: %i",
+  { timeout: 600_000 },
+  async (...size) => {
+    const { verdict, divergence } = await followed(shard, size);
+    expect(divergence).toBeUndefined();
+    expect(verdict).toBe("conforms");
+  },
+);
 
 const { apply } = shard;
 const mistakes: Readonly<Record<string, Partial<typeof apply>>> = {
@@ -118,5 +150,7 @@ const mistakes: Readonly<Record<string, Partial<typeof apply>>> = {
 };
 
 test.each(Object.entries(mistakes))("not if %s", async (_, mistake) => {
-  expect((await followed({ ...shard, apply: { ...apply, ...mistake } }, small)).verdict).toBe("diverges");
+  expect((await followed({ ...shard, apply: { ...apply, ...mistake } }, small)).verdict).toBe(
+    "diverges",
+  );
 });

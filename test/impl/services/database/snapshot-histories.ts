@@ -1,5 +1,9 @@
 import { isAcyclic } from "../../../../specs/histories/cycles.ts";
-import { dependenciesOf, type TransactionHistory, timeBetween } from "../../../../specs/histories/dependencies.ts";
+import {
+  dependenciesOf,
+  type TransactionHistory,
+  timeBetween,
+} from "../../../../specs/histories/dependencies.ts";
 
 /**
  * Whether each transaction has seen all that was committed when it began, and of any two that wrote the same key one has seen the other:
@@ -10,6 +14,8 @@ export const isOfSnapshots = (history: TransactionHistory<string, string>): bool
   const all = dependenciesOf(history);
   const seen = [...all.filter(({ kind }) => kind !== "rw"), ...timeBetween(history)];
   const missed = all.filter(({ kind }) => kind === "rw");
-  const joined = seen.flatMap(({ from, to }) => missed.flatMap((next) => (next.from === to ? [{ from, to: next.to }] : [])));
+  const joined = seen.flatMap(({ from, to }) =>
+    missed.flatMap((next) => (next.from === to ? [{ from, to: next.to }] : [])),
+  );
   return isAcyclic([...seen, ...joined]);
 };

@@ -3,7 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
-import { connectDatabase, type DatabaseOptions, startDatabase } from "../../../../impl/entries/database.ts";
+import {
+  connectDatabase,
+  type DatabaseOptions,
+  startDatabase,
+} from "../../../../impl/entries/database.ts";
 
 const folder = (): string => {
   const made = mkdtempSync(join(tmpdir(), "quorate-database-"));
@@ -27,7 +31,12 @@ test.each(["serializable", "snapshot"] as const)(
       await tx.put("alice", String(Number(await tx.get("alice")) - 30));
       await tx.put("zoe", String(Number(await tx.get("zoe")) + 30));
       await tx.delete("tmp");
-      return [await tx.get("tmp"), await tx.list(), await tx.list({ prefix: "z" }), await tx.list({ from: "b", most: 1 })];
+      return [
+        await tx.get("tmp"),
+        await tx.list(),
+        await tx.list({ prefix: "z" }),
+        await tx.list({ from: "b", most: 1 }),
+      ];
     });
     const [alice, zoe] = [
       { key: "alice", value: "70" },
@@ -41,10 +50,18 @@ test.each(["serializable", "snapshot"] as const)(
     expect(await after.transaction((tx) => tx.list())).toEqual([alice, zoe]);
     await after.close();
 
-    const other = await startDatabase({ data, isolation: isolation === "snapshot" ? "serializable" : "snapshot", ...quick });
-    await expect(other.ranges()).rejects.toThrow(`isolation: the database was founded as ${isolation}, not as`);
+    const other = await startDatabase({
+      data,
+      isolation: isolation === "snapshot" ? "serializable" : "snapshot",
+      ...quick,
+    });
+    await expect(other.ranges()).rejects.toThrow(
+      `isolation: the database was founded as ${isolation}, not as`,
+    );
     await other.close();
-    await expect(startDatabase({ data, shards: 1 })).rejects.toThrow("the log has a shard 1, and fewer are configured");
+    await expect(startDatabase({ data, shards: 1 })).rejects.toThrow(
+      "the log has a shard 1, and fewer are configured",
+    );
   },
 );
 
@@ -57,7 +74,9 @@ test.each(["serializable", "snapshot"] as const)(
       for (const key of keys) await tx.put(key, key.padEnd(65_536));
     });
     const rows = await db.transaction((tx) => tx.list());
-    expect(rows.map(({ key, value }) => [key, value.trimEnd()])).toEqual([...keys].sort().map((key) => [key, key]));
+    expect(rows.map(({ key, value }) => [key, value.trimEnd()])).toEqual(
+      [...keys].sort().map((key) => [key, key]),
+    );
     await db.close();
   },
 );
@@ -70,7 +89,9 @@ test("what the function throws aborts the transaction", async () => {
   });
   await expect(changed).rejects.toThrow("no");
   expect(await db.transaction((tx) => tx.get("colour"))).toBeNull();
-  await expect(db.transaction((tx) => tx.put("k".repeat(1_025), "v"))).rejects.toThrow(/^key: Too big/);
+  await expect(db.transaction((tx) => tx.put("k".repeat(1_025), "v"))).rejects.toThrow(
+    /^key: Too big/,
+  );
   await db.close();
 });
 
@@ -82,14 +103,25 @@ test("ranges are split, moved with their rows, and merged", async () => {
   await db.split("b");
   await db.move("b", 1);
   const half = { from: "n", shard: 1, isMoving: false };
-  expect(await db.ranges()).toEqual([{ from: "", shard: 0, isMoving: false }, { from: "b", shard: 1, isMoving: false }, half]);
-  expect((await db.transaction((tx) => tx.list())).map(({ key }) => key)).toEqual(["a", "b", "c", "x"]);
+  expect(await db.ranges()).toEqual([
+    { from: "", shard: 0, isMoving: false },
+    { from: "b", shard: 1, isMoving: false },
+    half,
+  ]);
+  expect((await db.transaction((tx) => tx.list())).map(({ key }) => key)).toEqual([
+    "a",
+    "b",
+    "c",
+    "x",
+  ]);
   await db.merge("n");
   expect(await db.ranges()).toEqual([
     { from: "", shard: 0, isMoving: false },
     { from: "b", shard: 1, isMoving: false },
   ]);
-  await expect(db.merge("b")).rejects.toThrow('the ranges before and after "b" are in different shards');
+  await expect(db.merge("b")).rejects.toThrow(
+    'the ranges before and after "b" are in different shards',
+  );
   await expect(db.move("c", 0)).rejects.toThrow('no range starts at "c"; split there first');
   await expect(db.move("b", 2)).rejects.toThrow("there is no shard 2; the last one is 1");
   await db.close();

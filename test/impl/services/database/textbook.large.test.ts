@@ -9,14 +9,22 @@ import { type ProcessCluster, processCluster } from "./process-cluster.ts";
 const ISOLATIONS = ["serializable", "snapshot"] as const;
 
 /** Repeats the work until it has met each kind of fault several times. */
-const underFaults = async (cluster: ProcessCluster, work: (round: number) => Promise<void>): Promise<void> => {
+const underFaults = async (
+  cluster: ProcessCluster,
+  work: (round: number) => Promise<void>,
+): Promise<void> => {
   let [moves, isOver] = [0, false];
   const moving = moveRanges(cluster, ["a", "k", "t"], (done) => {
     moves = done;
     return isOver;
   });
   try {
-    for (let round = 0; Math.min(round, moves, cluster.faults.kills, cluster.faults.cuts) < 4; round++) await work(round);
+    for (
+      let round = 0;
+      Math.min(round, moves, cluster.faults.kills, cluster.faults.cuts) < 4;
+      round++
+    )
+      await work(round);
   } finally {
     isOver = true;
     await Promise.all([cluster.heal(), moving]);
@@ -26,7 +34,10 @@ const underFaults = async (cluster: ProcessCluster, work: (round: number) => Pro
 test.each(ISOLATIONS)("%s: no money is lost or made", async (isolation) => {
   const cluster = await processCluster(isolation, 2);
   await underFaults(cluster, async () => {
-    const { totals, least } = await bank({ ...cluster, heal: async () => {} }, { clients: 3, transfers: 6 });
+    const { totals, least } = await bank(
+      { ...cluster, heal: async () => {} },
+      { clients: 3, transfers: 6 },
+    );
     expect(totals).toEqual([600]);
     expect(least).toBeGreaterThanOrEqual(0);
   });
@@ -39,7 +50,10 @@ interface Anomaly {
 }
 
 const anomalies = (n: number): Record<string, Anomaly> => ({
-  "lost update": { keys: [`key${n}`, `key${n}`], isFree: async (tx) => (await tx.get(`key${n}`)) === null },
+  "lost update": {
+    keys: [`key${n}`, `key${n}`],
+    isFree: async (tx) => (await tx.get(`key${n}`)) === null,
+  },
   "write skew": {
     keys: [`ann${n}`, `tom${n}`],
     isFree: async (tx) => (await tx.get(`ann${n}`)) === null && (await tx.get(`tom${n}`)) === null,
@@ -50,28 +64,38 @@ const anomalies = (n: number): Record<string, Anomaly> => ({
   },
 });
 
-test.each(ISOLATIONS)("%s: only snapshots show write skew, and no update is lost", async (isolation) => {
-  const cluster = await processCluster(isolation, 3);
-  const clients = [cluster.client(), cluster.client()];
-  const bothWrite = async ({ keys, isFree }: Anomaly): Promise<boolean> => {
-    const looked: (() => void)[] = [];
-    const bothLooked = Promise.all(keys.map(() => new Promise<void>((resolve) => looked.push(resolve))));
-    const wrote = clients.map(async (db, i) => {
-      const run = async (tx: Transaction): Promise<boolean> => {
-        const writes = await isFree(tx);
-        looked[i]();
-        // Not for ever: the other may wait for a move, which waits for this one's locks.
-        await Promise.race([bothLooked, cluster.time.sleep(2_000)]);
-        if (writes) await tx.put(keys[i], "taken");
-        return writes;
-      };
-      return db.transaction(run).catch((error) => (error instanceof TransactionFailed ? false : Promise.reject(error)));
+test.each(ISOLATIONS)(
+  "%s: only snapshots show write skew, and no update is lost",
+  async (isolation) => {
+    const cluster = await processCluster(isolation, 3);
+    const clients = [cluster.client(), cluster.client()];
+    const bothWrite = async ({ keys, isFree }: Anomaly): Promise<boolean> => {
+      const looked: (() => void)[] = [];
+      const bothLooked = Promise.all(
+        keys.map(() => new Promise<void>((resolve) => looked.push(resolve))),
+      );
+      const wrote = clients.map(async (db, i) => {
+        const run = async (tx: Transaction): Promise<boolean> => {
+          const writes = await isFree(tx);
+          looked[i]();
+          // Not for ever: the other may wait for a move, which waits for this one's locks.
+          await Promise.race([bothLooked, cluster.time.sleep(2_000)]);
+          if (writes) await tx.put(keys[i], "taken");
+          return writes;
+        };
+        return db
+          .transaction(run)
+          .catch((error) => (error instanceof TransactionFailed ? false : Promise.reject(error)));
+      });
+      return (await Promise.all(wrote)).every(Boolean);
+    };
+    const shown = new Set<string>();
+    await underFaults(cluster, async (round) => {
+      for (const [name, anomaly] of Object.entries(anomalies(round)))
+        if (await bothWrite(anomaly)) shown.add(name);
     });
-    return (await Promise.all(wrote)).every(Boolean);
-  };
-  const shown = new Set<string>();
-  await underFaults(cluster, async (round) => {
-    for (const [name, anomaly] of Object.entries(anomalies(round))) if (await bothWrite(anomaly)) shown.add(name);
-  });
-  expect([...shown].sort()).toEqual(isolation === "snapshot" ? ["write skew", "write skew by a phantom"] : []);
-});
+    expect([...shown].sort()).toEqual(
+      isolation === "snapshot" ? ["write skew", "write skew by a phantom"] : [],
+    );
+  },
+);

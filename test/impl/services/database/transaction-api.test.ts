@@ -6,11 +6,31 @@ import { isLarge } from "../../../large.ts";
 import { virtualCluster } from "./virtual-cluster.ts";
 
 // Keys in all three shards, keys that are prefixes of others, and characters at the edges of UTF-16.
-const KEYS = ["", "a", "a\0", "a/", "a/b", "a/b/c", "a/c", "a\ud7ff", "a😀", "a\uffff", "b", "i", "j", "j/k", "r", "z"];
+const KEYS = [
+  "",
+  "a",
+  "a\0",
+  "a/",
+  "a/b",
+  "a/b/c",
+  "a/c",
+  "a\ud7ff",
+  "a😀",
+  "a\uffff",
+  "b",
+  "i",
+  "j",
+  "j/k",
+  "r",
+  "z",
+];
 const key = fc.constantFrom(...KEYS);
 // A long value does not fit into the answer to a lock request, so it needs a second request.
 const value = fc.constantFrom("", "1", "2", "long".repeat(300));
-const range = fc.record({ prefix: key, from: key, until: key, most: fc.nat(4) }, { requiredKeys: [] });
+const range = fc.record(
+  { prefix: key, from: key, until: key, most: fc.nat(4) },
+  { requiredKeys: [] },
+);
 const call = fc.oneof(
   fc.record({ type: fc.constant("get" as const), key }),
   fc.record({ type: fc.constant("put" as const), key, value }),
@@ -58,7 +78,9 @@ test.each(["serializable", "snapshot"] as const)(
           const { client, until } = virtualCluster({ seed: 1, isolation });
           const db = client();
           let committed = new Map(rows);
-          await until(db.transaction((tx) => Promise.all(rows.map(([key, value]) => tx.put(key, value)))));
+          await until(
+            db.transaction((tx) => Promise.all(rows.map(([key, value]) => tx.put(key, value)))),
+          );
           if (splitAt !== null && !["", "i", "r"].includes(splitAt)) await until(db.split(splitAt));
 
           for (const { calls, awaitsEachCall, throws } of transactions) {
@@ -75,7 +97,9 @@ test.each(["serializable", "snapshot"] as const)(
               if (throws) throw new Error("rolled back");
               return "committed";
             });
-            expect(await until(outcome.catch((error) => error.message))).toBe(throws ? "rolled back" : "committed");
+            expect(await until(outcome.catch((error) => error.message))).toBe(
+              throws ? "rolled back" : "committed",
+            );
             expect(actual).toEqual(expected);
             if (!throws) committed = map;
           }
@@ -89,7 +113,11 @@ test.each(["serializable", "snapshot"] as const)(
 test("a read that begins where an earlier list was cut short keeps its own bounds", async () => {
   const { client, until } = virtualCluster({ seed: 1, isolation: "serializable" });
   const db = client();
-  await until(db.transaction((tx) => Promise.all(["ann", "bob", "bob/cart", "cy"].map((key) => tx.put(key, "x")))));
+  await until(
+    db.transaction((tx) =>
+      Promise.all(["ann", "bob", "bob/cart", "cy"].map((key) => tx.put(key, "x"))),
+    ),
+  );
   const rows = db.transaction(async (tx) => {
     await tx.list({ most: 1 });
     return tx.list({ prefix: "bob" });
@@ -105,29 +133,40 @@ test("list rejects a limit that is not a count", async () => {
       await tx.put("a", "1");
       return tx.list({ most });
     });
-    await expect(until(rows)).rejects.toThrow(`most must be a whole number of at least 0, but it is ${most}`);
+    await expect(until(rows)).rejects.toThrow(
+      `most must be a whole number of at least 0, but it is ${most}`,
+    );
   }
 });
 
 test.each([
   { name: "a key in the same shard", other: "bob", read: (tx: Transaction) => tx.get("bob") },
   { name: "a key in another shard", other: "tom", read: (tx: Transaction) => tx.get("tom") },
-  { name: "the rest of a list", other: "bob", read: async (tx: Transaction) => (await tx.list({ from: "bob" }))[0].value },
-])("a client that lost its locks in a stall is retried before it reads $name", async ({ other, read }) => {
-  const { client, until } = virtualCluster({ seed: 1, isolation: "serializable" });
-  const [reader, writer] = [client(), client()];
-  const setBalances = (first: number, second: number) =>
-    writer.transaction((tx) => Promise.all([tx.put("alice", String(first)), tx.put(other, String(second))]));
-  await until(setBalances(500, 500));
+  {
+    name: "the rest of a list",
+    other: "bob",
+    read: async (tx: Transaction) => (await tx.list({ from: "bob" }))[0].value,
+  },
+])(
+  "a client that lost its locks in a stall is retried before it reads $name",
+  async ({ other, read }) => {
+    const { client, until } = virtualCluster({ seed: 1, isolation: "serializable" });
+    const [reader, writer] = [client(), client()];
+    const setBalances = (first: number, second: number) =>
+      writer.transaction((tx) =>
+        Promise.all([tx.put("alice", String(first)), tx.put(other, String(second))]),
+      );
+    await until(setBalances(500, 500));
 
-  const seen: unknown[] = [];
-  const retries: string[] = [];
-  const audit = async (tx: Transaction) => {
-    const [alice] = await tx.list({ most: 1 });
-    if (retries.length === 0) await reader.withoutHeartbeats(() => setBalances(400, 600));
-    seen.push([alice.value, await read(tx)]);
-  };
-  await until(reader.transaction(audit, { onRetry: (reason) => retries.push(reason) }));
-  expect(seen).toEqual([["400", "600"]]);
-  expect(retries).toEqual(["abandoned"]);
-});
+    const seen: unknown[] = [];
+    const retries: string[] = [];
+    const audit = async (tx: Transaction) => {
+      const [alice] = await tx.list({ most: 1 });
+      if (retries.length === 0) await reader.withoutHeartbeats(() => setBalances(400, 600));
+      seen.push([alice.value, await read(tx)]);
+    };
+    await until(reader.transaction(audit, { onRetry: (reason) => retries.push(reason) }));
+    expect(seen).toEqual([["400", "600"]]);
+    expect(retries).toEqual(["abandoned"]);
+  },
+);

@@ -3,7 +3,12 @@
 import { configOf } from "../../../../impl/kit/config-of.ts";
 import { liveCoreOf, type Words } from "../../../../impl/kit/core-of.ts";
 import { plainDriver } from "../../../../impl/runtime/driver.ts";
-import { drawRates, type Faults, faultsOf, noFaults } from "../../../../impl/runtime/simulator/faults.ts";
+import {
+  drawRates,
+  type Faults,
+  faultsOf,
+  noFaults,
+} from "../../../../impl/runtime/simulator/faults.ts";
 import { Machine } from "../../../../impl/runtime/simulator/machine.ts";
 import { Nemesis } from "../../../../impl/runtime/simulator/nemesis.ts";
 import { Post } from "../../../../impl/runtime/simulator/post.ts";
@@ -43,10 +48,19 @@ const NODES = ["a", "b", "c"];
 const [AGAIN, TIMEOUT] = [2_000, 10_000];
 const LONGEST = 200_000;
 
-export const virtualCluster = ({ seed, isolation, protocol = database, faults }: VirtualOptions): VirtualCluster => {
+export const virtualCluster = ({
+  seed,
+  isolation,
+  protocol = database,
+  faults,
+}: VirtualOptions): VirtualCluster => {
   const tape = new Tape({ seed });
   const config = configOf(protocol, { nodes: NODES, isolation, keep: 50 });
-  const driver = plainDriver<P>(liveCoreOf(protocol, { slack: 300 }) as never, { a: config, b: config, c: config });
+  const driver = plainDriver<P>(liveCoreOf(protocol, { slack: 300 }) as never, {
+    a: config,
+    b: config,
+    c: config,
+  });
   const rates = faults === undefined ? noFaults : drawRates(tape, faultsOf(faults));
   const world = new World<P>(driver, tape, rates, noStatistics(), 50_000_000, undefined);
   const { agenda } = world;
@@ -121,7 +135,8 @@ export const virtualCluster = ({ seed, isolation, protocol = database, faults }:
         };
         ask();
         after(TIMEOUT, () => {
-          if (waiting.delete(name) && !isDead) reject(new RequestFailed(seq, "unknown", "no answer"));
+          if (waiting.delete(name) && !isDead)
+            reject(new RequestFailed(seq, "unknown", "no answer"));
         });
       });
     const own: Timing = {
@@ -152,8 +167,12 @@ export const virtualCluster = ({ seed, isolation, protocol = database, faults }:
       if (isTouched) await new Promise(setImmediate);
       isTouched = false;
       if (!isOver && !agenda.advance(LONGEST)) {
-        const asked = world.ledger.requests.slice(-10).map(({ session, command }) => `${session}: ${JSON.stringify(command)}`);
-        throw new Error(`no end after ${LONGEST} virtual milliseconds; asked and not answered:\n${asked.join("\n")}`);
+        const asked = world.ledger.requests
+          .slice(-10)
+          .map(({ session, command }) => `${session}: ${JSON.stringify(command)}`);
+        throw new Error(
+          `no end after ${LONGEST} virtual milliseconds; asked and not answered:\n${asked.join("\n")}`,
+        );
       }
     }
     return done;

@@ -7,9 +7,12 @@ import { isOfSnapshots } from "./snapshot-histories.ts";
 export const wrongWith = ({ history, lost }: Outcome, isolation: Isolation): string | undefined => {
   if (lost.length > 0) return `lost: ${lost}`;
   for (const [key, writers] of history.versions) {
-    if (new Set(writers).size < writers.length) return `${key} was written twice by one transaction: ${writers}`;
-    for (const id of writers) if (history.aborted.has(id)) return `${id} aborted, and has written ${key}`;
+    if (new Set(writers).size < writers.length)
+      return `${key} was written twice by one transaction: ${writers}`;
+    for (const id of writers)
+      if (history.aborted.has(id)) return `${id} aborted, and has written ${key}`;
   }
-  if (isolation === "serializable") return strictSerializable(history) ? undefined : "not strictly serializable";
+  if (isolation === "serializable")
+    return strictSerializable(history) ? undefined : "not strictly serializable";
   return isOfSnapshots(history) ? undefined : "no snapshot isolation";
 };

@@ -10,16 +10,29 @@ import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 
 const carried = { raft: raft(keyValue), "multi-paxos": multiPaxos(keyValue) } as const;
 
-test.for(["raft", "multi-paxos"] as const)("a log of %s from before keys could expire is read, and goes on", async (name) => {
-  const data = mkdtempSync(join(tmpdir(), "quorate-log-"));
-  onTestFinished(() => rmSync(data, { recursive: true, force: true }));
-  cpSync(join(import.meta.dirname, "key-value-logs", name), data, { recursive: true });
-  const node = await start(carried[name] as typeof carried.raft, { data, config: { election: [5, 10] } });
-  onTestFinished(node.close);
-  const keys = ["constructor", "k1", "k10", "k2", "k4", "k5", "k7", "k8", "k9"];
-  expect(await node.list()).toEqual({ type: "keys", keys });
-  expect(await node.get({ key: "k4" })).toEqual({ type: "value", value: "changed", version: 13 });
-  expect(await node.get({ key: "constructor" })).toEqual({ type: "value", value: "é", version: 11 });
-  expect(await node.put({ key: "k4", value: "now", ttl: 60_000 })).toMatchObject({ version: 15, expires: expect.any(Number) });
-  expect(await node.list({ prefix: "k1" })).toEqual({ type: "keys", keys: ["k1", "k10"] });
-});
+test.for(["raft", "multi-paxos"] as const)(
+  "a log of %s from before keys could expire is read, and goes on",
+  async (name) => {
+    const data = mkdtempSync(join(tmpdir(), "quorate-log-"));
+    onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+    cpSync(join(import.meta.dirname, "key-value-logs", name), data, { recursive: true });
+    const node = await start(carried[name] as typeof carried.raft, {
+      data,
+      config: { election: [5, 10] },
+    });
+    onTestFinished(node.close);
+    const keys = ["constructor", "k1", "k10", "k2", "k4", "k5", "k7", "k8", "k9"];
+    expect(await node.list()).toEqual({ type: "keys", keys });
+    expect(await node.get({ key: "k4" })).toEqual({ type: "value", value: "changed", version: 13 });
+    expect(await node.get({ key: "constructor" })).toEqual({
+      type: "value",
+      value: "é",
+      version: 11,
+    });
+    expect(await node.put({ key: "k4", value: "now", ttl: 60_000 })).toMatchObject({
+      version: 15,
+      expires: expect.any(Number),
+    });
+    expect(await node.list({ prefix: "k1" })).toEqual({ type: "keys", keys: ["k1", "k10"] });
+  },
+);

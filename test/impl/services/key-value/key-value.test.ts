@@ -6,20 +6,36 @@ import { bytesOf, textOf } from "../../../../impl/services/key-value/texts.ts";
 const { put, get, delete: remove, cas, list, run, read } = keyValue.apply;
 const ask = { calls: [["GET", "a"]], whole: false };
 const all = { type: "list", prefix: "", after: "", most: 100 } as const;
-const putting = (store: Store, key: string, more: object = {}) => put(store, { type: "put", key, value: "v", ...more });
+const putting = (store: Store, key: string, more: object = {}) =>
+  put(store, { type: "put", key, value: "v", ...more });
 
 test("a key that has expired is gone by the time in the log, which never goes back", () => {
   const store = keyValue.initial();
-  expect(putting(store, "a", { ttl: 50, now: 1_000 })).toEqual({ type: "value", value: "v", version: 1, expires: 1_050 });
+  expect(putting(store, "a", { ttl: 50, now: 1_000 })).toEqual({
+    type: "value",
+    value: "v",
+    version: 1,
+    expires: 1_050,
+  });
   putting(store, "b", { now: 1_049 });
   expect(get(store, { type: "get", key: "a", now: 0 })).toMatchObject({ value: "v" });
-  expect(get(store, { type: "get", key: "a", now: 1_050 })).toEqual({ type: "value", value: null, version: 0 });
+  expect(get(store, { type: "get", key: "a", now: 1_050 })).toEqual({
+    type: "value",
+    value: null,
+    version: 0,
+  });
   // A read changes nothing. Only the log can say that the key is gone.
   expect(read(store, { type: "read", ...ask, now: 1_050 })).toEqual({ type: "expired" });
   expect(Object.keys(store.held)).toEqual(["a", "b"]);
-  expect(run(store, { type: "run", ...ask, watched: [], now: 1_050 })).toEqual({ type: "replies", replies: [null] });
+  expect(run(store, { type: "run", ...ask, watched: [], now: 1_050 })).toEqual({
+    type: "replies",
+    replies: [null],
+  });
   expect(Object.keys(store.held)).toEqual(["b"]);
-  expect(read(store, { type: "read", ...ask, now: 0 })).toEqual({ type: "replies", replies: [null] });
+  expect(read(store, { type: "read", ...ask, now: 0 })).toEqual({
+    type: "replies",
+    replies: [null],
+  });
   // A clock that is behind does not give a key more time.
   expect(putting(store, "c", { ttl: 1, now: 7 })).toMatchObject({ expires: 1_051 });
 });
@@ -31,22 +47,35 @@ test("a time beyond 2^53 ms that an earlier release logged and rejected is rejec
   expect(run(store, { ...entry, calls, watched: [] })).toMatchObject({
     replies: [{ error: "ERR invalid expire time in 'set' command" }],
   });
-  expect(run(store, { ...entry, calls, watched: [], wideTimes: true })).toMatchObject({ replies: [{ status: "OK" }] });
+  expect(run(store, { ...entry, calls, watched: [], wideTimes: true })).toMatchObject({
+    replies: [{ status: "OK" }],
+  });
   const restored: Store = JSON.parse(JSON.stringify(store));
-  expect(read(restored, { type: "read", calls: [["PEXPIRETIME", "a"]], whole: false, now: 2_000 })).toMatchObject({
+  expect(
+    read(restored, { type: "read", calls: [["PEXPIRETIME", "a"]], whole: false, now: 2_000 }),
+  ).toMatchObject({
     replies: [{ integer: "9223372036854775807" }],
   });
-  expect(get(restored, { type: "get", key: "a", now: 2_000 })).toMatchObject({ value: "1", expires: Number.MAX_SAFE_INTEGER });
+  expect(get(restored, { type: "get", key: "a", now: 2_000 })).toMatchObject({
+    value: "1",
+    expires: Number.MAX_SAFE_INTEGER,
+  });
 });
 
 test("keys are listed by page, in order, while they change", () => {
   const store = keyValue.initial();
   for (const key of ["b2", "a", "b1", "c", "b3"]) putting(store, key);
-  expect(list(store, { ...all, prefix: "b", most: 2 })).toEqual({ type: "keys", keys: ["b1", "b2"] });
+  expect(list(store, { ...all, prefix: "b", most: 2 })).toEqual({
+    type: "keys",
+    keys: ["b1", "b2"],
+  });
   remove(store, { type: "delete", key: "b3" });
   putting(store, "b4");
   putting(store, "b22");
-  expect(list(store, { ...all, prefix: "b", after: "b2" })).toEqual({ type: "keys", keys: ["b22", "b4"] });
+  expect(list(store, { ...all, prefix: "b", after: "b2" })).toEqual({
+    type: "keys",
+    keys: ["b22", "b4"],
+  });
   expect(list(store, { ...all, prefix: "b", after: "c" })).toEqual({ type: "keys", keys: [] });
   expect(list(store, { ...all, after: "b22" })).toEqual({ type: "keys", keys: ["b4", "c"] });
 });
@@ -56,10 +85,26 @@ test("a snapshot from before there was a time is read", () => {
     held: { a: { value: "1", version: 3 }, constructor: { value: "2", version: 4 } },
     version: 4,
   } as never;
-  expect(get(store, { type: "get", key: "a", now: 5 })).toEqual({ type: "value", value: "1", version: 3 });
-  expect(get(store, { type: "get", key: "toString" })).toEqual({ type: "value", value: null, version: 0 });
-  expect(cas(store, { type: "cas", key: "a", expected: "1", value: null })).toEqual({ type: "value", value: null, version: 5 });
-  expect(remove(store, { type: "delete", key: "a" })).toEqual({ type: "value", value: null, version: 6 });
+  expect(get(store, { type: "get", key: "a", now: 5 })).toEqual({
+    type: "value",
+    value: "1",
+    version: 3,
+  });
+  expect(get(store, { type: "get", key: "toString" })).toEqual({
+    type: "value",
+    value: null,
+    version: 0,
+  });
+  expect(cas(store, { type: "cas", key: "a", expected: "1", value: null })).toEqual({
+    type: "value",
+    value: null,
+    version: 5,
+  });
+  expect(remove(store, { type: "delete", key: "a" })).toEqual({
+    type: "value",
+    value: null,
+    version: 6,
+  });
   expect(list(store, all)).toEqual({ type: "keys", keys: ["constructor"] });
 });
 
@@ -77,7 +122,8 @@ test("a transaction whose watched key has changed does nothing", () => {
   const store = keyValue.initial();
   putting(store, "a");
   const calls = ["SET b 1", "INCR b", "INCR a"].map((line) => line.split(" "));
-  const exec = (watched: [string, number][]) => run(store, { type: "run", whole: true, calls, watched });
+  const exec = (watched: [string, number][]) =>
+    run(store, { type: "run", whole: true, calls, watched });
   expect(exec([["a", 0]])).toEqual({ type: "changed" });
   expect(store.version).toBe(1);
   const unchanged: [string, number][] = [
@@ -108,13 +154,22 @@ test("calls whose replies would be too long are left for another request, except
     return answer.type === "replies" ? answer.replies.map((reply) => typeof reply) : answer;
   };
   expect(replies(false)).toEqual(Array.from({ length: 9 }, () => "string"));
-  expect(replies(true)).toEqual([...Array.from({ length: 8 }, () => "string"), ...Array.from({ length: 4 }, () => "object")]);
+  expect(replies(true)).toEqual([
+    ...Array.from({ length: 8 }, () => "string"),
+    ...Array.from({ length: 4 }, () => "object"),
+  ]);
 });
 
 test("any bytes have a text of their own", () => {
-  for (const bytes of ["", "é", "__proto__", "\uffff", "\ufeff", Buffer.from([0xff, 0]), Buffer.from([0xc3])].map((one) =>
-    Buffer.from(one),
-  ))
+  for (const bytes of [
+    "",
+    "é",
+    "__proto__",
+    "\uffff",
+    "\ufeff",
+    Buffer.from([0xff, 0]),
+    Buffer.from([0xc3]),
+  ].map((one) => Buffer.from(one)))
     expect(bytesOf(textOf(bytes))).toEqual(bytes);
   expect(textOf(Buffer.from("é"))).toBe("é");
   const store = keyValue.initial();
@@ -126,7 +181,13 @@ test("any bytes have a text of their own", () => {
 test("answers that real servers of Redis give", () => {
   const told = (...lines: string[]) => {
     const calls = lines.map((line) => line.split(" "));
-    const answer = run(keyValue.initial(), { type: "run", whole: true, calls, watched: [], now: 1_400 });
+    const answer = run(keyValue.initial(), {
+      type: "run",
+      whole: true,
+      calls,
+      watched: [],
+      now: 1_400,
+    });
     return answer.type === "replies" ? answer.replies.at(-1) : answer;
   };
   expect(told("SET a 1 EX 5 GET EX 7", "PTTL a")).toBe(7_000);
@@ -134,11 +195,15 @@ test("answers that real servers of Redis give", () => {
   expect(told("SET a 1 PX 9100", "EXPIRETIME a")).toBe(11);
   expect(told(`DECRBY a ${-(2n ** 63n)}`)).toEqual({ error: "ERR decrement would overflow" });
   expect(told(`SET a ${2n ** 63n - 2n}`, "INCR a")).toEqual({ integer: String(2n ** 63n - 1n) });
-  expect(told("SET a 007", "INCR a")).toEqual({ error: "ERR value is not an integer or out of range" });
+  expect(told("SET a 007", "INCR a")).toEqual({
+    error: "ERR value is not an integer or out of range",
+  });
   expect(told("SET lock mine", "DELIFEQ lock other")).toBe(0);
   expect(told("SET lock mine", "DELEX lock IFEQ mine")).toBe(1);
   expect(told("SET lock mine", "SET lock next IFEQ other")).toBeNull();
   expect(told("SET lock mine", "SET lock next IFEQ mine PX 5 GET")).toBe("mine");
-  expect(told(`SET a ${"é".repeat(262_145)}`)).toEqual({ error: "ERR string exceeds maximum allowed size (524288 bytes)" });
+  expect(told(`SET a ${"é".repeat(262_145)}`)).toEqual({
+    error: "ERR string exceeds maximum allowed size (524288 bytes)",
+  });
   expect(told("MSET ab 1 b 2 b] 3", "KEYS [a-b")).toEqual(["b"]);
 });

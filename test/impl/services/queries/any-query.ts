@@ -9,52 +9,56 @@ const sql = (parts: TemplateStringsArray, ...holes: Text[]): Text =>
 const oneOf = (...texts: string[]): Text => fc.constantFrom(...texts);
 
 /** No expression can fail, because PostgreSQL does not promise on which rows it evaluates one. */
-const { integer, boolean, text } = fc.letrec<Record<"integer" | "boolean" | "text", string>>((tie) => {
-  const [n, b, s] = (["integer", "boolean", "text"] as const).map((type) => sql`(${tie(type)})`);
-  const depth = { maxDepth: 3, depthIdentifier: "expression", depthSize: "large" } as const;
-  const not = oneOf("", "not");
-  const compare = oneOf("=", "<>", "<", ">=", "is distinct from", "is not distinct from");
-  return {
-    integer: fc.oneof(
-      depth,
-      oneOf("id", "n", "t.n", '"order"', "0", "2", "-3", "null::int"),
-      sql`${n} ${oneOf("+", "-", "*", "&", "|", "#")} ${n}`,
-      sql`${n} ${oneOf("/", "%")} nullif(${n}, 0)`,
-      sql`${oneOf("-", "~", "@")} ${n}`,
-      sql`${b}::int`,
-      sql`case when ${b} then ${n} else ${n} end`,
-      sql`${oneOf("coalesce", "greatest", "nullif")}(${n}, ${n})`,
-      sql`(array[${n}, ${n}])[${n}]`,
-      sql`position(${s} in ${s})`,
-      sql`extract(day from (date '2024-03-04' + ${n} % 9)::timestamp at time zone 'UTC')::int`,
-    ),
-    boolean: fc.oneof(
-      depth,
-      oneOf("a", "b", "t.a", "true", "null::boolean"),
-      { weight: 3, arbitrary: sql`${b} ${oneOf("and", "or")} ${b}` },
-      sql`not ${b}`,
-      { weight: 2, arbitrary: sql`${b} is ${not} ${oneOf("null", "true", "false", "unknown")}` },
-      sql`${n} is ${not} null`,
-      ...[n, b, s].map((value) => sql`${value} ${compare} ${value}`),
-      ...[n, b].map((value) => sql`${value} ${not} between ${oneOf("", "symmetric")} ${value} and ${value}`),
-      ...[n, b].map((value) => sql`${value} ${not} in (${value}, ${value})`),
-      sql`${b} = ${oneOf("any", "all")} (array[${b}, ${b}])`,
-      sql`${b} ${oneOf("in", "not in", "<> all", "< any")} (select u.a from t as u where u.id < 3)`,
-      sql`${s} ${not} ${oneOf("like", "ilike", "similar to")} ${s} escape ''`,
-      sql`(${n}, ${b}) < (${n}, ${b})`,
-      sql`${s} is ${not} normalized`,
-    ),
-    text: fc.oneof(
-      depth,
-      oneOf("s", '"user"', "'a%'::text", "'it''s'::text"),
-      sql`${s} || ${fc.oneof(s, n, b)}`,
-      sql`${fc.oneof(n, b)}::text`,
-      sql`${s} collate "C"`,
-      sql`trim(${oneOf("leading", "both")} ${s} from ${s})`,
-      sql`substring(${s} from ${n} for 2)`,
-    ),
-  };
-});
+const { integer, boolean, text } = fc.letrec<Record<"integer" | "boolean" | "text", string>>(
+  (tie) => {
+    const [n, b, s] = (["integer", "boolean", "text"] as const).map((type) => sql`(${tie(type)})`);
+    const depth = { maxDepth: 3, depthIdentifier: "expression", depthSize: "large" } as const;
+    const not = oneOf("", "not");
+    const compare = oneOf("=", "<>", "<", ">=", "is distinct from", "is not distinct from");
+    return {
+      integer: fc.oneof(
+        depth,
+        oneOf("id", "n", "t.n", '"order"', "0", "2", "-3", "null::int"),
+        sql`${n} ${oneOf("+", "-", "*", "&", "|", "#")} ${n}`,
+        sql`${n} ${oneOf("/", "%")} nullif(${n}, 0)`,
+        sql`${oneOf("-", "~", "@")} ${n}`,
+        sql`${b}::int`,
+        sql`case when ${b} then ${n} else ${n} end`,
+        sql`${oneOf("coalesce", "greatest", "nullif")}(${n}, ${n})`,
+        sql`(array[${n}, ${n}])[${n}]`,
+        sql`position(${s} in ${s})`,
+        sql`extract(day from (date '2024-03-04' + ${n} % 9)::timestamp at time zone 'UTC')::int`,
+      ),
+      boolean: fc.oneof(
+        depth,
+        oneOf("a", "b", "t.a", "true", "null::boolean"),
+        { weight: 3, arbitrary: sql`${b} ${oneOf("and", "or")} ${b}` },
+        sql`not ${b}`,
+        { weight: 2, arbitrary: sql`${b} is ${not} ${oneOf("null", "true", "false", "unknown")}` },
+        sql`${n} is ${not} null`,
+        ...[n, b, s].map((value) => sql`${value} ${compare} ${value}`),
+        ...[n, b].map(
+          (value) => sql`${value} ${not} between ${oneOf("", "symmetric")} ${value} and ${value}`,
+        ),
+        ...[n, b].map((value) => sql`${value} ${not} in (${value}, ${value})`),
+        sql`${b} = ${oneOf("any", "all")} (array[${b}, ${b}])`,
+        sql`${b} ${oneOf("in", "not in", "<> all", "< any")} (select u.a from t as u where u.id < 3)`,
+        sql`${s} ${not} ${oneOf("like", "ilike", "similar to")} ${s} escape ''`,
+        sql`(${n}, ${b}) < (${n}, ${b})`,
+        sql`${s} is ${not} normalized`,
+      ),
+      text: fc.oneof(
+        depth,
+        oneOf("s", '"user"', "'a%'::text", "'it''s'::text"),
+        sql`${s} || ${fc.oneof(s, n, b)}`,
+        sql`${fc.oneof(n, b)}::text`,
+        sql`${s} collate "C"`,
+        sql`trim(${oneOf("leading", "both")} ${s} from ${s})`,
+        sql`substring(${s} from ${n} for 2)`,
+      ),
+    };
+  },
+);
 
 export const anyExpression: Text = fc.oneof(boolean, integer, text);
 
@@ -65,7 +69,12 @@ const aggregate = fc.oneof(
   sql`array_agg(id order by ${oneOf("n", "a desc")}, id)`,
 );
 const window = sql`${oneOf("row_number()", "sum(n)", "lag(id)")} over (partition by (${boolean}) and true order by ${oneOf("n", "s desc")}, id)`;
-const grouping = oneOf("n, a", "rollup (n), rollup (n, a)", "cube (n, a), n", "grouping sets ((n, a), (), (n, a))");
+const grouping = oneOf(
+  "n, a",
+  "rollup (n), rollup (n, a)",
+  "cube (n, a), n",
+  "grouping sets ((n, a), (), (n, a))",
+);
 
 /** Aliases often hide a column of the table. The order of the rows is not determined. */
 export const anyQuery: Text = fc.oneof(

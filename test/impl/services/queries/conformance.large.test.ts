@@ -4,7 +4,13 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { schemaOf } from "../../../../impl/services/queries/sites.ts";
 import { STRATEGIES } from "../../../../impl/services/queries/strategy-name.ts";
-import { fragmentOf, isComplete, isDisjoint, isReconstructed, type Row } from "../../../../specs/partitioning/fragments.ts";
+import {
+  fragmentOf,
+  isComplete,
+  isDisjoint,
+  isReconstructed,
+  type Row,
+} from "../../../../specs/partitioning/fragments.ts";
 import { runJoin } from "../../../../specs/partitioning/run-join.ts";
 
 let database: PGlite;
@@ -19,13 +25,19 @@ const among = (ids: readonly number[]): string => `id in (${[0, ...ids]})`;
 
 test("a fragmentation is accepted exactly if it obeys the spec's laws, and the sites hold the spec's fragments", async () => {
   const rows = [1, 2].map((id) => ({ id, x: 10 * id, y: 100 * id }));
-  const cuts = [[1], [2], [1, 2]].flatMap((ids) => [["x"], ["y"], ["x", "y"]].map((columns) => ({ ids, columns })));
+  const cuts = [[1], [2], [1, 2]].flatMap((ids) =>
+    [["x"], ["y"], ["x", "y"]].map((columns) => ({ ids, columns })),
+  );
   let accepted = 0;
   for (const chosen of subsets(cuts).filter(({ length }) => length >= 1 && length <= 3)) {
     const expected = chosen.map(({ ids, columns }) =>
       fragmentOf(rows, "id", { columns, where: ({ id }) => ids.includes(Number(id)) }),
     );
-    const fragments = chosen.map(({ ids, columns }, i) => ({ site: `s${i}`, where: among(ids), columns }));
+    const fragments = chosen.map(({ ids, columns }, i) => ({
+      site: `s${i}`,
+      where: among(ids),
+      columns,
+    }));
     const opening = openTables(
       { tables: { t: { columns: { id: "int", x: "int", y: "int" }, key: "id", rows, fragments } } },
       { database },
@@ -36,8 +48,12 @@ test("a fragmentation is accepted exactly if it obeys the spec's laws, and the s
     }
     const tables = await opening;
     for (const [i, { site }] of fragments.entries())
-      expect((await database.query(`select * from "${schemaOf(site)}"."t:${i + 1}" order by id`)).rows).toEqual(expected[i]);
-    const read = (await tables.query("select id, x, y from t")).rows.map(([id, x, y]) => ({ id, x, y }) as Row);
+      expect(
+        (await database.query(`select * from "${schemaOf(site)}"."t:${i + 1}" order by id`)).rows,
+      ).toEqual(expected[i]);
+    const read = (await tables.query("select id, x, y from t")).rows.map(
+      ([id, x, y]) => ({ id, x, y }) as Row,
+    );
     expect(isReconstructed(read, expected, "id")).toBe(true);
     await tables.close();
     accepted++;
@@ -52,7 +68,12 @@ test("each strategy returns the orders that it returns in the spec, wherever the
     [1, 2, 3],
   ];
   const customerOf = (order: number) => [1, 2, 1][order - 1];
-  const query = { customerOf, selects: (id: number) => id === 1, bits: (id: number) => [id], site: (id: number) => id % 2 };
+  const query = {
+    customerOf,
+    selects: (id: number) => id === 1,
+    bits: (id: number) => [id],
+    site: (id: number) => id % 2,
+  };
   const sql = "select o.id from customers c join orders o on o.customer = c.id where c.wanted";
   const split = (ids: readonly number[]) => [
     { site: "a", where: among(ids) },
@@ -61,7 +82,8 @@ test("each strategy returns the orders that it returns in the spec, wherever the
   const ran = new Set<string>();
   for (const first of subsets(customers))
     for (const placed of [...subsets(orders), "derived" as const]) {
-      const own = placed === "derived" ? orders.filter((id) => first.includes(customerOf(id))) : placed;
+      const own =
+        placed === "derived" ? orders.filter((id) => first.includes(customerOf(id))) : placed;
       const sites = [true, false].map((isFirst) => ({
         customers: customers.filter((id) => first.includes(id) === isFirst),
         orders: orders.filter((id) => own.includes(id) === isFirst),
@@ -82,9 +104,16 @@ test("each strategy returns the orders that it returns in the spec, wherever the
       };
       const tables = await openTables({ tables: declared }, { database });
       for (const { strategy } of (await tables.plan(sql)).strategies) {
-        const expected = runJoin(strategy, query, sites, 0, { customer: 1, id: 1, order: 1, filter: 1 }).orders;
+        const expected = runJoin(strategy, query, sites, 0, {
+          customer: 1,
+          id: 1,
+          order: 1,
+          filter: 1,
+        }).orders;
         const { rows } = await tables.query(sql, { strategy });
-        expect(rows.flat().sort(), `${strategy}: ${JSON.stringify(sites)}`).toEqual(expected.toSorted());
+        expect(rows.flat().sort(), `${strategy}: ${JSON.stringify(sites)}`).toEqual(
+          expected.toSorted(),
+        );
         ran.add(strategy);
       }
       await tables.close();

@@ -18,9 +18,18 @@ beforeAll(async () => {
       nullif(i * 3 % 5, 4), 4 - i, (array['ab', 'B', null, ''])[i % 4 + 1], 'a' || i % 2 from generate_series(0, 8) as i;
     create table v (other integer primary key);
     insert into v values (0), (1), (7)`);
-  const rowsOf = async (table: string) => (await database.query<Record<string, unknown>>(`select * from ${table}`)).rows;
+  const rowsOf = async (table: string) =>
+    (await database.query<Record<string, unknown>>(`select * from ${table}`)).rows;
   const t = {
-    columns: { id: "integer", a: "boolean", b: "boolean", n: "integer", order: "integer", s: "text", user: "text" },
+    columns: {
+      id: "integer",
+      a: "boolean",
+      b: "boolean",
+      n: "integer",
+      order: "integer",
+      s: "text",
+      user: "text",
+    },
     key: "id",
     fragments: [
       { site: "east", where: "id < 4" },
@@ -40,12 +49,19 @@ const expectSameAnswer = async (sql: string): Promise<void> => {
   await database.exec("set search_path to public");
   const expected = await database.query(sql, [], { rowMode: "array" });
   const first = await tables.query(sql, { strategy: "push-down" });
-  const strategies = first.plan.strategies.map(({ strategy }) => strategy).filter((strategy) => strategy !== "push-down");
+  const strategies = first.plan.strategies
+    .map(({ strategy }) => strategy)
+    .filter((strategy) => strategy !== "push-down");
   const answers = [first];
-  for (const strategy of isLarge ? strategies : strategies.filter((name) => name === "collocated" || name === "broadcast"))
+  for (const strategy of isLarge
+    ? strategies
+    : strategies.filter((name) => name === "collocated" || name === "broadcast"))
     answers.push(await tables.query(sql, { strategy }));
   for (const { columns, rows, plan } of answers)
-    expect([columns, sorted(rows)], plan.strategy).toEqual([expected.fields.map(({ name }) => name), sorted(expected.rows)]);
+    expect([columns, sorted(rows)], plan.strategy).toEqual([
+      expected.fields.map(({ name }) => name),
+      sorted(expected.rows),
+    ]);
 };
 
 test.each([
@@ -63,7 +79,10 @@ test.each([
 ])("%s", expectSameAnswer);
 
 test("generated queries have the answer of one database", () =>
-  fc.assert(fc.asyncProperty(anyQuery, expectSameAnswer), { numRuns: isLarge ? 300 : 5, endOnFailure: true }));
+  fc.assert(fc.asyncProperty(anyQuery, expectSameAnswer), {
+    numRuns: isLarge ? 300 : 5,
+    endOnFailure: true,
+  }));
 
 test("an error that depends on the rows is the user's", () =>
   expect(tables.query("select 1 / n from t")).rejects.toMatchObject({
@@ -107,6 +126,10 @@ test.each([
 
 test("text that would parse to another tree is never returned", async () => {
   // The parser would cut this name short.
-  expect(() => textOf(columnNamed("x".repeat(64)))).toThrow("cannot be sent to the sites unchanged");
-  await expect(tables.query("select json_value('1', '$')")).rejects.toThrow("cannot be sent to the sites unchanged");
+  expect(() => textOf(columnNamed("x".repeat(64)))).toThrow(
+    "cannot be sent to the sites unchanged",
+  );
+  await expect(tables.query("select json_value('1', '$')")).rejects.toThrow(
+    "cannot be sent to the sites unchanged",
+  );
 });

@@ -44,10 +44,15 @@ const losing = (): PGlite =>
   });
 
 test("a lost row is noticed", async () => {
-  await expect(compare(losing(), 20, 5)).rejects.toMatchObject({ cause: { name: "AssertionError" } });
+  await expect(compare(losing(), 20, 5)).rejects.toMatchObject({
+    cause: { name: "AssertionError" },
+  });
 }, 600_000);
 
-const opened = async (tables: TablesFile["tables"], run: (open: Awaited<ReturnType<typeof openTables>>) => Promise<void>) => {
+const opened = async (
+  tables: TablesFile["tables"],
+  run: (open: Awaited<ReturnType<typeof openTables>>) => Promise<void>,
+) => {
   const open = await openTables({ tables }, { database });
   try {
     await run(open);
@@ -69,7 +74,11 @@ const orders = {
   columns: { id: "bigint", customer: "bigint", item: "text" },
   key: "id",
   site: "warehouse",
-  size: { rows: 50_000_000, bytes: { id: 8, customer: 8, item: 84 }, distinct: { customer: 4_000_000 } },
+  size: {
+    rows: 50_000_000,
+    bytes: { id: 8, customer: 8, item: 84 },
+    distinct: { customer: 4_000_000 },
+  },
 };
 
 test("customers of 20 MB and orders of 5,000 MB: 250 MB and the ids travel, or 20 MB if the answer is wanted with the orders", () =>
@@ -82,7 +91,9 @@ test("customers of 20 MB and orders of 5,000 MB: 250 MB and the ids travel, or 2
     expect(planned).toMatchObject({ "ship-whole": 5_000, "push-down": 5_000, "semi-join": 251.6 });
     expect(planned.bloom).toBeCloseTo(250.4 + 4_750 * 0.000_459, 1);
     expect((await at("warehouse")).bytes / MB).toBe(20);
-    await expect(open.query(sql)).rejects.toThrow("customers has no rows, only a size: the query can be planned, but not run");
+    await expect(open.query(sql)).rejects.toThrow(
+      "customers has no rows, only a size: the query can be planned, but not run",
+    );
   }));
 
 test.each([
@@ -101,10 +112,18 @@ test.each([
     "people.name is in two fragments for the row with id 2",
   ],
   [[{ site: "a", columns: ["name"] }], "people.city is in no fragment"],
-  [[{ site: "a", where: "nme = 'Ann'" }], `fragment people:1, where nme = 'Ann': column "nme" does not exist`],
+  [
+    [{ site: "a", where: "nme = 'Ann'" }],
+    `fragment people:1, where nme = 'Ann': column "nme" does not exist`,
+  ],
 ])("a fragmentation that is not correct is refused: %j", async (fragments, message) => {
   const rows = [1, 2, 3].map((id) => ({ id, name: "Ann", city: "London" }));
-  const people = { columns: { id: "integer", name: "text", city: "text" }, key: "id", rows, fragments };
+  const people = {
+    columns: { id: "integer", name: "text", city: "text" },
+    key: "id",
+    rows,
+    fragments,
+  };
   await expect(openTables({ tables: { people } }, { database })).rejects.toThrow(message);
 });
 
@@ -123,10 +142,22 @@ test("rows come from files, too", async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, "people.csv"), '\uFEFFname,"id"\r\n"Ann, the first",1\r\nBob,2\r\n');
   writeFileSync(join(folder, "pets.json"), '[{ "id": 7, "owner": 2, "born": "2024-02-29" }]');
-  const people = { columns: { id: "integer", name: "text" }, key: "id", site: "a", rows: "people.csv" };
-  const pets = { columns: { id: "bigint", owner: "integer", born: "date" }, key: "id", site: "b", rows: "pets.json" };
+  const people = {
+    columns: { id: "integer", name: "text" },
+    key: "id",
+    site: "a",
+    rows: "people.csv",
+  };
+  const pets = {
+    columns: { id: "bigint", owner: "integer", born: "date" },
+    key: "id",
+    site: "b",
+    rows: "pets.json",
+  };
   const open = await openTables({ tables: { people, pets } }, { database, folder });
-  const { columns, rows } = await open.query("select name, born from people left join pets on owner = people.id order by name");
+  const { columns, rows } = await open.query(
+    "select name, born from people left join pets on owner = people.id order by name",
+  );
   await open.close();
   expect([columns, ...rows]).toEqual([
     ["name", "born"],
@@ -157,11 +188,20 @@ const JSON_ROWS = JSON.stringify([
 
 test.each<[string, string, string | Buffer, object?]>([
   ["blank lines", "a.csv", `\n${CSV.replace("\n2", "\r\n \n,,,\n2")}\n\n`],
-  ["semicolons and a header in capitals", "a.csv", CSV.replaceAll(",", ";").replace("id;name", "ID;Name")],
+  [
+    "semicolons and a header in capitals",
+    "a.csv",
+    CSV.replaceAll(",", ";").replace("id;name", "ID;Name"),
+  ],
   ["tabs in UTF-16", "a.tsv", Buffer.from(`\uFEFF${CSV.replaceAll(",", "\t")}`, "utf16le")],
   ["spaces after commas", "a.csv", CSV.replaceAll(",", ", ")],
   ["a line that names the separator", "a.csv", `sep=|\r\n${CSV.replaceAll(",", "|")}`],
-  ["decimal commas", "a.csv", CSV.replaceAll(",", ";").replace("2.5", "2,5"), { decimalSeparator: "," }],
+  [
+    "decimal commas",
+    "a.csv",
+    CSV.replaceAll(",", ";").replace("2.5", "2,5"),
+    { decimalSeparator: "," },
+  ],
   ["the day first", "a.csv", CSV.replace("2024-03-04", "04.03.2024"), { dateOrder: "DMY" }],
   ["the month first", "a.csv", CSV.replace("2024-03-04", "3/4/24"), { dateOrder: "MDY" }],
   ["JSON with a byte order mark", "A.JSON", `\uFEFF${JSON_ROWS}`, { dateOrder: "DMY" }],
@@ -178,7 +218,11 @@ test("a date that has only one reading needs no order", async () => {
 });
 
 test.each<[string, string | Buffer, string | RegExp]>([
-  ["a.csv", "id,day\n\n1,04.03.2024", /a\.csv, line 3: the date 04\.03\.2024 is ambiguous.*"dateOrder"/],
+  [
+    "a.csv",
+    "id,day\n\n1,04.03.2024",
+    /a\.csv, line 3: the date 04\.03\.2024 is ambiguous.*"dateOrder"/,
+  ],
   ["a.csv", "id,day\n1,13/03/24", "the date 13/03/24 is ambiguous"],
   ["a.json", JSON_ROWS, "row 1 of a.json: the date 04.03.2024 is ambiguous"],
   ["a.csv", "id;amount\n1;1,250", /line 2: the number 1,250 has a comma.*"decimalSeparator"/],
@@ -187,7 +231,9 @@ test.each<[string, string | Buffer, string | RegExp]>([
   ["a.csv", 'id,name\n1,"Ann\n2,Bob', "line 2: a quoted value does not end"],
   ["a.csv", Buffer.from("id,name\n1,Zoë", "latin1"), "is not valid UTF-8"],
   ["a.json", '[{ "id": 9007199254740993 }]', "id is beyond 2^53"],
-])("%s with %j is refused", (file, content, message) => expect(loadOrders(file, content)).rejects.toThrow(message));
+])("%s with %j is refused", (file, content, message) =>
+  expect(loadOrders(file, content)).rejects.toThrow(message),
+);
 
 test("only what the query needs is sent, and sites count their own rows", () =>
   opened(
@@ -199,16 +245,24 @@ test("only what the query needs is sent, and sites count their own rows", () =>
           { site: "a", where: "id % 2 = 0" },
           { site: "b", where: "id % 2 = 1" },
         ],
-        rows: Array.from({ length: 100 }, (_, id) => ({ id, name: `name ${id}`, city: id < 40 ? "London" : "Tokyo" })),
+        rows: Array.from({ length: 100 }, (_, id) => ({
+          id,
+          name: `name ${id}`,
+          city: id < 40 ? "London" : "Tokyo",
+        })),
       },
     },
     async (open) => {
-      const counted = await open.query("select city, count(*) from people group by city order by city");
+      const counted = await open.query(
+        "select city, count(*) from people group by city order by city",
+      );
       expect(counted.rows).toEqual([
         ["London", 40],
         ["Tokyo", 60],
       ]);
-      expect(counted.steps.filter((step) => "from" in step)).toEqual([{ from: "b", to: "a", what: "answers", bytes: 19 }]);
+      expect(counted.steps.filter((step) => "from" in step)).toEqual([
+        { from: "b", to: "a", what: "answers", bytes: 19 },
+      ]);
       const named = await open.query("select name from people where id = 7");
       expect([named.rows, named.bytes]).toEqual([[["name 7"]], "name 7\n".length]);
     },

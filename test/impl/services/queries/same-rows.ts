@@ -6,16 +6,20 @@ import { openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { columns, customers, divided, ofCustomers, ofOrders, orders, queries } from "./shop.ts";
 
 const atOneSite = async (database: PGlite, rows: Readonly<Record<string, readonly object[]>>) => {
-  await database.exec("drop schema if exists one_site cascade; create schema one_site; set search_path to one_site");
+  await database.exec(
+    "drop schema if exists one_site cascade; create schema one_site; set search_path to one_site",
+  );
   for (const [name, types] of Object.entries(columns)) {
     const declared = Object.entries(types).map(([column, type]) => `${column} ${type}`);
     await database.exec(`create table ${name} (${declared.join(", ")}, primary key (id))`);
-    await database.query(`insert into ${name} select * from json_populate_recordset(null::${name}, $1::text::json)`, [
-      JSON.stringify(rows[name]),
-    ]);
+    await database.query(
+      `insert into ${name} select * from json_populate_recordset(null::${name}, $1::text::json)`,
+      [JSON.stringify(rows[name])],
+    );
   }
   const answers = new Map<string, readonly unknown[][]>();
-  for (const sql of queries) answers.set(sql, (await database.query<unknown[]>(sql, [], { rowMode: "array" })).rows);
+  for (const sql of queries)
+    answers.set(sql, (await database.query<unknown[]>(sql, [], { rowMode: "array" })).rows);
   return answers;
 };
 
@@ -25,12 +29,26 @@ const ordered = (sql: string, rows: readonly (readonly unknown[])[]): readonly s
   return /order by [^)]*$/.test(sql) ? texts : texts.sort();
 };
 
-const PEOPLE = ["London", "Tokyo", "New York"].map((city, i) => ({ id: i + 1, name: "Ann" as const, city, credit: i }));
-const PLACED = [1, 2, 2, 3].map((customer, i) => ({ id: i + 1, customer, amount: 10 + i, item: "lamp" as const }));
+const PEOPLE = ["London", "Tokyo", "New York"].map((city, i) => ({
+  id: i + 1,
+  name: "Ann" as const,
+  city,
+  credit: i,
+}));
+const PLACED = [1, 2, 2, 3].map((customer, i) => ({
+  id: i + 1,
+  customer,
+  amount: 10 + i,
+  item: "lamp" as const,
+}));
 const JOINS = queries.filter((sql) => sql.includes(" join ")).slice(0, 2);
 
 /** Returns how often each strategy ran. */
-export const compare = async (database: PGlite, numRuns: number, perRun: number): Promise<ReadonlyMap<string, number>> => {
+export const compare = async (
+  database: PGlite,
+  numRuns: number,
+  perRun: number,
+): Promise<ReadonlyMap<string, number>> => {
   const ran = new Map<string, number>();
   await fc.assert(
     fc.asyncProperty(
@@ -41,12 +59,20 @@ export const compare = async (database: PGlite, numRuns: number, perRun: number)
       fc.shuffledSubarray([...queries], { minLength: perRun, maxLength: perRun }),
       async (people, all, [first, second], wanted, asked) => {
         // Without its customer, an order cannot be stored with it.
-        const placed = second === "derived" ? all.filter(({ customer }) => people.some(({ id }) => id === customer)) : all;
+        const placed =
+          second === "derived"
+            ? all.filter(({ customer }) => people.some(({ id }) => id === customer))
+            : all;
         const expected = await atOneSite(database, { customers: people, orders: placed });
         const tables = await openTables(
           {
             tables: {
-              customers: { columns: columns.customers, key: "id", rows: people, ...ofCustomers[first] },
+              customers: {
+                columns: columns.customers,
+                key: "id",
+                rows: people,
+                ...ofCustomers[first],
+              },
               orders: { columns: columns.orders, key: "id", rows: placed, ...ofOrders[second] },
             },
           },

@@ -19,9 +19,16 @@ export const customers = fc
   .map((rows) => rows.map((row, i) => ({ id: i + 1, ...row })));
 
 export const orders = fc
-  .array(fc.record({ customer: fc.nat(5), amount: fc.nat(99), item: fc.constantFrom("lamp", "desk", "\\N") }), {
-    maxLength: 12,
-  })
+  .array(
+    fc.record({
+      customer: fc.nat(5),
+      amount: fc.nat(99),
+      item: fc.constantFrom("lamp", "desk", "\\N"),
+    }),
+    {
+      maxLength: 12,
+    },
+  )
   .map((rows) => rows.map((row, i) => ({ id: i + 1, ...row })));
 
 type Fragments = Pick<TablesFile["tables"][string], "site" | "fragments">;

@@ -42,7 +42,13 @@ export class Batching {
 
   /** Before the next state is expanded, after so many, in a search that may take so many bytes. */
   attend(expanded: number, bytes: number): void {
-    if (this.isOn && !(this.#host.traced.areAllTraced && this.#pays(this.#expander!, Math.max(STATES_ON_TRIAL, expanded / 2))))
+    if (
+      this.isOn &&
+      !(
+        this.#host.traced.areAllTraced &&
+        this.#pays(this.#expander!, Math.max(STATES_ON_TRIAL, expanded / 2))
+      )
+    )
       this.#use(undefined);
     if (expanded < this.#next && !this.#isSureToBegin(expanded)) return;
     this.#next = Math.max(1, expanded) * CODED_AGAIN;
@@ -57,7 +63,11 @@ export class Batching {
 
   /** Stored states will all be expanded. Once there are enough, waiting would only have JavaScript optimised for nothing. */
   #isSureToBegin(expanded: number): boolean {
-    return this.#next === this.#from && this.#host.kernel.count >= this.#from && expanded * CODED_AGAIN >= this.#from;
+    return (
+      this.#next === this.#from &&
+      this.#host.kernel.count >= this.#from &&
+      expanded * CODED_AGAIN >= this.#from
+    );
   }
 
   #use(expander: Expander | undefined): void {

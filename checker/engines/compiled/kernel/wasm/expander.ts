@@ -55,7 +55,12 @@ export class Expander implements Batches {
   static of(host: Host, bytes: number): Expander | undefined {
     const { model, layout, traced } = host;
     const plan = planOf(model, layout, traced.ways);
-    if (plan.words > MOST_WORDS || plan.positions > MOST_POSITIONS || bytes < plan.at.heap + LEAST_HEAP) return undefined;
+    if (
+      plan.words > MOST_WORDS ||
+      plan.positions > MOST_POSITIONS ||
+      bytes < plan.at.heap + LEAST_HEAP
+    )
+      return undefined;
     if (plan.lossy.length > MAX_LOSSY_NETWORKS) return undefined;
     const miss = (memo: number, entry: number): number => expander!.#miss(memo, entry);
     const instance = instantiate(moduleSource(plan, model), Math.min(bytes, MOST_BYTES), miss);
@@ -145,7 +150,13 @@ export class Expander implements Batches {
   #currentMemos(): Memos {
     const { questions, premisesHeld } = this.#host.kernel;
     if (this.#memos === undefined) {
-      this.#memos = new Memos(this.#heap, this.#plan, this.#host.model, this.#host.traced.ways, this.#host.pace);
+      this.#memos = new Memos(
+        this.#heap,
+        this.#plan,
+        this.#host.model,
+        this.#host.traced.ways,
+        this.#host.pace,
+      );
       this.#memos.ask(questions);
       this.#sought = undefined;
     }

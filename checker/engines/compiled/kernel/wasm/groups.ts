@@ -8,7 +8,11 @@ const FEW_BITS = 12;
 const MOST_COMPARED = 64;
 
 /** Each member joins the group to whose bits it adds least, if it adds at most this share of its own. The widest come first. */
-export const grouped = <T>(members: readonly T[], readsOf: (member: T) => Reads, mostAdded: number): T[][] => {
+export const grouped = <T>(
+  members: readonly T[],
+  readsOf: (member: T) => Reads,
+  mostAdded: number,
+): T[][] => {
   const groups: { members: T[]; reads: Reads; size: number }[] = [];
   const sized = members.map((member) => {
     const reads = readsOf(member);
@@ -19,7 +23,8 @@ export const grouped = <T>(members: readonly T[], readsOf: (member: T) => Reads,
     let least = Number.POSITIVE_INFINITY;
     for (const group of groups.slice(-MOST_COMPARED)) {
       const added = size - inCommon(reads, group.reads);
-      if (added <= least && (added <= mostAdded * size || group.size + added <= FEW_BITS)) [best, least] = [group, added];
+      if (added <= least && (added <= mostAdded * size || group.size + added <= FEW_BITS))
+        [best, least] = [group, added];
     }
     if (best === undefined) groups.push({ members: [member], reads, size });
     else {

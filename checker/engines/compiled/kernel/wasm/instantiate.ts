@@ -5,7 +5,10 @@ declare const WebAssembly:
   | {
       Module: new (bytes: Uint8Array) => object;
       Memory: new (pages: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer };
-      Instance: new (module: object, imports: object) => { readonly exports: Omit<Instance, "ints"> };
+      Instance: new (
+        module: object,
+        imports: object,
+      ) => { readonly exports: Omit<Instance, "ints"> };
     }
   | undefined;
 
@@ -36,7 +39,8 @@ export const instantiate = (
   const pages = Math.floor(bytes / PAGE);
   try {
     const memory = new WebAssembly.Memory({ initial: pages, maximum: pages });
-    const { expand, rehash } = new WebAssembly.Instance(last.module, { host: { memory, miss } }).exports;
+    const { expand, rehash } = new WebAssembly.Instance(last.module, { host: { memory, miss } })
+      .exports;
     return { ints: new Int32Array(memory.buffer), expand, rehash };
   } catch (error) {
     if (error instanceof RangeError) return undefined;

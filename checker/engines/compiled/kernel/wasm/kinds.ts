@@ -30,7 +30,10 @@ const isAbsent = ({ word, bit }: Root["present"][number]): boolean => (CURRENT[w
 export const roots = (records: StepRecords, way: "listed" | "drawn"): Kind<Placed> => ({
   key: "state",
   readsOf: ({ root: { tree, present } }) =>
-    present.reduce((reads, { word, bit }) => reads.set(word, (reads.get(word) ?? 0) | bit), new Map(tree.reads)),
+    present.reduce(
+      (reads, { word, bit }) => reads.set(word, (reads.get(word) ?? 0) | bit),
+      new Map(tree.reads),
+    ),
   answer: (members, memo) => {
     let steps: number = ANSWER.noSteps;
     for (const placed of members) {
@@ -38,7 +41,8 @@ export const roots = (records: StepRecords, way: "listed" | "drawn"): Kind<Place
       for (const { word, bit } of present) memo.dependsOn(bit, word);
       if (present.some(isAbsent)) continue;
       let node = tree.top;
-      for (; node?.kind === "branch"; node = node.next(node.valueIn(CURRENT))) memo.dependsOn(node.mask, node.word);
+      for (; node?.kind === "branch"; node = node.next(node.valueIn(CURRENT)))
+        memo.dependsOn(node.mask, node.word);
       if (node?.isEnabled) steps = records.prepend(placed, node, steps);
       if (node === undefined || steps === ANSWER.unknown) return ANSWER.unknown;
     }
@@ -57,7 +61,11 @@ const isUntraced = ([question]: readonly Question[], memo: Memo): boolean =>
   memo.isTree && question.untraced !== undefined && question.isBroad!();
 
 /** The members hold together, or the answer is `ifFalse`. */
-export const predicates = (key: KeyKind, ifFalse: number, stepAtHand: () => SharedStep | undefined): Kind<Question> => ({
+export const predicates = (
+  key: KeyKind,
+  ifFalse: number,
+  stepAtHand: () => SharedStep | undefined,
+): Kind<Question> => ({
   key,
   readsOf: ({ reads }) => reads,
   answer: (members, memo) => {
@@ -74,8 +82,11 @@ export const predicates = (key: KeyKind, ifFalse: number, stepAtHand: () => Shar
     }
     return ANSWER.holds;
   },
-  canLeaveTable: ({ isBroad, untraced }) => isBroad !== undefined && (untraced !== undefined || !isBroad()),
+  canLeaveTable: ({ isBroad, untraced }) =>
+    isBroad !== undefined && (untraced !== undefined || !isBroad()),
   pathOf: (question) => question.path?.(stepAtHand()),
   costOf: (members, memo) =>
-    isUntraced(members, memo) ? 0 : members.reduce((sum, question) => sum + (question.isBroad?.() ? RUN : 1), CALL),
+    isUntraced(members, memo)
+      ? 0
+      : members.reduce((sum, question) => sum + (question.isBroad?.() ? RUN : 1), CALL),
 });

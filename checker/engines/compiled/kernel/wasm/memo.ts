@@ -59,7 +59,8 @@ export class Memo {
     const key = this.#plan.at.key >> 2;
     const masks = (this.address + MEMO.masks) >> 2;
     ints[entry >> 2] = answer;
-    for (let i = 0; i < this.#keyWords; i++) ints[(entry >> 2) + 2 + i] = ints[key + i] & ints[masks + i];
+    for (let i = 0; i < this.#keyWords; i++)
+      ints[(entry >> 2) + 2 + i] = ints[key + i] & ints[masks + i];
     if (++this.#entries > FULL * (1 << this.#bits)) this.#makeRoom();
   }
 
@@ -69,7 +70,9 @@ export class Memo {
 
   get bitsRead(): number {
     const masks = (this.address + MEMO.masks) >> 2;
-    return this.#heap.ints.subarray(masks, masks + this.#keyWords).reduce((bits, mask) => bits + popCount(mask), 0);
+    return this.#heap.ints
+      .subarray(masks, masks + this.#keyWords)
+      .reduce((bits, mask) => bits + popCount(mask), 0);
   }
 
   /** A tree is better than a table for what reads many bits in all, but few for each answer. */

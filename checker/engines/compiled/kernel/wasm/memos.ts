@@ -67,17 +67,24 @@ export class Memos {
     this.#roots = roots(this.#steps, "drawn");
     const listed = ways.flatMap((way, action) =>
       way && "listed" in way
-        ? way.listed.map((root, i) => ({ root, position: plan.firstPosition[action] + i, stride: 0 }))
+        ? way.listed.map((root, i) => ({
+            root,
+            position: plan.firstPosition[action] + i,
+            stride: 0,
+          }))
         : [],
     );
     this.#addGrouped(LIST.listed, roots(this.#steps, "listed"), listed);
-    for (const network of plan.networks.toReversed()) this.#add(LIST.drawn, this.#messagesOf(network), [network]);
+    for (const network of plan.networks.toReversed())
+      this.#add(LIST.drawn, this.#messagesOf(network), [network]);
   }
 
   /** Adds the memos of properties and bounds. */
   ask({ allow, steps, within, outside, terminal }: Questions): void {
-    for (const bound of allow.toReversed()) this.#add(LIST.allow, this.#predicates("step", ANSWER.fails), [bound]);
-    for (const bound of within.toReversed()) this.#add(LIST.within, this.#predicates("state", ANSWER.fails), [bound]);
+    for (const bound of allow.toReversed())
+      this.#add(LIST.allow, this.#predicates("step", ANSWER.fails), [bound]);
+    for (const bound of within.toReversed())
+      this.#add(LIST.within, this.#predicates("state", ANSWER.fails), [bound]);
     this.#addGrouped(LIST.steps, this.#predicates("step"), steps);
     this.#addGrouped(LIST.outside, this.#predicates("state"), outside);
     this.#add(LIST.terminal, this.#predicates("state"), [terminal]);
@@ -112,7 +119,8 @@ export class Memos {
     const { ints } = this.#heap;
     const { at, words, lanes } = this.#plan;
     for (let i = 0; i < words; i++) CURRENT[i] = ints[(at.key >> 2) + i];
-    if (kind.key === "step") for (let i = 0; i < words; i++) BEFORE[i] = ints[(at.key >> 2) + 2 * lanes + i];
+    if (kind.key === "step")
+      for (let i = 0; i < words; i++) BEFORE[i] = ints[(at.key >> 2) + 2 * lanes + i];
     const answer = kind.answer(members, memo);
     if (answer === ANSWER.unknown) return answer;
     if (memo.isTree) memo.keepInTree(kind.pathOf?.(members[0]), answer);
@@ -135,7 +143,8 @@ export class Memos {
       if (memo.isTree && !kind.canLeaveTable?.(members[0])) memo.becomeTable();
       if (memo.isTree || asked * STATES_PER_QUESTION <= this.#expanded - since) continue;
       if (members.length > 1) this.#split(group);
-      else if (memo.bitsRead > this.#narrowBits && kind.canLeaveTable?.(members[0])) memo.becomeTree();
+      else if (memo.bitsRead > this.#narrowBits && kind.canLeaveTable?.(members[0]))
+        memo.becomeTree();
     }
     this.#onTrial.clear();
   }
@@ -148,7 +157,8 @@ export class Memos {
     const ordered = grouped(members, kind.readsOf, 0);
     const parts = ordered.length > 1 ? ordered : ordered[0].map((member) => [member]);
     const half = parts.length >> 1;
-    for (const part of [parts.slice(0, half), parts.slice(half)]) this.#add(list, kind, part.flat());
+    for (const part of [parts.slice(0, half), parts.slice(half)])
+      this.#add(list, kind, part.flat());
   }
 
   #addGrouped<T>(list: number, kind: Kind<T>, members: readonly T[]): void {
@@ -188,13 +198,16 @@ export class Memos {
       if (way === undefined || !("drawn" in way)) return [];
       const { place, first, end, most, after, of } = way.drawn;
       if (place !== network || rank < first || rank >= end) return [];
-      const positionOf = (i: number) => this.#plan.firstPosition[action] + Math.floor(i / after) * most * after + (i % after);
+      const positionOf = (i: number) =>
+        this.#plan.firstPosition[action] + Math.floor(i / after) * most * after + (i % after);
       return of(rank).map((root, i) => ({ root, position: positionOf(i), stride: after }));
     });
   }
 
   #predicates(key: KeyKind, ifFalse: number = ANSWER.unknown): Kind<Question> {
     const tag = (this.#plan.at.key >> 2) + keyWord(this.#plan, STEP_WORD);
-    return predicates(key, ifFalse, () => (key === "step" ? this.#steps.byTag[this.#heap.ints[tag]] : undefined));
+    return predicates(key, ifFalse, () =>
+      key === "step" ? this.#steps.byTag[this.#heap.ints[tag]] : undefined,
+    );
   }
 }

@@ -25,7 +25,11 @@ import {
 
 const parent = ({ lanes }: Plan): string[] => times(lanes, (i) => `@p${i}`);
 const successor = ({ lanes }: Plan): string[] => times(lanes, (i) => `@s${i}`);
-const transition = (plan: Plan): string[] => [...successor(plan), ...parent(plan), load64("@step", STEP.action)];
+const transition = (plan: Plan): string[] => [
+  ...successor(plan),
+  ...parent(plan),
+  load64("@step", STEP.action),
+];
 
 const eachMemo = (first: string, body: string): string =>
   `${set("memo", first)} ${whileTrue("@memo", `${body} ${set("memo", load("@memo", MEMO.next))}`)}`;
@@ -86,16 +90,26 @@ const enableDrawn = (plan: Plan, network: Plan["networks"][number]): string => {
 };
 
 const count = (by: number): string => `(i32.store @counter (i32.add ${load("@counter")} #${by}))`;
-const raise = ({ at }: Plan): string => `${count(1)} (i32.store offset=${at.raised} @raised @counter) ${add("raised", 4)}`;
+const raise = ({ at }: Plan): string =>
+  `${count(1)} (i32.store offset=${at.raised} @raised @counter) ${add("raised", 4)}`;
 
 /** Counts the step for each network that dropped a message in it. */
 const countLosses = (plan: Plan, firstCounter: number): string =>
   times(plan.lossy.length, (i) =>
-    when(`(i32.and @losses #${1 << i})`, `${set("counter", `#${plan.at.counters + 4 * (firstCounter + i)}`)} ${raise(plan)}`),
+    when(
+      `(i32.and @losses #${1 << i})`,
+      `${set("counter", `#${plan.at.counters + 4 * (firstCounter + i)}`)} ${raise(plan)}`,
+    ),
   ).join(" ");
 
 /** The first bound that fails cuts the step, and counts it. */
-const bounds = (plan: Plan, name: "allow" | "within", counter: number, lanes: readonly string[], ifCut: string): string => `
+const bounds = (
+  plan: Plan,
+  name: "allow" | "within",
+  counter: number,
+  lanes: readonly string[],
+  ifCut: string,
+): string => `
   ${set("counter", `#${plan.at.counters + 4 * counter}`)}
   ${eachMemo(
     list(name),
@@ -120,7 +134,10 @@ const stepProperties = (plan: Plan): string => {
 };
 
 const findRecent = (plan: Plan): string =>
-  set("recent", `(i32.mul (i32.shr_u ${hash(successor(plan))} #${32 - plan.filterBits}) #${8 * plan.lanes})`);
+  set(
+    "recent",
+    `(i32.mul (i32.shr_u ${hash(successor(plan))} #${32 - plan.filterBits}) #${8 * plan.lanes})`,
+  );
 
 /**
  * Takes `$step`, in the order of `done` in kernel/expand-source.ts. Every successor is written, and the next one overwrites it if it

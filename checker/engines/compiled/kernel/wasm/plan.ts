@@ -38,7 +38,15 @@ export const rowBytes = (lanes: number): number => ROWS.key + 8 * lanes;
 /** In a memo whose `shift` is 0, `table` links to a decision tree instead. A node reads a word of the key; values above `last` count as it. */
 export const NODE = { address: 0, mask: 4, shift: 8, last: 12, links: 16 } as const;
 /** What an action does with given arguments. For each lane, `lanes` has the bits that it keeps and the bits that it sets. `losses` has a bit for each lossy network whose queue is known to be full. */
-export const STEP = { counter: 0, isLive: 4, action: 8, tag: 12, operations: 16, losses: 20, lanes: 24 } as const;
+export const STEP = {
+  counter: 0,
+  isLive: 4,
+  action: 8,
+  tag: 12,
+  operations: 16,
+  losses: 20,
+  lanes: 24,
+} as const;
 /** A cell in a list of steps. If the step draws the message at place i, it is at `position + i * stride` in declared order. */
 export const CELL = { step: 0, next: 4, position: 8, stride: 12, bytes: 16 } as const;
 /**
@@ -56,7 +64,16 @@ export const VERB = { take: 0, put: 1, putOrLose: 2 } as const;
 export const ANSWER = { unknown: 0, holds: 1, fails: 2, noSteps: 3 } as const;
 
 /** Where the linked lists of memos begin. */
-export const LIST = { listed: 8, drawn: 12, allow: 16, steps: 20, within: 24, inside: 28, outside: 32, terminal: 36 } as const;
+export const LIST = {
+  listed: 8,
+  drawn: 12,
+  allow: 16,
+  steps: 20,
+  within: 24,
+  inside: 28,
+  outside: 32,
+  terminal: 36,
+} as const;
 /** How many states the call at hand has expanded, and how many successors it has returned. */
 export const EXPANDED = 40;
 export const RETURNED = 44;
@@ -113,20 +130,28 @@ const slotsIn = (place: Place): readonly SlotsPlace[] => {
   return place.kind === "slots" && areNarrow(place) ? [place] : [];
 };
 
-const placesOf = (place: DrawnRoots["place"]): number => (place.kind === "slots" ? place.atMost : place.queues.length);
+const placesOf = (place: DrawnRoots["place"]): number =>
+  place.kind === "slots" ? place.atMost : place.queues.length;
 
 /** Regions begin at lines of the cache. */
 const LINE = 64;
 
-export const planOf = (model: Model, { root, words }: Layout, ways: TracedActions["ways"]): Plan => {
+export const planOf = (
+  model: Model,
+  { root, words }: Layout,
+  ways: TracedActions["ways"],
+): Plan => {
   const lanes = Math.ceil(words / 2);
   let positions = 0;
   const firstPosition = ways.map((way = { listed: [] }) => {
     const first = positions;
-    positions += "listed" in way ? way.listed.length : way.drawn.before * way.drawn.most * way.drawn.after;
+    positions +=
+      "listed" in way ? way.listed.length : way.drawn.before * way.drawn.most * way.drawn.after;
     return first;
   });
-  const networks = [...new Set(ways.flatMap((way) => (way && "drawn" in way ? [way.drawn.place] : [])))];
+  const networks = [
+    ...new Set(ways.flatMap((way) => (way && "drawn" in way ? [way.drawn.place] : []))),
+  ];
   const slots = slotsIn(root);
   const lossy = lossyNetworksOf(model.variables).map(({ schema }) => schema);
   const counters = model.actions.length + model.within.length + lossy.length + model.allow.length;
@@ -155,5 +180,16 @@ export const planOf = (model: Model, { root, words }: Layout, ways: TracedAction
     filter: region((8 * lanes) << filterBits),
     heap: region(0),
   };
-  return { words, lanes, firstPosition, positions, networks, slots, lossy, counters, filterBits, at };
+  return {
+    words,
+    lanes,
+    firstPosition,
+    positions,
+    networks,
+    slots,
+    lossy,
+    counters,
+    filterBits,
+    at,
+  };
 };

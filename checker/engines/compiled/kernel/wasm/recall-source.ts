@@ -1,10 +1,25 @@
 // The text of a look-up in a memo.
 import { MEMO, NODE, type Plan } from "./plan.ts";
-import { add, GOLDEN, hash, load, load64, locals, same, set, storeLanes, when, whileTrue } from "./wat.ts";
+import {
+  add,
+  GOLDEN,
+  hash,
+  load,
+  load64,
+  locals,
+  same,
+  set,
+  storeLanes,
+  when,
+  whileTrue,
+} from "./wat.ts";
 
 export const mask = (lane: number): string => load64("@memo", MEMO.masks + 8 * lane);
 
-const WRAP = when(`(i32.eq @entry ${load("@memo", MEMO.end)})`, set("entry", load("@memo", MEMO.table)));
+const WRAP = when(
+  `(i32.eq @entry ${load("@memo", MEMO.end)})`,
+  set("entry", load("@memo", MEMO.table)),
+);
 
 const inTable = (lanes: readonly string[]): string => {
   const key = lanes.map((_, i) => `@k${i}`);

@@ -43,12 +43,19 @@ const wholeSlot = (fields: readonly Field[]): Field => ({
 });
 
 /** Applies the operations from `$operation` on to the successor, as long as they are on this place. */
-const placeSource = ({ at, lossy }: Plan, { schema, slots, counted, atMost }: SlotsPlace, place: number): string => {
+const placeSource = (
+  { at, lossy }: Plan,
+  { schema, slots, counted, atMost }: SlotsPlace,
+  place: number,
+): string => {
   const fields = slots.map(wholeSlot);
   const rankBits = slots[0]?.[0].width ?? 1;
   const isHere = `(i32.and (i32.ne @operation #0) (i32.eq ${load("@operation", OPERATION.place)} #${place}))`;
   const network = lossy.indexOf(schema);
-  const noteLoss = when(`(i32.eq @operated #${LOST})`, set("losses", `(i32.or @losses #${1 << network})`));
+  const noteLoss = when(
+    `(i32.eq @operated #${LOST})`,
+    set("losses", `(i32.or @losses #${1 << network})`),
+  );
   return when(
     isHere,
     `${fields.map((field, i) => `(i32.store #${at.slots + 4 * i} ${readField("s", field)})`).join(" ")}
@@ -65,4 +72,7 @@ const placeSource = ({ at, lossy }: Plan, { schema, slots, counted, atMost }: Sl
 
 /** Applies the list of operations in `$operation` to the successor. */
 export const operationsSource = (plan: Plan): string =>
-  whileTrue("@operation", plan.slots.map((slots, place) => placeSource(plan, slots, place)).join("\n"));
+  whileTrue(
+    "@operation",
+    plan.slots.map((slots, place) => placeSource(plan, slots, place)).join("\n"),
+  );

@@ -58,7 +58,8 @@ export class StepRecords {
     for (let cell = list; cell !== ANSWER.noSteps; cell = ints[(cell + CELL.next) >> 2]) {
       const position = ints[(cell + CELL.position) >> 2];
       const step = ints[(cell + CELL.step) >> 2];
-      if (this.#isUsual(step, position)) ints[((record + ENABLED.usual) >> 2) + (position >> 5)] |= 1 << position;
+      if (this.#isUsual(step, position))
+        ints[((record + ENABLED.usual) >> 2) + (position >> 5)] |= 1 << position;
       else others = this.#cell(step, others, position, 0);
     }
     this.#heap.write(record + ENABLED.others, others);
@@ -70,7 +71,8 @@ export class StepRecords {
     if (position >= MOST_USUAL) return false;
     const { ints } = this.#heap;
     const { usual, steps } = this.#plan.at;
-    if (ints[(usual >> 2) + position] === 0) ints[(usual >> 2) + position] = ints[(steps >> 2) + position] = step;
+    if (ints[(usual >> 2) + position] === 0)
+      ints[(usual >> 2) + position] = ints[(steps >> 2) + position] = step;
     return ints[(usual >> 2) + position] === step;
   }
 
@@ -87,9 +89,16 @@ export class StepRecords {
     if (leaf.operations.some(({ rank }) => rank === undefined)) return undefined;
     const tag = this.#tags.get(step) ?? this.byTag.push(step) - 1;
     this.#tags.set(step, tag);
-    const operations = leaf.operations.map(({ place, verb, rank }) => [this.#plan.slots.indexOf(place), verb, rank]);
+    const operations = leaf.operations.map(({ place, verb, rank }) => [
+      this.#plan.slots.indexOf(place),
+      verb,
+      rank,
+    ]);
     const effect = JSON.stringify([tag, leaf.writes, operations, this.#lossBits(leaf)]);
-    const written = this.#byEffect.get(effect) ?? { address: this.#write(action, tag, leaf), lists: new Map() };
+    const written = this.#byEffect.get(effect) ?? {
+      address: this.#write(action, tag, leaf),
+      lists: new Map(),
+    };
     this.#byEffect.set(effect, written);
     this.#byLeaf.set(leaf, written);
     return written;
@@ -104,7 +113,10 @@ export class StepRecords {
     const heap = this.#heap;
     const { at, lanes, words } = this.#plan;
     const step = heap.allocate(STEP.lanes + 16 * lanes);
-    const first = operations.reduceRight((next, operation) => this.#writeOperation(operation, next), 0);
+    const first = operations.reduceRight(
+      (next, operation) => this.#writeOperation(operation, next),
+      0,
+    );
     heap.write(step + STEP.counter, at.counters + 4 * action);
     heap.write(step + STEP.isLive, this.#model.actions[action].environment ? 0 : 1);
     heap.write(step + STEP.action, action);
@@ -125,7 +137,10 @@ export class StepRecords {
   #writeOperation({ place, verb, rank, losesNewest }: Operation, next: number): number {
     const operation = this.#heap.allocate(OPERATION.bytes);
     this.#heap.write(operation + OPERATION.place, this.#plan.slots.indexOf(place));
-    this.#heap.write(operation + OPERATION.verb, verb === "put" && losesNewest ? VERB.putOrLose : VERB[verb]);
+    this.#heap.write(
+      operation + OPERATION.verb,
+      verb === "put" && losesNewest ? VERB.putOrLose : VERB[verb],
+    );
     this.#heap.write(operation + OPERATION.member, rank! + 1);
     this.#heap.write(operation + OPERATION.next, next);
     return operation;

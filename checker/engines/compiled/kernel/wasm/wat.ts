@@ -4,7 +4,8 @@ import type { Field } from "../../state/encoding/allocator.ts";
 export const spelledOut = (text: string): string =>
   text.replace(/@(\w+)/g, "(local.get $$$1)").replace(/#(-?\d+)/g, "(i32.const $1)");
 
-export const times = (count: number, text: (i: number) => string): string[] => Array.from({ length: count }, (_, i) => text(i));
+export const times = (count: number, text: (i: number) => string): string[] =>
+  Array.from({ length: count }, (_, i) => text(i));
 
 export const locals = (type: "i32" | "i64", names: readonly string[]): string =>
   names.map((name) => `(local $${name} ${type})`).join(" ");
@@ -15,10 +16,13 @@ export const fold = (operator: string, terms: readonly string[]): string =>
 export const load = (base: string, offset = 0): string => `(i32.load offset=${offset} ${base})`;
 export const load64 = (base: string, offset = 0): string => `(i64.load offset=${offset} ${base})`;
 export const set = (local: string, value: string): string => `(local.set $${local} ${value})`;
-export const add = (local: string, amount: number): string => set(local, `(i32.add @${local} #${amount})`);
+export const add = (local: string, amount: number): string =>
+  set(local, `(i32.add @${local} #${amount})`);
 export const when = (condition: string, body: string): string => `(if ${condition} (then ${body}))`;
-export const unless = (condition: string, body: string): string => when(`(i32.eqz ${condition})`, body);
-export const whileTrue = (condition: string, body: string): string => `(loop (if ${condition} (then ${body} (br 1))))`;
+export const unless = (condition: string, body: string): string =>
+  when(`(i32.eqz ${condition})`, body);
+export const whileTrue = (condition: string, body: string): string =>
+  `(loop (if ${condition} (then ${body} (br 1))))`;
 
 /** Writes lanes one after another. */
 export const storeLanes = (base: string, offset: number, lanes: readonly string[]): string =>
@@ -35,7 +39,9 @@ export const GOLDEN = 0x9e3779b97f4a7c15n;
 
 /** A hash of 32 bits, of which the highest are the best. */
 export const hash = (lanes: readonly string[]): string => {
-  const products = lanes.map((lane, i) => `(i64.mul ${lane} (i64.const ${BigInt.asIntN(64, GOLDEN ** BigInt(i + 1))}))`);
+  const products = lanes.map(
+    (lane, i) => `(i64.mul ${lane} (i64.const ${BigInt.asIntN(64, GOLDEN ** BigInt(i + 1))}))`,
+  );
   return `(i32.wrap_i64 (i64.shr_u ${fold("i64.add", products)} (i64.const 32)))`;
 };
 

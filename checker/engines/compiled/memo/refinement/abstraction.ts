@@ -44,7 +44,10 @@ export class Abstraction {
     this.#kernel = kernelOf(model, this.layout, DEAF, { isIndexed: true });
     const { words } = this.layout;
     this.#target = new Int32Array(words);
-    this.#used = [CURRENT, BEFORE].map((all) => ({ words: all.subarray(0, words), kept: new Int32Array(words) }));
+    this.#used = [CURRENT, BEFORE].map((all) => ({
+      words: all.subarray(0, words),
+      kept: new Int32Array(words),
+    }));
     for (const initial of model.initials) this.initial.add(this.#number(initial));
   }
 

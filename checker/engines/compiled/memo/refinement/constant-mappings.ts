@@ -2,7 +2,11 @@ import type { Kernel } from "../../kernel/kernel.ts";
 import type { RefinedStep } from "./refined-by-steps.ts";
 
 /** The refinements that map all stored states to one. Most often the first few states tell. */
-export const constantMappings = (refined: readonly RefinedStep[], kernel: Kernel, view: unknown): readonly string[] =>
+export const constantMappings = (
+  refined: readonly RefinedStep[],
+  kernel: Kernel,
+  view: unknown,
+): readonly string[] =>
   refined.filter((step) => isConstant(step, kernel, view)).map(({ name }) => name);
 
 const isConstant = ({ abstraction }: RefinedStep, kernel: Kernel, view: unknown): boolean => {

@@ -126,15 +126,18 @@ export class KnownImages {
     const change = this.#changeAtHand();
     const row = this.#find(WORDS, MOST_WORDS, this.#rows, this.#places - 1);
     // A row that was forgotten meanwhile is free for other bits.
-    if (change >= 0 && this.#rows[row] !== 0) this.#rows[row + 1 + (change >>> 5)] |= 1 << (change & 31);
+    if (change >= 0 && this.#rows[row] !== 0)
+      this.#rows[row + 1 + (change >>> 5)] |= 1 << (change & 31);
   }
 
   /** The number of the way in which the step changed the bits; -1 of one too many. */
   #changeAtHand(): number {
     const words = this.#words;
-    for (let i = 0; i < words.length; i++) this.#change[words[i]] = CURRENT[words[i]] ^ BEFORE[words[i]];
+    for (let i = 0; i < words.length; i++)
+      this.#change[words[i]] = CURRENT[words[i]] ^ BEFORE[words[i]];
     const row = this.#find(this.#change, 0, this.#changes, 2 * MOST_CHANGES - 1);
-    if (this.#changes[row] === 0 && this.#changeCount < MOST_CHANGES) this.#changes[row] = ++this.#changeCount;
+    if (this.#changes[row] === 0 && this.#changeCount < MOST_CHANGES)
+      this.#changes[row] = ++this.#changeCount;
     return this.#changes[row] - 1;
   }
 }

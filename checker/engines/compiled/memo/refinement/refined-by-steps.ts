@@ -24,7 +24,9 @@ export const refinedBySteps = (model: Model): Model => {
 const startsAsRefined = (model: Model): boolean =>
   model.refinements.every((refinement) => {
     const check = new RefinementCheck(model, refinement);
-    return model.initials.every((initial) => check.starts(build(model.variables, initial, `${model.spec.name}: init`)));
+    return model.initials.every((initial) =>
+      check.starts(build(model.variables, initial, `${model.spec.name}: init`)),
+    );
   });
 
 export class RefinedStep implements StepProperty {
@@ -69,7 +71,8 @@ export class RefinedStep implements StepProperty {
   ): Remembered<StepProperty["holds"]> {
     const ofBoth = new Map<number, number>();
     const readMore = () => {
-      for (const [word, mask] of this.#known.reads) ofBoth.set(word, mask).set(word + MOST_WORDS, mask);
+      for (const [word, mask] of this.#known.reads)
+        ofBoth.set(word, mask).set(word + MOST_WORDS, mask);
       learnt();
     };
     const askerAt = (at: number, view: unknown) => {

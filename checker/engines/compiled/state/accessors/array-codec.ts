@@ -27,8 +27,12 @@ export class ArrayCodec {
     this.#codec = place.codec;
     const { schema, codec } = place;
     const isComposite = !isScalar(schema.kind === "list" ? schema.of : schema.values);
-    if (isComposite && isNarrow(codec) && codec.sizes[0] <= MOST_MADE) this.#made = place.items.map(() => []);
-    this.keys = schema.kind === "map" && !isDense(schema.keys) ? (schema.keys.values as PropertyKey[]) : undefined;
+    if (isComposite && isNarrow(codec) && codec.sizes[0] <= MOST_MADE)
+      this.#made = place.items.map(() => []);
+    this.keys =
+      schema.kind === "map" && !isDense(schema.keys)
+        ? (schema.keys.values as PropertyKey[])
+        : undefined;
   }
   empty(): Plain {
     const { schema } = this.place;
@@ -48,7 +52,8 @@ export class ArrayCodec {
       const rank = readFrom(this.#store, fields[0]);
       return (this.#made[i][rank] ??= this.#codec.unrank(rank));
     }
-    for (let part = 0; part < fields.length; part++) this.#ranks[part] = readFrom(this.#store, fields[part]);
+    for (let part = 0; part < fields.length; part++)
+      this.#ranks[part] = readFrom(this.#store, fields[part]);
     return this.#codec.join(this.#ranks, 0);
   }
   load(target: Plain): void {
@@ -60,7 +65,8 @@ export class ArrayCodec {
   store(source: Plain, mayDiffer: (i: number, isThere: boolean) => boolean = () => true): void {
     const { length, items } = this.place;
     const count = this.keys ? Object.keys(source).length : source.length;
-    if (length ? count > items.length : count !== items.length) throw new Refusal(length ? "full" : "a map with other keys");
+    if (length ? count > items.length : count !== items.length)
+      throw new Refusal(length ? "full" : "a map with other keys");
     if (length) writeTo(this.#store, length, count);
     for (let i = 0; i < items.length; i++) {
       const fields = items[i];
@@ -68,7 +74,8 @@ export class ArrayCodec {
       if (i >= count) this.#ranks.fill(0);
       else if (!this.#codec.split(source[this.keys ? this.keys[i] : i], this.#ranks, 0))
         throw new Refusal("an element outside its domain");
-      for (let part = 0; part < fields.length; part++) writeTo(this.#store, fields[part], this.#ranks[part]);
+      for (let part = 0; part < fields.length; part++)
+        writeTo(this.#store, fields[part], this.#ranks[part]);
     }
   }
 }

@@ -1,6 +1,10 @@
 // Lists, and maps of values: frozen arrays when read, real arrays to be changed at will in an effect.
 import { isInterned } from "../../../../../specs/language/intern.ts";
-import { hasObjectValues, unwrapElements, withInternedElements } from "../../../../model/semantics/interned-elements.ts";
+import {
+  hasObjectValues,
+  unwrapElements,
+  withInternedElements,
+} from "../../../../model/semantics/interned-elements.ts";
 import { isNarrow } from "../encoding/codec.ts";
 import type { ArrayPlace } from "../encoding/layout.ts";
 import { Refusal, type Store } from "../encoding/words.ts";
@@ -58,7 +62,10 @@ const facesOver = (
       this.#word = whole ? whole.word : -1;
       this.#shift = whole?.shift ?? 0;
       this.#mask = whole && whole.width < 32 ? (1 << whole.width) - 1 : -1;
-      this.#table = whole && whole.width <= tabledBits ? new Array(1 << whole.width).fill(undefined) : undefined;
+      this.#table =
+        whole && whole.width <= tabledBits
+          ? new Array(1 << whole.width).fill(undefined)
+          : undefined;
     }
     read(): Plain {
       if (this.#word < 0) return this.#make();
@@ -136,7 +143,10 @@ export interface ArrayFace {
 }
 
 /** The view and the draft of a list or of a map of values, over a store. */
-export const arrayFaces = (place: ArrayPlace, store: Store): { readonly view: ArrayFace; readonly draft: ArrayFace } => {
+export const arrayFaces = (
+  place: ArrayPlace,
+  store: Store,
+): { readonly view: ArrayFace; readonly draft: ArrayFace } => {
   const codec = new ArrayCodec(place, store);
   const { schema } = place;
   const element = schema.kind === "list" ? schema.of : schema.values;

@@ -65,7 +65,8 @@ const facesOver = (
     has(value: unknown): boolean {
       const at = rank(value, this.#p, this.#c) + this.#first;
       if (at >= this.#first) return store.read(at >>> 5, at & 31, 1) === 1;
-      if (this.#isMessage !== undefined && !this.#isMessage(value)) throw new Refused("a question for what is no message");
+      if (this.#isMessage !== undefined && !this.#isMessage(value))
+        throw new Refused("a question for what is no message");
       return false;
     }
     get size(): number {
@@ -99,7 +100,10 @@ const facesOver = (
     some(holds: Test): boolean {
       for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
-          if (isTrue(holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#first)))) return true;
+          if (
+            isTrue(holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#first)))
+          )
+            return true;
         }
       }
       return false;
@@ -107,7 +111,10 @@ const facesOver = (
     every(holds: Test): boolean {
       for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
-          if (!isTrue(holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#first)))) return false;
+          if (
+            !isTrue(holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#first)))
+          )
+            return false;
         }
       }
       return true;
@@ -125,7 +132,8 @@ const facesOver = (
       if (number < 0) return [];
       const plan = queries.plans.get(number) ?? queries.plan(query, number);
       const { words, masks, last } = plan;
-      for (let i = 0; i < words.length; i++) if (store.read(words[i], 0, masks[i]) !== last[i]) return this.#answer(plan);
+      for (let i = 0; i < words.length; i++)
+        if (store.read(words[i], 0, masks[i]) !== last[i]) return this.#answer(plan);
       return plan.found;
     }
     #answer(plan: Plan): readonly unknown[] {
@@ -147,7 +155,8 @@ const facesOver = (
     add(value: unknown): void {
       const at = this.bit(value);
       if (at < 0) throw new Refused("a value outside the domain of the set");
-      if (this.atMost >= 0 && store.read(at >>> 5, at & 31, 1) === 0 && this.size >= this.atMost) throw new Refused("full");
+      if (this.atMost >= 0 && store.read(at >>> 5, at & 31, 1) === 0 && this.size >= this.atMost)
+        throw new Refused("full");
       store.write(at >>> 5, at & 31, 1, 1);
     }
     remove(value: unknown): void {
@@ -167,13 +176,25 @@ const facesOver = (
 };
 
 /** The view and the draft of a set, or of sent messages, over a store. */
-export const bitsFaces = (place: BitsPlace, store: Store): { readonly view: object; readonly draft: object } => {
+export const bitsFaces = (
+  place: BitsPlace,
+  store: Store,
+): { readonly view: object; readonly draft: object } => {
   const { schema, codec, firstBit, size } = place;
-  const members: Schema = schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes };
+  const members: Schema =
+    schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes };
   const rank = rankOf(members);
   const queries = schema.kind === "network" ? queriesOf(schema.shapes, codec, firstBit) : undefined;
   const key = `bits ${schema.kind} ${identity(store)} ${rank.text}`;
-  const { BitsView, BitsDraft } = fresh(key, facesOver, store, rank.of, Refusal, queries?.select, UNKNOWN_FIELD);
+  const { BitsView, BitsDraft } = fresh(
+    key,
+    facesOver,
+    store,
+    rank.of,
+    Refusal,
+    queries?.select,
+    UNKNOWN_FIELD,
+  );
   const parts: Parts = {
     firstBit,
     size,
@@ -181,8 +202,14 @@ export const bitsFaces = (place: BitsPlace, store: Store): { readonly view: obje
     codecs: rank.source.codecs,
     unrank: codec.unrank,
     queries,
-    isMessage: schema.kind === "network" ? (value) => missingField(schema.shapes, value) === undefined : undefined,
+    isMessage:
+      schema.kind === "network"
+        ? (value) => missingField(schema.shapes, value) === undefined
+        : undefined,
     atMost: schema.atMost === undefined || schema.atMost >= size ? -1 : schema.atMost,
   };
-  return { view: collectionFace(new BitsView(parts), schema), draft: collectionFace(new BitsDraft(parts), schema) };
+  return {
+    view: collectionFace(new BitsView(parts), schema),
+    draft: collectionFace(new BitsDraft(parts), schema),
+  };
 };

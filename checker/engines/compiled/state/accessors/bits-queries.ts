@@ -42,7 +42,9 @@ const selectSource = (shapes: Shapes, source: RankSource): string => {
       return `number *= ${source.size(choices)}; ${given}`;
     });
     base += combinations;
-    const known = ["type", ...Object.keys(fields)].map((name) => `case ${JSON.stringify(name)}:`).join(" ");
+    const known = ["type", ...Object.keys(fields)]
+      .map((name) => `case ${JSON.stringify(name)}:`)
+      .join(" ");
     const refused = `for (const name in query) switch (name) { ${known} continue; default: if (query[name] !== undefined) return ${UNKNOWN_FIELD}; }`;
     return `case ${JSON.stringify(tag)}: ${refused} ${steps.join("\n")} return ${start} + number;`;
   });
@@ -61,7 +63,10 @@ export const queriesOf = (shapes: Shapes, codec: Codec, firstBit: number): Queri
   }
   const plans = new Map<number, Plan>();
 
-  const matches = (message: Readonly<Record<string, unknown>>, query: Readonly<Record<string, unknown>>) =>
+  const matches = (
+    message: Readonly<Record<string, unknown>>,
+    query: Readonly<Record<string, unknown>>,
+  ) =>
     message.type === query.type &&
     Object.entries(shapes[query.type as string]).every(([name, schema]) => {
       const of = codecOf(schema)!;

@@ -19,12 +19,22 @@ const HANDLER: ProxyHandler<object> = { ownKeys: refuseReflection };
 export const collectionFace = (collection: Loose, schema: SetSchema | NetworkSchema): object => {
   const kind = schema.kind === "set" ? "set" : schema.discipline;
   const toJSON = (): unknown[] =>
-    kind === "unordered" ? [...collection].flatMap((member) => Array(collection.copies(member)).fill(member)) : [...collection];
-  const members: PropertyDescriptorMap = { [COLLECTION_KIND]: { value: kind }, toJSON: { value: toJSON } };
-  for (let owner = Object.getPrototypeOf(collection); owner !== Object.prototype; owner = Object.getPrototypeOf(owner)) {
+    kind === "unordered"
+      ? [...collection].flatMap((member) => Array(collection.copies(member)).fill(member))
+      : [...collection];
+  const members: PropertyDescriptorMap = {
+    [COLLECTION_KIND]: { value: kind },
+    toJSON: { value: toJSON },
+  };
+  for (
+    let owner = Object.getPrototypeOf(collection);
+    owner !== Object.prototype;
+    owner = Object.getPrototypeOf(owner)
+  ) {
     for (const name of Reflect.ownKeys(owner)) {
       const { get, value } = Object.getOwnPropertyDescriptor(owner, name)!;
-      if (name !== "constructor") members[name] = get ? { get: get.bind(collection) } : { value: value.bind(collection) };
+      if (name !== "constructor")
+        members[name] = get ? { get: get.bind(collection) } : { value: value.bind(collection) };
     }
   }
   // All faces share one prototype. Otherwise isDeepStrictEqual would answer false without asking for the keys.

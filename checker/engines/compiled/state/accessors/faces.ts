@@ -17,7 +17,12 @@ interface Faces<T> {
 }
 
 /** `ghosts` is the store of the ghosts in it. */
-const recordFaces = (place: RecordPlace, outer: Store, ghosts: Store, createTarget = strictRecord): Faces<object> => {
+const recordFaces = (
+  place: RecordPlace,
+  outer: Store,
+  ghosts: Store,
+  createTarget = strictRecord,
+): Faces<object> => {
   const store = place.ghost ? ghosts : outer;
   const members = place.fields.map((field, i) => memberFaces(place.names[i], field, store, ghosts));
   return {
@@ -37,14 +42,19 @@ const recordFaces = (place: RecordPlace, outer: Store, ghosts: Store, createTarg
 };
 
 const memberFaces = (name: string, place: Place, store: Store, ghosts: Store): Faces<Member> => {
-  if (place.kind === "value") return { view: { name, value: place }, draft: { name, value: place } };
+  if (place.kind === "value")
+    return { view: { name, value: place }, draft: { name, value: place } };
   if (place.kind === "array") {
     const { view, draft } = arrayFaces(place, store);
     return { view: { name, array: view }, draft: { name, array: draft } };
   }
   const { view, draft } = partFaces(place, store, ghosts);
-  const isOfLists = place.kind === "map" && place.items.every((item) => item.kind === "array" && item.schema.kind === "list");
-  const assigned = isOfLists ? { assign: (value: unknown) => assignLists(place, draft as Lists, value) } : {};
+  const isOfLists =
+    place.kind === "map" &&
+    place.items.every((item) => item.kind === "array" && item.schema.kind === "list");
+  const assigned = isOfLists
+    ? { assign: (value: unknown) => assignLists(place, draft as Lists, value) }
+    : {};
   return { view: { name, part: view }, draft: { name, part: draft, ...assigned } };
 };
 
@@ -54,18 +64,29 @@ type Lists = Record<string, unknown>;
 const assignLists = ({ keys }: MapPlace, draft: Lists, value: unknown): void => {
   if (value === draft) return;
   const names = keys.values.map(String);
-  const isAlike = typeof value === "object" && value !== null && Array.isArray(value) === isDense(keys);
-  if (!isAlike || Object.keys(value).length !== names.length) throw new Refusal("a map by other keys");
+  const isAlike =
+    typeof value === "object" && value !== null && Array.isArray(value) === isDense(keys);
+  if (!isAlike || Object.keys(value).length !== names.length)
+    throw new Refusal("a map by other keys");
   for (const name of names) draft[name] = (value as Lists)[name];
 };
 
 /** A map whose values are lists or maps of values has no parts to hold: its keys become the fields of a record. */
-const keyedFaces = (names: readonly string[], { keys, items }: MapPlace, store: Store, ghosts: Store): Faces<object> =>
+const keyedFaces = (
+  names: readonly string[],
+  { keys, items }: MapPlace,
+  store: Store,
+  ghosts: Store,
+): Faces<object> =>
   recordFaces({ kind: "record", ghost: false, names, fields: items }, store, ghosts, () =>
     strictMap(keys, isDense(keys) ? [] : {}),
   );
 
-const partFaces = (place: Exclude<Place, { kind: "value" | "array" }>, store: Store, ghosts: Store): Faces<object> => {
+const partFaces = (
+  place: Exclude<Place, { kind: "value" | "array" }>,
+  store: Store,
+  ghosts: Store,
+): Faces<object> => {
   switch (place.kind) {
     case "record":
       return recordFaces(place, store, ghosts);
@@ -77,16 +98,22 @@ const partFaces = (place: Exclude<Place, { kind: "value" | "array" }>, store: St
       return queuesFaces(place, store);
     case "map": {
       const names = place.keys.values.map(String);
-      if (place.items.some((item) => item.kind === "array")) return keyedFaces(names, place, store, ghosts);
+      if (place.items.some((item) => item.kind === "array"))
+        return keyedFaces(names, place, store, ghosts);
       const items = (place.items as (typeof place)[]).map((item) => partFaces(item, store, ghosts));
       const holder = (faces: readonly object[]) =>
         Object.freeze(
           strictMap(
             place.keys,
-            isDense(place.keys) ? [...faces] : Object.fromEntries(faces.map((face, i) => [names[i], face])),
+            isDense(place.keys)
+              ? [...faces]
+              : Object.fromEntries(faces.map((face, i) => [names[i], face])),
           ),
         );
-      return { view: holder(items.map(({ view }) => view)), draft: holder(items.map(({ draft }) => draft)) };
+      return {
+        view: holder(items.map(({ view }) => view)),
+        draft: holder(items.map(({ draft }) => draft)),
+      };
     }
   }
 };
@@ -102,7 +129,11 @@ const known = new WeakMap<RecordPlace, Map<Store, StateFaces>>();
 const rootPlaces = new WeakMap<object, RecordPlace>();
 
 const stateFaces = (root: RecordPlace, store: Store): StateFaces => {
-  const { view, draft } = recordFaces(root, store, store === current ? currentGhosts : store) as Faces<State>;
+  const { view, draft } = recordFaces(
+    root,
+    store,
+    store === current ? currentGhosts : store,
+  ) as Faces<State>;
   rootPlaces.set(view, root);
   let seen = ghostsIn(root).length === 0 ? view : undefined;
   return {

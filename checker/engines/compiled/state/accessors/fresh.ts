@@ -8,11 +8,17 @@ const made = new Map<string, unknown>();
  * use it, and code that serves many specs at once is slow for each. The text is evaluated anew, so a factory may use nothing
  * but its arguments.
  */
-export const fresh = <F extends Factory>(key: string, factory: F, ...needed: Parameters<F>): ReturnType<F> => {
+export const fresh = <F extends Factory>(
+  key: string,
+  factory: F,
+  ...needed: Parameters<F>
+): ReturnType<F> => {
   let product = made.get(key);
   if (product === undefined) {
     // Development loaders wrap named functions in a call of `__name`.
-    const again = new Function("__name", `"use strict"; return (${factory.toString()});`)((named: unknown) => named);
+    const again = new Function("__name", `"use strict"; return (${factory.toString()});`)(
+      (named: unknown) => named,
+    );
     product = again(...needed);
     made.set(key, product);
   }

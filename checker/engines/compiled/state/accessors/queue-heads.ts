@@ -27,7 +27,8 @@ export class QueueHeads implements Receivable {
     const { queues, queued } = this.#place;
     for (let queue = 0; queue < queues.length; queue++) {
       const { length, items } = queues[queue];
-      if (readField(CURRENT, length) > 0) this.#ranks[this.#count++] = queued.rankOf(queue, readField(CURRENT, items[0][0]));
+      if (readField(CURRENT, length) > 0)
+        this.#ranks[this.#count++] = queued.rankOf(queue, readField(CURRENT, items[0][0]));
     }
   }
 }

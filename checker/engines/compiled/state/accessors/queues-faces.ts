@@ -40,7 +40,11 @@ class QueuesView {
     const senders = from === undefined ? values.map((_, i) => i) : [values.indexOf(from)];
     const receivers = to === undefined ? values.map((_, i) => i) : [values.indexOf(to)];
     return senders
-      .flatMap((sender) => receivers.map((receiver) => (sender < 0 || receiver < 0 ? -1 : sender * values.length + receiver)))
+      .flatMap((sender) =>
+        receivers.map((receiver) =>
+          sender < 0 || receiver < 0 ? -1 : sender * values.length + receiver,
+        ),
+      )
       .filter((queue) => queue >= 0);
   }
   protected lengthOf(queue: number): number {
@@ -48,7 +52,9 @@ class QueuesView {
   }
   protected rowAt(queue: number, i: number): number[] {
     const { queues, queued } = this.#place;
-    return queues[queue].items[i].map((field) => queued.rankOf(queue, readFrom(this.#store, field)));
+    return queues[queue].items[i].map((field) =>
+      queued.rankOf(queue, readFrom(this.#store, field)),
+    );
   }
   protected rows(queue: number): number[][] {
     return Array.from({ length: this.lengthOf(queue) }, (_, i) => this.rowAt(queue, i));
@@ -85,11 +91,15 @@ class QueuesView {
   }
   /** All messages, queue after queue. */
   members(): Message[] {
-    return this.#place.queues.flatMap((_, queue) => this.rows(queue).map((row) => this.messageOf(row)));
+    return this.#place.queues.flatMap((_, queue) =>
+      this.rows(queue).map((row) => this.messageOf(row)),
+    );
   }
   /** The messages that can be received. */
   heads(): Message[] {
-    return this.#place.queues.flatMap((_, queue) => (this.lengthOf(queue) > 0 ? [this.messageOf(this.rowAt(queue, 0))] : []));
+    return this.#place.queues.flatMap((_, queue) =>
+      this.lengthOf(queue) > 0 ? [this.messageOf(this.rowAt(queue, 0))] : [],
+    );
   }
   get size(): number {
     return this.#place.queues.reduce((sum, _, queue) => sum + this.lengthOf(queue), 0);
@@ -102,7 +112,8 @@ class QueuesView {
   }
   has(message: Message): boolean {
     if (this.copies(message) > 0) return true;
-    if (missingField(this.#place.schema.shapes, message) !== undefined) throw new Refusal("a question for what is no message");
+    if (missingField(this.#place.schema.shapes, message) !== undefined)
+      throw new Refusal("a question for what is no message");
     return false;
   }
   some(holds: Test): boolean {
@@ -120,7 +131,8 @@ class QueuesView {
   /** Each message once, however often it is in its queue. */
   where(query: Message): Message[] {
     const matches = this.#matcherOf(query);
-    const isFirst = (row: Row, i: number, rows: readonly Row[]) => rows.findIndex((other) => areSame(other, row)) === i;
+    const isFirst = (row: Row, i: number, rows: readonly Row[]) =>
+      rows.findIndex((other) => areSame(other, row)) === i;
     return this.#queuesBetween(query)
       .flatMap((queue) => this.rows(queue).filter(isFirst))
       .map((row) => this.messageOf(row))
@@ -140,7 +152,12 @@ class QueuesDraft extends QueuesView {
   consume(message: Message): void {
     const queue = this.queueOf(message);
     const wanted = this.rowOf(message);
-    if (queue < 0 || !wanted || this.lengthOf(queue) === 0 || !areSame(this.rowAt(queue, 0), wanted))
+    if (
+      queue < 0 ||
+      !wanted ||
+      this.lengthOf(queue) === 0 ||
+      !areSame(this.rowAt(queue, 0), wanted)
+    )
       throw new Refusal("a message that is not the first of its queue");
     this.shift(queue);
   }
@@ -151,7 +168,10 @@ class QueuesDraft extends QueuesView {
 }
 
 /** The view and the draft of an ordered network, over a store. */
-export const queuesFaces = (place: QueuesPlace, store: Store): { readonly view: object; readonly draft: object } => ({
+export const queuesFaces = (
+  place: QueuesPlace,
+  store: Store,
+): { readonly view: object; readonly draft: object } => ({
   view: collectionFace(new QueuesView(place, store), place.schema),
   draft: collectionFace(new QueuesDraft(place, store), place.schema),
 });

@@ -1,5 +1,10 @@
 // Ranks of values as generated code: the text depends on the shape of a type alone, its sizes are arguments.
-import { isDense, isScalar, type ScalarSchema, type Schema } from "../../../../model/definition/schema.ts";
+import {
+  isDense,
+  isScalar,
+  type ScalarSchema,
+  type Schema,
+} from "../../../../model/definition/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { codecOf } from "../encoding/codec-of.ts";
 
@@ -40,17 +45,25 @@ export class RankSource {
       const size = this.size(schema.values.length);
       return `let ${result} = ${value}; if (${result} === null) ${result} = 0; else if (${result} >>> 0 !== ${result} || ++${result} >= ${size}) ${outside}`;
     }
-    if (schema.values.length > 12 || schema.values.some((value) => typeof value === "object" && value !== null)) {
+    if (
+      schema.values.length > 12 ||
+      schema.values.some((value) => typeof value === "object" && value !== null)
+    ) {
       const codec = `c[${this.codecs.push(codecOf(schema)!) - 1}]`;
       return `const ${result} = ${codec}.rank(${value}); if (${result} < 0) ${outside}`;
     }
     const held = this.variable();
-    const chain = schema.values.map((v, i) => `${held} === ${JSON.stringify(v)} ? ${i} : `).join("");
+    const chain = schema.values
+      .map((v, i) => `${held} === ${JSON.stringify(v)} ? ${i} : `)
+      .join("");
     return `const ${held} = ${value}, ${result} = ${chain}-1; if (${result} < 0) ${outside}`;
   }
 
   /** Statements that return the rank of a message, by type and then by fields; -1 when it is outside. */
-  message(shapes: Readonly<Record<string, Readonly<Record<string, Schema>>>>, message: string): string {
+  message(
+    shapes: Readonly<Record<string, Readonly<Record<string, Schema>>>>,
+    message: string,
+  ): string {
     let base = 0;
     const cases = Object.entries(shapes).map(([tag, fields]) => {
       const start = this.size(base);
@@ -60,7 +73,12 @@ export class RankSource {
         const part = this.variable();
         const count = codecOf(schema)!.sizes[0];
         size *= count;
-        const text = this.statements(schema, `${message}[${JSON.stringify(name)}]`, part, "return -1;");
+        const text = this.statements(
+          schema,
+          `${message}[${JSON.stringify(name)}]`,
+          part,
+          "return -1;",
+        );
         rank = rank === "0" ? part : `(${rank}) * ${this.size(count)} + ${part}`;
         return text;
       });
@@ -77,7 +95,9 @@ export type RankOf = (value: unknown, p: readonly number[], c: readonly Codec[])
 const compiled = new Map<string, RankOf>();
 
 /** A rank function, the same one for every type of the same shape. */
-export const rankOf = (schema: Schema): { readonly text: string; readonly of: RankOf; readonly source: RankSource } => {
+export const rankOf = (
+  schema: Schema,
+): { readonly text: string; readonly of: RankOf; readonly source: RankSource } => {
   const source = new RankSource();
   const body =
     schema.kind === "variants"

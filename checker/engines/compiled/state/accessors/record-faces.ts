@@ -20,14 +20,19 @@ const decoding = (schema: Schema, f: string): string => {
   if (isDense(schema)) return "n";
   if (schema.kind === "range") return `n + this.#least${f}`;
   if (schema.kind === "boolean") return "n === 1";
-  if (schema.kind === "optional" && isDense({ ...schema, values: schema.values.slice(1) })) return "n === 0 ? null : n - 1";
+  if (schema.kind === "optional" && isDense({ ...schema, values: schema.values.slice(1) }))
+    return "n === 0 ? null : n - 1";
   return `this.#table${f}[n]`;
 };
 
 const isWide = (place: ValuePlace) => place.fields.length > 1;
 
 /** The text of one member: its private fields, what sets them up from `m`, and its accessors. */
-const memberSource = (member: Member, i: number, isDraft: boolean): { fields: string; setUp: string; accessors: string } => {
+const memberSource = (
+  member: Member,
+  i: number,
+  isDraft: boolean,
+): { fields: string; setUp: string; accessors: string } => {
   const f = String(i);
   const name = JSON.stringify(member.name);
   if ("part" in member && member.assign) {
@@ -81,7 +86,8 @@ const wideOver = (store: Store) => (place: ValuePlace) => {
         0,
       ),
     write: (value: unknown) => {
-      if (!place.codec.split(value, ranks, 0)) throwUncatchable(new Refusal("a value outside its domain"));
+      if (!place.codec.split(value, ranks, 0))
+        throwUncatchable(new Refusal("a value outside its domain"));
       place.fields.forEach((field, i) => {
         writeTo(store, field, ranks[i]);
       });
@@ -134,19 +140,36 @@ const classes = new Map<string, new (target: object, members: readonly Member[])
  * Turns an empty object into the face of a record over a store. The members become own, enumerable properties, as in the reference
  * engine, so that Object.keys, spread, for...in, JSON.stringify and isDeepStrictEqual read them through the store.
  */
-export const recordFace = (target: object, members: readonly Member[], store: Store, isDraft: boolean): object => {
+export const recordFace = (
+  target: object,
+  members: readonly Member[],
+  store: Store,
+  isDraft: boolean,
+): object => {
   const source = classSource(members, isDraft);
   const key = `${identity(store)} ${source}`;
   let Face = classes.get(key);
   if (!Face) {
-    const needed = { read: store.read, write: store.write, Adopter, refuse, wide: wideOver(store), remembered, ranking };
-    Face = new Function(...Object.keys(needed), `"use strict"; ${source}`)(...Object.values(needed)) as typeof Face & object;
+    const needed = {
+      read: store.read,
+      write: store.write,
+      Adopter,
+      refuse,
+      wide: wideOver(store),
+      remembered,
+      ranking,
+    };
+    Face = new Function(...Object.keys(needed), `"use strict"; ${source}`)(
+      ...Object.values(needed),
+    ) as typeof Face & object;
     classes.set(key, Face);
   }
   const face = new Face(target, members);
   for (const member of members) {
     const isFixed = "part" in member && !member.assign;
-    const descriptor = isFixed ? { value: member.part } : Object.getOwnPropertyDescriptor(Face.prototype, member.name);
+    const descriptor = isFixed
+      ? { value: member.part }
+      : Object.getOwnPropertyDescriptor(Face.prototype, member.name);
     Object.defineProperty(face, member.name, { ...descriptor, enumerable: true });
   }
   return Object.freeze(face);

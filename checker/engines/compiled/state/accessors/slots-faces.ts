@@ -27,7 +27,12 @@ const facesOver = (Refused: typeof Refusal) => {
     #matcherOf: MatcherOf;
     #isMessage: (value: unknown) => boolean;
     #overflow: () => void;
-    constructor(slots: Slots, matcherOf: MatcherOf, isMessage: (value: unknown) => boolean, overflow: () => void) {
+    constructor(
+      slots: Slots,
+      matcherOf: MatcherOf,
+      isMessage: (value: unknown) => boolean,
+      overflow: () => void,
+    ) {
       this.#slots = slots;
       this.#matcherOf = matcherOf;
       this.#isMessage = isMessage;
@@ -51,11 +56,13 @@ const facesOver = (Refused: typeof Refusal) => {
       return members;
     }
     some(holds: Test): boolean {
-      for (let i = 0, n = this.#slots.distinct; i < n; i++) if (isTrue(holds(this.#slots.valueAt(i)))) return true;
+      for (let i = 0, n = this.#slots.distinct; i < n; i++)
+        if (isTrue(holds(this.#slots.valueAt(i)))) return true;
       return false;
     }
     every(holds: Test): boolean {
-      for (let i = 0, n = this.#slots.distinct; i < n; i++) if (!isTrue(holds(this.#slots.valueAt(i)))) return false;
+      for (let i = 0, n = this.#slots.distinct; i < n; i++)
+        if (!isTrue(holds(this.#slots.valueAt(i)))) return false;
       return true;
     }
     filter(keep: Test): unknown[] {
@@ -124,20 +131,31 @@ export const matcherOf = (schema: NetworkSchema): MatcherOf => {
     ]),
   );
   const same = (tag: string, name: string, one: unknown, other: unknown) => {
-    if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) return false;
+    if (typeof one !== "object" || typeof other !== "object" || one === null || other === null)
+      return false;
     const left: number[] = [];
     const right: number[] = [];
     const codec = codecs[tag][name];
-    return codec.split(one, left, 0) && codec.split(other, right, 0) && left.every((rank, i) => rank === right[i]);
+    return (
+      codec.split(one, left, 0) &&
+      codec.split(other, right, 0) &&
+      left.every((rank, i) => rank === right[i])
+    );
   };
   return (query) => {
-    if (unknownField(schema.shapes, query) !== undefined) throw new Refusal("a query by what no such message has");
+    if (unknownField(schema.shapes, query) !== undefined)
+      throw new Refusal("a query by what no such message has");
     const type = query.type as string;
     return (message) => {
       if (message.type !== type) return false;
       for (const name in query) {
         const value = query[name];
-        if (value !== undefined && message[name] !== value && !same(type, name, message[name], value)) return false;
+        if (
+          value !== undefined &&
+          message[name] !== value &&
+          !same(type, name, message[name], value)
+        )
+          return false;
       }
       return true;
     };
@@ -145,14 +163,18 @@ export const matcherOf = (schema: NetworkSchema): MatcherOf => {
 };
 
 /** The view and the draft of a set or a network kept in slots, over a store. */
-export const slotsFaces = (place: SlotsPlace, store: Store): { readonly view: object; readonly draft: object } => {
+export const slotsFaces = (
+  place: SlotsPlace,
+  store: Store,
+): { readonly view: object; readonly draft: object } => {
   const { schema } = place;
   const { slots: plain, shape } = slotsAt(place, store);
   const slots = store === tracing ? new TracedSlots(place, plain) : plain;
   const { SlotsView, SlotsDraft } = fresh(`${shape} faces`, facesOver, Refusal);
   const isNetwork = schema.kind === "network";
   const matches: MatcherOf = isNetwork ? matcherOf(schema) : () => () => true;
-  const isMessage = (value: unknown) => !isNetwork || missingField(schema.shapes, value) === undefined;
+  const isMessage = (value: unknown) =>
+    !isNetwork || missingField(schema.shapes, value) === undefined;
   const overflow = () => {
     if (!isNetwork || schema.whenFull !== "loseNewest") throw new Refusal("full");
     LOSSES.add(schema);

@@ -192,7 +192,8 @@ class WideSlots implements Slots {
     return rows;
   }
   #replace(rows: readonly number[][]): void {
-    for (let i = 0; i < this.#place.atMost; i++) this.#put(i, rows[i] ?? new Array(this.#place.slots[i].length).fill(0));
+    for (let i = 0; i < this.#place.atMost; i++)
+      this.#put(i, rows[i] ?? new Array(this.#place.slots[i].length).fill(0));
   }
   get distinct(): number {
     return this.#rows.length;
@@ -210,7 +211,8 @@ class WideSlots implements Slots {
     return this.#place.counted ? [...row, 0] : row;
   }
   #compare(one: readonly number[], other: readonly number[]): number {
-    for (let i = 0; i < this.#place.codec.sizes.length; i++) if (one[i] !== other[i]) return one[i] - other[i];
+    for (let i = 0; i < this.#place.codec.sizes.length; i++)
+      if (one[i] !== other[i]) return one[i] - other[i];
     return 0;
   }
   find(value: unknown): number {
@@ -255,17 +257,24 @@ class WideSlots implements Slots {
   }
 }
 
-const bitsOf = ({ slots }: SlotsPlace): number => slots[0]?.reduce((sum, { width }) => sum + width, 0) ?? 0;
+const bitsOf = ({ slots }: SlotsPlace): number =>
+  slots[0]?.reduce((sum, { width }) => sum + width, 0) ?? 0;
 
 /** Whether a member and its copies fit a word, so that members are told apart by one number. */
-export const areNarrow = (place: SlotsPlace): boolean => isNarrow(place.codec) && bitsOf(place) <= 32;
+export const areNarrow = (place: SlotsPlace): boolean =>
+  isNarrow(place.codec) && bitsOf(place) <= 32;
 
 /** The slots at a place, over a store. */
-export const slotsAt = (place: SlotsPlace, store: Store): { readonly slots: Slots; readonly shape: string } => {
+export const slotsAt = (
+  place: SlotsPlace,
+  store: Store,
+): { readonly slots: Slots; readonly shape: string } => {
   const { schema, codec, slots, atMost, counted } = place;
   const bits = bitsOf(place);
   if (!areNarrow(place)) return { slots: new WideSlots(place, store), shape: "wide" };
-  const rank = rankOf(schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes });
+  const rank = rankOf(
+    schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes },
+  );
   const shape = `slots ${identity(store)} ${counted} ${rank.text}`;
   const NarrowSlots = fresh(shape, narrowOver, store, rank.of, Refusal, counted);
   const parts: NarrowParts = {

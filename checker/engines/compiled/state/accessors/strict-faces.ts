@@ -13,7 +13,9 @@ const refuse = (name: string): never => {
 export const STRICT_OBJECT = strict(Object.prototype, refuse);
 // Node's isDeepStrictEqual asks every array for its size. A spec that caught that error would take all maps for the same.
 const STRICT_ARRAY = strict(Array.prototype, (name) =>
-  name === "size" ? throwUncatchable(new Refusal(`a map has no key size. ${SIZE_HINT}`)) : refuse(name),
+  name === "size"
+    ? throwUncatchable(new Refusal(`a map has no key size. ${SIZE_HINT}`))
+    : refuse(name),
 );
 const STRICT_RECORD = strict(Object.prototype, refuse);
 

@@ -34,7 +34,9 @@ export class TracedArrayView {
 
 /** What effects edit: a real array, or a real object by keys, behind a proxy that has elements come when they are needed. */
 export class TracedArray extends ArrayCodec {
-  readonly #places = new Map<PropertyKey, number>(this.place.items.map((_, i) => [String(this.keys?.[i] ?? i), i]));
+  readonly #places = new Map<PropertyKey, number>(
+    this.place.items.map((_, i) => [String(this.keys?.[i] ?? i), i]),
+  );
   readonly #plain = super.empty();
   readonly #proxy = new Proxy(this.#plain, this.#traps());
   /** How many elements the state has; which of them stand in the plain array, and which may have been changed there. */

@@ -34,7 +34,8 @@ export class Allocator {
 
   field(width: number): Field {
     const start = (this.#next & 31) + width > 32 ? (this.#next | 31) + 1 : this.#next;
-    if (start + width > this.#end) throw new RangeError("a field beyond the bits that were reserved");
+    if (start + width > this.#end)
+      throw new RangeError("a field beyond the bits that were reserved");
     this.#next = start + width;
     return { word: start >>> 5, shift: start & 31, width };
   }

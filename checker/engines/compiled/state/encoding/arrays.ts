@@ -10,10 +10,12 @@ const MANY = 2 ** 16;
 export const integers = (length: number): Int32Array => new Int32Array(length);
 
 /** Of several. */
-export const sharedIntegers = (length: number): Int32Array => new Int32Array(new SharedArrayBuffer(length * 4));
+export const sharedIntegers = (length: number): Int32Array =>
+  new Int32Array(new SharedArrayBuffer(length * 4));
 
 /** To be lengthened in place. The buffer is a shared one, since V8 is slow to read any other that can grow. */
-export const growingIntegers = (length: number): Int32Array => new Int32Array(growing(length * 4), 0, length);
+export const growingIntegers = (length: number): Int32Array =>
+  new Int32Array(growing(length * 4), 0, length);
 
 const growing = (bytes: number): SharedArrayBuffer => {
   try {

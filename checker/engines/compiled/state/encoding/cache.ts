@@ -25,6 +25,9 @@ export const cacheJoin = (parts: number, join: Codec["join"]): Codec["join"] => 
     const key = hash >> 2;
     const cached = cache.get(key);
     if (cached?.ranks.every((rank, i) => rank === ranks[at + i])) return cached.value;
-    return store(cache, key, { ranks: Array.from({ length: parts }, (_, i) => ranks[at + i]), value: join(ranks, at) }).value;
+    return store(cache, key, {
+      ranks: Array.from({ length: parts }, (_, i) => ranks[at + i]),
+      value: join(ranks, at),
+    }).value;
   };
 };

@@ -12,7 +12,8 @@ const isObject = (value: unknown) => typeof value === "object" && value !== null
 
 const rankOfScalar = (schema: ScalarSchema): ((value: unknown) => number) => {
   const { values } = schema;
-  if (values.every((value, i) => value === i)) return (value) => (isIndex(value, values.length) ? (value as number) : -1);
+  if (values.every((value, i) => value === i))
+    return (value) => (isIndex(value, values.length) ? (value as number) : -1);
   // A subset or an optional record may be given as a literal.
   if (values.some(isObject)) return (value) => positionOf(schema, value);
   const ranks = new Map(values.map((value, i) => [value, i]));
@@ -21,16 +22,21 @@ const rankOfScalar = (schema: ScalarSchema): ((value: unknown) => number) => {
 
 /** The codec of a type of values; undefined of what changes in place. */
 export const codecOf = (schema: Schema): Codec | undefined => {
-  if (isScalar(schema)) return narrow(schema.values.length, rankOfScalar(schema), (rank) => schema.values[rank]);
+  if (isScalar(schema))
+    return narrow(schema.values.length, rankOfScalar(schema), (rank) => schema.values[rank]);
   switch (schema.kind) {
     case "tuple": {
       const items = schema.items.map(codecOf);
-      return items.every((item) => item !== undefined) ? productCodec(items, Object.keys(items), true, internArray) : undefined;
+      return items.every((item) => item !== undefined)
+        ? productCodec(items, Object.keys(items), true, internArray)
+        : undefined;
     }
     case "record": {
       const fields = Object.values(schema.fields).map(codecOf);
       const names = Object.keys(schema.fields);
-      return fields.every((f) => f !== undefined) ? productCodec(fields, names, false, recordInterner(names)) : undefined;
+      return fields.every((f) => f !== undefined)
+        ? productCodec(fields, names, false, recordInterner(names))
+        : undefined;
     }
     case "variants":
       return variantsCodec(schema.shapes, codecOf);

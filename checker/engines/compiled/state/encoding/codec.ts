@@ -15,7 +15,11 @@ export interface Codec {
 }
 
 /** A codec of one part. */
-export const narrow = (size: number, rank: (value: unknown) => number, unrank: (rank: number) => unknown): Codec => ({
+export const narrow = (
+  size: number,
+  rank: (value: unknown) => number,
+  unrank: (rank: number) => unknown,
+): Codec => ({
   sizes: [size],
   rank,
   unrank,

@@ -1,11 +1,23 @@
 // A state's words as the plain values of the reference engine.
 import type { NetworkSchema, SetSchema } from "../../../../model/definition/schema.ts";
-import { plainBag, plainChannels, plainSent, plainSet } from "../../../../model/semantics/collections.ts";
+import {
+  plainBag,
+  plainChannels,
+  plainSent,
+  plainSet,
+} from "../../../../model/semantics/collections.ts";
 import type { PlainState } from "../../../../model/semantics/plain.ts";
 import { plainMap } from "../../../../model/semantics/plain-map.ts";
 import { plainRecord } from "../../../../model/semantics/plain-record.ts";
 import { readField } from "./fields.ts";
-import type { ArrayPlace, BitsPlace, Place, QueuesPlace, RecordPlace, SlotsPlace } from "./layout.ts";
+import type {
+  ArrayPlace,
+  BitsPlace,
+  Place,
+  QueuesPlace,
+  RecordPlace,
+  SlotsPlace,
+} from "./layout.ts";
 
 type Words = ArrayLike<number>;
 
@@ -30,7 +42,9 @@ const bitsOf = ({ firstBit, size, codec }: BitsPlace, W: Words): unknown[] => {
 };
 
 const slotsOf = ({ slots, codec, counted }: SlotsPlace, W: Words): [unknown, number][] => {
-  const rows = slots.map((fields) => fields.map((field) => readField(W, field))).filter(([first]) => first > 0);
+  const rows = slots
+    .map((fields) => fields.map((field) => readField(W, field)))
+    .filter(([first]) => first > 0);
   return rows.map((row) => {
     const copies = counted ? 1 + row[row.length - 1] : 1;
     return [codec.join([row[0] - 1, ...row.slice(1)], 0), copies];
@@ -47,7 +61,11 @@ const queued = ({ queues, codec, queued: { rankOf } }: QueuesPlace, W: Words): u
     ),
   );
 
-const collection = (schema: SetSchema | NetworkSchema, members: readonly unknown[], name: string): unknown =>
+const collection = (
+  schema: SetSchema | NetworkSchema,
+  members: readonly unknown[],
+  name: string,
+): unknown =>
   schema.kind === "set" ? plainSet(schema, members) : plainSent(schema, members, name);
 
 export type Decode = (place: Place, W: Words, name: string) => unknown;
@@ -74,7 +92,8 @@ export const decodePlace = (place: Place, W: Words, name: string, inner: Decode)
     case "slots": {
       const entries = slotsOf(place, W);
       const { schema } = place;
-      if (schema.kind === "network" && schema.discipline === "unordered") return plainBag(schema, entries, name);
+      if (schema.kind === "network" && schema.discipline === "unordered")
+        return plainBag(schema, entries, name);
       return collection(
         schema,
         entries.map(([member]) => member),
@@ -91,4 +110,5 @@ const decodeRecord = ({ names, fields }: RecordPlace, W: Words, inner: Decode): 
 
 const anew: Decode = (place, W, name) => decodePlace(place, W, name, anew);
 
-export const decode = (root: RecordPlace, W: Words, inner: Decode = anew): PlainState => decodeRecord(root, W, inner);
+export const decode = (root: RecordPlace, W: Words, inner: Decode = anew): PlainState =>
+  decodeRecord(root, W, inner);

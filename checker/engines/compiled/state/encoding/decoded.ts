@@ -8,12 +8,18 @@ const MOST_PARTS = 4_096;
 
 /** Plain values are frozen, so states can share their equal parts. Two places never share one. */
 const sharingParts = (): Decode => {
-  const places = new Map<Place, { readonly masks: Masks; readonly parts: Map<string | number, unknown> }>();
+  const places = new Map<
+    Place,
+    { readonly masks: Masks; readonly parts: Map<string | number, unknown> }
+  >();
   let remembered = 0;
   const shared: Decode = (place, W, name) => {
     if (!places.has(place)) places.set(place, { masks: masksOf(place), parts: new Map() });
     const { masks, parts } = places.get(place)!;
-    const key = masks.length === 1 ? W[masks[0].word] & masks[0].mask : masks.map(({ word, mask }) => W[word] & mask).join();
+    const key =
+      masks.length === 1
+        ? W[masks[0].word] & masks[0].mask
+        : masks.map(({ word, mask }) => W[word] & mask).join();
     if (parts.has(key)) return parts.get(key);
     if (++remembered % MOST_PARTS === 0) for (const known of places.values()) known.parts.clear();
     const part = decodePlace(place, W, name, shared);

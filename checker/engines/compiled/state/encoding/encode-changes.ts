@@ -36,16 +36,29 @@ const clear = (place: Place, W: Int32Array): void => {
  * Turns the words of one plain state into those of its successor. Parts that a step leaves alone are the same objects in both,
  * so that only what it changed is encoded.
  */
-export const encodeChanges = (place: Place, before: Loose, after: Loose, W: Int32Array, path = ""): void => {
+export const encodeChanges = (
+  place: Place,
+  before: Loose,
+  after: Loose,
+  W: Int32Array,
+  path = "",
+): void => {
   if (before === after) return;
   if (place.kind === "record") {
     for (let i = 0; i < place.names.length; i++) {
       const name = place.names[i];
-      encodeChanges(place.fields[i], before[name], after[name], W, path === "" ? name : `${path}.${name}`);
+      encodeChanges(
+        place.fields[i],
+        before[name],
+        after[name],
+        W,
+        path === "" ? name : `${path}.${name}`,
+      );
     }
   } else if (place.kind === "map") {
     const keys = place.keys.values as readonly PropertyKey[];
-    for (let i = 0; i < keys.length; i++) encodeChanges(place.items[i], before[keys[i]], after[keys[i]], W, path);
+    for (let i = 0; i < keys.length; i++)
+      encodeChanges(place.items[i], before[keys[i]], after[keys[i]], W, path);
   } else {
     clear(place, W);
     encodePlace(place, after, W, "plain", path);

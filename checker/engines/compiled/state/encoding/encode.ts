@@ -4,7 +4,14 @@ import type { Loose } from "../../../../model/definition/model.ts";
 import type { Field } from "./allocator.ts";
 import type { Codec } from "./codec.ts";
 import { writeField } from "./fields.ts";
-import type { ArrayPlace, BitsPlace, Place, QueuesPlace, RecordPlace, SlotsPlace } from "./layout.ts";
+import type {
+  ArrayPlace,
+  BitsPlace,
+  Place,
+  QueuesPlace,
+  RecordPlace,
+  SlotsPlace,
+} from "./layout.ts";
 import { Refusal } from "./words.ts";
 
 /** `init` gives a map by one value for all keys or a function of the key, a plain state key by key. */
@@ -12,7 +19,8 @@ type Form = "plain" | "init";
 
 const ranksOf = (codec: Codec, value: unknown, path: string): number[] => {
   const ranks: number[] = [];
-  if (!codec.split(value, ranks, 0)) throw new Refusal(`${path} is ${JSON.stringify(value)}, outside its domain`);
+  if (!codec.split(value, ranks, 0))
+    throw new Refusal(`${path} is ${JSON.stringify(value)}, outside its domain`);
   return ranks;
 };
 
@@ -27,10 +35,19 @@ const atKey = (value: Loose, key: unknown, form: Form): Loose => {
   return typeof value === "function" ? value(key) : value;
 };
 
-const encodeArray = ({ schema, codec, length, items }: ArrayPlace, value: Loose, W: Int32Array, form: Form, path: string) => {
-  const elements: unknown[] = schema.kind === "list" ? [...value] : schema.keys.values.map((key) => atKey(value, key, form));
+const encodeArray = (
+  { schema, codec, length, items }: ArrayPlace,
+  value: Loose,
+  W: Int32Array,
+  form: Form,
+  path: string,
+) => {
+  const elements: unknown[] =
+    schema.kind === "list" ? [...value] : schema.keys.values.map((key) => atKey(value, key, form));
   if (elements.length > items.length)
-    throw new Refusal(`${path} holds ${elements.length} elements, more than its ${items.length}; raise atMost`);
+    throw new Refusal(
+      `${path} holds ${elements.length} elements, more than its ${items.length}; raise atMost`,
+    );
   if (length) writeField(W, length, elements.length);
   elements.forEach((element, i) => {
     put(items[i], ranksOf(codec, element, path), W);
@@ -42,21 +59,36 @@ const compareRows = (one: readonly number[], other: readonly number[]) => {
   return 0;
 };
 
-const encodeSlots = ({ codec, slots, counted }: SlotsPlace, value: Loose, W: Int32Array, path: string) => {
+const encodeSlots = (
+  { codec, slots, counted }: SlotsPlace,
+  value: Loose,
+  W: Int32Array,
+  path: string,
+) => {
   const entries = tally(value, copiesOf(value), codec, path);
-  const rows = entries.map(([member, copies]) => [...ranksOf(codec, member, path), ...(counted ? [copies - 1] : [])]);
+  const rows = entries.map(([member, copies]) => [
+    ...ranksOf(codec, member, path),
+    ...(counted ? [copies - 1] : []),
+  ]);
   const size = counted ? entries.reduce((sum, [, copies]) => sum + copies, 0) : rows.length;
-  if (size > slots.length) throw new Refusal(`${path} holds ${size} members, more than its ${slots.length}; raise atMost`);
+  if (size > slots.length)
+    throw new Refusal(`${path} holds ${size} members, more than its ${slots.length}; raise atMost`);
   rows.sort(compareRows).forEach((row, i) => {
     put(slots[i], [row[0] + 1, ...row.slice(1)], W);
   });
 };
 
-const encodeBits = ({ schema, codec, firstBit }: BitsPlace, value: Loose, W: Int32Array, path: string) => {
+const encodeBits = (
+  { schema, codec, firstBit }: BitsPlace,
+  value: Loose,
+  W: Int32Array,
+  path: string,
+) => {
   const ranks = new Set<number>();
   for (const member of value) ranks.add(ranksOf(codec, member, path)[0]);
   const { atMost = ranks.size } = schema;
-  if (ranks.size > atMost) throw new Refusal(`${path} holds ${ranks.size} members, more than its ${atMost}; raise atMost`);
+  if (ranks.size > atMost)
+    throw new Refusal(`${path} holds ${ranks.size} members, more than its ${atMost}; raise atMost`);
   for (const rank of ranks) W[(firstBit + rank) >>> 5] |= 1 << ((firstBit + rank) & 31);
 };
 
@@ -77,14 +109,21 @@ const tally = (
   return [...counts.values()];
 };
 
-const encodeQueues = ({ schema, codec, queued, queues }: QueuesPlace, value: Loose, W: Int32Array, path: string) => {
+const encodeQueues = (
+  { schema, codec, queued, queues }: QueuesPlace,
+  value: Loose,
+  W: Int32Array,
+  path: string,
+) => {
   const between = schema.between!.values;
   const filled = queues.map(() => 0);
   for (const message of value) {
     const queue = between.indexOf(message.from) * between.length + between.indexOf(message.to);
     const { length, items } = queues[queue];
     if (filled[queue] === items.length)
-      throw new Refusal(`${path}: a queue holds more than its ${items.length} messages; raise atMost`);
+      throw new Refusal(
+        `${path}: a queue holds more than its ${items.length} messages; raise atMost`,
+      );
     put(items[filled[queue]], ranksOf(codec, message, path).map(queued.storedOf), W);
     writeField(W, length, ++filled[queue]);
   }
@@ -93,7 +132,13 @@ const encodeQueues = ({ schema, codec, queued, queues }: QueuesPlace, value: Loo
 /** Not a face of a state, of which a mapping may hand on a record. */
 const isLiteral = (value: object) => Object.getPrototypeOf(value) === Object.prototype;
 
-export const encodePlace = (place: Place, value: Loose, W: Int32Array, form: Form, path: string): void => {
+export const encodePlace = (
+  place: Place,
+  value: Loose,
+  W: Int32Array,
+  form: Form,
+  path: string,
+): void => {
   switch (place.kind) {
     case "value":
       put(place.fields, ranksOf(place.codec, value, path), W);
@@ -125,7 +170,13 @@ export const encodePlace = (place: Place, value: Loose, W: Int32Array, form: For
 };
 
 /** Writes a state over the words, all of which are first set to zero. */
-export const encode = (root: RecordPlace, state: Loose, W: Int32Array, words: number, form: Form): void => {
+export const encode = (
+  root: RecordPlace,
+  state: Loose,
+  W: Int32Array,
+  words: number,
+  form: Form,
+): void => {
   W.fill(0, 0, words);
   encodePlace(root, state, W, form, "");
 };

@@ -76,9 +76,19 @@ export interface QueuesPlace {
   readonly codec: Codec;
   readonly queued: Queued;
   /** Sender-major. */
-  readonly queues: readonly { readonly length: Field; readonly items: readonly (readonly Field[])[] }[];
+  readonly queues: readonly {
+    readonly length: Field;
+    readonly items: readonly (readonly Field[])[];
+  }[];
 }
-export type Place = ValuePlace | RecordPlace | MapPlace | ArrayPlace | BitsPlace | SlotsPlace | QueuesPlace;
+export type Place =
+  | ValuePlace
+  | RecordPlace
+  | MapPlace
+  | ArrayPlace
+  | BitsPlace
+  | SlotsPlace
+  | QueuesPlace;
 
 export interface Layout {
   readonly root: RecordPlace;
@@ -88,7 +98,8 @@ export interface Layout {
 }
 
 const combinations = (codec: Codec) => codec.sizes.reduce((product, n) => product * n, 1);
-const fieldsOf = (codec: Codec, space: Allocator) => codec.sizes.map((size) => space.field(widthOf(size)));
+const fieldsOf = (codec: Codec, space: Allocator) =>
+  codec.sizes.map((size) => space.field(widthOf(size)));
 
 const valueCodec = (schema: Schema, path: string): Codec => {
   const codec = codecOf(schema);
@@ -99,7 +110,8 @@ const valueCodec = (schema: Schema, path: string): Codec => {
   return codec;
 };
 
-const messageCodec = (schema: NetworkSchema) => codecOf({ kind: "variants", shapes: schema.shapes })!;
+const messageCodec = (schema: NetworkSchema) =>
+  codecOf({ kind: "variants", shapes: schema.shapes })!;
 
 const isInPlace = (schema: Schema): boolean =>
   schema.kind === "record" ||
@@ -111,7 +123,9 @@ const isInPlace = (schema: Schema): boolean =>
 
 const placeRecord = (schema: RecordSchema, path: string, space: Allocator): RecordPlace => {
   const names = Object.keys(schema.fields);
-  const fields = names.map((name) => place(schema.fields[name], path === "" ? name : `${path}.${name}`, space));
+  const fields = names.map((name) =>
+    place(schema.fields[name], path === "" ? name : `${path}.${name}`, space),
+  );
   return { kind: "record", ghost: schema.kind === "ghost", names, fields };
 };
 
@@ -124,7 +138,14 @@ const placeArray = (schema: ListSchema | MapSchema, path: string, space: Allocat
   const whole = bits <= 32 ? space.reserve(bits) : undefined;
   const inside = whole ? Allocator.within(whole) : space;
   const length = isList ? inside.field(lengthWidth) : undefined;
-  return { kind: "array", schema, codec, length, items: Array.from({ length: count }, () => fieldsOf(codec, inside)), whole };
+  return {
+    kind: "array",
+    schema,
+    codec,
+    length,
+    items: Array.from({ length: count }, () => fieldsOf(codec, inside)),
+    whole,
+  };
 };
 
 const placeSlots = (
@@ -156,7 +177,9 @@ const placeMembers = (
     return { kind: "bits", schema, codec, firstBit: space.bits(size), size };
   }
   if (schema.atMost === undefined) {
-    throw new SpecError(`${path}: ${size} possible members are too many for a bit each; give it a bound, { atMost: ... }`);
+    throw new SpecError(
+      `${path}: ${size} possible members are too many for a bit each; give it a bound, { atMost: ... }`,
+    );
   }
   return placeSlots(schema, codec, schema.atMost, false, space);
 };
@@ -188,19 +211,24 @@ const place = (schema: Schema, path: string, space: Allocator): Place => {
       return {
         kind: "map",
         keys: schema.keys,
-        items: schema.keys.values.map((key) => place(schema.values, `${path}[${String(key)}]`, space)),
+        items: schema.keys.values.map((key) =>
+          place(schema.values, `${path}[${String(key)}]`, space),
+        ),
       };
     case "set":
       return placeMembers(schema, valueCodec(schema.of, path), path, space);
     case "network":
       if (schema.discipline === "ordered") return placeQueues(schema, space);
-      if (schema.discipline === "sent") return placeMembers(schema, messageCodec(schema), path, space);
+      if (schema.discipline === "sent")
+        return placeMembers(schema, messageCodec(schema), path, space);
       return placeSlots(schema, messageCodec(schema), schema.atMost!, true, space);
   }
 };
 
 /** The layout of a state: its variables in declared order, each field within one word. */
-export const layoutOf = (variables: readonly { readonly name: string; readonly schema: Schema }[]): Layout => {
+export const layoutOf = (
+  variables: readonly { readonly name: string; readonly schema: Schema }[],
+): Layout => {
   const space = new Allocator();
   const fields = Object.fromEntries(variables.map(({ name, schema }) => [name, schema]));
   const root = placeRecord({ kind: "record", fields }, "", space);

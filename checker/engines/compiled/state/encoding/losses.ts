@@ -11,10 +11,15 @@ export const clearLosses = (): void => {
 };
 
 /** Returns a function to be called after a step, which counts it for each lossy network, in `counts` from `offset` on. */
-export const lossCounter = ({ variables }: Model, counts: Float64Array, offset: number): (() => void) => {
+export const lossCounter = (
+  { variables }: Model,
+  counts: Float64Array,
+  offset: number,
+): (() => void) => {
   const networks = lossyNetworksOf(variables);
   return () => {
     if (LOSSES.size === 0) return;
-    for (let i = 0; i < networks.length; i++) if (LOSSES.has(networks[i].schema)) counts[offset + i]++;
+    for (let i = 0; i < networks.length; i++)
+      if (LOSSES.has(networks[i].schema)) counts[offset + i]++;
   };
 };

@@ -10,12 +10,20 @@ export const productCodec = (
 ): Codec => {
   const sizes = codecs.flatMap((codec) => codec.sizes);
   const size = sizes.reduce((product, n) => product * n, 1);
-  const starts = codecs.map((_, i) => codecs.slice(0, i).reduce((sum, codec) => sum + codec.sizes.length, 0));
+  const starts = codecs.map((_, i) =>
+    codecs.slice(0, i).reduce((sum, codec) => sum + codec.sizes.length, 0),
+  );
 
   const split = (value: unknown, ranks: number[], at: number): boolean => {
-    if (typeof value !== "object" || value === null || (isTuple && (value as unknown[]).length !== codecs.length)) return false;
+    if (
+      typeof value !== "object" ||
+      value === null ||
+      (isTuple && (value as unknown[]).length !== codecs.length)
+    )
+      return false;
     for (let i = 0; i < codecs.length; i++) {
-      if (!codecs[i].split((value as Record<string, unknown>)[names[i]], ranks, at + starts[i])) return false;
+      if (!codecs[i].split((value as Record<string, unknown>)[names[i]], ranks, at + starts[i]))
+        return false;
     }
     return true;
   };

@@ -16,8 +16,15 @@ export interface Queued {
 /** A message of several parts is stored whole. So is one with a number as the name of a field, which comes before the sender. */
 export const queuedIn = ({ shapes, between }: NetworkSchema, whole: Codec): Queued => {
   if (!isNarrow(whole) || Object.values(shapes).some((fields) => Object.keys(fields)[0] !== "from"))
-    return { schema: { kind: "variants", shapes }, codec: whole, storedOf: (rank) => rank, rankOf: (_, stored) => stored };
-  const bodies = Object.fromEntries(Object.entries(shapes).map(([type, { from: _from, to: _to, ...body }]) => [type, body]));
+    return {
+      schema: { kind: "variants", shapes },
+      codec: whole,
+      storedOf: (rank) => rank,
+      rankOf: (_, stored) => stored,
+    };
+  const bodies = Object.fromEntries(
+    Object.entries(shapes).map(([type, { from: _from, to: _to, ...body }]) => [type, body]),
+  );
   const schema: Schema = { kind: "variants", shapes: bodies };
   const sizes = variantCodecs(bodies, codecOf).map(({ codec }) => codec.sizes[0]);
   const queues = between!.values.length ** 2;

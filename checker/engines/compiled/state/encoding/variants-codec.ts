@@ -10,18 +10,31 @@ export const variantCodecs = (shapes: Shapes, codecOf: (schema: Schema) => Codec
   Object.entries(shapes).map(([tag, fields]) => {
     const codecs = Object.entries(fields).map(([name, schema]) => {
       const codec = codecOf(schema);
-      if (!codec) throw new TypeError(`${tag}.${name}: a ${schema.kind} is no value, so no message can hold it`);
+      if (!codec)
+        throw new TypeError(
+          `${tag}.${name}: a ${schema.kind} is no value, so no message can hold it`,
+        );
       return codec;
     });
-    return { tag, codec: productCodec(codecs, Object.keys(fields), false, variantInterner(shapes, tag)) };
+    return {
+      tag,
+      codec: productCodec(codecs, Object.keys(fields), false, variantInterner(shapes, tag)),
+    };
   });
 
 /** Tagged unions: ranks are tag-major, so that the variants of one type are a contiguous range. */
-export const variantsCodec = (shapes: Shapes, codecOf: (schema: Schema) => Codec | undefined): Codec => {
+export const variantsCodec = (
+  shapes: Shapes,
+  codecOf: (schema: Schema) => Codec | undefined,
+): Codec => {
   const variants = variantCodecs(shapes, codecOf);
   const tags = new Map(variants.map(({ tag }, i) => [tag, i]));
-  const tagOf = (value: unknown) => tags.get((value as { type: string } | null)?.type as string) ?? -1;
-  const size = variants.reduce((sum, { codec }) => sum + codec.sizes.reduce((product, n) => product * n, 1), 0);
+  const tagOf = (value: unknown) =>
+    tags.get((value as { type: string } | null)?.type as string) ?? -1;
+  const size = variants.reduce(
+    (sum, { codec }) => sum + codec.sizes.reduce((product, n) => product * n, 1),
+    0,
+  );
   if (size > MOST_RANKS)
     return wideVariants(
       variants.map(({ codec }) => codec),
@@ -51,7 +64,9 @@ export const variantsCodec = (shapes: Shapes, codecOf: (schema: Schema) => Codec
 /** The tag is a part of its own; a variant with fewer parts than the widest leaves the rest zero. */
 const wideVariants = (codecs: readonly Codec[], tagOf: (value: unknown) => number): Codec => {
   const parts = Math.max(...codecs.map(({ sizes }) => sizes.length));
-  const widest = Array.from({ length: parts }, (_, i) => Math.max(...codecs.map(({ sizes }) => sizes[i] ?? 1)));
+  const widest = Array.from({ length: parts }, (_, i) =>
+    Math.max(...codecs.map(({ sizes }) => sizes[i] ?? 1)),
+  );
   const tooWide = () => {
     throw new RangeError("a value of several parts has no single rank");
   };

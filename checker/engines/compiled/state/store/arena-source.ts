@@ -2,7 +2,8 @@
 import { copySource, each, UNROLLED_WORDS } from "./words-source.ts";
 
 /** For how many states there is room once there was no more for so many. */
-export const grownCapacity = (capacity: number): number => Math.ceil(capacity * (capacity > 1 << 22 ? 1.5 : 2));
+export const grownCapacity = (capacity: number): number =>
+  Math.ceil(capacity * (capacity > 1 << 22 ? 1.5 : 2));
 
 /** Statements that the index needs. `index` is the place of a stored state, and `B[o..]` a staged one. */
 export interface ArenaSource {

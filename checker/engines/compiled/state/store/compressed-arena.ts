@@ -53,7 +53,8 @@ export class CompressedArena {
   /** The words of these states, one after another. */
   slice(from: number, to: number): Int32Array {
     const words = new Int32Array((to - from) * this.#words);
-    for (let index = from; index < to; index++) this.read(index, words, (index - from) * this.#words);
+    for (let index = from; index < to; index++)
+      this.read(index, words, (index - from) * this.#words);
     return words;
   }
 }

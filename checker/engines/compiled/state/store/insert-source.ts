@@ -18,7 +18,11 @@ export interface Insertion {
 const READ_TOGETHER = 8;
 
 /** The loops take the kernel's variables as arguments, which V8 keeps in registers. It would read the variables in every round. */
-export const insertSource = (words: number, { home, touch, find, enter }: Insertion, arena: ArenaSource): string => `
+export const insertSource = (
+  words: number,
+  { home, touch, find, enter }: Insertion,
+  arena: ArenaSource,
+): string => `
   function readHomes(n, H, T, mask) {
     let sum = 0, j = 0, h = 0;
     for (; j + ${READ_TOGETHER} <= n; j += ${READ_TOGETHER}) { ${each(READ_TOGETHER, (i) => `h = H[j + ${i}]; sum ^= T[${home}];`, " ")} }

@@ -23,20 +23,33 @@ const columnOf = (rows: Int32Array, width: number, column: number): Column => {
   for (let row = 0; row < codes.length; row++) {
     const value = rows[row * width + column];
     let slot = Math.imul(value, 0x9e3779b1) >>> (32 - indexBits);
-    while (index[slot] !== 0 && dictionary[index[slot] - 1] !== value) slot = (slot + 1) & (index.length - 1);
+    while (index[slot] !== 0 && dictionary[index[slot] - 1] !== value)
+      slot = (slot + 1) & (index.length - 1);
     if (index[slot] === 0) index[slot] = dictionary.push(value);
     codes[row] = index[slot] - 1;
   }
   const least = Math.min(...dictionary);
-  const [byPlace, byDistance] = [bitsFor(dictionary.length - 1), bitsFor(Math.max(...dictionary) - least)];
-  if (byPlace + (32 * dictionary.length) / codes.length < byDistance) return { bits: byPlace, least, dictionary, codes };
-  return { bits: byDistance, least, dictionary: [], codes: codes.map((code) => dictionary[code] - least) };
+  const [byPlace, byDistance] = [
+    bitsFor(dictionary.length - 1),
+    bitsFor(Math.max(...dictionary) - least),
+  ];
+  if (byPlace + (32 * dictionary.length) / codes.length < byDistance)
+    return { bits: byPlace, least, dictionary, codes };
+  return {
+    bits: byDistance,
+    least,
+    dictionary: [],
+    codes: codes.map((code) => dictionary[code] - least),
+  };
 };
 
 export const packed = (rows: Int32Array, width: number): Int32Array => {
   const columns = Array.from({ length: width }, (_, column) => columnOf(rows, width, column));
   const rowBits = columns.reduce((sum, { bits }) => sum + bits, 0);
-  const start = columns.reduce((sum, { dictionary }) => sum + dictionary.length, HEAD + COLUMN * width);
+  const start = columns.reduce(
+    (sum, { dictionary }) => sum + dictionary.length,
+    HEAD + COLUMN * width,
+  );
   // Two words to spare, since a code is always read from two.
   const block = new Int32Array(start + ((rowBits * (rows.length / width)) >>> 5) + 2);
   block.set([rowBits, start]);
@@ -56,13 +69,20 @@ export const packed = (rows: Int32Array, width: number): Int32Array => {
 };
 
 /** Writes the first columns of a row into the target. Shifts count modulo 32. */
-export const unpack = (block: Int32Array, row: number, columns: number, target: Int32Array, at: number): void => {
+export const unpack = (
+  block: Int32Array,
+  row: number,
+  columns: number,
+  target: Int32Array,
+  at: number,
+): void => {
   for (let column = 0, bit = 32 * block[1] + row * block[0]; column < columns; column++) {
     const head = HEAD + COLUMN * column;
     const bits = block[head];
     const both = (block[bit >>> 5] >>> bit) | ((block[(bit >>> 5) + 1] << 1) << ~bit);
     const code = bits === 32 ? both : both & ~(-1 << bits);
-    target[at + column] = block[head + 1] === 0 ? (block[head + 2] + code) | 0 : block[block[head + 1] + code];
+    target[at + column] =
+      block[head + 1] === 0 ? (block[head + 2] + code) | 0 : block[block[head + 1] + code];
     bit += bits;
   }
 };

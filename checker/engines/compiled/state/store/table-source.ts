@@ -32,7 +32,9 @@ const stageSource = (words: number, isSymmetric: boolean): string => {
   // Before a representative is looked for, which costs more.
   const sifted = `if (isFamiliar(${["h", ...parameters].join(", ")})) return;`;
   const kept =
-    parameters.length > 0 ? parameters.map((name, i) => `S[${i}] = ${name};`).join(" ") : copySource(words, "S", "0", "W", "0");
+    parameters.length > 0
+      ? parameters.map((name, i) => `S[${i}] = ${name};`).join(" ")
+      : copySource(words, "S", "0", "W", "0");
   return `
   ${isSymmetric ? `const S = new Int32Array(${words});` : ""}
   function stage(${[...parameters, "asked = -1"].join(", ")}) {
@@ -51,8 +53,10 @@ const stageSource = (words: number, isSymmetric: boolean): string => {
 };
 
 /** Whether states can lie in the index itself: it is then read once where else the arena is read as well. */
-export const isInlined = ({ words, bits }: Pick<Layout, "words" | "bits">, isIndexed: boolean): boolean =>
-  !isIndexed && words <= 2 && bits < words * 32;
+export const isInlined = (
+  { words, bits }: Pick<Layout, "words" | "bits">,
+  isIndexed: boolean,
+): boolean => !isIndexed && words <= 2 && bits < words * 32;
 
 /** The index of a search that several threads share lies in so many parts, so that each thread can insert into its own. */
 export const REGIONS = 16;
@@ -75,7 +79,8 @@ export interface Keeping {
  * The next slot to look at, after so many were `passed`: the home XOR that number (blocked probing; Pagh, Pagh and Ružić, "Linear
  * probing with constant independence", 2007). So a line of the cache, and a region, is left only when it is full.
  */
-export const nextSource = (step: number): string => `slot ^ passed ^ (passed = (passed + ${step}) | 0)`;
+export const nextSource = (step: number): string =>
+  `slot ^ passed ^ (passed = (passed + ${step}) | 0)`;
 
 /**
  * The index holds the states themselves, marked by a bit that they leave free. What insertion gives for a known state is -1

@@ -7,9 +7,16 @@ export const each = (words: number, text: (i: number) => string, between: string
   Array.from({ length: words }, (_, i) => text(i)).join(between);
 
 /** `target[at..] = source[from..]`, a statement. */
-export const copySource = (words: number, target: string, at: string, source: string, from: string): string => {
+export const copySource = (
+  words: number,
+  target: string,
+  at: string,
+  source: string,
+  from: string,
+): string => {
   const index = (base: string, i: number) => (base === "0" ? String(i) : `${base} + ${i}`);
-  if (words <= UNROLLED_WORDS) return each(words, (i) => `${target}[${index(at, i)}] = ${source}[${index(from, i)}];`, " ");
+  if (words <= UNROLLED_WORDS)
+    return each(words, (i) => `${target}[${index(at, i)}] = ${source}[${index(from, i)}];`, " ");
   return `for (let i = 0; i < ${words}; i++) ${target}[${at} + i] = ${source}[${from} + i];`;
 };
 
@@ -31,7 +38,9 @@ export const parentSource = (words: number): string =>
 export const hashSource = (words: number, word: (i: string) => string): string => {
   const mix = (i: string) => `h = Math.imul(h ^ ${word(i)}, 0x85ebca6b); h ^= h >>> 15;`;
   const body =
-    words <= UNROLLED_WORDS ? each(words, (i) => mix(String(i)), " ") : `for (let i = 0; i < ${words}; i++) { ${mix("i")} }`;
+    words <= UNROLLED_WORDS
+      ? each(words, (i) => mix(String(i)), " ")
+      : `for (let i = 0; i < ${words}; i++) { ${mix("i")} }`;
   return `let h = 0x9e3779b9; ${body} h = Math.imul(h, 0xc2b2ae35); h ^= h >>> 16;`;
 };
 

@@ -31,5 +31,9 @@ export type FromWorker =
   | { readonly kind: "mishap"; readonly state: number; readonly error: Told };
 
 export type ToWorker =
-  | { readonly kind: "join"; readonly invitation: Omit<Invitation, "memory">; readonly memory: SentMemory }
+  | {
+      readonly kind: "join";
+      readonly invitation: Omit<Invitation, "memory">;
+      readonly memory: SentMemory;
+    }
   | { readonly kind: "memory"; readonly memory: SentMemory };

@@ -10,8 +10,13 @@ interface Span {
 
 export type SentMemory = Readonly<Record<keyof Memory, Span>>;
 
-const spanOf = ({ buffer, byteOffset, length }: Int32Array): Span => ({ buffer, byteOffset, length });
-const integersIn = ({ buffer, byteOffset, length }: Span): Int32Array => new Int32Array(buffer, byteOffset, length);
+const spanOf = ({ buffer, byteOffset, length }: Int32Array): Span => ({
+  buffer,
+  byteOffset,
+  length,
+});
+const integersIn = ({ buffer, byteOffset, length }: Span): Int32Array =>
+  new Int32Array(buffer, byteOffset, length);
 
 export const toSend = ({ arena, parents, table }: Memory): SentMemory => ({
   arena: spanOf(arena),

@@ -1,12 +1,26 @@
 // The crew of a search: threads of Node's.
-import { MessageChannel, type MessagePort, receiveMessageOnPort, type Worker } from "node:worker_threads";
+import {
+  MessageChannel,
+  type MessagePort,
+  receiveMessageOnPort,
+  type Worker,
+} from "node:worker_threads";
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { needsLoader } from "../../../../loader/import-module.ts";
 import { startWorker } from "../../../../loader/start-worker.ts";
 import { PATIENCE } from "../../../../search/patience.ts";
 import type { Memory } from "../../kernel/window-kernel.ts";
 import { AT, type Board, type Duty } from "../board.ts";
-import { type Built, CREW_PACE, type Crew, CrewLost, type CrewPace, CrewStuck, type Invitation, type Mishap } from "../crew.ts";
+import {
+  type Built,
+  CREW_PACE,
+  type Crew,
+  CrewLost,
+  type CrewPace,
+  CrewStuck,
+  type Invitation,
+  type Mishap,
+} from "../crew.ts";
 import { areThrough, give } from "../signals.ts";
 import type { FromWorker, Task, ToWorker } from "./messages.ts";
 import { toSend } from "./sent-memory.ts";
@@ -30,11 +44,18 @@ export class ThreadCrew implements Crew {
   #lost: CrewLost | CrewStuck | undefined;
   #isEnding = false;
 
-  constructor(others: number, task: Omit<Task, "thread" | "patience">, pace = CREW_PACE, patience = PATIENCE) {
+  constructor(
+    others: number,
+    task: Omit<Task, "thread" | "patience">,
+    pace = CREW_PACE,
+    patience = PATIENCE,
+  ) {
     this.others = others;
     this.#givenPace = pace;
     this.#task = { ...task, patience };
-    this.pace = needsLoader(task.where.module) ? { ...pace, cost: pace.cost + pace.costOfLoader } : pace;
+    this.pace = needsLoader(task.where.module)
+      ? { ...pace, cost: pace.cost + pace.costOfLoader }
+      : pace;
   }
 
   start(): void {
@@ -56,13 +77,20 @@ export class ThreadCrew implements Crew {
   }
 
   #lose(how: string): void {
-    if (!this.#isEnding) this.#lost ??= new CrewLost(`a worker ${how}. Nothing is decided; search again, or with one worker.`);
+    if (!this.#isEnding)
+      this.#lost ??= new CrewLost(
+        `a worker ${how}. Nothing is decided; search again, or with one worker.`,
+      );
   }
 
   /** Hears what was said until now. What a worker says last it says before it ends. */
   #hear(): void {
     for (const member of this.#members) {
-      for (let next = receiveMessageOnPort(member.port); next; next = receiveMessageOnPort(member.port))
+      for (
+        let next = receiveMessageOnPort(member.port);
+        next;
+        next = receiveMessageOnPort(member.port)
+      )
         this.#heard(member, next.message as FromWorker);
     }
   }
@@ -75,7 +103,10 @@ export class ThreadCrew implements Crew {
     else if (said.kind === "stuck") this.#lost = new CrewStuck("a worker has not come back");
     else {
       const { message, isOfSpec } = said.error;
-      this.#mishaps.push({ state: said.state, error: isOfSpec ? new SpecError(message) : new Error(message) });
+      this.#mishaps.push({
+        state: said.state,
+        error: isOfSpec ? new SpecError(message) : new Error(message),
+      });
     }
   }
 

@@ -20,7 +20,8 @@ const build = async ({ where, properties, symmetry, stamp }: Task): Promise<Memb
   try {
     const model = modelOf(await instanceAt(where), properties, symmetry);
     const difference = compareWithStamp(model, stamp);
-    if (difference !== undefined) throw new Error(`a worker imported the spec again, and ${difference}`);
+    if (difference !== undefined)
+      throw new Error(`a worker imported the spec again, and ${difference}`);
     return new Member(model, PACE);
   } catch (error) {
     say({ kind: "unbuilt", message: textOf(error) });
@@ -36,12 +37,18 @@ const nextMemory = (): Memory => {
   }
 };
 
-const told = (error: unknown): Told => ({ message: textOf(error), isOfSpec: error instanceof SpecError });
+const told = (error: unknown): Told => ({
+  message: textOf(error),
+  isOfSpec: error instanceof SpecError,
+});
 const tell = ({ state, error }: Mishap) => say({ kind: "mishap", state, error: told(error) });
 
 const takePart = (member: Member, invitation: Invitation): void => {
   try {
-    say({ kind: "rehearsed", numbers: patiently(() => member.join(invitation, task.thread), task.patience) });
+    say({
+      kind: "rehearsed",
+      numbers: patiently(() => member.join(invitation, task.thread), task.patience),
+    });
     const tellSampled = (names: readonly string[]) => say({ kind: "sampled", names });
     serve(member, invitation, {
       memory: nextMemory,
@@ -62,7 +69,8 @@ const member = await build(task);
 clearInterval(staying);
 if (member !== undefined) {
   port.once("message", (heard: ToWorker) => {
-    if (heard.kind === "join") takePart(member, { ...heard.invitation, memory: received(heard.memory) });
+    if (heard.kind === "join")
+      takePart(member, { ...heard.invitation, memory: received(heard.memory) });
     port.close();
   });
   say({ kind: "built", fingerprint: member.fingerprint });

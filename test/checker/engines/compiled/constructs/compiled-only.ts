@@ -2,8 +2,14 @@
 import { on, type Table, when } from "./recipe.ts";
 
 export const COMPILED_ONLY: Table = {
-  "the keys of a set": [{ guard: when((self) => Object.keys(self.votes).length > 0) }, /has no properties to list/],
-  "a network spread into an object": [{ effect: on((_self, s) => ({ ...s.wire })) }, /has no properties to list/],
+  "the keys of a set": [
+    { guard: when((self) => Object.keys(self.votes).length > 0) },
+    /has no properties to list/,
+  ],
+  "a network spread into an object": [
+    { effect: on((_self, s) => ({ ...s.wire })) },
+    /has no properties to list/,
+  ],
   "out of a domain and back": [
     {
       effect: on((self) => {

@@ -68,8 +68,14 @@ export const REPLACED: Table = {
     },
     /next.* was assigned another part of the state/,
   ),
-  "a subset written to": both({ effect: on((self) => (self.quorum[0] = 1)) }, /writes to what cannot change/),
-  "a tuple written to": both({ effect: on((self) => (self.pair[0] = 2)) }, /writes to what cannot change/),
+  "a subset written to": both(
+    { effect: on((self) => (self.quorum[0] = 1)) },
+    /writes to what cannot change/,
+  ),
+  "a tuple written to": both(
+    { effect: on((self) => (self.pair[0] = 2)) },
+    /writes to what cannot change/,
+  ),
   "a field that does not exist": both(
     {
       effect: on((self) => {
@@ -141,7 +147,10 @@ export const GUARDS: Table = {
     { guard: when((_self, s) => !s.few.has({ type: "Told" })) },
     /few\.has: unknown message type Told/,
   ),
-  "a record cloned": both({ guard: when((self) => structuredClone(self).term === 0) }, /could not be cloned/),
+  "a record cloned": both(
+    { guard: when((self) => structuredClone(self).term === 0) },
+    /could not be cloned/,
+  ),
   "a guard that assigns": both(
     {
       guard: when((self) => {
@@ -160,7 +169,10 @@ export const GUARDS: Table = {
     },
     /the guard writes/,
   ),
-  "a guard that sorts": both({ guard: when((self) => self.log.sort().length > 0) }, /the guard writes/),
+  "a guard that sorts": both(
+    { guard: when((self) => self.log.sort().length > 0) },
+    /the guard writes/,
+  ),
   "a guard that writes to a map": both(
     {
       guard: when((_self, s) => {
@@ -219,5 +231,8 @@ export const GUARDS: Table = {
     { guard: when((self) => self.log.length) },
     /expected the guard to return true or false, got 2/,
   ),
-  "a guard that throws": both({ guard: when((self) => self.log.missing.length > 0) }, /the guard threw TypeError/),
+  "a guard that throws": both(
+    { guard: when((self) => self.log.missing.length > 0) },
+    /the guard threw TypeError/,
+  ),
 };

@@ -141,7 +141,10 @@ export const COLLECTIONS: Table = {
   "an element written to": outside((self) => {
     self.entries[0].term = 2;
   }, /the effect writes to what cannot change/),
-  "arguments written to": sampled({ effect: (_s, args) => void (args.i = 1) }, /the effect writes to what cannot change/),
+  "arguments written to": sampled(
+    { effect: (_s, args) => void (args.i = 1) },
+    /the effect writes to what cannot change/,
+  ),
 };
 
 export const EFFECTS: Table = {

@@ -5,8 +5,12 @@ import { on, when } from "./recipe.ts";
 /** Made anew for each search, since they count. */
 export const UNSTEADY: Readonly<Record<string, () => Construct>> = {
   "chance in a guard": () => ({ guard: () => Math.random() < 0.5 }),
-  "chance in an effect": () => ({ effect: on((self) => (self.term = Math.floor(Math.random() * 3))) }),
-  "chance in what is pushed": () => ({ effect: on(({ log }) => void (log[0] = Math.floor(Math.random() * 3))) }),
+  "chance in an effect": () => ({
+    effect: on((self) => (self.term = Math.floor(Math.random() * 3))),
+  }),
+  "chance in what is pushed": () => ({
+    effect: on(({ log }) => void (log[0] = Math.floor(Math.random() * 3))),
+  }),
   "chance in what is sent": () => ({
     effect: on((_self, s, { m }) => {
       s.wire.consume(m);
@@ -59,7 +63,10 @@ export const UNSTEADY: Readonly<Record<string, () => Construct>> = {
 export const STEADY: Readonly<Record<string, () => Construct>> = {
   "calls that are counted, and the count not used": () => {
     let calls = 0;
-    return { guard: when((self) => ++calls > 0 && self.term === 0), effect: on((self) => (self.term = 1)) };
+    return {
+      guard: when((self) => ++calls > 0 && self.term === 0),
+      effect: on((self) => (self.term = 1)),
+    };
   },
   "what was found once, remembered by what it depends on": () => {
     const known = new Map<number, number>();

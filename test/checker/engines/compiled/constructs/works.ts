@@ -9,7 +9,9 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     guard: when((_self, s) => {
       const asked = s.wire.where({ type: "Ask", round: undefined }).length;
       const words = s.line.where({ type: "Word", from: undefined }).length;
-      const said = s.said.where({ type: "Said", n: undefined }).length + s.few.where({ type: "Said", n: undefined }).length;
+      const said =
+        s.said.where({ type: "Said", n: undefined }).length +
+        s.few.where({ type: "Said", n: undefined }).length;
       return asked > 0 && words === 0 && said <= s.count;
     }),
     effect: (s) => {
@@ -20,19 +22,31 @@ export const WORKS: Readonly<Record<string, Construct>> = {
   "queries in an effect, before and after a change": {
     guard: (s) => s.count === 2,
     effect: (s) => {
-      if (s.said.where({ type: "Said" }).length + s.wire.where({ type: "Ask", round: 1 }).length !== 1) return;
+      if (
+        s.said.where({ type: "Said" }).length + s.wire.where({ type: "Ask", round: 1 }).length !==
+        1
+      )
+        return;
       s.said.add({ type: "Said", n: 1 });
       s.count = s.said.where({ type: "Said", n: 1 }).length;
     },
   },
   "queries by a value that nothing has": {
     guard: when(
-      (_self, s) => s.wire.where({ type: "Ask", round: 9 }).length + s.said.where({ type: "Said", n: "0" }).length === 0,
+      (_self, s) =>
+        s.wire.where({ type: "Ask", round: 9 }).length +
+          s.said.where({ type: "Said", n: "0" }).length ===
+        0,
     ),
     effect: on((self) => (self.term = 1)),
   },
   "a record spread, listed and serialised": {
-    guard: when((self) => ({ ...self }).term === 0 && Object.hasOwn(self, "role") && Object.values(self).length === 13),
+    guard: when(
+      (self) =>
+        ({ ...self }).term === 0 &&
+        Object.hasOwn(self, "role") &&
+        Object.values(self).length === 13,
+    ),
     effect: on((self, s) => {
       const { log, ...rest } = self;
       log[0] = rest.term;
@@ -48,7 +62,10 @@ export const WORKS: Readonly<Record<string, Construct>> = {
   "at, length, includes, reduce in a guard": {
     guard: when(
       ({ log, term }) =>
-        log.at(-1) === 0 && log.length > term && !log.includes(1) && log.reduce((a: number, b: number) => a + b, 0) === 2,
+        log.at(-1) === 0 &&
+        log.length > term &&
+        !log.includes(1) &&
+        log.reduce((a: number, b: number) => a + b, 0) === 2,
     ),
     effect: on((self) => (self.term = 1)),
   },
@@ -117,7 +134,9 @@ export const WORKS: Readonly<Record<string, Construct>> = {
       s.count = 0;
     }),
   },
-  "Object.assign onto a record": { effect: on((self) => Object.assign(self, { term: 1, role: "leader", log: [2] })) },
+  "Object.assign onto a record": {
+    effect: on((self) => Object.assign(self, { term: 1, role: "leader", log: [2] })),
+  },
   "a map of values mapped, assigned, spread": {
     effect: on((self, s) => {
       self.next = self.next.map((n: number) => 2 - n);
@@ -223,7 +242,9 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     }),
   },
   "lists compared by identity": {
-    guard: when(({ log }, s, { i }) => s.server[0].log !== s.server[1].log && s.server[i].log === log),
+    guard: when(
+      ({ log }, s, { i }) => s.server[0].log !== s.server[1].log && s.server[i].log === log,
+    ),
     effect: on((self) => (self.term = 2)),
   },
   "nothing at all": { effect: () => undefined },

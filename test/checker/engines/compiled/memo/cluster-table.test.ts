@@ -1,12 +1,20 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { ClusterTable } from "../../../../../checker/engines/compiled/memo/cluster-table.ts";
 import { clusterOf } from "../../../../../checker/engines/compiled/memo/clusters.ts";
-import { DecisionTree, type Leaf } from "../../../../../checker/engines/compiled/memo/decision-tree.ts";
+import {
+  DecisionTree,
+  type Leaf,
+} from "../../../../../checker/engines/compiled/memo/decision-tree.ts";
 import type { Root } from "../../../../../checker/engines/compiled/memo/roots.ts";
 import { SharedStep } from "../../../../../checker/engines/compiled/memo/shared-step.ts";
 import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
 
-const leaf = (isEnabled: boolean): Leaf => ({ kind: "leaf", isEnabled, writes: [], operations: [] });
+const leaf = (isEnabled: boolean): Leaf => ({
+  kind: "leaf",
+  isEnabled,
+  writes: [],
+  operations: [],
+});
 const bit = (word: number, value: number) => ({ word, mask: 1, value });
 
 /** A recipe that takes a step when the lowest bit of a word is set. */
@@ -15,17 +23,27 @@ const rootOf = (word: number): { root: Root; enabled: Leaf } => {
   const enabled = leaf(true);
   tree.graft([bit(word, 0)], leaf(false));
   tree.graft([bit(word, 1)], enabled);
-  return { root: { action: 0, step: new SharedStep("act", {}), drawn: undefined, present: [], tree }, enabled };
+  return {
+    root: { action: 0, step: new SharedStep("act", {}), drawn: undefined, present: [], tree },
+    enabled,
+  };
 };
 
-const tableOf = (recipes: readonly { root: Root; enabled: Leaf }[], { most = 100, numbered = recipes } = {}) => {
-  const numbers = new Map(numbered.map(({ root, enabled }, i) => [root, new Map([[enabled, 10 + i]])]));
+const tableOf = (
+  recipes: readonly { root: Root; enabled: Leaf }[],
+  { most = 100, numbered = recipes } = {},
+) => {
+  const numbers = new Map(
+    numbered.map(({ root, enabled }, i) => [root, new Map([[enabled, 10 + i]])]),
+  );
   const full: unknown[] = [];
   const cluster = clusterOf(new Map(recipes.map(({ root }, i) => [root, i])));
   const table = new ClusterTable([cluster], 1, numbers, (one) => void full.push(one), { most });
   const found = () => {
     const entry = table.find(0, 1);
-    const leaves = recipes.map((_, i) => ((table.bits[entry] >>> i) & 1 ? table.leaves[entry * table.stride + i] : "-"));
+    const leaves = recipes.map((_, i) =>
+      (table.bits[entry] >>> i) & 1 ? table.leaves[entry * table.stride + i] : "-",
+    );
     return { leaves: leaves.join(" "), isKept: entry > 1 };
   };
   return { table, found, full };
@@ -87,7 +105,8 @@ describe("an entry", () => {
 test("as many entries as there are values, in more slots than at first", () => {
   const recipes = Array.from({ length: 11 }, (_, word) => rootOf(word));
   const { found } = tableOf(recipes, { most: 5_000 });
-  const text = (value: number) => recipes.map((_, i) => ((value >>> i) & 1 ? 10 + i : "-")).join(" ");
+  const text = (value: number) =>
+    recipes.map((_, i) => ((value >>> i) & 1 ? 10 + i : "-")).join(" ");
   const values = Array.from({ length: 2 ** 11 }, (_, value) => value);
   for (const value of [...values, ...values]) {
     put(...recipes.map((_, i) => (value >>> i) & 1));
@@ -114,6 +133,9 @@ test("a key of many words is compared in a loop", () => {
   for (const at of [0, 7, 19, 7]) {
     CURRENT.fill(0, 0, 40);
     CURRENT[at] = 1;
-    expect(found()).toEqual({ leaves: recipes.map((_, i) => (i === at ? 10 + i : "-")).join(" "), isKept: true });
+    expect(found()).toEqual({
+      leaves: recipes.map((_, i) => (i === at ? 10 + i : "-")).join(" "),
+      isKept: true,
+    });
   }
 });

@@ -72,5 +72,8 @@ test.each([
   ["a map of numbers", instance(counts, {})],
   ["a list of records", instance(entries, {})],
 ])("%s: a recipe runs once for each value of the element that it asks for", (_, made) => {
-  expect(runsOf(made as Instance<AnySpec>)).toEqual({ states: STATES, runs: COUNTERS * (MOST + 1) });
+  expect(runsOf(made as Instance<AnySpec>)).toEqual({
+    states: STATES,
+    runs: COUNTERS * (MOST + 1),
+  });
 });

@@ -16,7 +16,9 @@ describe("a table by rank", () => {
       ranks.map((rank) => [rank, String(rank * 10)]),
       "-1",
     );
-    const find = new Function("rank", `${table.declared} return ${table.at("rank")};`) as (rank: number) => number;
+    const find = new Function("rank", `${table.declared} return ${table.at("rank")};`) as (
+      rank: number,
+    ) => number;
     for (const rank of ranks) expect(find(rank)).toBe(rank * 10);
     for (const rank of [0, 3, 4_999_999, 5_000_001]) expect(find(rank)).toBe(-1);
   });
@@ -53,7 +55,10 @@ const passed = ({ from, to, most, idle }: Numbers) => {
   });
 };
 
-const tooMany: [string, Numbers] = ["too many for one function", { from: 0, to: 17_000, most: 17_000, idle: 9 }];
+const tooMany: [string, Numbers] = [
+  "too many for one function",
+  { from: 0, to: 17_000, most: 17_000, idle: 9 },
+];
 
 test.each<[string, Numbers]>([
   ["beyond as many as a call has room for", { from: 70_000, to: 72_000, most: 99_999, idle: 3 }],

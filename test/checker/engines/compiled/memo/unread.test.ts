@@ -19,7 +19,13 @@ import {
 const deadlockAllowed = "there is nothing more to count";
 
 /** Where nothing ever happens. */
-const still = () => spec({ name: "still", state: { n: range(0, 2) }, init: { n: 0 }, actions: { stay: { effect: () => {} } } });
+const still = () =>
+  spec({
+    name: "still",
+    state: { n: range(0, 2) },
+    init: { n: 0 },
+    actions: { stay: { effect: () => {} } },
+  });
 
 /** Many initial states; of the later ones `low` reads what it never read of the earlier ones, and so does `still`. */
 const modes = ({ early, all }: { readonly early: number; readonly all: number }) =>
@@ -86,7 +92,10 @@ const elects = ({ ticks }: { readonly ticks: number }) => {
       elect: {
         params: { n: Node },
         guard: (s, { n }) =>
-          s.tick === ticks && s.leader === null && s.node[n].marked && Node.every((i) => s.node[i].count === 0),
+          s.tick === ticks &&
+          s.leader === null &&
+          s.node[n].marked &&
+          Node.every((i) => s.node[i].count === 0),
         effect: (s, { n }) => {
           s.leader = n;
           s.node[n].marked = false;
@@ -106,11 +115,19 @@ const CASES: Readonly<Record<string, Instance<AnySpec>>> = {
   "states up to symmetry": instance(
     elects,
     { ticks: 112 },
-    { deadlockAllowed, symmetry: true, within: { low: (s) => s.leader === null || s.node[s.leader].count < 1 } },
+    {
+      deadlockAllowed,
+      symmetry: true,
+      within: { low: (s) => s.leader === null || s.node[s.leader].count < 1 },
+    },
   ),
 };
 
-const told = async (one: Instance<AnySpec>, properties: readonly string[], engine: "compiled" | "reference") => {
+const told = async (
+  one: Instance<AnySpec>,
+  properties: readonly string[],
+  engine: "compiled" | "reference",
+) => {
   const { verdict, states, generated, cut } = await check(one, { engine, properties });
   return { verdict, states, generated, cut };
 };

@@ -1,6 +1,11 @@
 // A random spec as plain data, and the instance that it stands for.
 import fc from "fast-check";
-import { type AnySpec, type Instance, instance, spec } from "../../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  type Instance,
+  instance,
+  spec,
+} from "../../../../../specs/language/index.ts";
 import { initial } from "./constant.ts";
 import { asked, type Context, type Deed, done } from "./recipe.ts";
 import { KEYS, type Shape, shapes, typeOf, type Value } from "./shape.ts";
@@ -42,17 +47,26 @@ const deed: fc.Arbitrary<Deed> = fc.record({
 const few = (maxLength: number) => fc.array(deed, { maxLength });
 
 const rule: fc.Arbitrary<Rule> = fc.array(deed, { minLength: 1, maxLength: 4, size: "max" });
-const seldom = fc.oneof({ weight: 3, arbitrary: fc.constant([]) }, { weight: 1, arbitrary: few(1) });
+const seldom = fc.oneof(
+  { weight: 3, arbitrary: fc.constant([]) },
+  { weight: 1, arbitrary: few(1) },
+);
 
 export const plans: fc.Arbitrary<Plan> = fc.record({
   variables: fc.array(shapes, { minLength: 1, maxLength: 5, size: "max" }),
   starts: fc.array(number, { minLength: 1, maxLength: 2 }),
   actions: fc.array(
     fc.record({
-      params: fc.array(fc.record({ source: fc.constantFrom("domain", "domain", "offered", "drawn"), which: number }), {
-        maxLength: 3,
-        size: "max",
-      }),
+      params: fc.array(
+        fc.record({
+          source: fc.constantFrom("domain", "domain", "offered", "drawn"),
+          which: number,
+        }),
+        {
+          maxLength: 3,
+          size: "max",
+        },
+      ),
       guard: seldom,
       effect: fc.array(fc.record({ when: seldom, deed }), { minLength: 1, maxLength: 3 }),
       environment: fc.boolean(),
@@ -77,19 +91,32 @@ const parameterOf = (
   i: number,
 ): Parameter => {
   const name = `p${i}`;
-  const entries = Object.entries(types).map(([variable, type], v) => ({ variable, type, shape: variables[v] }));
+  const entries = Object.entries(types).map(([variable, type], v) => ({
+    variable,
+    type,
+    shape: variables[v],
+  }));
   const networks = entries.filter(({ shape }) => shape.kind === "network");
   if (source === "drawn" && networks.length > 0) {
     const { type, shape } = networks[which % networks.length];
     const tags = Object.keys(type.shapes);
-    return { name, shape, given: which % 3 === 0 ? type.any() : type.any(tags[which % tags.length]) };
+    return {
+      name,
+      shape,
+      given: which % 3 === 0 ? type.any() : type.any(tags[which % tags.length]),
+    };
   }
   const offering = entries.filter(
-    ({ type, shape }) => (shape.kind === "set" || shape.kind === "list") && type.of.values !== undefined,
+    ({ type, shape }) =>
+      (shape.kind === "set" || shape.kind === "list") && type.of.values !== undefined,
   );
   if (source === "offered" && offering.length > 0) {
     const { variable, type, shape } = offering[which % offering.length];
-    return { name, shape: (shape as { of: Value }).of, given: { of: type.of, from: (s: Loose) => s[variable] } };
+    return {
+      name,
+      shape: (shape as { of: Value }).of,
+      given: { of: type.of, from: (s: Loose) => s[variable] },
+    };
   }
   if (which % 5 === 4) return { name, shape: undefined, given: KEYS[which % 3] };
   const domains = [...variables.flatMap(scalarsOf), { kind: "node" } as const];
@@ -125,12 +152,20 @@ export const instanceOf = (plan: Plan): Instance<AnySpec> => {
   const variables = { kind: "record", of: plan.variables } as const;
   const action = ({ params, guard, effect, environment }: ActionPlan): Loose => {
     const parameters = params.map((param, i) => parameterOf(types, plan.variables, param, i));
-    const context = (args: Loose, seesGhosts: boolean): Context => ({ variables, args, parameters, seesGhosts });
+    const context = (args: Loose, seesGhosts: boolean): Context => ({
+      variables,
+      args,
+      parameters,
+      seesGhosts,
+    });
     return {
       environment,
       params: Object.fromEntries(parameters.map(({ name, given }) => [name, given])),
       guard: Object.fromEntries(
-        guard.map((one, i) => [`g${i}`, (s: Loose, args: Loose) => asked(s, one, context(args, false))]),
+        guard.map((one, i) => [
+          `g${i}`,
+          (s: Loose, args: Loose) => asked(s, one, context(args, false)),
+        ]),
       ),
       effect: (s: Loose, args: Loose) => {
         for (const { when, deed } of effect) {
@@ -151,7 +186,8 @@ export const instanceOf = (plan: Plan): Instance<AnySpec> => {
     Object.fromEntries(
       rules.map((rule, i) => {
         const [{ more, value }] = rule;
-        const isExcused = ({ name, args }: Loose) => (more % 4 === 1 ? name === "a0" : more % 4 === 2 && args.p0 === value % 3);
+        const isExcused = ({ name, args }: Loose) =>
+          more % 4 === 1 ? name === "a0" : more % 4 === 2 && args.p0 === value % 3;
         const holdsOf = (b: Loose, a: Loose, step: Loose) =>
           (more % 3 > 0 && !holds(b, rule)) || holds(a, rule) || isExcused(step);
         return [`${prefix}${i}`, holdsOf];
@@ -165,7 +201,9 @@ export const instanceOf = (plan: Plan): Instance<AnySpec> => {
         params: { start: KEYS[2] },
         state: ({ start }: Loose) => {
           const seed = plan.starts[(start + 1) % plan.starts.length];
-          return Object.fromEntries(plan.variables.map((shape, i) => [`f${i}`, initial(shape, seed + i)]));
+          return Object.fromEntries(
+            plan.variables.map((shape, i) => [`f${i}`, initial(shape, seed + i)]),
+          );
         },
       },
       actions: Object.fromEntries(plan.actions.map((one, i) => [`a${i}`, action(one)])),

@@ -1,7 +1,17 @@
 // Guards and effects that interpret plain data: where to go in the state, what to ask or do there, and with which value.
 import { constant, type Instead, message, wrong } from "./constant.ts";
 import { KEYS, type Shape, type Value } from "./shape.ts";
-import { assigning, isReckless, onList, onMap, onNetwork, onSet, onValue, same, type Way } from "./ways.ts";
+import {
+  assigning,
+  isReckless,
+  onList,
+  onMap,
+  onNetwork,
+  onSet,
+  onValue,
+  same,
+  type Way,
+} from "./ways.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: states of random types have no static faces.
 type Loose = any;
@@ -31,7 +41,8 @@ interface Spot {
 
 const SPARSE: Value = { kind: "range", least: 0, size: 600 };
 
-const isKey = (by: number, value: unknown) => (KEYS[by].values as readonly unknown[]).includes(value);
+const isKey = (by: number, value: unknown) =>
+  (KEYS[by].values as readonly unknown[]).includes(value);
 
 const keyOf = (by: number, at: number, { args }: Context): PropertyKey => {
   const given = Object.values(args).filter((value) => isKey(by, value));
@@ -58,10 +69,17 @@ const find = (root: Loose, { path }: Deed, context: Context): Spot => {
     const at = path[i % path.length] + i;
     if (shape.kind === "map" && isAssignable(shape) && !isInMap && at % 7 === 6) return spot;
     isInMap = shape.kind === "map";
-    if (shape.kind === "map") spot = { holder: spot.holder[spot.name], name: keyOf(shape.by, at, context), shape: shape.of };
+    if (shape.kind === "map")
+      spot = {
+        holder: spot.holder[spot.name],
+        name: keyOf(shape.by, at, context),
+        shape: shape.of,
+      };
     else if (shape.kind === "record" || shape.kind === "ghost" || shape.kind === "fields") {
       const of: readonly Shape[] = shape.of;
-      const seen = of.map((_, field) => field).filter((field) => context.seesGhosts || of[field].kind !== "ghost");
+      const seen = of
+        .map((_, field) => field)
+        .filter((field) => context.seesGhosts || of[field].kind !== "ghost");
       if (seen.length === 0) return spot;
       const field = seen[at % seen.length];
       spot = { holder: spot.holder[spot.name], name: `f${field}`, shape: of[field] };
@@ -74,14 +92,19 @@ const fromArguments =
   ({ args, parameters }: Context): Instead =>
   (shape, seed) => {
     const having = parameters.filter((parameter) => same(parameter.shape, shape));
-    return seed % 3 > 0 && having.length > 0 ? { value: args[having[seed % having.length].name] } : undefined;
+    return seed % 3 > 0 && having.length > 0
+      ? { value: args[having[seed % having.length].name] }
+      : undefined;
   };
 
 /** What the state holds where it has the shape, in declared order; not what its ghosts hold, on which nothing may depend. */
 const heldAs = (shape: Value, held: Loose, place: Shape): readonly Loose[] => {
   if (same(place, shape)) return [shape.kind === "list" ? [...held] : held];
   if (place.kind === "record") return place.of.flatMap((of, i) => heldAs(shape, held[`f${i}`], of));
-  if (place.kind === "map") return KEYS[place.by].values.flatMap((key) => heldAs(shape, held[key as PropertyKey], place.of));
+  if (place.kind === "map")
+    return KEYS[place.by].values.flatMap((key) =>
+      heldAs(shape, held[key as PropertyKey], place.of),
+    );
   return [];
 };
 
@@ -89,10 +112,16 @@ const heldAs = (shape: Value, held: Loose, place: Shape): readonly Loose[] => {
 const valueFor = (shape: Value, { value, more }: Deed, context: Context, root: Loose): Loose => {
   if (value === 61 && isReckless({ more })) return wrong(value + more);
   const held = value % 4 === 3 ? heldAs(shape, root, context.variables) : [];
-  return held.length > 0 ? held[more % held.length] : constant(shape, value, fromArguments(context));
+  return held.length > 0
+    ? held[more % held.length]
+    : constant(shape, value, fromArguments(context));
 };
 
-const messageFor = (shape: Shape & { kind: "network" }, { value, more }: Deed, context: Context): Loose => {
+const messageFor = (
+  shape: Shape & { kind: "network" },
+  { value, more }: Deed,
+  context: Context,
+): Loose => {
   const drawn = context.parameters.filter((parameter) => parameter.shape === shape);
   if (value % 2 === 1 && drawn.length > 0) return context.args[drawn[more % drawn.length].name];
   const one = message(shape, value >> 1, fromArguments(context));
@@ -123,7 +152,8 @@ export const asked = (root: Loose, deed: Deed, context: Context): boolean => {
         () => held.size > deed.more % 3,
         () => held.has(one),
         () => held.where({ type: one.type }).length > deed.more % 2,
-        () => held.where(deed.more % 2 === 0 ? one : { type: one.type, from: one.from }).length === 0,
+        () =>
+          held.where(deed.more % 2 === 0 ? one : { type: one.type, from: one.from }).length === 0,
         () => held.some((other: Loose) => same(other, one)),
         () => [...held].length === held.count(() => true),
       ];
@@ -138,7 +168,9 @@ export const asked = (root: Loose, deed: Deed, context: Context): boolean => {
     () => held.size > deed.more % 3,
     () => held.has(made(of)),
     () => held.every((member: unknown) => same(member, constant(of, deed.more))),
-    () => held.filter((member: unknown) => same(member, constant(of, deed.more))).length === held.count(() => false),
+    () =>
+      held.filter((member: unknown) => same(member, constant(of, deed.more))).length ===
+      held.count(() => false),
   ];
   if (shape.kind === "record" || shape.kind === "map" || shape.kind === "ghost") return true;
   const ways = answers[shape.kind in answers ? (shape.kind as keyof typeof answers) : "value"]();
@@ -157,11 +189,19 @@ export const done = (root: Loose, deed: Deed, context: Context): void => {
 
 const isFull = (held: Loose, shape: Shape): boolean => {
   if (shape.kind === "list") return held.length >= shape.atMost;
-  if (shape.kind === "set" || shape.kind === "sparse" || shape.kind === "network") return held.size >= shape.atMost;
+  if (shape.kind === "set" || shape.kind === "sparse" || shape.kind === "network")
+    return held.size >= shape.atMost;
   return false;
 };
 
-const waysOf = (holder: Loose, name: PropertyKey, shape: Shape, deed: Deed, context: Context, root: Loose): readonly Way[] => {
+const waysOf = (
+  holder: Loose,
+  name: PropertyKey,
+  shape: Shape,
+  deed: Deed,
+  context: Context,
+  root: Loose,
+): readonly Way[] => {
   const made = (of: Value) => valueFor(of, deed, context, root);
   switch (shape.kind) {
     case "record":

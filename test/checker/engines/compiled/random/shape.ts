@@ -44,8 +44,14 @@ export type Shape =
 export const DISCIPLINES = ["sent", "unordered", "ordered"] as const;
 
 const scalar: fc.Arbitrary<Value> = fc.oneof(
-  fc.record({ kind: fc.constantFrom("boolean", "node", "word", "maybe", "some") }) as fc.Arbitrary<Value>,
-  fc.record({ kind: fc.constant("range"), least: fc.integer({ min: -2, max: 1 }), size: fc.integer({ min: 1, max: 4 }) }),
+  fc.record({
+    kind: fc.constantFrom("boolean", "node", "word", "maybe", "some"),
+  }) as fc.Arbitrary<Value>,
+  fc.record({
+    kind: fc.constant("range"),
+    least: fc.integer({ min: -2, max: 1 }),
+    size: fc.integer({ min: 1, max: 4 }),
+  }),
 ) as fc.Arbitrary<Value>;
 
 const { value, shape } = fc.letrec<{ value: Value; shape: Shape }>((tie) => ({
@@ -54,15 +60,25 @@ const { value, shape } = fc.letrec<{ value: Value; shape: Shape }>((tie) => ({
     { weight: 4, arbitrary: scalar },
     {
       weight: 1,
-      arbitrary: fc.record({ kind: fc.constant("tuple"), items: fc.array(tie("value"), { minLength: 1, maxLength: 2 }) }),
+      arbitrary: fc.record({
+        kind: fc.constant("tuple"),
+        items: fc.array(tie("value"), { minLength: 1, maxLength: 2 }),
+      }),
     },
     {
       weight: 1,
-      arbitrary: fc.record({ kind: fc.constant("fields"), of: fc.array(tie("value"), { minLength: 1, maxLength: 2 }) }),
+      arbitrary: fc.record({
+        kind: fc.constant("fields"),
+        of: fc.array(tie("value"), { minLength: 1, maxLength: 2 }),
+      }),
     },
     {
       weight: 1,
-      arbitrary: fc.record({ kind: fc.constant("list"), of: tie("value"), atMost: fc.integer({ min: 1, max: 2 }) }),
+      arbitrary: fc.record({
+        kind: fc.constant("list"),
+        of: tie("value"),
+        atMost: fc.integer({ min: 1, max: 2 }),
+      }),
     },
   ) as fc.Arbitrary<Value>,
   shape: fc.oneof(
@@ -70,11 +86,28 @@ const { value, shape } = fc.letrec<{ value: Value; shape: Shape }>((tie) => ({
     { weight: 3, arbitrary: tie("value") },
     {
       weight: 2,
-      arbitrary: fc.record({ kind: fc.constant("list"), of: tie("value"), atMost: fc.integer({ min: 1, max: 4 }) }),
+      arbitrary: fc.record({
+        kind: fc.constant("list"),
+        of: tie("value"),
+        atMost: fc.integer({ min: 1, max: 4 }),
+      }),
     },
-    { weight: 1, arbitrary: fc.record({ kind: fc.constant("set"), of: tie("value"), atMost: fc.integer({ min: 1, max: 3 }) }) },
-    { weight: 1, arbitrary: fc.record({ kind: fc.constant("sparse"), atMost: fc.integer({ min: 1, max: 3 }) }) },
-    { weight: 2, arbitrary: fc.record({ kind: fc.constant("map"), by: fc.nat({ max: 2 }), of: tie("shape") }) },
+    {
+      weight: 1,
+      arbitrary: fc.record({
+        kind: fc.constant("set"),
+        of: tie("value"),
+        atMost: fc.integer({ min: 1, max: 3 }),
+      }),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.record({ kind: fc.constant("sparse"), atMost: fc.integer({ min: 1, max: 3 }) }),
+    },
+    {
+      weight: 2,
+      arbitrary: fc.record({ kind: fc.constant("map"), by: fc.nat({ max: 2 }), of: tie("shape") }),
+    },
     {
       weight: 1,
       arbitrary: fc.record({
@@ -87,7 +120,10 @@ const { value, shape } = fc.letrec<{ value: Value; shape: Shape }>((tie) => ({
       arbitrary: fc.record({
         kind: fc.constant("network"),
         discipline: fc.nat({ max: 2 }),
-        messages: fc.array(fc.array(tie("value"), { maxLength: 2 }), { minLength: 1, maxLength: 2 }),
+        messages: fc.array(fc.array(tie("value"), { maxLength: 2 }), {
+          minLength: 1,
+          maxLength: 2,
+        }),
         atMost: fc.integer({ min: 1, max: 3 }),
       }),
     },
@@ -99,7 +135,8 @@ export const shapes: fc.Arbitrary<Shape> = shape.map(flattened);
 export const values = value;
 
 function flattened(one: Shape): Shape {
-  const below = (inner: Shape): Shape => (inner.kind === "network" ? { kind: "boolean" } : flattened(inner));
+  const below = (inner: Shape): Shape =>
+    inner.kind === "network" ? { kind: "boolean" } : flattened(inner);
   if (one.kind === "map") return { ...one, of: below(one.of) };
   if (one.kind === "record" || one.kind === "ghost") return { ...one, of: one.of.map(below) };
   return one;
@@ -108,7 +145,8 @@ function flattened(one: Shape): Shape {
 // biome-ignore lint/suspicious/noExplicitAny: types made from data have no static faces.
 type Loose = any;
 
-const named = (of: readonly Shape[]): Record<string, Loose> => Object.fromEntries(of.map((one, i) => [`f${i}`, typeOf(one)]));
+const named = (of: readonly Shape[]): Record<string, Loose> =>
+  Object.fromEntries(of.map((one, i) => [`f${i}`, typeOf(one)]));
 
 const scalars: Readonly<Record<string, Loose>> = {
   boolean,
@@ -139,7 +177,9 @@ export const typeOf = (one: Shape): Loose => {
     case "map":
       return mapOf(KEYS[one.by] as Loose, typeOf(one.of));
     case "network": {
-      const messages = Object.fromEntries(one.messages.map((fields, i) => [`M${i}`, named(fields)]));
+      const messages = Object.fromEntries(
+        one.messages.map((fields, i) => [`M${i}`, named(fields)]),
+      );
       const { atMost } = one;
       if (one.discipline === 0) return sentMessages(messages, { atMost });
       if (one.discipline === 1) return unordered({ between: NODE, messages, atMost });

@@ -9,7 +9,8 @@ export type Way = (more: number) => unknown;
 /** What overflows, or leaves its domain, is refused, and ends the search: it is done now and then. */
 export const isReckless = ({ more }: { readonly more: number }): boolean => more % 16 === 15;
 
-export const same = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other);
+export const same = (one: unknown, other: unknown): boolean =>
+  JSON.stringify(one) === JSON.stringify(other);
 
 export const assigning = (holder: Loose, name: PropertyKey, value: () => unknown) => () => {
   holder[name] = value();
@@ -22,22 +23,32 @@ export const onMap = (
   made: (of: Value) => unknown,
 ): readonly Way[] => {
   const keys = KEYS[by].values as readonly PropertyKey[];
-  const fresh = (item: () => unknown) => (by === 0 ? keys.map(item) : Object.fromEntries(keys.map((key) => [key, item()])));
+  const fresh = (item: () => unknown) =>
+    by === 0 ? keys.map(item) : Object.fromEntries(keys.map((key) => [key, item()]));
   // A map of lists is assigned list by list: the compiled engine cannot spread it.
   if (of.kind === "list") return [assigning(holder, name, () => fresh(() => []))];
   const item = () => made(of as Value);
-  const changed = () => (by === 0 ? [...holder[name]].reverse() : { ...holder[name], [keys[1]]: item() });
+  const changed = () =>
+    by === 0 ? [...holder[name]].reverse() : { ...holder[name], [keys[1]]: item() };
   return [assigning(holder, name, () => fresh(item)), assigning(holder, name, changed)];
 };
 
-export const onValue = (holder: Loose, name: PropertyKey, shape: Value, made: () => unknown): readonly Way[] => {
+export const onValue = (
+  holder: Loose,
+  name: PropertyKey,
+  shape: Value,
+  made: () => unknown,
+): readonly Way[] => {
   const step = (more: number) => {
     const next = holder[name] + (more % 2 === 0 ? 1 : -1);
-    const isInside = shape.kind === "range" && next >= shape.least && next < shape.least + shape.size;
+    const isInside =
+      shape.kind === "range" && next >= shape.least && next < shape.least + shape.size;
     holder[name] = isInside || isReckless({ more }) ? next : constant(shape, more);
   };
   const swing = (more: number) => {
-    holder[name] = same(holder[name], constant(shape, more)) ? constant(shape, mixed(more, 1)) : constant(shape, more);
+    holder[name] = same(holder[name], constant(shape, more))
+      ? constant(shape, mixed(more, 1))
+      : constant(shape, more);
   };
   return [assigning(holder, name, made), step, swing];
 };
@@ -91,14 +102,19 @@ export const onSet = (set: Loose, member: Loose): readonly Way[] => [
 ];
 
 export const onNetwork = (network: Loose, one: Loose, discipline: number): readonly Way[] => {
-  if (discipline === 0) return [() => network.add(one), () => !network.has(one) && network.size < 1 && network.add(one)];
+  if (discipline === 0)
+    return [
+      () => network.add(one),
+      () => !network.has(one) && network.size < 1 && network.add(one),
+    ];
   return [
     () => network.send(one),
     (more) => (network.has(one) || isReckless({ more })) && network.consume(one),
     () => network.has(one) && network.reply(one, { ...one, from: undefined, to: undefined }),
     () => network.copies(one) < 1 && network.size < 2 && network.send(one),
     () => {
-      for (let copies = network.copies(one); copies > 1; copies = network.copies(one)) network.consume(one);
+      for (let copies = network.copies(one); copies > 1; copies = network.copies(one))
+        network.consume(one);
     },
   ];
 };

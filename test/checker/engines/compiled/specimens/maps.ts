@@ -76,12 +76,15 @@ const maps = () =>
         effect: (s, { node, side }) => {
           s.logs[node].push(side);
           s.sideLogs[side] = s.sideLogs[side].length === 0 ? [[node, false]] : [];
-          s.sets[0].assign(s.logs[node].length > 1 ? NODE : s.sets[-1].filter((other) => other === node));
+          s.sets[0].assign(
+            s.logs[node].length > 1 ? NODE : s.sets[-1].filter((other) => other === node),
+          );
         },
       },
       deepen: {
         params: { side: SIDE, step: STEP, node: NODE },
-        guard: (s, { side, step, node }) => s.deep[side][step].at !== node && s.bySide[side] === 2 && s.sets[0].has(node),
+        guard: (s, { side, step, node }) =>
+          s.deep[side][step].at !== node && s.bySide[side] === 2 && s.sets[0].has(node),
         effect: (s, { side, step, node }) => {
           s.deep[side][step].at = node;
           s.deep[side][step].bits[node] = step === 1;
@@ -105,11 +108,20 @@ const ghosts = () =>
     state: {
       node: mapOf(
         NODE,
-        record({ up: boolean, kept: ghost({ starts: range(0, 2), logs: mapOf(NODE, listOf(SIDE, { atMost: 1 })) }) }),
+        record({
+          up: boolean,
+          kept: ghost({ starts: range(0, 2), logs: mapOf(NODE, listOf(SIDE, { atMost: 1 })) }),
+        }),
       ),
-      seen: ghost({ ups: setOf(NODE), nested: record({ most: range(0, 2), last: optional(NODE) }) }),
+      seen: ghost({
+        ups: setOf(NODE),
+        nested: record({ most: range(0, 2), last: optional(NODE) }),
+      }),
     },
-    init: { node: { up: false, kept: { starts: 0, logs: [] } }, seen: { ups: [], nested: { most: 0, last: null } } },
+    init: {
+      node: { up: false, kept: { starts: 0, logs: [] } },
+      seen: { ups: [], nested: { most: 0, last: null } },
+    },
     actions: {
       toggle: {
         params: { node: NODE },
@@ -121,12 +133,16 @@ const ghosts = () =>
             s.seen.nested.most,
             NODE.count((other) => s.node[other].up),
           );
-          for (const other of NODE) if (s.node[other].up) s.node[node].kept.logs[other] = [s.node[node].up ? "left" : "right"];
+          for (const other of NODE)
+            if (s.node[other].up)
+              s.node[node].kept.logs[other] = [s.node[node].up ? "left" : "right"];
           if (s.node[node].kept.starts < 2) s.node[node].kept.starts += 1;
         },
       },
     },
-    invariants: { remembers: (s) => NODE.every((node) => !s.node[node].up || s.seen.ups.has(node)) },
+    invariants: {
+      remembers: (s) => NODE.every((node) => !s.node[node].up || s.seen.ups.has(node)),
+    },
   });
 
 const PROCESS = record({
@@ -163,7 +179,8 @@ const faults = () => {
       restart: restarts(process, { up: true, ...volatile }),
       work: {
         params: { node: NODE, other: NODE },
-        guard: (s, { node }) => s.process[node].up && s.process[node].log.length < 2 && s.crashed === 0,
+        guard: (s, { node }) =>
+          s.process[node].up && s.process[node].log.length < 2 && s.crashed === 0,
         effect: (s, { node, other }) => {
           const self = s.process[node];
           self.votes.add(other);

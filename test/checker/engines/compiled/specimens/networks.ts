@@ -22,7 +22,11 @@ const [ONE, TWO] = NODE.values;
 const bag = (constants: { full: "error" | "loseNewest"; atMost: number; most: number }) => {
   const wire = unordered({
     between: NODE,
-    messages: { Ask: { round: range(0, 1) }, Answer: { round: range(0, 1), granted: boolean }, Stop: {} },
+    messages: {
+      Ask: { round: range(0, 1) },
+      Answer: { round: range(0, 1), granted: boolean },
+      Stop: {},
+    },
     atMost: constants.atMost,
     whenFull: constants.full,
   });
@@ -42,7 +46,8 @@ const bag = (constants: { full: "error" | "loseNewest"; atMost: number; most: nu
     actions: {
       ask: {
         params: { to: NODE, round: range(0, 1) },
-        guard: (s) => s.asked < constants.most && (s.wire.size < 3 || constants.full === "loseNewest"),
+        guard: (s) =>
+          s.asked < constants.most && (s.wire.size < 3 || constants.full === "loseNewest"),
         effect: (s, { to, round }) => {
           s.asked += 1;
           s.wire.send({ type: "Ask", from: ONE, to, round });
@@ -51,7 +56,8 @@ const bag = (constants: { full: "error" | "loseNewest"; atMost: number; most: nu
       answer: {
         params: { m: wire.any("Ask"), granted: boolean },
         guard: (s, { m }) => !s.stopped && (m.round === 0 || s.wire.size !== 2),
-        effect: (s, { m, granted }) => s.wire.reply(m, { type: "Answer", round: m.round, granted }) as undefined,
+        effect: (s, { m, granted }) =>
+          s.wire.reply(m, { type: "Answer", round: m.round, granted }) as undefined,
       },
       receive: {
         params: { m: wire.any("Answer") },
@@ -72,7 +78,10 @@ const bag = (constants: { full: "error" | "loseNewest"; atMost: number; most: nu
       },
       stop: {
         params: { m: wire.any("Stop") },
-        guard: (s, { m }) => !s.wire.some((other) => other.type === "Stop" && other.from !== m.from && s.granted.size > 1),
+        guard: (s, { m }) =>
+          !s.wire.some(
+            (other) => other.type === "Stop" && other.from !== m.from && s.granted.size > 1,
+          ),
         effect: (s, { m }) => {
           s.wire.consume({ type: "Stop", from: m.from, to: m.to });
           s.stopped = s.wire.has(m);
@@ -100,7 +109,8 @@ const queues = (constants: { full: "error" | "loseNewest" }) => {
       send: {
         params: { value: range(-1, 0) },
         guard: (s) => s.line.count((m) => m.from === ONE) < (constants.full === "error" ? 2 : 3),
-        effect: (s, { value }) => s.line.send({ type: "Data", from: ONE, to: TWO, value }) as undefined,
+        effect: (s, { value }) =>
+          s.line.send({ type: "Data", from: ONE, to: TWO, value }) as undefined,
       },
       receive: {
         params: { m: line.any("Data") },
@@ -145,7 +155,8 @@ const lines = (constants: { atMost: number }) => {
           quiet: (s, { from }) => s.line.where({ type: "Data", from }).length < 2,
           free: (s, { to, value }) => s.line.where({ type: "Data", to, value }).length === 0,
         },
-        effect: (s, { from, to, value }) => s.line.send({ type: "Data", from, to, value }) as undefined,
+        effect: (s, { from, to, value }) =>
+          s.line.send({ type: "Data", from, to, value }) as undefined,
       },
       add: {
         params: { more: range(0, 1), m: line.any("Data"), by: PEER },
@@ -157,7 +168,8 @@ const lines = (constants: { atMost: number }) => {
       },
       drop: {
         params: { m: line.any("Data") },
-        guard: (s, { m }) => m.value === 0 && s.line.where({ type: "Ack", from: m.to, to: m.from }).length === 0,
+        guard: (s, { m }) =>
+          m.value === 0 && s.line.where({ type: "Ack", from: m.to, to: m.from }).length === 0,
         effect: (s, { m }) => s.line.consume(m) as undefined,
       },
       acked: {
@@ -182,7 +194,10 @@ const lines = (constants: { atMost: number }) => {
 
 /** Messages that never leave, few enough for a bit each; queried by every part of their fields. */
 const sent = () => {
-  const said = sentMessages({ Vote: { by: NODE, for: optional(NODE), term: range(1, 2) }, Over: {} });
+  const said = sentMessages({
+    Vote: { by: NODE, for: optional(NODE), term: range(1, 2) },
+    Over: {},
+  });
   return spec({
     name: "sent",
     state: { term: range(1, 2), said, chosen: optional(NODE) },
@@ -191,12 +206,16 @@ const sent = () => {
       vote: {
         params: { by: NODE, for: optional(NODE) },
         guard: (s, { by }) => s.said.where({ type: "Vote", by, term: s.term }).length === 0,
-        effect: (s, args) => s.said.add({ type: "Vote", by: args.by, for: args.for, term: s.term }) as undefined,
+        effect: (s, args) =>
+          s.said.add({ type: "Vote", by: args.by, for: args.for, term: s.term }) as undefined,
       },
       choose: {
         params: { vote: said.any("Vote"), other: said.any("Vote") },
         guard: (s, { vote, other }) =>
-          vote.for === other.for && vote.by !== other.by && vote.term === other.term && s.chosen !== vote.for,
+          vote.for === other.for &&
+          vote.by !== other.by &&
+          vote.term === other.term &&
+          s.chosen !== vote.for,
         effect: (s, { vote }) => {
           s.chosen = vote.for;
         },
@@ -208,7 +227,9 @@ const sent = () => {
         },
       },
       over: {
-        guard: (s) => s.said.every((m) => m.type === "Over" || m.for !== null) && s.said.where({ type: "Over" }).length === 0,
+        guard: (s) =>
+          s.said.every((m) => m.type === "Over" || m.for !== null) &&
+          s.said.where({ type: "Over" }).length === 0,
         effect: (s) => s.said.add({ type: "Over" }) as undefined,
       },
       any: {

@@ -18,7 +18,12 @@ const offered = () => {
   const wire = unordered({ between: NODE, messages: { Vote: { n: range(0, 1) } }, atMost: 2 });
   return spec({
     name: "offered",
-    state: { log: listOf(range(0, 2), { atMost: 2 }), voters: setOf(NODE), wire, leader: optional(NODE) },
+    state: {
+      log: listOf(range(0, 2), { atMost: 2 }),
+      voters: setOf(NODE),
+      wire,
+      leader: optional(NODE),
+    },
     init: { log: [1, 0], voters: [], wire: [], leader: null },
     actions: {
       pick: {
@@ -27,7 +32,8 @@ const offered = () => {
           index: { of: range(0, 1), from: (s) => [...s.log.keys(), ...s.log.keys()].reverse() },
           value: {
             of: range(0, 2),
-            from: (s, { index }) => (index < s.log.length ? [s.log[index], (s.log[index] + 1) % 3] : []),
+            from: (s, { index }) =>
+              index < s.log.length ? [s.log[index], (s.log[index] + 1) % 3] : [],
           },
         },
         guard: (s, { node, value }) => !s.voters.has(node) && value > 0,
@@ -38,7 +44,10 @@ const offered = () => {
       },
       elect: {
         params: {
-          quorum: { of: majorities(NODE), from: (s) => (s.voters.size > 1 ? [NODE.filter((node) => s.voters.has(node))] : []) },
+          quorum: {
+            of: majorities(NODE),
+            from: (s) => (s.voters.size > 1 ? [NODE.filter((node) => s.voters.has(node))] : []),
+          },
         },
         effect: (s, { quorum }) => {
           s.leader = s.leader === quorum[0] ? quorum[1] : quorum[0];
@@ -47,7 +56,8 @@ const offered = () => {
       send: {
         params: { to: { of: NODE, from: (s) => s.voters } },
         guard: (s) => s.wire.size < 1,
-        effect: (s, { to }) => s.wire.send({ type: "Vote", from: to, to, n: s.log.length > 1 ? 1 : 0 }) as undefined,
+        effect: (s, { to }) =>
+          s.wire.send({ type: "Vote", from: to, to, n: s.log.length > 1 ? 1 : 0 }) as undefined,
       },
       receive: {
         params: {

@@ -21,19 +21,31 @@ const seenAs = (from: number, by: number, height: (n: number) => number) =>
   }));
 
 /** A walk that is held against another spec. */
-const refined = (constants: { from: number; by: number; half: boolean; wrong: boolean; init: number }) =>
+const refined = (constants: {
+  from: number;
+  by: number;
+  half: boolean;
+  wrong: boolean;
+  init: number;
+}) =>
   spec({
     name: "refined",
     state: { n: N },
     init: { n: constants.init },
     actions: {
-      up: { params: { d: range(1, 2) }, guard: (s, { d }) => s.n + d < 7, effect: (s, { d }) => void (s.n += d) },
+      up: {
+        params: { d: range(1, 2) },
+        guard: (s, { d }) => s.n + d < 7,
+        effect: (s, { d }) => void (s.n += d),
+      },
       back: { guard: (s) => s.n === 6, effect: (s) => void (s.n = 0) },
     },
     invariants: { below: (s) => s.n < 6 },
     steps: { forward: (before, after) => before.n < after.n },
     refines: {
-      climbs: seenAs(constants.from, constants.by, (n) => (constants.half ? n >> 1 : constants.wrong && n === 4 ? 12 : n)),
+      climbs: seenAs(constants.from, constants.by, (n) =>
+        constants.half ? n >> 1 : constants.wrong && n === 4 ? 12 : n,
+      ),
       again: seenAs(0, 2, (n) => n),
     },
   });
@@ -41,7 +53,8 @@ const refined = (constants: { from: number; by: number; half: boolean; wrong: bo
 const refining = (
   constants: Partial<Parameters<typeof refined>[0]>,
   options: InstanceOptions<ReturnType<typeof refined>> = {},
-) => instance(refined, { from: 0, by: 1, half: false, wrong: false, init: 0, ...constants }, options);
+) =>
+  instance(refined, { from: 0, by: 1, half: false, wrong: false, init: 0, ...constants }, options);
 
 const IMAGES: Readonly<Record<string, object>> = {
   "no value": { at: { height: 10, marks: [] }, steps: 0, seen: [] },
@@ -74,12 +87,18 @@ export const refinements: readonly Violation[] = [
   ["nor by a deep one", refining({ half: true, by: 1 }), ["climbs", "again"]],
   ["not refined at first", refining({ from: 1 })],
   ["not refined at first, outside within", refining({ from: 1 }, { within: (s) => s.n > 0 })],
-  ["not refined by a step outside within", refining({ by: 2 }, { within: (s) => s.n < 6 && s.n > -1 }), ["climbs", "again"]],
+  [
+    "not refined by a step outside within",
+    refining({ by: 2 }, { within: (s) => s.n < 6 && s.n > -1 }),
+    ["climbs", "again"],
+  ],
   [
     "refined up to a step outside within",
     refining({ by: 1, half: true }, { within: (s) => s.n < 5 }),
     ["again", "climbs", "below"],
   ],
   ["seen as what is no state", refining({ by: 2, wrong: true })],
-  ...Object.keys(IMAGES).map((how) => [`seen as ${how}`, instance(imaged, { how }) as Instance<AnySpec>] as const),
+  ...Object.keys(IMAGES).map(
+    (how) => [`seen as ${how}`, instance(imaged, { how }) as Instance<AnySpec>] as const,
+  ),
 ];

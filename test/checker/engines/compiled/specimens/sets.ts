@@ -75,7 +75,10 @@ const slots = () =>
       pairs: setOf(tuple(range(0, 99), range(0, 99)), { atMost: 3 }),
       rows: setOf(listOf(range(0, 999), { atMost: 5 }), { atMost: 2 }),
       few: setOf(range(0, 9), { atMost: 2 }),
-      kinds: setOf(variants({ Low: { by: range(0, 999) }, High: { by: range(0, 999), on: boolean } }), { atMost: 2 }),
+      kinds: setOf(
+        variants({ Low: { by: range(0, 999) }, High: { by: range(0, 999), on: boolean } }),
+        { atMost: 2 },
+      ),
     },
     init: { pairs: [[99, 99]], rows: [[999, 0]], few: [], kinds: [] },
     actions: {
@@ -107,7 +110,9 @@ const slots = () =>
         guard: (s, { x }) => s.few.size < 2 && !s.few.has(x),
         effect: (s, { x }) => {
           s.few.add(x);
-          s.kinds.add(s.few.size === 2 ? { type: "High", by: x * 100, on: x === 9 } : { type: "Low", by: x });
+          s.kinds.add(
+            s.few.size === 2 ? { type: "High", by: x * 100, on: x === 9 } : { type: "Low", by: x },
+          );
         },
       },
       none: {
@@ -158,10 +163,18 @@ const wide = () =>
     state: {
       first: boolean,
       grid: setOf(range(0, 510)),
-      logs: record({ one: listOf(range(0, 999), { atMost: 30 }), two: listOf(tuple(NODE, range(0, 99)), { atMost: 20 }) }),
+      logs: record({
+        one: listOf(range(0, 999), { atMost: 30 }),
+        two: listOf(tuple(NODE, range(0, 99)), { atMost: 20 }),
+      }),
       last: boolean,
     },
-    init: { first: false, grid: [0, 510], logs: { one: Array.from({ length: 29 }, (_, i) => i * 34), two: [] }, last: true },
+    init: {
+      first: false,
+      grid: [0, 510],
+      logs: { one: Array.from({ length: 29 }, (_, i) => i * 34), two: [] },
+      last: true,
+    },
     actions: {
       push: {
         params: { node: NODE },
@@ -180,7 +193,10 @@ const wide = () =>
         },
       },
       turn: {
-        guard: { once: (s) => !s.first, held: (s) => s.logs.two.every(([node]) => node === s.logs.two[0][0]) },
+        guard: {
+          once: (s) => !s.first,
+          held: (s) => s.logs.two.every(([node]) => node === s.logs.two[0][0]),
+        },
         effect: (s) => {
           s.first = true;
           s.logs.two.reverse();

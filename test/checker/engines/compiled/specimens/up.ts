@@ -1,4 +1,12 @@
-import { ids, listOf, mapOf, range, record, setOf, spec } from "../../../../../specs/language/index.ts";
+import {
+  ids,
+  listOf,
+  mapOf,
+  range,
+  record,
+  setOf,
+  spec,
+} from "../../../../../specs/language/index.ts";
 
 const N = range(0, 9);
 

@@ -76,7 +76,8 @@ const scalars = () =>
       },
       spell: {
         params: { by: range(-1, 2) },
-        guard: (s, { by }) => LETTER.values.indexOf(s.letter) + by >= 0 && s.level === 0 && s.delta === null,
+        guard: (s, { by }) =>
+          LETTER.values.indexOf(s.letter) + by >= 0 && s.level === 0 && s.delta === null,
         effect: (s, { by }) => {
           s.letter = LETTER.values[(LETTER.values.indexOf(s.letter) + by) % 14];
           s.word = by === 0 ? null : by < 0 ? "x" : "y";
@@ -100,7 +101,8 @@ const quorums = () =>
     actions: {
       ack: {
         params: { by: subsets(NODE) },
-        guard: (s, { by }) => by.length === s.acked.length + 1 && by.every((node) => !s.acked.includes(node)),
+        guard: (s, { by }) =>
+          by.length === s.acked.length + 1 && by.every((node) => !s.acked.includes(node)),
         effect: (s, { by }) => {
           s.acked = [...s.acked, by[0]];
           s.last = by;
@@ -115,7 +117,12 @@ const quorums = () =>
         },
       },
       choose: {
-        params: { pair: { of: subsetsOfSize(NODE, 2), from: (s) => (s.last.length === 2 ? [[...s.last]] : []) } },
+        params: {
+          pair: {
+            of: subsetsOfSize(NODE, 2),
+            from: (s) => (s.last.length === 2 ? [[...s.last]] : []),
+          },
+        },
         effect: (s, { pair }) => {
           s.maybe = s.maybe === null ? pair : null;
         },
@@ -130,7 +137,11 @@ const quorums = () =>
   });
 
 const ENTRY = record({ term: range(0, 1), by: optional(NODE) });
-const COMMAND = variants({ Put: { key: oneOf("k", "l"), on: boolean }, Stop: {}, Move: { path: listOf(NODE, { atMost: 2 }) } });
+const COMMAND = variants({
+  Put: { key: oneOf("k", "l"), on: boolean },
+  Stop: {},
+  Move: { path: listOf(NODE, { atMost: 2 }) },
+});
 
 /** Tuples, records, lists and tagged unions, as variables and as elements. */
 const composites = () =>
@@ -198,7 +209,10 @@ const composites = () =>
         effect: (s, { node, key }) => {
           const path = s.command.type === "Move" ? s.command.path : [];
           s.history = s.command.type === "Stop" ? [] : [s.command];
-          s.command = path.length < 2 ? { type: "Move", path: [...path, node] } : { type: "Put", key, on: path[0] === node };
+          s.command =
+            path.length < 2
+              ? { type: "Move", path: [...path, node] }
+              : { type: "Put", key, on: path[0] === node };
         },
       },
     },

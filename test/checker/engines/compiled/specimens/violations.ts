@@ -36,7 +36,9 @@ const crowded = (constants: { invariants: number }) =>
       up: { guard: (s) => s.n < 9, effect: (s) => void (s.n += 1) },
       across: { guard: (s) => s.m < 9, effect: (s) => void (s.m += 1) },
     },
-    invariants: Object.fromEntries(Array.from({ length: constants.invariants }, (_, i) => [`nothing${i}`, () => true])),
+    invariants: Object.fromEntries(
+      Array.from({ length: constants.invariants }, (_, i) => [`nothing${i}`, () => true]),
+    ),
     steps: { notToBoth: (_before, after) => after.n !== 7 || after.m !== 7 },
   });
 
@@ -45,9 +47,16 @@ const walk = (constants: { most: number }) =>
   spec({
     name: "walk",
     state: { n: N, last: boolean },
-    init: { params: { n: range(0, 2), last: boolean }, state: ({ n, last }) => ({ n, last: last && n === 2 }) },
+    init: {
+      params: { n: range(0, 2), last: boolean },
+      state: ({ n, last }) => ({ n, last: last && n === 2 }),
+    },
     actions: {
-      by: { params: { d: range(1, 2) }, guard: (s, { d }) => s.n + d <= constants.most, effect: (s, { d }) => void (s.n += d) },
+      by: {
+        params: { d: range(1, 2) },
+        guard: (s, { d }) => s.n + d <= constants.most,
+        effect: (s, { d }) => void (s.n += d),
+      },
       stay: { environment: true, effect: () => undefined },
       turn: { environment: true, guard: (s) => s.n > 3, effect: (s) => void (s.last = !s.last) },
     },
@@ -67,15 +76,21 @@ const walk = (constants: { most: number }) =>
     steps: {
       moves: (before, after) => before.n !== after.n || before.last !== after.last,
       short: (before, after) => after.n - before.n < 2,
-      notByTwo: (before, _after, action) => action.name !== "by" || action.args.d === 1 || before.n < 3,
+      notByTwo: (before, _after, action) =>
+        action.name !== "by" || action.args.d === 1 || before.n < 3,
       turnsLate: (before, after) => before.last === after.last || before.n > 5,
     },
-    witnesses: { atFirst: (s) => s.n === 1, six: (s) => s.n === 6, never: (s) => s.n === 9 && s.last },
+    witnesses: {
+      atFirst: (s) => s.n === 1,
+      six: (s) => s.n === 6,
+      never: (s) => s.n === 9 && s.last,
+    },
     terminal: (s) => s.n === 7,
   });
 
 type Walk = ReturnType<typeof walk>;
-const walking = (most: number, options: InstanceOptions<Walk> = {}) => instance(walk, { most }, options);
+const walking = (most: number, options: InstanceOptions<Walk> = {}) =>
+  instance(walk, { most }, options);
 
 const NODE = ids("node", 2);
 const LONG = oneOf(...Array.from({ length: 300 }, (_, i) => `w${i}`));
@@ -91,7 +106,11 @@ const idle = () => {
       colours: mapOf(NODE, oneOf("red", "green", "blue")),
       bySide: mapOf(
         oneOf("l", "r"),
-        record({ colour: oneOf("red", "green"), set: setOf(N), wide: setOf(range(0, 999), { atMost: 2 }) }),
+        record({
+          colour: oneOf("red", "green"),
+          set: setOf(N),
+          wide: setOf(range(0, 999), { atMost: 2 }),
+        }),
       ),
       lists: mapOf(range(-1, 0), listOf(oneOf("p", "q"), { atMost: 2 })),
       option: optional(oneOf("s", "t")),
@@ -122,7 +141,11 @@ const idle = () => {
         },
       },
       never: { params: { m: line.any() }, guard: { unasked: () => true }, effect: () => undefined },
-      blocked: { params: { node: NODE }, guard: { no: () => false, unasked: () => true }, effect: () => undefined },
+      blocked: {
+        params: { node: NODE },
+        guard: { no: () => false, unasked: () => true },
+        effect: () => undefined,
+      },
     },
     invariants: {
       whenOne: implies(
@@ -182,7 +205,10 @@ const unanswered = (constants: { what: string; how: string }) => {
     init: { n: 0 },
     actions: {
       up: { guard: (s) => s.n < 4 && says("guard", s.n), effect: (s) => void (s.n += 1) },
-      late: { guard: { named: (s) => says("condition", s.n) && constants.what !== "terminal" }, effect: (s) => void (s.n = 0) },
+      late: {
+        guard: { named: (s) => says("condition", s.n) && constants.what !== "terminal" },
+        effect: (s) => void (s.n = 0),
+      },
       drawn: {
         params: { d: { of: range(0, 1), from: (s) => (says("from", s.n) ? [0] : [3]) } },
         guard: () => false,
@@ -203,7 +229,16 @@ const unanswered = (constants: { what: string; how: string }) => {
   });
 };
 
-const WHERE = ["guard", "condition", "from", "invariant", "step", "witness", "terminal", "mapping"] as const;
+const WHERE = [
+  "guard",
+  "condition",
+  "from",
+  "invariant",
+  "step",
+  "witness",
+  "terminal",
+  "mapping",
+] as const;
 
 export const violations: readonly Violation[] = [
   ["all at once", walking(9)],
@@ -212,12 +247,28 @@ export const violations: readonly Violation[] = [
     walking(9, { init: { n: 3, last: false } }),
     ["low", "notFive", "notFour"],
   ],
-  ["the same, declared the other way round", walking(9, { init: { n: 3, last: false } }), ["notFour", "notFive"]],
+  [
+    "the same, declared the other way round",
+    walking(9, { init: { n: 3, last: false } }),
+    ["notFour", "notFive"],
+  ],
   ["among initial states", walking(9), ["started", "one"]],
-  ["initial states outside", walking(9, { within: { notOne: (s) => s.n !== 1, notTwo: (s) => !s.last } }), ["started", "one"]],
-  ["initial states outside and inside", walking(9, { within: { notZero: (s) => s.n > 0 } }), ["one", "zero"]],
+  [
+    "initial states outside",
+    walking(9, { within: { notOne: (s) => s.n !== 1, notTwo: (s) => !s.last } }),
+    ["started", "one"],
+  ],
+  [
+    "initial states outside and inside",
+    walking(9, { within: { notZero: (s) => s.n > 0 } }),
+    ["one", "zero"],
+  ],
   ["a step that changes nothing", walking(3, { init: { n: 3, last: false } }), ["moves"]],
-  ["steps and invariants on one step", walking(9, { init: { n: 3, last: false } }), ["short", "notByTwo", "notFive"]],
+  [
+    "steps and invariants on one step",
+    walking(9, { init: { n: 3, last: false } }),
+    ["short", "notByTwo", "notFive"],
+  ],
   ["steps by what was done", walking(9, { init: { n: 0, last: false } }), ["notByTwo"]],
   ["steps by both states", walking(9, { init: { n: 0, last: false } }), ["turnsLate"]],
   ["only deep", walking(9), ["low"]],
@@ -233,18 +284,32 @@ export const violations: readonly Violation[] = [
     walking(9, { allow: { short: (b, a) => a.n - b.n < 2, up: (b, a) => a.last === b.last } }),
     ["short", "six"],
   ],
-  ["allowed by name", walking(9, { allow: (_b, _a, action) => action.name !== "by" || action.args.d === 2 }), ["notFive"]],
+  [
+    "allowed by name",
+    walking(9, { allow: (_b, _a, action) => action.name !== "by" || action.args.d === 2 }),
+    ["notFive"],
+  ],
   ["deadlock", walking(3)],
   ["deadlock alone", walking(4), ["deadlock"]],
   ["a terminal state is no deadlock", walking(7), ["deadlock", "atFirst"]],
-  ["deadlock and more beyond", walking(5, { init: { n: 4, last: false } }), ["deadlock", "turnsLate"]],
+  [
+    "deadlock and more beyond",
+    walking(5, { init: { n: 4, last: false } }),
+    ["deadlock", "turnsLate"],
+  ],
   ["nothing within", walking(9, { within: () => false })],
-  ["a step, by a property beside more than can each have a bit", instance(crowded, { invariants: MOST_FRAMED + 1 })],
+  [
+    "a step, by a property beside more than can each have a bit",
+    instance(crowded, { invariants: MOST_FRAMED + 1 }),
+  ],
   ["two by known recipes", instance(known, { until: 3 })],
   ["two by known recipes, late", instance(known, { until: 40 })],
   ["never changed, never seen", instance(idle, {})],
   ["never seen within", instance(idle, {}, { within: (s) => s.n < 1 })],
   ...WHERE.flatMap((what) =>
-    ["throws", "maybe"].map((how) => [`${what} ${how}`, instance(unanswered, { what, how }) as Instance<AnySpec>] as const),
+    ["throws", "maybe"].map(
+      (how) =>
+        [`${what} ${how}`, instance(unanswered, { what, how }) as Instance<AnySpec>] as const,
+    ),
   ),
 ];

@@ -38,11 +38,18 @@ const wide = () => {
         params: { n: range(98, 99) },
         guard: (s) => s.wire.size < 2,
         effect: (s, { n }) =>
-          s.wire.send({ type: "Data", from: ONE, to: TWO, path: [...s.path, [TWO, n]], of: { round: 3 } }) as undefined,
+          s.wire.send({
+            type: "Data",
+            from: ONE,
+            to: TWO,
+            path: [...s.path, [TWO, n]],
+            of: { round: 3 },
+          }) as undefined,
       },
       pass: {
         params: { m: wire.any("Data") },
-        guard: (s, { m }) => s.line.where({ type: "Data", to: TWO, path: m.path }).length === 0 && s.line.size < 2,
+        guard: (s, { m }) =>
+          s.line.where({ type: "Data", to: TWO, path: m.path }).length === 0 && s.line.size < 2,
         effect: (s, { m }) => {
           s.wire.consume(m);
           s.line.send({ type: "Data", from: m.from, to: m.to, path: m.path });
@@ -73,7 +80,11 @@ const many = () => {
   const K = range(0, 999);
   const ONLY = ids("only", 1);
   const [only] = ONLY.values;
-  const wire = unordered({ between: ONLY, messages: { M: { a: K, b: K, c: range(0, 899) } }, atMost: 9 });
+  const wire = unordered({
+    between: ONLY,
+    messages: { M: { a: K, b: K, c: range(0, 899) } },
+    atMost: 9,
+  });
   return spec({
     name: "many",
     state: { wire, got: range(0, 3) },
@@ -82,7 +93,8 @@ const many = () => {
       send: {
         params: { a: range(998, 999) },
         guard: (s) => s.wire.size < 3,
-        effect: (s, { a }) => s.wire.send({ type: "M", from: only, to: only, a, b: 999, c: 899 }) as undefined,
+        effect: (s, { a }) =>
+          s.wire.send({ type: "M", from: only, to: only, a, b: 999, c: 899 }) as undefined,
       },
       receive: {
         params: { before: boolean, m: wire.any("M"), after: boolean },
@@ -140,7 +152,10 @@ const drawn = () => {
 
 /** More kinds of messages than bits, each kept once, with a bound; and the word of an enumeration in each. */
 const sparse = () => {
-  const said = sentMessages({ Say: { word: oneOf("yes", "no"), at: range(0, 499) } }, { atMost: 3 });
+  const said = sentMessages(
+    { Say: { word: oneOf("yes", "no"), at: range(0, 499) } },
+    { atMost: 3 },
+  );
   return spec({
     name: "sparse",
     state: { said, at: range(0, 499) },
@@ -156,7 +171,9 @@ const sparse = () => {
       },
       hear: {
         params: { m: said.any("Say") },
-        guard: (s, { m }) => m.at !== s.at && s.said.where({ type: "Say", word: m.word }).some((other) => other.at <= m.at),
+        guard: (s, { m }) =>
+          m.at !== s.at &&
+          s.said.where({ type: "Say", word: m.word }).some((other) => other.at <= m.at),
         effect: (s, { m }) => {
           s.at = m.at;
         },
@@ -165,4 +182,9 @@ const sparse = () => {
   });
 };
 
-export const wideNetworks = [instance(wide, {}), instance(many, {}), instance(drawn, {}), instance(sparse, {})];
+export const wideNetworks = [
+  instance(wide, {}),
+  instance(many, {}),
+  instance(drawn, {}),
+  instance(sparse, {}),
+];

@@ -1,7 +1,14 @@
 // Ids that say much of one another and nothing of themselves: whoever tried them in every order would not come to an end.
 import { expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
-import { type AnySpec, ids, instance, mapOf, optional, spec } from "../../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  ids,
+  instance,
+  mapOf,
+  optional,
+  spec,
+} from "../../../../../specs/language/index.ts";
 
 /** Nodes are linked, each to one other that nothing is linked to, until there is nothing left to link: in paths and in rings. */
 const links = (nodes: number) =>
@@ -16,7 +23,8 @@ const links = (nodes: number) =>
         actions: {
           link: {
             params: { one: Node, other: Node },
-            guard: (s, { one, other }) => one !== other && s.next[one] === null && Node.every((node) => s.next[node] !== other),
+            guard: (s, { one, other }) =>
+              one !== other && s.next[one] === null && Node.every((node) => s.next[node] !== other),
             effect: (s, { one, other }) => {
               s.next[one] = other;
             },
@@ -38,9 +46,10 @@ const partitions = (sum: number, least: number): number => {
 
 /** Some nodes are in paths, of any lengths, and the others in rings of two or more. */
 const pathsAndRings = (nodes: number): number =>
-  Array.from({ length: nodes + 1 }, (_, inPaths) => partitions(inPaths, 1) * partitions(nodes - inPaths, 2)).reduce(
-    (sum, ways) => sum + ways,
-  );
+  Array.from(
+    { length: nodes + 1 },
+    (_, inPaths) => partitions(inPaths, 1) * partitions(nodes - inPaths, 2),
+  ).reduce((sum, ways) => sum + ways);
 
 test.each([
   [4, 10],
@@ -49,5 +58,8 @@ test.each([
   [10, 181],
 ])("%i nodes in paths and rings: %i ways up to symmetry", async (nodes, ways) => {
   expect(pathsAndRings(nodes)).toBe(ways);
-  expect(await check(links(nodes), { symmetry: true })).toMatchObject({ verdict: "verified", states: ways });
+  expect(await check(links(nodes), { symmetry: true })).toMatchObject({
+    verdict: "verified",
+    states: ways,
+  });
 });

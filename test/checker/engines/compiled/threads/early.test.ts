@@ -22,7 +22,10 @@ const textOf = (s: object) =>
 const counters = (beside: number, bad?: string) =>
   spec({
     name: "counters",
-    state: { counter: mapOf(Counter, record({ count: range(0, MOST) })), beside: mapOf(ids("other", 3), range(0, beside)) },
+    state: {
+      counter: mapOf(Counter, record({ count: range(0, MOST) })),
+      beside: mapOf(ids("other", 3), range(0, beside)),
+    },
     init: { counter: { count: 0 }, beside: 0 },
     actions: {
       up: {
@@ -36,16 +39,28 @@ const counters = (beside: number, bad?: string) =>
     terminal: () => true,
     invariants: { good: (s) => textOf(s) !== bad },
     witnesses: Object.fromEntries(
-      ["32110", "22221", "41322", "43421"].map((text) => [`at${text}`, (s: object) => textOf(s) === text]),
+      ["32110", "22221", "41322", "43421"].map((text) => [
+        `at${text}`,
+        (s: object) => textOf(s) === text,
+      ]),
     ),
   });
 
-const WINDOWS = { ...AT_ONCE, statesPerChunk: 8, firstWindow: 128, shortWindow: 0, mostCandidates: 10_000 };
+const WINDOWS = {
+  ...AT_ONCE,
+  statesPerChunk: 8,
+  firstWindow: 128,
+  shortWindow: 0,
+  mostCandidates: 10_000,
+};
 const TRUSTING = { ...PACE, comparedSteps: 0, comparedStates: 50 };
 
 const searched = (model: Model, pace: Pace, crew?: OneThread, limits = UNLIMITED) => {
   const search = compiledSearch(model, pace, crew);
-  return { ...summaryOf(model, search, ended(search, limits, 0)), order: [...search.stored()].map(textOf) };
+  return {
+    ...summaryOf(model, search, ended(search, limits, 0)),
+    order: [...search.stored()].map(textOf),
+  };
 };
 
 // States of one or two words lie in the index itself; to longer ones it leads.
@@ -65,7 +80,9 @@ describe.each([
       const told = searched(model, pace, crew, limits);
       expect(told).toEqual(searched(model, pace, undefined, limits));
       expect(crew.storedEarly).toBeGreaterThan(told.order.length / 3);
-      expect(crew.table.filter((value, i) => i % slot === slot - 1 && value !== 0)).toHaveLength(told.order.length);
+      expect(crew.table.filter((value, i) => i % slot === slot - 1 && value !== 0)).toHaveLength(
+        told.order.length,
+      );
       return told;
     };
 

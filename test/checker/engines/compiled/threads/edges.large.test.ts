@@ -36,7 +36,8 @@ const grid = (constants: Grid) => {
     invariants: {
       good: (s) => textOf(Counter.values.map((counter) => s.count[counter])) !== bad,
       better: (s) => {
-        if (textOf(Counter.values.map((counter) => s.count[counter])) === worse) throw new Error("there is trouble");
+        if (textOf(Counter.values.map((counter) => s.count[counter])) === worse)
+          throw new Error("there is trouble");
         return true;
       },
     },
@@ -47,15 +48,26 @@ const textOf = (counts: readonly number[]) => counts.join("");
 type Limits = typeof UNLIMITED;
 type Way = readonly [how: keyof typeof PACES, pace: Partial<CrewPace>];
 
-const searched = (model: ReturnType<typeof modelOf>, threads: number, [how, pace]: Way, limits: Limits, share = 1) => {
-  const crew = threads > 1 ? new OneThread(model, threads, { ...AT_ONCE, ...pace }, PACES[how], share) : undefined;
+const searched = (
+  model: ReturnType<typeof modelOf>,
+  threads: number,
+  [how, pace]: Way,
+  limits: Limits,
+  share = 1,
+) => {
+  const crew =
+    threads > 1
+      ? new OneThread(model, threads, { ...AT_ONCE, ...pace }, PACES[how], share)
+      : undefined;
   const search = compiledSearch(model, PACES[how], crew);
   const came = ended(search, limits, 0);
   const found = search.findings.map(({ property, depth, run }) => [property, depth, run().at(-1)]);
   return { search, told: { ...summaryOf(model, search, came), found } };
 };
 const textsOf = (states: Iterable<object>) =>
-  [...states].map((state) => textOf(Object.values((state as { count: Record<string, number> }).count)));
+  [...states].map((state) =>
+    textOf(Object.values((state as { count: Record<string, number> }).count)),
+  );
 
 const agree = (constants: Grid, way: Way, limits = UNLIMITED) => {
   const model = modelOf(instance(grid, constants));
@@ -68,7 +80,10 @@ const agree = (constants: Grid, way: Way, limits = UNLIMITED) => {
 
 describe("a limit on states beyond what the arena has room for, within one window", () => {
   const seven = { counters: 7, most: 4 };
-  const way: Way = ["as it is", { statesPerChunk: 16, firstWindow: 4_096, mostCandidates: 100_000 }];
+  const way: Way = [
+    "as it is",
+    { statesPerChunk: 16, firstWindow: 4_096, mostCandidates: 100_000 },
+  ];
   const limits = { ...UNLIMITED, states: 1_300 };
 
   test("the states are the same, and those stored last are asked about", () => {
@@ -112,7 +127,10 @@ describe("windows in which far more is new than was stored before", () => {
     },
     terminal: () => true,
   });
-  const way: Way = ["as it is", { statesPerChunk: 64, firstWindow: 4_096, mostCandidates: 300_000 }];
+  const way: Way = [
+    "as it is",
+    { statesPerChunk: 64, firstWindow: 4_096, mostCandidates: 300_000 },
+  ];
   const model = modelOf(instance(() => fan, {}));
 
   test("find an index that becomes too full on the way, and are dealt with all the same", () => {
@@ -121,11 +139,16 @@ describe("windows in which far more is new than was stored before", () => {
   });
 
   const least = searched(model, 2, way, { ...UNLIMITED, states: 3_000 }).search.bytes;
-  test.each([3.5, 4, 4.5, 5, 6])("keep to a limit on memory though the arena grows several times: %f MiB more", (more) => {
-    const bytes = least + more * 2 ** 20;
-    for (const share of [1, 0.7])
-      expect(searched(model, 2, way, { ...UNLIMITED, bytes }, share).search.bytes).toBeLessThanOrEqual(bytes);
-  });
+  test.each([3.5, 4, 4.5, 5, 6])(
+    "keep to a limit on memory though the arena grows several times: %f MiB more",
+    (more) => {
+      const bytes = least + more * 2 ** 20;
+      for (const share of [1, 0.7])
+        expect(
+          searched(model, 2, way, { ...UNLIMITED, bytes }, share).search.bytes,
+        ).toBeLessThanOrEqual(bytes);
+    },
+  );
 });
 
 describe("an index that becomes larger while threads search, and of which each fills a part, forgets no state", () => {
@@ -134,7 +157,10 @@ describe("an index that becomes larger while threads search, and of which each f
   const counters = (beside: number) =>
     spec({
       name: "counters",
-      state: { counter: mapOf(Counter, record({ count: range(0, 4) })), beside: mapOf(ids("other", 3), range(0, beside)) },
+      state: {
+        counter: mapOf(Counter, record({ count: range(0, 4) })),
+        beside: mapOf(ids("other", 3), range(0, beside)),
+      },
       init: { counter: { count: 0 }, beside: 0 },
       actions: {
         up: {
@@ -147,7 +173,13 @@ describe("an index that becomes larger while threads search, and of which each f
       },
       terminal: () => true,
     });
-  const pace = { ...AT_ONCE, statesPerChunk: 64, firstWindow: 1_024, shortWindow: 0, mostCandidates: 100_000 };
+  const pace = {
+    ...AT_ONCE,
+    statesPerChunk: 64,
+    firstWindow: 1_024,
+    shortWindow: 0,
+    mostCandidates: 100_000,
+  };
 
   // States of one or two words lie in the index itself; to longer ones it leads.
   test.each([
@@ -180,14 +212,19 @@ describe("an error in a window is told when the search has come to it, with the 
       ["never compared", 256],
       ["coded and compared", 40],
     ] as const
-  ).map(([how, statesPerChunk]) => [how, { statesPerChunk, firstWindow: 1_000, mostCandidates: 10_000 }]);
+  ).map(([how, statesPerChunk]) => [
+    how,
+    { statesPerChunk, firstWindow: 1_000, mostCandidates: 10_000 },
+  ]);
 
   test.each(ways)("%s, %o", (...way) => {
     for (const worse of ["12333", "01234", "22222", "33311"]) agree({ ...five, worse }, way);
   });
 
   test("and takes back nothing that was found before it", () => {
-    const all = textsOf(searched(modelOf(instance(grid, five)), 1, ways[1], UNLIMITED).search.stored());
+    const all = textsOf(
+      searched(modelOf(instance(grid, five)), 1, ways[1], UNLIMITED).search.stored(),
+    );
     const search = agree({ ...five, bad: all[all.indexOf("12333") - 5], worse: "12333" }, ways[1]);
     expect(search.findings).toHaveLength(1);
   });
@@ -225,8 +262,17 @@ describe("a thread that takes other steps, found out by a state that is the last
   test.each([20, 21, 22, 26, 27])("of %i rows", (most) => {
     for (const odd of [6, 7]) {
       times = 0;
-      const crew = new OneThread(modelOf(instance(() => rows({ most, odd }), {})), 2, AT_ONCE, pace);
-      const search = compiledSearch(modelOf(instance(() => rows({ most, odd: -1 }), {})), pace, crew);
+      const crew = new OneThread(
+        modelOf(instance(() => rows({ most, odd }), {})),
+        2,
+        AT_ONCE,
+        pace,
+      );
+      const search = compiledSearch(
+        modelOf(instance(() => rows({ most, odd: -1 }), {})),
+        pace,
+        crew,
+      );
       expect(ended(search, UNLIMITED, 0)).toMatch(/^SpecError/);
     }
   });

@@ -12,7 +12,13 @@ const said = (slices: readonly Slice[]) => {
   });
 };
 
-test.each<readonly [string, readonly Slice[], readonly (readonly [spent: number, fast: number, rate: number])[]]>([
+test.each<
+  readonly [
+    string,
+    readonly Slice[],
+    readonly (readonly [spent: number, fast: number, rate: number])[],
+  ]
+>([
   ["nothing yet", [[0, 0, 0]], [[0, 0, 0]]],
   ["one slice, short", [[100, 0, 50]], [[100, 100, 0.5]]],
   [

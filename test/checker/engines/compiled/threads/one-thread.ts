@@ -3,7 +3,13 @@
 import { PACE, type Pace } from "../../../../../checker/engines/compiled/kernel/pace.ts";
 import type { Memory } from "../../../../../checker/engines/compiled/kernel/window-kernel.ts";
 import { AT, type Board } from "../../../../../checker/engines/compiled/threads/board.ts";
-import type { Built, Crew, CrewPace, Invitation, Mishap } from "../../../../../checker/engines/compiled/threads/crew.ts";
+import type {
+  Built,
+  Crew,
+  CrewPace,
+  Invitation,
+  Mishap,
+} from "../../../../../checker/engines/compiled/threads/crew.ts";
 import { Member } from "../../../../../checker/engines/compiled/threads/serve.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
 
@@ -52,7 +58,10 @@ export class OneThread implements Crew {
   }
 
   start(): void {
-    this.#members = Array.from({ length: this.others }, () => new Member(this.#model, this.#ofMembers));
+    this.#members = Array.from(
+      { length: this.others },
+      () => new Member(this.#model, this.#ofMembers),
+    );
   }
   built(): readonly Built[] {
     return this.#members.map(({ fingerprint }) => ({ fingerprint }));

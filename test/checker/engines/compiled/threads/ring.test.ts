@@ -5,7 +5,10 @@ import { Ring } from "../../../../../checker/engines/compiled/threads/ring.ts";
 const [START, SIZE] = [40, 40];
 
 test("what is free is in the ring, is held by no chunk that waits, and is at least half of what they leave", () => {
-  const chunks = fc.array(fc.record({ length: fc.nat(12), stored: fc.nat(2) }), { maxLength: 60, size: "max" });
+  const chunks = fc.array(fc.record({ length: fc.nat(12), stored: fc.nat(2) }), {
+    maxLength: 60,
+    size: "max",
+  });
   fc.assert(
     fc.property(chunks, (all) => {
       const ring = new Ring(START, SIZE);

@@ -12,7 +12,9 @@ const runsAt = (...speeds: number[]) => {
 };
 
 test("the runs of a fast thread double, up to a limit", () => {
-  expect(runsAt(0, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1)).toEqual([1, 2, 4, 8, 16, 32, 64, 128, 128, 128]);
+  expect(runsAt(0, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1)).toEqual([
+    1, 2, 4, 8, 16, 32, 64, 128, 128, 128,
+  ]);
 });
 
 test("a thread that is still learning takes few chunks, and one at least", () => {

@@ -11,11 +11,22 @@ const model = modelOf(instance(twoPhaseCommit, { resourceManagers: 3 }), ["consi
 test.for([
   [20, 2],
   [200, 1],
-])("a young search that takes others from a queue of %i states on has %i threads", ([longQueue, threads]) => {
-  const crew = new OneThread(model, 2, { ...AT_ONCE, fromMilliseconds: Number.POSITIVE_INFINITY, longQueue });
-  const search = compiledSearch(model, undefined, crew);
-  expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual(["exhausted", 288, threads]);
-});
+])(
+  "a young search that takes others from a queue of %i states on has %i threads",
+  ([longQueue, threads]) => {
+    const crew = new OneThread(model, 2, {
+      ...AT_ONCE,
+      fromMilliseconds: Number.POSITIVE_INFINITY,
+      longQueue,
+    });
+    const search = compiledSearch(model, undefined, crew);
+    expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual([
+      "exhausted",
+      288,
+      threads,
+    ]);
+  },
+);
 
 test.for([
   [20, 0, 2],
@@ -24,8 +35,17 @@ test.for([
 ])(
   "one that takes others from a growing queue of %i states after %i ms has %i threads",
   ([growingQueue, growingMilliseconds, threads]) => {
-    const pace = { ...AT_ONCE, fromMilliseconds: Number.POSITIVE_INFINITY, growingQueue, growingMilliseconds };
+    const pace = {
+      ...AT_ONCE,
+      fromMilliseconds: Number.POSITIVE_INFINITY,
+      growingQueue,
+      growingMilliseconds,
+    };
     const search = compiledSearch(model, undefined, new OneThread(model, 2, pace));
-    expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual(["exhausted", 288, threads]);
+    expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual([
+      "exhausted",
+      288,
+      threads,
+    ]);
   },
 );

@@ -41,7 +41,11 @@ const together = (
   how?: keyof typeof PACES,
 ) => {
   const ofSearch = PACES[how ?? "as it is"];
-  const search = compiledSearch(model, ofSearch, new OneThread(model, threads, pace, ofSearch, share));
+  const search = compiledSearch(
+    model,
+    ofSearch,
+    new OneThread(model, threads, pace, ofSearch, share),
+  );
   return { ...summaryOf(model, search, ended(search, limits, 0)), used: search.threads?.threads };
 };
 
@@ -65,25 +69,41 @@ describe("the catalogue", () => {
     instances.filter(({ mutant }) => (mutant !== undefined) === isBroken),
   );
   /** All ways on those that are small and checked by default; one on each of the others, in turn. */
-  const isSmall = ({ options }: Instance<AnySpec>) => options.default !== false && (options.expect?.states ?? 0) <= 10_000;
+  const isSmall = ({ options }: Instance<AnySpec>) =>
+    options.default !== false && (options.expect?.states ?? 0) <= 10_000;
   test.for(whole.map((one, i) => [one.target, one, i] as const))("%s", ([, one, i]) => {
     const ways = isSmall(one) ? WAYS : [WAYS[i % WAYS.length]];
     // Threads join after the first few states are expanded, which in a wide search finds hundreds.
-    const states = modelOf(one).initials.length + ((one.options.expect?.depth ?? 0) > 3 ? 250 : 2_000);
+    const states =
+      modelOf(one).initials.length + ((one.options.expect?.depth ?? 0) > 3 ? 250 : 2_000);
     const used = agree(one, undefined, { ...UNLIMITED, states }, ways);
-    if ((one.options.expect?.states ?? 0) > 100) expect(used).toEqual(ways.map(([threads]) => threads));
+    if ((one.options.expect?.states ?? 0) > 100)
+      expect(used).toEqual(ways.map(([threads]) => threads));
   });
-  test.for(broken.map((one, i) => [one.target, one.mutant, one, i] as const))("%s, %s", ([, , one, i]) => {
-    agree(one, undefined, { ...UNLIMITED, states: 60 }, [WAYS[i % WAYS.length]]);
-  });
+  test.for(broken.map((one, i) => [one.target, one.mutant, one, i] as const))(
+    "%s, %s",
+    ([, , one, i]) => {
+      agree(one, undefined, { ...UNLIMITED, states: 60 }, [WAYS[i % WAYS.length]]);
+    },
+  );
 });
 
 describe("the language", () => {
   const MOST = { ...UNLIMITED, states: 60 };
-  const specimens: readonly Instance<AnySpec>[] = [...values, ...sets, ...nested, ...networks, ...wideNetworks, ...parameters];
-  test.for(specimens.map((instance) => [instance.target, instance] as const))("%s", ([, instance]) => {
-    agree(instance, undefined, MOST);
-  });
+  const specimens: readonly Instance<AnySpec>[] = [
+    ...values,
+    ...sets,
+    ...nested,
+    ...networks,
+    ...wideNetworks,
+    ...parameters,
+  ];
+  test.for(specimens.map((instance) => [instance.target, instance] as const))(
+    "%s",
+    ([, instance]) => {
+      agree(instance, undefined, MOST);
+    },
+  );
 });
 
 describe("what is violated", () => {
@@ -110,16 +130,24 @@ describe("limits", () => {
 
 test("random specs", { timeout: 3_600_000 }, () => {
   fc.assert(
-    fc.property(plans, fc.constantFrom(...WAYS), fc.constantFrom(...Object.keys(PACES)), (plan, way, how) => {
-      const limits = { ...UNLIMITED, states: 40 };
-      const instance = instanceOf(plan);
-      // What is violated at once hides what is violated later.
-      for (const names of [undefined, [], instance.spec.properties.slice(1)]) {
-        const model = modelOf(instance, names);
-        const { used: _, ...told } = together(model, way, limits, how);
-        expect(told).toEqual(byCompiled(model, PACES[how], limits));
-      }
-    }),
-    { numRuns: Number(process.env.QUORATE_RUNS ?? 100), seed: Number(process.env.QUORATE_SEED ?? 1) },
+    fc.property(
+      plans,
+      fc.constantFrom(...WAYS),
+      fc.constantFrom(...Object.keys(PACES)),
+      (plan, way, how) => {
+        const limits = { ...UNLIMITED, states: 40 };
+        const instance = instanceOf(plan);
+        // What is violated at once hides what is violated later.
+        for (const names of [undefined, [], instance.spec.properties.slice(1)]) {
+          const model = modelOf(instance, names);
+          const { used: _, ...told } = together(model, way, limits, how);
+          expect(told).toEqual(byCompiled(model, PACES[how], limits));
+        }
+      },
+    ),
+    {
+      numRuns: Number(process.env.QUORATE_RUNS ?? 100),
+      seed: Number(process.env.QUORATE_SEED ?? 1),
+    },
   );
 });

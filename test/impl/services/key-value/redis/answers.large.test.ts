@@ -7,13 +7,15 @@ import { anyCommands, anyInlineArguments } from "./any-command.ts";
 import { answers, type RealServer, realServer, startRealServer } from "./real-server.ts";
 import { type Served, served } from "./served.ts";
 
-const MISSING = "there is no redis-server or valkey-server; put one on the PATH, or its path into QUORATE_REDIS_SERVER";
+const MISSING =
+  "there is no redis-server or valkey-server; put one on the PATH, or its path into QUORATE_REDIS_SERVER";
 
 let ours: Served;
 let theirs: RealServer | undefined;
 beforeAll(async () => {
   ours = await served();
-  if (realServer === undefined) process.stderr.write(`Answers are not compared with a real server: ${MISSING}\n`);
+  if (realServer === undefined)
+    process.stderr.write(`Answers are not compared with a real server: ${MISSING}\n`);
   else theirs = await startRealServer(realServer);
 });
 afterAll(async () => {
@@ -35,7 +37,8 @@ const isMomentary = (time: number): boolean =>
 
 /** Whether the answer to a command may hold the time that a key has left. */
 const isTimeLeft = (commands: readonly (readonly string[])[], at: number): boolean =>
-  /^P?TTL$/.test(commands[at][0]) || (commands[at][0] === "EXEC" && commands.some(([name]) => /^P?TTL$/.test(name)));
+  /^P?TTL$/.test(commands[at][0]) ||
+  (commands[at][0] === "EXEC" && commands.some(([name]) => /^P?TTL$/.test(name)));
 
 /** The two servers read their clocks at different moments. Replaces each large time left by the other server's, if it is near. */
 const alignTimesLeft = (answer: string, other: string, hasTimesLeft: boolean): string => {
@@ -48,21 +51,30 @@ const alignTimesLeft = (answer: string, other: string, hasTimesLeft: boolean): s
   });
 };
 
-test.for(["2", "3"])("a random sequence of commands, by version %s of the protocol", async (version, { skip }) => {
-  if (theirs === undefined) return skip(MISSING);
-  const { address } = theirs;
-  await fc.assert(
-    fc.asyncProperty(anyCommands, async (commands) => {
-      const all = [["HELLO", version], ["FLUSHALL"], ...commands];
-      const [told, expected] = await Promise.all([answers(ours.address, all), answers(address, all)]);
-      const shown = (replies: readonly string[]) => all.map((words, at) => [words, comparable(words, replies[at])]).slice(1);
-      expect(shown(told.map((answer, at) => alignTimesLeft(answer, expected[at], isTimeLeft(all, at))))).toEqual(
-        shown(expected),
-      );
-    }),
-    { numRuns: 500 },
-  );
-});
+test.for(["2", "3"])(
+  "a random sequence of commands, by version %s of the protocol",
+  async (version, { skip }) => {
+    if (theirs === undefined) return skip(MISSING);
+    const { address } = theirs;
+    await fc.assert(
+      fc.asyncProperty(anyCommands, async (commands) => {
+        const all = [["HELLO", version], ["FLUSHALL"], ...commands];
+        const [told, expected] = await Promise.all([
+          answers(ours.address, all),
+          answers(address, all),
+        ]);
+        const shown = (replies: readonly string[]) =>
+          all.map((words, at) => [words, comparable(words, replies[at])]).slice(1);
+        expect(
+          shown(
+            told.map((answer, at) => alignTimesLeft(answer, expected[at], isTimeLeft(all, at))),
+          ),
+        ).toEqual(shown(expected));
+      }),
+      { numRuns: 500 },
+    );
+  },
+);
 
 /**
  * Sends lines, and returns all that arrives until the server closes the connection. Each line waits for the answer to the one
@@ -76,7 +88,8 @@ const exchange = async (address: Address, lines: readonly string[]): Promise<str
   let received = "";
   for await (const chunk of socket) {
     received += chunk.toString("latin1");
-    if (unsent.length > 0 && !received.includes("Protocol error")) socket.write(unsent.shift()!, "latin1");
+    if (unsent.length > 0 && !received.includes("Protocol error"))
+      socket.write(unsent.shift()!, "latin1");
   }
   return received;
 };
@@ -91,7 +104,10 @@ test("inline commands are split into the same words", async ({ skip }) => {
       fc.pre(!(hasOtherQuoting && /["']/.test(text)));
       // MGET counts the words, and the others show their bytes.
       const lines = ["FLUSHALL", `MGET ${text}`, `ECHO ${text}`, `SET ${text}`, "KEYS *", "QUIT"];
-      const [found, expected] = await Promise.all([exchange(ours.address, lines), exchange(address, lines)]);
+      const [found, expected] = await Promise.all([
+        exchange(ours.address, lines),
+        exchange(address, lines),
+      ]);
       expect(found).toBe(expected);
     }),
     { numRuns: 1_000, examples: [["k voil\xc3\xa0"]] },

@@ -2,15 +2,51 @@
 import fc from "fast-check";
 
 const key = fc.constantFrom("a", "b", "c", "", "\xff\x00", "__proto__");
-const integer = fc.constantFrom("0", "1", "-1", "7", "10", "007", "1.5", "", "9223372036854775807", "-9223372036854775808");
-const value = fc.oneof(integer, fc.constantFrom("text", "\xc3\xa9", "\xff\r\n", " 1", "x".repeat(100)));
+const integer = fc.constantFrom(
+  "0",
+  "1",
+  "-1",
+  "7",
+  "10",
+  "007",
+  "1.5",
+  "",
+  "9223372036854775807",
+  "-9223372036854775808",
+);
+const value = fc.oneof(
+  integer,
+  fc.constantFrom("text", "\xc3\xa9", "\xff\r\n", " 1", "x".repeat(100)),
+);
 /** Far away, long ago, or no time at all. */
-const seconds = fc.constantFrom("100000000", "1000000", "0", "-1", "x", "9223372036854775807", "-9223372036854775808");
-const later = fc.constantFrom("4000000000", "4000000001", "1", "0", "-5", "9223372036854775", "9223372036854776");
+const seconds = fc.constantFrom(
+  "100000000",
+  "1000000",
+  "0",
+  "-1",
+  "x",
+  "9223372036854775807",
+  "-9223372036854775808",
+);
+const later = fc.constantFrom(
+  "4000000000",
+  "4000000001",
+  "1",
+  "0",
+  "-5",
+  "9223372036854775",
+  "9223372036854776",
+);
 /** Includes neighbours that are the same as JavaScript numbers. */
 const laterMs = fc.oneof(
   later.map((time) => `${time}000`),
-  fc.constantFrom("9007199254740991", "9007199254740992", "9007199254740993", "9223372036854775000", "9223372036854775001"),
+  fc.constantFrom(
+    "9007199254740991",
+    "9007199254740992",
+    "9007199254740993",
+    "9223372036854775000",
+    "9223372036854775001",
+  ),
 );
 const timing = fc.oneof(
   fc.tuple(fc.constantFrom("EX", "px"), seconds),
@@ -29,18 +65,48 @@ const lasting = fc.constantFrom(
   ["EX"],
   ["wrong"],
 );
-const pattern = fc.constantFrom("*", "a*", "?", "[a-b]", "[b-a]", "[^a]", "\\a", "*\x00", "", "[", "[a", "a[", "**b", "__*__");
+const pattern = fc.constantFrom(
+  "*",
+  "a*",
+  "?",
+  "[a-b]",
+  "[b-a]",
+  "[^a]",
+  "\\a",
+  "*\x00",
+  "",
+  "[",
+  "[a",
+  "a[",
+  "**b",
+  "__*__",
+);
 const expireOption = fc.subarray(["NX", "XX", "GT", "LT"], { maxLength: 2 });
 
-const call = (name: string, ...args: fc.Arbitrary<string | readonly string[]>[]): fc.Arbitrary<string[]> =>
-  fc.tuple(...args).map((parts) => [name, ...parts.flat()]);
-const some = <T>(of: fc.Arbitrary<T>, most = 3): fc.Arbitrary<T[]> => fc.array(of, { maxLength: most });
-const flat = (of: fc.Arbitrary<readonly string[]>, most = 3) => some(of, most).map((parts) => parts.flat());
+const call = (
+  name: string,
+  ...args: fc.Arbitrary<string | readonly string[]>[]
+): fc.Arbitrary<string[]> => fc.tuple(...args).map((parts) => [name, ...parts.flat()]);
+const some = <T>(of: fc.Arbitrary<T>, most = 3): fc.Arbitrary<T[]> =>
+  fc.array(of, { maxLength: most });
+const flat = (of: fc.Arbitrary<readonly string[]>, most = 3) =>
+  some(of, most).map((parts) => parts.flat());
 
 const command: fc.Arbitrary<readonly string[]> = fc.oneof(
-  ...["GET", "get", "STRLEN", "INCR", "DECR", "GETDEL", "TYPE", "TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME", "PERSIST"].map(
-    (name) => call(name, key),
-  ),
+  ...[
+    "GET",
+    "get",
+    "STRLEN",
+    "INCR",
+    "DECR",
+    "GETDEL",
+    "TYPE",
+    "TTL",
+    "PTTL",
+    "EXPIRETIME",
+    "PEXPIRETIME",
+    "PERSIST",
+  ].map((name) => call(name, key)),
   ...["RENAME", "RENAMENX"].map((name) => call(name, key, key)),
   call("SETRANGE", key, fc.constantFrom("0", "3", "-1", "x"), value),
   ...["SETNX", "GETSET", "APPEND", "INCRBY", "DECRBY"].map((name) => call(name, key, value)),
@@ -54,7 +120,10 @@ const command: fc.Arbitrary<readonly string[]> = fc.oneof(
   ...["MSET", "MSETNX"].map((name) => call(name, flat(fc.tuple(key, value)))),
   call("KEYS", pattern),
   call("GETRANGE", key, integer, integer),
-  { weight: 4, arbitrary: fc.constantFrom(["MULTI"], ["EXEC"], ["EXEC"], ["DISCARD"], ["UNWATCH"]) },
+  {
+    weight: 4,
+    arbitrary: fc.constantFrom(["MULTI"], ["EXEC"], ["EXEC"], ["DISCARD"], ["UNWATCH"]),
+  },
   fc.constantFrom(
     ["DBSIZE"],
     ["PING"],
@@ -99,7 +168,9 @@ const legal = (commands: readonly (readonly string[])[]): (readonly string[])[] 
   });
 };
 
-export const anyCommands: fc.Arbitrary<(readonly string[])[]> = fc.array(command, { minLength: 1, maxLength: 30 }).map(legal);
+export const anyCommands: fc.Arbitrary<(readonly string[])[]> = fc
+  .array(command, { minLength: 1, maxLength: 30 })
+  .map(legal);
 
 /** The arguments of an inline command, with white space, quotes, escapes and UTF-8 letters in any order. One character is one byte. */
 export const anyInlineArguments: fc.Arbitrary<string> = fc

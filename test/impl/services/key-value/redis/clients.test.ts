@@ -22,15 +22,23 @@ test.for([2, 3] as const)("the client `redis`, by version %i of the protocol", a
   await client.connect();
   onTestFinished(() => client.destroy());
   await client.flushDb();
-  expect(await client.set("colour", "blue", { condition: "NX", expiration: { type: "EX", value: 60 } })).toBe("OK");
+  expect(
+    await client.set("colour", "blue", { condition: "NX", expiration: { type: "EX", value: 60 } }),
+  ).toBe("OK");
   expect(await client.set("colour", "green", { condition: "NX" })).toBeNull();
   expect(await client.ttl("colour")).toBeGreaterThan(0);
   expect(await client.mGet(["colour", "shape"])).toEqual(["blue", null]);
-  expect(await Promise.all([client.incr("n"), client.incrBy("n", 41), client.get("n")])).toEqual([1, 42, "42"]);
+  expect(await Promise.all([client.incr("n"), client.incrBy("n", 41), client.get("n")])).toEqual([
+    1,
+    42,
+    "42",
+  ]);
   expect(await client.multi().incr("n").get("n").ping().exec()).toEqual([43, "43", "PONG"]);
   await client.watch("n");
   await client.set("n", "changed");
-  await expect(client.multi().incr("n").exec()).rejects.toThrow("One (or more) of the watched keys has been changed");
+  await expect(client.multi().incr("n").exec()).rejects.toThrow(
+    "One (or more) of the watched keys has been changed",
+  );
   await client.mSet(Array.from({ length: 25 }, (_, i) => [`user:${i}`, "x"] as [string, string]));
   const found: string[] = [];
   for await (const keys of client.scanIterator({ MATCH: "user:*", COUNT: 10 })) found.push(...keys);
@@ -39,7 +47,9 @@ test.for([2, 3] as const)("the client `redis`, by version %i of the protocol", a
   expect(await client.clientGetName()).toBe("tester");
   const [get] = await client.commandInfo(["get"]);
   expect(get).toMatchObject({ name: "get", arity: 2, firstKeyIndex: 1 });
-  await expect(client.lPush("list", "a")).rejects.toThrow("ERR unknown command 'LPUSH', with args beginning with: 'list' 'a'");
+  await expect(client.lPush("list", "a")).rejects.toThrow(
+    "ERR unknown command 'LPUSH', with args beginning with: 'list' 'a'",
+  );
 });
 
 test("the client `ioredis`, with pipelines, bytes and transactions", async () => {
@@ -49,7 +59,14 @@ test("the client `ioredis`, with pipelines, bytes and transactions", async () =>
   expect(await client.getBuffer(bytes)).toEqual(bytes);
   expect(await client.strlen(bytes)).toBe(5);
   expect(await client.append(bytes, "é")).toBe(7);
-  const pipeline = client.pipeline().set("a", "1").get("a").incr("a").get("a").incr("missing:not").del("a", "missing:not");
+  const pipeline = client
+    .pipeline()
+    .set("a", "1")
+    .get("a")
+    .incr("a")
+    .get("a")
+    .incr("missing:not")
+    .del("a", "missing:not");
   expect(await pipeline.exec()).toEqual([
     ...[
       [null, "OK"],
@@ -64,7 +81,10 @@ test("the client `ioredis`, with pipelines, bytes and transactions", async () =>
   ]);
   expect(await client.multi().set("a", "x").incr("a").get("a").exec()).toEqual([
     [null, "OK"],
-    [expect.objectContaining({ message: "ERR value is not an integer or out of range" }), null].slice(0, 1),
+    [
+      expect.objectContaining({ message: "ERR value is not an integer or out of range" }),
+      null,
+    ].slice(0, 1),
     [null, "x"],
   ]);
 });
@@ -95,7 +115,9 @@ test("a watched key that comes and goes has changed", async () => {
 
 test("a counter that many clients change at once", async () => {
   const clients = Array.from({ length: 10 }, () => ioredis());
-  await Promise.all(clients.map((client) => Promise.all(Array.from({ length: 50 }, () => client.incr("hits")))));
+  await Promise.all(
+    clients.map((client) => Promise.all(Array.from({ length: 50 }, () => client.incr("hits")))),
+  );
   expect(await clients[0].get("hits")).toBe("500");
 });
 

@@ -7,45 +7,52 @@ import { until } from "../../../until.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 
-test.for(["raft", "multi-paxos"])("a counter of %s loses no count while each node is killed in turn", async (protocol) => {
-  const { nodes, start } = await operated(NAMES, protocol, "--redis", "0");
-  const portOf = (name: (typeof NAMES)[number]) => Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
-  let [counted, unknown, isOver] = [0, 0, false];
+test.for(["raft", "multi-paxos"])(
+  "a counter of %s loses no count while each node is killed in turn",
+  async (protocol) => {
+    const { nodes, start } = await operated(NAMES, protocol, "--redis", "0");
+    const portOf = (name: (typeof NAMES)[number]) =>
+      Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
+    let [counted, unknown, isOver] = [0, 0, false];
 
-  /** Counts by one node for as long as it answers, and then by the next one. */
-  const count = async (first: number): Promise<void> => {
-    for (let at = first; !isOver; at++) {
-      const client = new Redis(portOf(NAMES[at % 3]), { lazyConnect: true, retryStrategy: () => null });
-      client.on("error", () => undefined);
-      try {
-        await client.connect();
-        while (!isOver) {
-          unknown++;
-          await client.incr("count");
-          unknown--;
-          counted++;
+    /** Counts by one node for as long as it answers, and then by the next one. */
+    const count = async (first: number): Promise<void> => {
+      for (let at = first; !isOver; at++) {
+        const client = new Redis(portOf(NAMES[at % 3]), {
+          lazyConnect: true,
+          retryStrategy: () => null,
+        });
+        client.on("error", () => undefined);
+        try {
+          await client.connect();
+          while (!isOver) {
+            unknown++;
+            await client.incr("count");
+            unknown--;
+            counted++;
+          }
+        } catch {
+          // Whether the last one was counted is not known.
         }
-      } catch {
-        // Whether the last one was counted is not known.
+        client.disconnect();
       }
-      client.disconnect();
+    };
+    const clients = [0, 1, 2, 0, 1, 2].map(count);
+    for (const name of NAMES) {
+      const before = counted;
+      await until("more is counted", () => counted > before + 50);
+      await kill(nodes[name]);
+      const then = counted;
+      await until("the other two go on", () => counted > then + 50);
+      await start(name);
     }
-  };
-  const clients = [0, 1, 2, 0, 1, 2].map(count);
-  for (const name of NAMES) {
-    const before = counted;
-    await until("more is counted", () => counted > before + 50);
-    await kill(nodes[name]);
-    const then = counted;
-    await until("the other two go on", () => counted > then + 50);
-    await start(name);
-  }
-  isOver = true;
-  await Promise.all(clients);
+    isOver = true;
+    await Promise.all(clients);
 
-  const client = new Redis(portOf("a"));
-  const total = Number(await client.get("count"));
-  client.disconnect();
-  expect(total).toBeGreaterThanOrEqual(counted);
-  expect(total).toBeLessThanOrEqual(counted + unknown);
-});
+    const client = new Redis(portOf("a"));
+    const total = Number(await client.get("count"));
+    client.disconnect();
+    expect(total).toBeGreaterThanOrEqual(counted);
+    expect(total).toBeLessThanOrEqual(counted + unknown);
+  },
+);

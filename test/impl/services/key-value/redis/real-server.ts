@@ -20,7 +20,9 @@ const isProgram = (path: string): boolean => {
 export const realServer: string | undefined =
   (process.env.QUORATE_REDIS_SERVER || undefined) ??
   ["valkey-server", "redis-server"]
-    .flatMap((name) => (process.env.PATH ?? "").split(delimiter).map((folder) => join(folder, name)))
+    .flatMap((name) =>
+      (process.env.PATH ?? "").split(delimiter).map((folder) => join(folder, name)),
+    )
     .find(isProgram);
 
 export interface RealServer {
@@ -32,12 +34,20 @@ export interface RealServer {
 export const startRealServer = async (program: string): Promise<RealServer> => {
   const address = await freeAddress();
   const folder = mkdtempSync(join(tmpdir(), "quorate-real-redis-"));
-  const options = { bind: address.host, port: String(address.port), save: "", appendonly: "no", dir: folder };
+  const options = {
+    bind: address.host,
+    port: String(address.port),
+    save: "",
+    appendonly: "no",
+    dir: folder,
+  };
   const server = started(
     program,
     Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]),
   );
-  await server.says(({ stdout }) => (/ready to accept connections/i.test(stdout) ? true : undefined));
+  await server.says(({ stdout }) =>
+    /ready to accept connections/i.test(stdout) ? true : undefined,
+  );
   return {
     address,
     close: async () => {
@@ -48,7 +58,10 @@ export const startRealServer = async (program: string): Promise<RealServer> => {
 };
 
 /** Sends commands all at once, and gives the bytes of each answer. */
-export const answers = (address: Address, commands: readonly (readonly string[])[]): Promise<string[]> =>
+export const answers = (
+  address: Address,
+  commands: readonly (readonly string[])[],
+): Promise<string[]> =>
   new Promise((resolve, reject) => {
     const socket = connect(address);
     let said = "";
@@ -82,7 +95,8 @@ const endOf = (said: string, at: number): number | undefined => {
   const line = said.indexOf("\r\n", at);
   if (line === -1) return undefined;
   const [kind, count] = [said[at], Number(said.slice(at + 1, line))];
-  if ("$=".includes(kind) && count >= 0) return line + count + 4 <= said.length ? line + count + 4 : undefined;
+  if ("$=".includes(kind) && count >= 0)
+    return line + count + 4 <= said.length ? line + count + 4 : undefined;
   let end: number | undefined = line + 2;
   const parts = kind === "%" ? 2 * count : "*~".includes(kind) ? count : 0;
   for (let part = 0; part < parts && end !== undefined; part++) end = endOf(said, end);

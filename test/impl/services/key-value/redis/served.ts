@@ -5,7 +5,11 @@ import { join } from "node:path";
 import { raft } from "../../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../../impl/kit/start.ts";
 import { keyValue } from "../../../../../impl/services/key-value/key-value.ts";
-import { type RedisOptions, type RedisServer, startRedis } from "../../../../../impl/services/key-value/redis/start-redis.ts";
+import {
+  type RedisOptions,
+  type RedisServer,
+  startRedis,
+} from "../../../../../impl/services/key-value/redis/start-redis.ts";
 
 export interface Served extends RedisServer {
   /** Stops the node alone. */
@@ -14,7 +18,10 @@ export interface Served extends RedisServer {
 
 export const served = async (options?: RedisOptions): Promise<Served> => {
   const data = mkdtempSync(join(tmpdir(), "quorate-redis-"));
-  const node = await start(raft(keyValue), { data: join(data, "a"), config: { election: [50, 100] } });
+  const node = await start(raft(keyValue), {
+    data: join(data, "a"),
+    config: { election: [50, 100] },
+  });
   const server = await startRedis(node, options);
   return {
     address: server.address,

@@ -36,7 +36,8 @@ const told = async (bytes: string, end?: string): Promise<string> => {
   return said;
 };
 
-const bulk = (...words: string[]) => `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`;
+const bulk = (...words: string[]) =>
+  `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`;
 
 test("commands are found however their bytes arrive", () => {
   const sent = Buffer.from(
@@ -52,7 +53,8 @@ test("commands are found however their bytes arrive", () => {
   for (const size of [1, 2, 7, 1_000]) {
     const reader = new CommandReader(60);
     const found: unknown[] = [];
-    for (let at = 0; at < sent.length; at += size) found.push(...reader.read(sent.subarray(at, at + size)));
+    for (let at = 0; at < sent.length; at += size)
+      found.push(...reader.read(sent.subarray(at, at + size)));
     expect(found).toEqual(all);
   }
 });
@@ -73,7 +75,9 @@ test("a person types commands", async () => {
 
 test("what is no command ends the connection, after the answers to all before it", async () => {
   const error = "-ERR Protocol error:";
-  expect(await told(`${bulk("PING")}*x\r\n`)).toBe(`+PONG\r\n${error} invalid multibulk length\r\n`);
+  expect(await told(`${bulk("PING")}*x\r\n`)).toBe(
+    `+PONG\r\n${error} invalid multibulk length\r\n`,
+  );
   expect(await told("*1\r\n:1\r\n")).toBe(`${error} expected '$', got ':'\r\n`);
   expect(await told("*1\r\n$-1\r\n")).toBe(`${error} invalid bulk length\r\n`);
   expect(await told('GET "a\r\n')).toBe(`${error} unbalanced quotes in request\r\n`);
@@ -84,7 +88,9 @@ test("what is too long is refused, and the connection goes on", async () => {
   const said = await told(`${bulk("SET", "a", "x".repeat(2_000))}${bulk("PING")}`, "+PONG\r\n");
   expect(said).toBe("-ERR the command has 2014 bytes; the most is 1000\r\n+PONG\r\n");
   const half = bulk("SET", "a", "x".repeat(600));
-  expect(await told(`${bulk("MULTI")}${half}${half}${bulk("EXEC")}${bulk("PING")}`, "+PONG\r\n")).toBe(
+  expect(
+    await told(`${bulk("MULTI")}${half}${half}${bulk("EXEC")}${bulk("PING")}`, "+PONG\r\n"),
+  ).toBe(
     "+OK\r\n+QUEUED\r\n-ERR the transaction has more than 1000 bytes\r\n" +
       "-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n",
   );
@@ -100,8 +106,12 @@ test.each([
   ["MULTI", bulk("MULTI")],
   ["WATCH", bulk("WATCH", "old")],
 ])("%s aborts the transaction that it is in", async (_, command) => {
-  const said = await told(`SET old 1\r\nMULTI\r\nDEL old\r\n${command}EXEC\r\nEXISTS old\r\nQUIT\r\n`);
-  expect(said.replace(/-ERR .*\r\n/, "(error)")).toBe(`+OK\r\n+OK\r\n+QUEUED\r\n(error)${ABORTED}:1\r\n+OK\r\n`);
+  const said = await told(
+    `SET old 1\r\nMULTI\r\nDEL old\r\n${command}EXEC\r\nEXISTS old\r\nQUIT\r\n`,
+  );
+  expect(said.replace(/-ERR .*\r\n/, "(error)")).toBe(
+    `+OK\r\n+OK\r\n+QUEUED\r\n(error)${ABORTED}:1\r\n+OK\r\n`,
+  );
 });
 
 test("a value that is too long aborts its transaction, although the command is short enough", async () => {
@@ -178,7 +188,9 @@ test("what a client has still to be told when it leaves is not asked of the stor
   await client.set("big", "x".repeat(500_000));
   const deaf = connect(other.address);
   deaf.pause();
-  deaf.write(`${bulk("CLIENT", "SETNAME", "deaf")}${bulk("GET", "big").repeat(80)}${bulk("INCR", "n")}`);
+  deaf.write(
+    `${bulk("CLIENT", "SETNAME", "deaf")}${bulk("GET", "big").repeat(80)}${bulk("INCR", "n")}`,
+  );
   const isThere = async () => String(await client.client("LIST")).includes("name=deaf");
   while (!(await isThere()));
   deaf.destroy();

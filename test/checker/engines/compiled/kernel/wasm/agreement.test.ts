@@ -11,10 +11,25 @@ import type { Model } from "../../../../../../checker/model/definition/model.ts"
 import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { catalogue } from "../../../../../../specs/index.ts";
-import { type AnySpec, type Instance, implies, instance, range, spec } from "../../../../../../specs/language/index.ts";
+import {
+  type AnySpec,
+  type Instance,
+  implies,
+  instance,
+  range,
+  spec,
+} from "../../../../../../specs/language/index.ts";
 import { isLarge } from "../../../../../large.ts";
 import { networks } from "../../specimens/networks.ts";
-import { BATCHED, byCompiled, byReference, ended, summaryOf, UNCOMPARED, UNLIMITED } from "../../summary.ts";
+import {
+  BATCHED,
+  byCompiled,
+  byReference,
+  ended,
+  summaryOf,
+  UNCOMPARED,
+  UNLIMITED,
+} from "../../summary.ts";
 import { AT_ONCE, OneThread } from "../../threads/one-thread.ts";
 
 afterEach(() => void vi.unstubAllGlobals());
@@ -44,19 +59,33 @@ const avoids = (s: Point) => !isThere(s);
 
 const GRIDS = {
   "an invariant": grid({ invariants: { avoids } }),
-  "an invariant beyond the bounds": grid({ invariants: { avoids } }, { within: { low: (s: Point) => s.x + s.y < 17 } }),
-  "a witness beyond the bounds": grid({ witnesses: { isThere } }, { within: { wide: () => true, avoids } }),
-  "witnesses close together": grid({ witnesses: { isThere, beside: isAt(8, 9), far: isAt(5, 12) } }),
+  "an invariant beyond the bounds": grid(
+    { invariants: { avoids } },
+    { within: { low: (s: Point) => s.x + s.y < 17 } },
+  ),
+  "a witness beyond the bounds": grid(
+    { witnesses: { isThere } },
+    { within: { wide: () => true, avoids } },
+  ),
+  "witnesses close together": grid({
+    witnesses: { isThere, beside: isAt(8, 9), far: isAt(5, 12) },
+  }),
   "a premise that holds once": grid({ invariants: { once: implies(isThere, () => true) } }),
   "a deadlock": grid({ terminal: () => false }),
-  "a step": grid({ steps: { enters: (before: Point, after: Point) => !(isThere(after) && before.y === 8) } }),
+  "a step": grid({
+    steps: { enters: (before: Point, after: Point) => !(isThere(after) && before.y === 8) },
+  }),
   "a step that changes nothing that is read": grid({ steps: { leaves: avoids } }),
-  "a step by its name": grid({ steps: { leaves: (s: Point, _: Point, { name }: Step) => avoids(s) || name === "right" } }),
+  "a step by its name": grid({
+    steps: { leaves: (s: Point, _: Point, { name }: Step) => avoids(s) || name === "right" },
+  }),
   "steps that are not allowed": grid(
     {},
     { allow: { some: (s: Point, _: Point, { name }: Step) => s.x < 5 || name === "right" } },
   ),
-  "a property that throws": grid({ invariants: { throws: (s: Point) => avoids(s) || JSON.parse("") } }),
+  "a property that throws": grid({
+    invariants: { throws: (s: Point) => avoids(s) || JSON.parse("") },
+  }),
 };
 
 describe.for(Object.entries(GRIDS))("%s", ([, model]) => {
@@ -72,20 +101,29 @@ describe.for(Object.entries(GRIDS))("%s", ([, model]) => {
   });
 });
 
-test.for(networks.map((one) => [one.target, one] as const))("%s takes the same steps from each state", ([, one]) => {
-  const limits = { ...UNLIMITED, states: 40 };
-  expect(byCompiled(modelOf(one), BATCHED["batched and compared"], limits)).toEqual(byReference(modelOf(one), limits));
-});
+test.for(networks.map((one) => [one.target, one] as const))(
+  "%s takes the same steps from each state",
+  ([, one]) => {
+    const limits = { ...UNLIMITED, states: 40 };
+    expect(byCompiled(modelOf(one), BATCHED["batched and compared"], limits)).toEqual(
+      byReference(modelOf(one), limits),
+    );
+  },
+);
 
 test("a search notices when WebAssembly leaves out a step", () => {
   vi.spyOn(StepRecords.prototype, "prepend").mockImplementation((_placed, _leaf, rest) => rest);
-  expect(ended(compiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(/mistake of the checker/);
+  expect(ended(compiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(
+    /mistake of the checker/,
+  );
 });
 
 test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table grows", (kind) => {
   const keep = vi.spyOn(Memo.prototype, "keep");
   const top = 150;
-  ended(compiledSearch(grid({ [kind]: { low: (s: Point) => s.x <= top } }, {}, top), BATCHED.batched));
+  ended(
+    compiledSearch(grid({ [kind]: { low: (s: Point) => s.x <= top } }, {}, top), BATCHED.batched),
+  );
   const memos = keep.mock.contexts.filter((_, call) => keep.mock.calls[call][1] === ANSWER.holds);
   const most = Math.max(...memos.map((memo) => memos.filter((other) => other === memo).length));
   // Tables grow at 26 entries, and at 103. There is one answer for each value of x.
@@ -101,7 +139,20 @@ const searched = (model: Model, pace: Pace, limits = UNLIMITED) => {
   const findings = search.findings.map(({ property, run }) => [property, JSON.stringify(run())]);
   const witnessed = [...search.witnessed].map(([name, { depth }]) => [name, depth]);
   const stored = hashOfWords(rows, 0, rows.length);
-  return { search, told: { came, states, generated, cut, taken, findings, witnessed, stored, ...search.coverage() } };
+  return {
+    search,
+    told: {
+      came,
+      states,
+      generated,
+      cut,
+      taken,
+      findings,
+      witnessed,
+      stored,
+      ...search.coverage(),
+    },
+  };
 };
 
 describe("rows", () => {
@@ -110,7 +161,9 @@ describe("rows", () => {
   const right = { guard: (s: Point) => s.x < 12, effect: (s: Draft) => void s.x++ };
   const up = { guard: (s: Point) => s.y < 12, effect: (s: Draft) => void s.y++ };
   const MISTAKES = {
-    "another change in the same state": { steps: { not: (s: Point, t: Point) => !(isThere(s) && t.y > s.y) } },
+    "another change in the same state": {
+      steps: { not: (s: Point, t: Point) => !(isThere(s) && t.y > s.y) },
+    },
     "the same change by another action": {
       actions: { right, again: right, up },
       steps: { not: (s: Point, _: Point, { name }: Step) => !(isThere(s) && name === "again") },
@@ -130,15 +183,18 @@ describe("rows", () => {
     expect(told).toEqual(searched(grid(parts), UNCOMPARED).told);
   });
 
-  test.for(["bits", "changeBits"])("do not hide a mistake where places are shared, for lack of %s", (few) => {
-    const usual = { ...ROWS };
-    onTestFinished(() => void Object.assign(ROWS, usual));
-    Object.assign(ROWS, { [few]: 1 });
-    for (const x of [5, 6, 7]) {
-      const not = (s: Point, t: Point) => s.x !== x || t.y === s.y || s.y !== 10;
-      expect(searched(grid({ steps: { not } }), pace).told.came).toBe("violated");
-    }
-  });
+  test.for(["bits", "changeBits"])(
+    "do not hide a mistake where places are shared, for lack of %s",
+    (few) => {
+      const usual = { ...ROWS };
+      onTestFinished(() => void Object.assign(ROWS, usual));
+      Object.assign(ROWS, { [few]: 1 });
+      for (const x of [5, 6, 7]) {
+        const not = (s: Point, t: Point) => s.x !== x || t.y === s.y || s.y !== 10;
+        expect(searched(grid({ steps: { not } }), pace).told.came).toBe("violated");
+      }
+    },
+  );
 
   test("answer in place of the table", () => {
     const asked = (pace: Pace) => {
@@ -174,14 +230,21 @@ test("WebAssembly begins once enough states are stored, though fewer are expande
 });
 
 test("WebAssembly goes on at once after a table has grown", () => {
-  const search = compiledSearch(modelOf(instance(twoPhaseCommit, { resourceManagers: 6 }), ["consistent"]), BATCHED.batched);
+  const search = compiledSearch(
+    modelOf(instance(twoPhaseCommit, { resourceManagers: 6 }), ["consistent"]),
+    BATCHED.batched,
+  );
   expect(ended(search)).toBe("exhausted");
   // Of 50,816 states. Before each growth, the last 256 places are filled state by state.
   expect(search.states - search.batched!()).toBeLessThan(2_500);
 });
 
 test("memos that outgrow their share of the memory are dropped, and the search is the same", () => {
-  const model = grid({ steps: { grows: (s: Point, t: Point) => t.x + t.y > s.x + s.y } }, {}, 2_000);
+  const model = grid(
+    { steps: { grows: (s: Point, t: Point) => t.x + t.y > s.x + s.y } },
+    {},
+    2_000,
+  );
   const limits = { states: isLarge ? 200_000 : 20_000, bytes: 12 * 2 ** 20 };
   const { search, told } = searched(model, BATCHED.batched, limits);
   expect(search.bytes).toBeLessThanOrEqual(limits.bytes);
@@ -189,21 +252,33 @@ test("memos that outgrow their share of the memory are dropped, and the search i
   expect(told).toEqual(searched(model, UNCOMPARED, limits).told);
 });
 
-test.runIf(isLarge).for(["invariants", "steps"])("one of the %s that is too broad for a tree is still checked", (kind) => {
-  const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 300_301 } }, {}, 400);
-  const { told } = searched(model, BATCHED.batched);
-  expect(told.came).toBe("violated");
-  expect(told).toEqual(searched(model, UNCOMPARED).told);
-});
+test.runIf(isLarge).for(["invariants", "steps"])(
+  "one of the %s that is too broad for a tree is still checked",
+  (kind) => {
+    const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 300_301 } }, {}, 400);
+    const { told } = searched(model, BATCHED.batched);
+    expect(told.came).toBe("violated");
+    expect(told).toEqual(searched(model, UNCOMPARED).told);
+  },
+);
 
 const modules = isLarge ? await Promise.all(catalogue.map(({ load }) => load())) : [];
-const all = modules.flatMap((exported) => Object.values(exported)) as (Instance<AnySpec> & { mutant?: string })[];
+const all = modules.flatMap((exported) => Object.values(exported)) as (Instance<AnySpec> & {
+  mutant?: string;
+})[];
 
 describe.runIf(isLarge)("the catalogue with its mutants, batched and compressed", () => {
   const instances = all.filter((one) => one?.kind === "instance");
-  test.for(instances.map((one) => [one.target, one.mutant ?? "", one] as const))("%s %s", ([, , one]) => {
-    const limits = { ...UNLIMITED, states: 10_000 };
-    const { told } = searched(modelOf(one), { ...BATCHED.batched, askedOnTrial: 200, rowsFrom: 0, isCompressed: true }, limits);
-    expect(told).toEqual(searched(modelOf(one), UNCOMPARED, limits).told);
-  });
+  test.for(instances.map((one) => [one.target, one.mutant ?? "", one] as const))(
+    "%s %s",
+    ([, , one]) => {
+      const limits = { ...UNLIMITED, states: 10_000 };
+      const { told } = searched(
+        modelOf(one),
+        { ...BATCHED.batched, askedOnTrial: 200, rowsFrom: 0, isCompressed: true },
+        limits,
+      );
+      expect(told).toEqual(searched(modelOf(one), UNCOMPARED, limits).told);
+    },
+  );
 });

@@ -18,7 +18,9 @@ const graphBy = (model: Model, search: Search, atPause = () => {}) => {
   while (ended(search, UNLIMITED, 0) === "violated" && search.queue > 0) search.goOn();
   const batched = search.batched?.() ?? 0;
   const texts: string[] = [];
-  const building = search.graph((action, args) => texts.push(stepText(model, model.actions[action], args)) - 1);
+  const building = search.graph(
+    (action, args) => texts.push(stepText(model, model.actions[action], args)) - 1,
+  );
   let step = building.next();
   for (; !step.done; step = building.next()) atPause();
   const { initial, offsets, targets, labels } = step.value.graph();
@@ -113,5 +115,7 @@ const live = (await catalogued(isLarge ? 20_000 : 120))
   .filter(({ liveness }) => liveness.length > 0);
 
 test.for(live.map((model) => [model.target, model] as const))("%s", ([, model]) => {
-  expect(graphBy(model, compiledSearch(model, BATCHED.batched)).graph).toEqual(graphBy(model, referenceSearch(model)).graph);
+  expect(graphBy(model, compiledSearch(model, BATCHED.batched)).graph).toEqual(
+    graphBy(model, referenceSearch(model)).graph,
+  );
 });

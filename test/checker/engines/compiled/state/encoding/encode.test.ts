@@ -17,7 +17,12 @@ const [node] = Node.values;
 const job = { type: "Job", from: node, to: node } as const;
 
 /** From two messages they are taken one by one, where there may be so many copies. */
-const jobs = (net: Loose, init: Loose, mayTake: (copies: number) => boolean, refines = {}): AnySpec =>
+const jobs = (
+  net: Loose,
+  init: Loose,
+  mayTake: (copies: number) => boolean,
+  refines = {},
+): AnySpec =>
   spec({
     name: "jobs",
     state: { net },
@@ -40,13 +45,23 @@ const bag = () => unordered({ ...ENDS, messages: { Job: {} } });
 const PRIORITIES = [0, 1].map((priority) => ({ ...job, priority }));
 
 test.each([
-  ["whose priorities it does not see", () => unordered({ ...ENDS, messages: { Job: { priority: range(0, 1) } } }), PRIORITIES],
+  [
+    "whose priorities it does not see",
+    () => unordered({ ...ENDS, messages: { Job: { priority: range(0, 1) } } }),
+    PRIORITIES,
+  ],
   ["in a queue", () => ordered({ ...ENDS, messages: { Job: {} } }), [job, job]],
   ["in a bag", bag, [job, job]],
 ])("two messages %s are two copies to a refined spec", async (_, net, init) => {
   const refining = (mayTake: (copies: number) => boolean) => {
     const other = instance(() => jobs(bag(), [job, job], mayTake), {});
-    return instance(() => jobs(net(), init, () => true, { other: refinement(other as Loose, ((s: Loose) => s) as Loose) }), {});
+    return instance(
+      () =>
+        jobs(net(), init, () => true, {
+          other: refinement(other as Loose, ((s: Loose) => s) as Loose),
+        }),
+      {},
+    );
   };
   for (const engine of ["compiled", "reference"] as const) {
     expect(

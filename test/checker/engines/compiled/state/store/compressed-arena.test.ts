@@ -2,7 +2,10 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
 import { compiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
-import { packed, unpack } from "../../../../../../checker/engines/compiled/state/store/packed-block.ts";
+import {
+  packed,
+  unpack,
+} from "../../../../../../checker/engines/compiled/state/store/packed-block.ts";
 import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../../specs/language/index.ts";
@@ -10,7 +13,14 @@ import { ended, UNCOMPARED } from "../../summary.ts";
 
 test("every row of a block comes back as it was", () => {
   const extremes = fc.constantFrom(-(2 ** 31), -1, 0, 2 ** 31 - 1);
-  const row = fc.tuple(fc.integer({ min: -3, max: 3 }), fc.integer(), fc.constant(7), extremes, fc.nat(), fc.constant(0));
+  const row = fc.tuple(
+    fc.integer({ min: -3, max: 3 }),
+    fc.integer(),
+    fc.constant(7),
+    extremes,
+    fc.nat(),
+    fc.constant(0),
+  );
   fc.assert(
     fc.property(fc.array(row, { minLength: 1, maxLength: 70, size: "max" }), (rows) => {
       const words = Int32Array.from(rows.flat());
@@ -29,15 +39,27 @@ test("a compressed search stores the same states with the same parents, in less 
   const [plain, compressed] = [false, true].map((isCompressed) => {
     const search = compiledSearch(modelOf(five), { ...UNCOMPARED, isCompressed });
     const came = ended(search);
-    return { bytes: search.bytes, told: [came, search.checkpoint!()!.rows(0, search.states).join(), search.coverage()] };
+    return {
+      bytes: search.bytes,
+      told: [came, search.checkpoint!()!.rows(0, search.states).join(), search.coverage()],
+    };
   });
   expect(compressed.told).toEqual(plain.told);
   expect(compressed.bytes).toBeLessThan(plain.bytes);
 });
 
 test("check takes the option, and refuses it with several workers", async () => {
-  const [plain, compressed] = [await check(five, { hash: true }), await check(five, { hash: true, compress: true })];
-  expect(compressed).toMatchObject({ verdict: "verified", states: 8_832, stateHash: plain.stateHash });
+  const [plain, compressed] = [
+    await check(five, { hash: true }),
+    await check(five, { hash: true, compress: true }),
+  ];
+  expect(compressed).toMatchObject({
+    verdict: "verified",
+    states: 8_832,
+    stateHash: plain.stateHash,
+  });
   expect(compressed.bytesPerState).toBeLessThan(plain.bytesPerState);
-  expect((await check(five, { compress: true, workers: 2 })).message).toMatch(/compress does not work with several workers/);
+  expect((await check(five, { compress: true, workers: 2 })).message).toMatch(
+    /compress does not work with several workers/,
+  );
 });

@@ -1,11 +1,20 @@
 // The index grows in place, and must find every state afterwards.
 import { describe, expect, test } from "vitest";
-import { integers, lengthened } from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
+import {
+  integers,
+  lengthened,
+} from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
 import { grownCapacity } from "../../../../../../checker/engines/compiled/state/store/arena-source.ts";
 import { tableSource } from "../../../../../../checker/engines/compiled/state/store/table-source.ts";
 
 const tableOf = (words: number, isIndexed: boolean) => {
-  const keeping = { isIndexed, isSymmetric: false, isShared: false, isCompressed: false, siftedFrom: 2 ** 30 };
+  const keeping = {
+    isIndexed,
+    isSymmetric: false,
+    isShared: false,
+    isCompressed: false,
+    siftedFrom: 2 ** 30,
+  };
   const source = `let ordinal = 0;
     ${tableSource({ words, bits: words * 32 - 1 } as never, keeping)}
     const put = (n) => { staged = 0; stage(${words === 1 ? "n" : "~n, n"}); };
@@ -14,7 +23,11 @@ const tableOf = (words: number, isIndexed: boolean) => {
       add(n) { put(n); insert(0, 0); return count; },
       get buffer() { return T.buffer; },
     };`;
-  return new Function("space", "lengthened", "grownCapacity", source)(integers, lengthened, grownCapacity);
+  return new Function("space", "lengthened", "grownCapacity", source)(
+    integers,
+    lengthened,
+    grownCapacity,
+  );
 };
 
 describe.each([
@@ -37,7 +50,8 @@ describe.each([
   test.for([0, 1, 2, 3])("finds states that were crowded out of quarter %i", (quarter) => {
     const table = tableOf(words, isIndexed);
     const states: number[] = [];
-    for (let n = 0; states.length < 11_500; n++) if (((table.hash(n) >>> 12) & 3) === quarter) states.push(n);
+    for (let n = 0; states.length < 11_500; n++)
+      if (((table.hash(n) >>> 12) & 3) === quarter) states.push(n);
     for (const n of [...states, ...states]) table.add(n);
     expect(table.add(states[0])).toBe(states.length);
   });

@@ -1,11 +1,21 @@
 import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 import { expect, test } from "vitest";
-import { growingIntegers, sharedIntegers } from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
-import { received, toSend } from "../../../../../../checker/engines/compiled/threads/workers/sent-memory.ts";
+import {
+  growingIntegers,
+  sharedIntegers,
+} from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
+import {
+  received,
+  toSend,
+} from "../../../../../../checker/engines/compiled/threads/workers/sent-memory.ts";
 
 // Pages that are not written take no memory.
 test("arrays of 4 GiB and more arrive whole, and are shared", () => {
-  const memory = { arena: sharedIntegers(2 ** 30 + 5), parents: growingIntegers(7), table: growingIntegers(2 ** 30) };
+  const memory = {
+    arena: sharedIntegers(2 ** 30 + 5),
+    parents: growingIntegers(7),
+    table: growingIntegers(2 ** 30),
+  };
   const { port1, port2 } = new MessageChannel();
   port1.postMessage(toSend(memory));
   const arrived = received(receiveMessageOnPort(port2)!.message);

@@ -48,8 +48,17 @@ const until = async (isSo: () => boolean) => {
   while (!isSo()) await pause();
 };
 
-const crewOf = (one: Instance<AnySpec>, threads: number, { properties, patience, pace = EARLY }: Options) =>
-  new ThreadCrew(threads - 1, { where: whereaboutsOf(one)!, properties, symmetry: undefined }, pace, patience);
+const crewOf = (
+  one: Instance<AnySpec>,
+  threads: number,
+  { properties, patience, pace = EARLY }: Options,
+) =>
+  new ThreadCrew(
+    threads - 1,
+    { where: whereaboutsOf(one)!, properties, symmetry: undefined },
+    pace,
+    patience,
+  );
 
 /** Tells when it is waited for, and who takes its place. */
 class Awaited extends ThreadCrew {
@@ -57,7 +66,12 @@ class Awaited extends ThreadCrew {
   readonly #again: () => ThreadCrew;
 
   constructor(one: Instance<AnySpec>, patience: number, replaced: (crew: Awaited) => void) {
-    super(1, { where: whereaboutsOf(one)!, properties: undefined, symmetry: undefined }, EARLY, patience);
+    super(
+      1,
+      { where: whereaboutsOf(one)!, properties: undefined, symmetry: undefined },
+      EARLY,
+      patience,
+    );
     this.#again = () => {
       const crew = new Awaited(one, patience, replaced);
       replaced(crew);
@@ -132,11 +146,23 @@ describe("what is told", () => {
   test("by two, with refinement, witnesses and what was never seen", () => agree(five, 2));
   test("of states wider than a word or two", () => agree(twoBallots, 2));
   // Its states lie in the index themselves, which becomes larger on the way.
-  test.for([2, 3, 4])("of some properties alone, by %i", (threads) => agree(six, threads, { properties: ["consistent"] }));
-  test.for([300, 3_000])("of windows that use the room for %i candidates many times over", (mostCandidates) =>
-    agree(six, 2, { pace: { ...EARLY, firstWindow: 4_096, shortWindow: Number.POSITIVE_INFINITY, mostCandidates } }),
+  test.for([2, 3, 4])("of some properties alone, by %i", (threads) =>
+    agree(six, threads, { properties: ["consistent"] }),
   );
-  test("of states up to symmetry", () => agree({ ...six, options: { ...six.options, symmetry: true } }, 2));
+  test.for([300, 3_000])(
+    "of windows that use the room for %i candidates many times over",
+    (mostCandidates) =>
+      agree(six, 2, {
+        pace: {
+          ...EARLY,
+          firstWindow: 4_096,
+          shortWindow: Number.POSITIVE_INFINITY,
+          mostCandidates,
+        },
+      }),
+  );
+  test("of states up to symmetry", () =>
+    agree({ ...six, options: { ...six.options, symmetry: true } }, 2));
   test("of a counterexample", () => agree(grids.violated, 3));
   test("of a mutant", () => agree(commitsEarly, 2));
   test.for([100, 1_000, 4_097])("of a search that stops at %i states", (states) =>
@@ -158,7 +184,11 @@ describe("threads that fail", () => {
 
   test("one that never comes back is left, and its share done again", async () => {
     const found = await searched(grids.holding, 2, { patience: 2_000 });
-    expect(found).toMatchObject({ came: "exhausted", states: 5 ** 5, threads: { threads: 1, alone: { why: "stuck" } } });
+    expect(found).toMatchObject({
+      came: "exhausted",
+      states: 5 ** 5,
+      threads: { threads: 1, alone: { why: "stuck" } },
+    });
   });
 
   test("one that did not come back once is replaced, and all go on", async () => {
@@ -202,15 +232,27 @@ describe("a check", () => {
   test("says how many searched, and why no more", async () => {
     expect(await workersOf(six)).toBeUndefined();
     expect(await workersOf(two, { workers: 1 })).toBeUndefined();
-    expect(await workersOf(two, { workers: 2 })).toEqual({ asked: 2, used: 1, alone: { why: "short" } });
+    expect(await workersOf(two, { workers: 2 })).toEqual({
+      asked: 2,
+      used: 1,
+      alone: { why: "short" },
+    });
     expect(await workersOf(two, { workers: 2, engine: "reference" })).toEqual({
       asked: 2,
       used: 1,
       alone: { why: "reference" },
     });
     const unaddressed = instance(twoPhaseCommit, { resourceManagers: 2 });
-    expect(await workersOf(unaddressed, { workers: 2 })).toEqual({ asked: 2, used: 1, alone: { why: "unaddressed" } });
-    expect(await workersOf(grids.functional, { workers: 2 })).toEqual({ asked: 2, used: 1, alone: { why: "uncloneable" } });
+    expect(await workersOf(unaddressed, { workers: 2 })).toEqual({
+      asked: 2,
+      used: 1,
+      alone: { why: "unaddressed" },
+    });
+    expect(await workersOf(grids.functional, { workers: 2 })).toEqual({
+      asked: 2,
+      used: 1,
+      alone: { why: "uncloneable" },
+    });
   });
 
   test("is interrupted, and leaves no thread behind", async () => {
