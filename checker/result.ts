@@ -20,6 +20,7 @@ export type Alone =
     }
   | { readonly why: "unbuilt"; readonly message: string };
 
+export type { Verdict };
 
 /** A value as JSON: ids by name (`"rm1"`), sets and bags as sorted lists, maps as objects by key. */
 export type Json =
