@@ -3,6 +3,7 @@ import type { Model } from "../../../model/definition/model.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
 import type { Frames } from "../memo/frames.ts";
 import type { Meter } from "../memo/meter.ts";
+import type { StepTaker } from "../memo/traced-actions.ts";
 import { growingIntegers, integers, lengthened } from "../state/encoding/arrays.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { grownCapacity } from "../state/store/arena-source.ts";
@@ -14,7 +15,7 @@ import type { Listener } from "./listener.ts";
 import type { Questions } from "./questions.ts";
 import type { WindowKernel } from "./window-kernel.ts";
 
-export interface Kernel {
+export interface Kernel extends StepTaker {
   /** Inserts the state in CURRENT as an initial one, which has its place among those; the index, and whether it is new. */
   start(ordinal?: number): { readonly index: number; readonly isNew: boolean };
   /** Expands up to so many states before `end`, and stops early when a table is about to grow. */
@@ -45,8 +46,6 @@ export interface Kernel {
   readonly isHalfExpanded: boolean;
   readonly count: number;
   readonly head: number;
-  /** The action whose recipe ran last; -1 when it was a property. */
-  at: number;
   /** Puts other ways of taking all steps from the state at hand in place of running the recipes. The recorded ones call `done`. */
   takeStepsBy(steps: () => void, recorded?: () => void): void;
   /** Has states expanded in batches from now on, or no longer. */
@@ -58,22 +57,8 @@ export interface Kernel {
   codePredicates(): void;
   /** What the properties and bounds took. */
   predicateMeters(): readonly Meter[];
-  /**
-   * Puts a successor among those to be inserted; its words are the arguments, when a state has few, and then the properties that
-   * are asked of it: all, unless it is told.
-   */
-  readonly stage: (...wordsAndAsked: number[]) => void;
   /** Which properties are asked after a step. */
   readonly frames: Frames;
-  /** Counts steps that were staged without `done`. */
-  tookSteps(action: number, count: number, isLive: boolean): void;
-  /** Counts the current step for the networks that dropped a message in it. To be called before `done`. */
-  countLosses(): void;
-  /** Of each action: its recipes run for all arguments, and what follows one step that it took. */
-  readonly untraced: readonly (() => void)[];
-  readonly done: readonly ((step: { readonly name: string; readonly args: object }) => void)[];
-  /** Of each action, the place of its first condition among all. */
-  readonly firstCondition: readonly number[];
   /** All that is allocated, once so many states are stored in what there is. */
   bytes(stored?: number): number;
   bytesGrown(): number;
@@ -81,9 +66,6 @@ export interface Kernel {
   /** The steps cut by each `within`, and then those that lost a message in each lossy network. */
   readonly withinCut: Float64Array;
   readonly allowCut: Float64Array;
-  /** Of each condition, in order of actions: whether it was ever false, and ever true. */
-  readonly falsified: Uint8Array;
-  readonly evaluated: Uint8Array;
   readonly premisesHeld: Uint8Array;
   /** Of a kernel that shares its table with those of other threads. */
   readonly window: WindowKernel | undefined;

@@ -5,7 +5,6 @@ import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { positionOf } from "../../../model/definition/positions.ts";
 import { stepText } from "../../../model/semantics/step-text.ts";
-import type { Kernel } from "../kernel/kernel.ts";
 import { forget, LOADED, writeBack } from "../state/accessors/array-faces.ts";
 import { facesOf } from "../state/accessors/faces.ts";
 import { QueueHeads, type Receivable } from "../state/accessors/queue-heads.ts";
@@ -45,19 +44,34 @@ export type Verify = (
   after: Int32Array | undefined,
 ) => void;
 
-/** What takes the steps: a search's kernel, or whoever has another use for them. */
-export type StepTaker = Pick<
-  Kernel,
-  | "at"
-  | "countLosses"
-  | "done"
-  | "evaluated"
-  | "falsified"
-  | "firstCondition"
-  | "stage"
-  | "tookSteps"
-  | "untraced"
-> & { readonly frames?: Frames; readonly head?: number };
+/** Receives the steps that memoized actions take. The kernel is one; the simulator has its own. */
+export interface StepTaker {
+  /** Index of the action that ran last, or -1 if a property did. Errors are attributed to it. */
+  at: number;
+  /** For each action, a function that runs its guard and effect for all arguments, with no memo. */
+  readonly untraced: readonly (() => void)[];
+  /** For each action, a function that counts, checks, stages and undoes the step just applied. */
+  readonly done: readonly ((step: { readonly name: string; readonly args: object }) => void)[];
+  /**
+   * Queues a successor for insertion. The arguments are its words, if a state has few, and then a
+   * bit mask of the properties to evaluate on it, which defaults to all.
+   */
+  readonly stage: (...wordsAndDirty: number[]) => void;
+  /** Counts steps that were passed straight to `stage`. */
+  tookSteps(action: number, count: number, isLive: boolean): void;
+  /** Counts the current step for each network that dropped a message. Call it before finishing. */
+  countLosses(): void;
+  /** For each action, the index of its first guard condition in `falsified` and `evaluated`. */
+  readonly firstCondition: readonly number[];
+  /** For each guard condition, 1 if it was ever false. */
+  readonly falsified: Uint8Array;
+  /** For each guard condition, 1 if it was ever true. */
+  readonly evaluated: Uint8Array;
+  /** Tells which properties a step can affect. Without it, every step affects all of them. */
+  readonly frames?: Frames;
+  /** The number of states expanded so far, which is used to decide whether memoizing pays. */
+  readonly head?: number;
+}
 
 export class TracedActions implements Recipes {
   readonly #model: Model;
