@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { replaceableCoordinator, replaceableStore } from "../commit/two-phase-commit/commit.ts";
 import { commitConfig } from "../commit/two-phase-commit/config.ts";
 import { commitSettings } from "../commit/two-phase-commit/embedded.ts";
-import { words } from "../commit/two-phase-commit/words.ts";
+import { commitSchema } from "../commit/two-phase-commit/words.ts";
 import { valuesOf } from "../kit/flags.ts";
 import { nodeOptions } from "../kit/node-options.ts";
 import type { FieldTypes } from "../kit/schema.ts";
@@ -13,7 +13,7 @@ import type { RunCommitFlags } from "./node-options.ts";
 import { required } from "./required.ts";
 import { serve } from "./serve.ts";
 
-const { participants: _participants, ...settings } = words.config;
+const { participants: _participants, ...settings } = commitSchema.config;
 
 /** The settings that become flags. The participants come from `--peers`. */
 export const commitFields: FieldTypes = settings;

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { match, P } from "ts-pattern";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { commit } from "../commit/two-phase-commit/commit.ts";
-import type { Outcome, Place } from "../commit/two-phase-commit/messages.ts";
+import type { AccountRef, Outcome } from "../commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../commit/two-phase-commit/protocol.ts";
 import { isResult } from "../commit/two-phase-commit/wire.ts";
 import { ask } from "./ask.ts";
@@ -57,7 +57,7 @@ export const transferCommand = async (
 };
 
 /** A store's name has no slash; an account's may. */
-const placeIn = (option: string, text: string): Place => {
+const placeIn = (option: string, text: string): AccountRef => {
   const [, store, account] = /^([^/]+)\/(.+)$/.exec(text) ?? [];
   if (store !== undefined) return { store, account };
   throw new SpecError(
@@ -68,4 +68,4 @@ const placeIn = (option: string, text: string): Place => {
 const abortText = ({ reason, store }: Extract<Outcome, { type: "aborted" }>): string =>
   `aborted, nothing was moved: ${reason}${store === null ? "" : ` at ${store}`}`;
 
-const textOf = ({ store, account }: Place): string => `${store}/${account}`;
+const textOf = ({ store, account }: AccountRef): string => `${store}/${account}`;

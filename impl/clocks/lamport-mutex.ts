@@ -36,7 +36,7 @@ const process = z.object({
   peers: z.record(nodeName, peer),
 });
 
-const words = schema({
+const lamportMutexSchema = schema({
   config: {
     again: interval(200, 400).describe("milliseconds after which a message is sent again"),
     patience: interval(5_000, 5_000).describe("milliseconds after which acquire answers `waiting`"),
@@ -73,10 +73,10 @@ export interface LamportMutexState {
   /** Lost in a crash. */
   waiting: { readonly owner: string; readonly request: RequestId }[];
 }
-type Member = Node<typeof words, LamportMutexState>;
+type MutexNode = Node<typeof lamportMutexSchema, LamportMutexState>;
 
 export const lamportMutex = protocol(
-  { name: "lamport-mutex", version: 1, schema: words },
+  { name: "lamport-mutex", version: 1, schema: lamportMutexSchema },
   {
     initial: ({ nodes }, self): LamportMutexState => {
       const others = nodes.filter((id) => id !== self);
@@ -96,7 +96,7 @@ export const lamportMutex = protocol(
       };
     },
     start: (node) => {
-      proceed(node);
+      advance(node);
       node.expireIn({ type: "again" }, node.config.again);
     },
 
@@ -106,7 +106,7 @@ export const lamportMutex = protocol(
       },
       Asked: ({ process }) => {
         process.request = process.clock;
-        tellAll(process, { type: "Request", clock: process.clock });
+        enqueueForAll(process, { type: "Request", clock: process.clock });
       },
       Received: ({ process }, { from, letter }) => {
         const peer = process.peers[from];
@@ -127,7 +127,7 @@ export const lamportMutex = protocol(
         process.request = 0;
         process.line.shift();
         for (const peer of Object.values(process.peers)) peer.acknowledged = false;
-        tellAll(process, { type: "Release" });
+        enqueueForAll(process, { type: "Release" });
       },
       Checkpoint: (state, { process }) => {
         state.process = process;
@@ -141,18 +141,18 @@ export const lamportMutex = protocol(
         if (!process.line.includes(owner))
           node.append({ type: "Line", line: [...process.line, owner] });
         waiting.push({ owner, request });
-        node.expireIn(patienceOf(request), node.config.patience);
-        if (proceed(node)) postAll(node);
+        node.expireIn(waitTimer(request), node.config.patience);
+        if (advance(node)) sendAllOutboxes(node);
       },
       release: (node, { owner }, request) => {
         const { critical, line } = node.state.process;
         if (critical && line[0] === owner) node.append({ type: "Left" });
         else if (line.includes(owner))
           node.append({ type: "Line", line: line.filter((one) => one !== owner) });
-        answer(node, (one) => one.owner === owner, "released");
+        replyToWaiting(node, (one) => one.owner === owner, "released");
         node.reply(request, { type: "released" });
-        proceed(node);
-        postAll(node);
+        advance(node);
+        sendAllOutboxes(node);
       },
     },
 
@@ -162,8 +162,8 @@ export const lamportMutex = protocol(
         const fresh = letters.slice(peer.received - after);
         for (const letter of fresh) node.append({ type: "Received", from, letter });
         node.send(from, { type: "Confirmed", count: peer.received });
-        if (proceed(node)) postAll(node);
-        else if (fresh.some(({ type }) => type === "Request")) post(node, from);
+        if (advance(node)) sendAllOutboxes(node);
+        else if (fresh.some(({ type }) => type === "Request")) sendOutbox(node, from);
       },
       // This needs no record: after a restart the letters are sent and confirmed again.
       Confirmed: ({ state }, { count }, from) => {
@@ -176,11 +176,11 @@ export const lamportMutex = protocol(
 
     expire: {
       again: (node) => {
-        postAll(node);
+        sendAllOutboxes(node);
         node.expireIn({ type: "again" }, node.config.again);
       },
       patience: (node, { session, seq }) =>
-        answer(
+        replyToWaiting(
           node,
           ({ request }) => request.session === session && request.seq === seq,
           "waiting",
@@ -193,49 +193,49 @@ export const lamportMutex = protocol(
   },
 );
 
-const patienceOf = ({ session, seq }: RequestId) => ({ type: "patience", session, seq }) as const;
+const waitTimer = ({ session, seq }: RequestId) => ({ type: "patience", session, seq }) as const;
 
-const tellAll = ({ peers }: Process, letter: Letter): void => {
+const enqueueForAll = ({ peers }: Process, letter: Letter): void => {
   for (const { outbox } of Object.values(peers)) outbox.push({ ...letter });
 };
 
-const post = (node: Member, to: string): void => {
+const sendOutbox = (node: MutexNode, to: string): void => {
   const { confirmed, outbox } = node.state.process.peers[to];
   if (outbox.length > 0) node.send(to, { type: "Letters", after: confirmed, letters: outbox });
 };
 
-const postAll = (node: Member): void => {
-  for (const to of Object.keys(node.state.process.peers)) post(node, to);
+const sendAllOutboxes = (node: MutexNode): void => {
+  for (const to of Object.keys(node.state.process.peers)) sendOutbox(node, to);
 };
 
-const mayEnter = ({ request: own, peers }: Process, self: string): boolean =>
+const canEnter = ({ request: own, peers }: Process, self: string): boolean =>
   Object.entries(peers).every(
     ([id, { acknowledged, request }]) =>
       acknowledged && (request === 0 || own < request || (own === request && self < id)),
   );
 
 /** Asks and enters as far as it can. Says whether there are new letters. */
-const proceed = (node: Member): boolean => {
+const advance = (node: MutexNode): boolean => {
   const { process } = node.state;
   const asks = process.request === 0 && process.line.length > 0;
   if (asks) node.append({ type: "Asked" });
-  if (process.request > 0 && !process.critical && mayEnter(process, node.self))
+  if (process.request > 0 && !process.critical && canEnter(process, node.self))
     node.append({ type: "Entered" });
   // A request cannot be taken back. If its clients have given up, the node leaves at once.
   const leaves = process.critical && process.line.length === 0;
   if (leaves) node.append({ type: "Left" });
-  if (process.critical) answer(node, ({ owner }) => owner === process.line[0], "granted");
+  if (process.critical) replyToWaiting(node, ({ owner }) => owner === process.line[0], "granted");
   return asks || leaves;
 };
 
-const answer = (
-  node: Member,
+const replyToWaiting = (
+  node: MutexNode,
   isMeant: (one: LamportMutexState["waiting"][number]) => boolean,
   type: "granted" | "waiting" | "released",
 ): void => {
   const { state } = node;
   for (const { request } of state.waiting.filter(isMeant)) {
-    node.cancel(patienceOf(request));
+    node.cancel(waitTimer(request));
     node.reply(request, { type });
   }
   state.waiting = state.waiting.filter((one) => !isMeant(one));

@@ -33,7 +33,7 @@ export interface UncertainClock {
 
 /** @throws RangeError if the uncertainty is not a number of milliseconds. */
 export const uncertainClock = (options: UncertainClockOptions): UncertainClock => {
-  const { uncertainty, now: read = Date.now, sleep = timer } = options;
+  const { uncertainty, now: read = Date.now, sleep = sleepWithTimer } = options;
   if (!(uncertainty >= 0 && uncertainty < Number.POSITIVE_INFINITY))
     throw new RangeError(
       `uncertainty: expected a number of milliseconds, at least 0, got ${uncertainty}`,
@@ -56,5 +56,5 @@ export const uncertainClock = (options: UncertainClockOptions): UncertainClock =
   };
 };
 
-const timer = (milliseconds: number): Promise<void> =>
+const sleepWithTimer = (milliseconds: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, milliseconds));

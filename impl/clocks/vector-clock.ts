@@ -14,7 +14,7 @@ export type VectorStamp = Readonly<Record<string, number>>;
 /** What every node has before its first event. */
 const start: VectorStamp = {};
 
-const countOf = (stamp: VectorStamp, node: string): number =>
+const getCount = (stamp: VectorStamp, node: string): number =>
   Object.hasOwn(stamp, node) ? stamp[node] : 0;
 
 /** A stamp that is after both, or equal to the later one. */
@@ -22,12 +22,12 @@ const merge = (one: VectorStamp, other: VectorStamp): VectorStamp =>
   Object.fromEntries(
     Object.keys({ ...one, ...other })
       .sort()
-      .map((node) => [node, Math.max(countOf(one, node), countOf(other, node))]),
+      .map((node) => [node, Math.max(getCount(one, node), getCount(other, node))]),
   );
 
 /** The stamp of the node's next event: after its last one, and after that of the message received, if there is one. */
 const next = (last: VectorStamp, node: string, received: VectorStamp = start): VectorStamp =>
-  merge(merge(last, received), { [node]: countOf(last, node) + 1 });
+  merge(merge(last, received), { [node]: getCount(last, node) + 1 });
 
 /** How the first event is related to the second one. */
 const compare = (
@@ -35,8 +35,8 @@ const compare = (
   other: VectorStamp,
 ): "before" | "after" | "equal" | "concurrent" => {
   const nodes = Object.keys({ ...one, ...other });
-  const isLess = nodes.some((node) => countOf(one, node) < countOf(other, node));
-  const isGreater = nodes.some((node) => countOf(one, node) > countOf(other, node));
+  const isLess = nodes.some((node) => getCount(one, node) < getCount(other, node));
+  const isGreater = nodes.some((node) => getCount(one, node) > getCount(other, node));
   if (isLess) return isGreater ? "concurrent" : "before";
   return isGreater ? "after" : "equal";
 };

@@ -1,7 +1,7 @@
 // The disks of the sites, for one transaction, seen as specs/commit/paxos-commit-faults.ts. Leaders are not observed.
 import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import { type Ballot, first } from "../consensus/ballot.ts";
+import { type Ballot, ZERO_BALLOT } from "../consensus/ballot.ts";
 import type { Words } from "../kit/core-of.ts";
 import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../runtime/cluster.ts";
@@ -29,7 +29,7 @@ export const paxosCommitMapping = (
           // A site that knows the outcome drops what it has accepted. The spec keeps it.
           const { records } =
             cluster.nodes[nodes[spec.state.acceptor.keys.values.indexOf(id)]].disk;
-          const mbal = numberOf(records.findLast((record) => "bal" in record)?.bal ?? first);
+          const mbal = numberOf(records.findLast((record) => "bal" in record)?.bal ?? ZERO_BALLOT);
           const votes = records.filter((record) => record.type === "Accepted");
           return {
             up: true,

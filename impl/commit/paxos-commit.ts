@@ -12,7 +12,7 @@
  *             at once. Outcomes are kept for ever.
  */
 import { z } from "zod";
-import { type Ballot, ballot, first, isBefore, isSame } from "../consensus/ballot.ts";
+import { type Ballot, ballot, isBefore, isSame, ZERO_BALLOT } from "../consensus/ballot.ts";
 import { dictionary, interval, name } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema, type Union } from "../kit/schema.ts";
@@ -25,7 +25,7 @@ const values = z.record(z.string(), vote);
 const reports = z.record(z.string(), z.object({ bal: ballot, val: vote }));
 type Vote = z.infer<typeof vote>;
 
-const words = schema({
+const paxosCommitSchema = schema({
   config: {
     patience: interval(3_000, 5_000).describe(
       "milliseconds after which a site that waits asks for a decision",
@@ -71,10 +71,10 @@ interface Transaction {
 }
 
 export type PaxosCommitState = Record<string, Transaction>;
-type Site = Node<typeof words, PaxosCommitState>;
+type PaxosCommitNode = Node<typeof paxosCommitSchema, PaxosCommitState>;
 
 export const paxosCommit = protocol(
-  { name: "paxos-commit", version: 1, schema: words },
+  { name: "paxos-commit", version: 1, schema: paxosCommitSchema },
   {
     initial: (): PaxosCommitState => dictionary(),
     start: (node) => {
@@ -85,23 +85,23 @@ export const paxosCommit = protocol(
 
     apply: {
       Voted: (state, { transaction, vote }) => {
-        at(state, transaction).vote = vote;
+        ensureTransaction(state, transaction).vote = vote;
       },
       Promised: (state, { transaction, bal }) => {
-        at(state, transaction).mbal = bal;
+        ensureTransaction(state, transaction).mbal = bal;
       },
       Accepted: (state, { transaction, bal, values }) => {
-        const one = at(state, transaction);
+        const one = ensureTransaction(state, transaction);
         // The votes of a checkpoint may be older than the last promise.
         if (isBefore(one.mbal, bal)) one.mbal = bal;
         for (const [rm, val] of Object.entries(values)) one.accepted[rm] = { bal, val };
       },
       Decided: (state, { transaction, outcome }) => {
-        const { vote, waiting } = at(state, transaction);
-        state[transaction] = { ...unknown(), vote, outcome, waiting };
+        const { vote, waiting } = ensureTransaction(state, transaction);
+        state[transaction] = { ...createTransaction(), vote, outcome, waiting };
       },
     },
-    ...inParts<PaxosCommitState, Union<(typeof words)["records"]>>({
+    ...inParts<PaxosCommitState, Union<(typeof paxosCommitSchema)["records"]>>({
       first: () => [],
       names: Object.keys,
       *part(state, transaction) {
@@ -115,21 +115,22 @@ export const paxosCommit = protocol(
     }),
 
     serve: {
-      prepare: (node, { transaction }, request) => propose(node, transaction, "prepared", request),
-      abort: (node, { transaction }, request) => propose(node, transaction, "aborted", request),
+      prepare: (node, { transaction }, request) =>
+        proposeVote(node, transaction, "prepared", request),
+      abort: (node, { transaction }, request) => proposeVote(node, transaction, "aborted", request),
     },
 
     receive: {
       // Acceptors.
       Phase1a: (node, { transaction, bal }, from) => {
-        const { mbal, accepted, outcome } = at(node.state, transaction);
+        const { mbal, accepted, outcome } = ensureTransaction(node.state, transaction);
         if (outcome !== null) return node.send(from, { type: "Decided", transaction, outcome });
         if (isBefore(bal, mbal)) return;
         if (!isSame(bal, mbal)) node.append({ type: "Promised", transaction, bal });
         node.send(from, { type: "Phase1b", transaction, bal, reports: accepted });
       },
       Phase2a: (node, { transaction, bal, values }, from) => {
-        const { mbal, outcome } = at(node.state, transaction);
+        const { mbal, outcome } = ensureTransaction(node.state, transaction);
         if (outcome !== null) return node.send(from, { type: "Decided", transaction, outcome });
         if (isBefore(bal, mbal)) return;
         node.append({ type: "Accepted", transaction, bal, values });
@@ -138,21 +139,21 @@ export const paxosCommit = protocol(
 
       // The leader of a greater ballot.
       Phase1b: (node, { transaction, bal, reports }, from) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         if (one.leads === null || !isSame(one.leads.bal, bal)) return;
         one.leads.promises[from] = reports;
         const promises = Object.values(one.leads.promises);
         if (promises.length <= node.config.nodes.length / 2) return;
         one.leads = null;
         const values = Object.fromEntries(
-          node.config.nodes.map((rm) => [rm, safeFor(rm, promises)]),
+          node.config.nodes.map((rm) => [rm, pickSafeVote(rm, promises)]),
         );
         node.sendAll(node.config.nodes, { type: "Phase2a", transaction, bal, values });
       },
 
       // Everyone learns the outcome.
       Phase2b: (node, { transaction, bal, values }, from) => {
-        const { heard, outcome } = at(node.state, transaction);
+        const { heard, outcome } = ensureTransaction(node.state, transaction);
         if (outcome !== null) return;
         for (const [rm, val] of Object.entries(values)) {
           if (heard[rm] === undefined || isBefore(heard[rm].bal, bal))
@@ -168,14 +169,15 @@ export const paxosCommit = protocol(
         else if (chosen.every((val) => val === "prepared")) decide(node, transaction, "committed");
       },
       Decided: (node, { transaction, outcome }) => {
-        if (at(node.state, transaction).outcome === null) decide(node, transaction, outcome);
+        if (ensureTransaction(node.state, transaction).outcome === null)
+          decide(node, transaction, outcome);
       },
     },
 
     expire: {
       /** Phase 1 of a greater ballot. */
       patience: (node, { transaction }) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         if (one.outcome !== null) return;
         const bal = { round: one.mbal.round + 1, leader: node.self };
         // On disk before anybody hears of it: after a crash this node must not lead the same ballot again.
@@ -198,18 +200,31 @@ export const paxosCommit = protocol(
   },
 );
 
-const unknown = (): Transaction => ({
-  ...{ vote: null, outcome: null, mbal: first, accepted: {}, waiting: [], heard: {}, leads: null },
+const createTransaction = (): Transaction => ({
+  ...{
+    vote: null,
+    outcome: null,
+    mbal: ZERO_BALLOT,
+    accepted: {},
+    waiting: [],
+    heard: {},
+    leads: null,
+  },
 });
 
-const at = (state: PaxosCommitState, transaction: string): Transaction => {
-  state[transaction] ??= unknown();
+const ensureTransaction = (state: PaxosCommitState, transaction: string): Transaction => {
+  state[transaction] ??= createTransaction();
   return state[transaction];
 };
 
 /** The site's vote, in ballot 0. The first one counts. */
-const propose = (node: Site, transaction: string, vote: Vote, request: RequestId): void => {
-  const one = at(node.state, transaction);
+const proposeVote = (
+  node: PaxosCommitNode,
+  transaction: string,
+  vote: Vote,
+  request: RequestId,
+): void => {
+  const one = ensureTransaction(node.state, transaction);
   if (one.outcome !== null) return node.reply(request, { type: one.outcome });
   one.waiting.push(request);
   if (one.vote !== null) return;
@@ -218,13 +233,13 @@ const propose = (node: Site, transaction: string, vote: Vote, request: RequestId
   node.sendAll(node.config.nodes, {
     type: "Phase2a",
     transaction,
-    bal: first,
+    bal: ZERO_BALLOT,
     values: { [node.self]: vote },
   });
 };
 
 /** What may have been chosen for a site: the latest vote that is reported. If there is none, nothing has. */
-const safeFor = (rm: string, promises: readonly z.infer<typeof reports>[]): Vote => {
+const pickSafeVote = (rm: string, promises: readonly z.infer<typeof reports>[]): Vote => {
   const votes = promises.flatMap((each) => (each[rm] === undefined ? [] : [each[rm]]));
   return (
     votes.reduce((latest, one) => (isBefore(latest.bal, one.bal) ? one : latest), votes[0])?.val ??
@@ -232,7 +247,11 @@ const safeFor = (rm: string, promises: readonly z.infer<typeof reports>[]): Vote
   );
 };
 
-const decide = (node: Site, transaction: string, outcome: "committed" | "aborted"): void => {
+const decide = (
+  node: PaxosCommitNode,
+  transaction: string,
+  outcome: "committed" | "aborted",
+): void => {
   node.append({ type: "Decided", transaction, outcome });
   node.cancel({ type: "patience", transaction });
   for (const request of node.state[transaction].waiting) node.reply(request, { type: outcome });

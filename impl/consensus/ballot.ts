@@ -9,7 +9,7 @@ export interface Ballot {
 
 export const ballot: z.ZodType<Ballot> = z.object({ round: natural, leader: z.string() });
 /** Before all others. */
-export const first: Ballot = { round: 0, leader: "" };
+export const ZERO_BALLOT: Ballot = { round: 0, leader: "" };
 
 export const isBefore = (a: Ballot, b: Ballot): boolean =>
   a.round < b.round || (a.round === b.round && a.leader < b.leader);

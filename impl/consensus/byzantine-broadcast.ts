@@ -19,7 +19,7 @@ const value = text(65_536);
 /** Each sender names its broadcasts. Under one name it broadcasts one value. */
 const broadcast = { sender: node, name: name() };
 
-const words = schema({
+const broadcastSchema = schema({
   config: {
     again: interval(500, 1_000).describe(
       "milliseconds after which nodes that were not heard are asked again",
@@ -59,10 +59,10 @@ interface Broadcast {
 }
 
 export type ByzantineBroadcastState = Record<string, Broadcast>;
-type Member = Node<typeof words, ByzantineBroadcastState>;
+type BroadcastNode = Node<typeof broadcastSchema, ByzantineBroadcastState>;
 
 export const byzantineBroadcast = protocol(
-  { name: "byzantine-broadcast", version: 1, schema: words },
+  { name: "byzantine-broadcast", version: 1, schema: broadcastSchema },
   {
     initial: (): ByzantineBroadcastState => dictionary(),
     start: (node) => {
@@ -72,16 +72,16 @@ export const byzantineBroadcast = protocol(
 
     apply: {
       Echoed: (state, { sender, name, value }) => {
-        entry(state, sender, name).echoed = value;
+        ensureBroadcast(state, sender, name).echoed = value;
       },
       BecameReady: (state, { sender, name, value }) => {
-        entry(state, sender, name).ready = value;
+        ensureBroadcast(state, sender, name).ready = value;
       },
       Delivered: (state, { sender, name, value }) => {
-        entry(state, sender, name).delivered = value;
+        ensureBroadcast(state, sender, name).delivered = value;
       },
     },
-    ...inParts<ByzantineBroadcastState, Union<(typeof words)["records"]>>({
+    ...inParts<ByzantineBroadcastState, Union<(typeof broadcastSchema)["records"]>>({
       first: () => [],
       names: Object.keys,
       *part(state, id) {
@@ -95,7 +95,7 @@ export const byzantineBroadcast = protocol(
     serve: {
       /** Answered once this node has delivered it. */
       broadcast: (node, { name, value }, request) => {
-        const one = at(node, node.self, name);
+        const one = trackBroadcast(node, node.self, name);
         if (one.delivered !== null)
           return node.reply(request, { type: "delivered", value: one.delivered });
         one.waiting.push(request);
@@ -103,7 +103,7 @@ export const byzantineBroadcast = protocol(
         node.sendAll(node.config.nodes, { type: "Send", name, value: one.echoed ?? value });
       },
       read: (node, { sender, name }, request) => {
-        const delivered = node.state[idOf(sender, name)]?.delivered ?? null;
+        const delivered = node.state[broadcastKey(sender, name)]?.delivered ?? null;
         node.reply(
           request,
           delivered === null ? { type: "nothing" } : { type: "delivered", value: delivered },
@@ -113,21 +113,21 @@ export const byzantineBroadcast = protocol(
 
     receive: {
       Send: (node, { name, value }, from) => {
-        const one = at(node, from, name);
+        const one = trackBroadcast(node, from, name);
         if (one.echoed === null) echo(node, one, value);
       },
       Echo: (node, { sender, name, value }, from) => {
-        const one = at(node, sender, name);
+        const one = trackBroadcast(node, sender, name);
         one.echoes[from] ??= value;
         advance(node, one, value);
       },
       Ready: (node, { sender, name, value }, from) => {
-        const one = at(node, sender, name);
+        const one = trackBroadcast(node, sender, name);
         one.readies[from] ??= value;
         advance(node, one, value);
       },
       Ask: (node, { sender, name }, from) => {
-        const { echoed, ready } = at(node, sender, name);
+        const { echoed, ready } = trackBroadcast(node, sender, name);
         if (echoed !== null && sender === node.self)
           node.send(from, { type: "Send", name, value: echoed });
         if (echoed !== null) node.send(from, { type: "Echo", sender, name, value: echoed });
@@ -138,7 +138,7 @@ export const byzantineBroadcast = protocol(
     expire: {
       /** Until every node is ready. So those hear of the broadcast, too, that have missed all messages so far. */
       again: (node, { sender, name }) => {
-        const { readies } = at(node, sender, name);
+        const { readies } = trackBroadcast(node, sender, name);
         const missing = node.config.nodes.filter((one) => readies[one] === undefined);
         if (missing.length === 0) return;
         node.sendAll(missing, { type: "Ask", sender, name });
@@ -155,29 +155,33 @@ export const byzantineBroadcast = protocol(
   },
 );
 
-const idOf = (sender: string, name: string): string => JSON.stringify([sender, name]);
+const broadcastKey = (sender: string, name: string): string => JSON.stringify([sender, name]);
 
-const entry = (state: ByzantineBroadcastState, sender: string, name: string): Broadcast => {
-  state[idOf(sender, name)] ??= {
+const ensureBroadcast = (
+  state: ByzantineBroadcastState,
+  sender: string,
+  name: string,
+): Broadcast => {
+  state[broadcastKey(sender, name)] ??= {
     ...{ sender, name, echoed: null, ready: null, delivered: null },
     ...{ echoes: dictionary(), readies: dictionary(), waiting: [] },
   };
-  return state[idOf(sender, name)];
+  return state[broadcastKey(sender, name)];
 };
 
-const at = (node: Member, sender: string, name: string): Broadcast => {
-  if (node.state[idOf(sender, name)] === undefined)
+const trackBroadcast = (node: BroadcastNode, sender: string, name: string): Broadcast => {
+  if (node.state[broadcastKey(sender, name)] === undefined)
     node.expireIn({ type: "again", sender, name }, node.config.again);
-  return entry(node.state, sender, name);
+  return ensureBroadcast(node.state, sender, name);
 };
 
-const echo = (node: Member, { sender, name }: Broadcast, value: string): void => {
+const echo = (node: BroadcastNode, { sender, name }: Broadcast, value: string): void => {
   node.append({ type: "Echoed", sender, name, value });
   node.sendAll(node.config.nodes, { type: "Echo", sender, name, value });
 };
 
 /** What follows from another node's word for this value. */
-const advance = (node: Member, one: Broadcast, value: string): void => {
+const advance = (node: BroadcastNode, one: Broadcast, value: string): void => {
   const { sender, name } = one;
   const count = (said: Record<string, string>) =>
     Object.values(said).filter((each) => each === value).length;

@@ -18,7 +18,7 @@ type Spec = ReturnType<typeof specOf>;
 type Types = Words<(typeof casPaxos)["schema"], CasPaxosState>;
 
 /** What each client asks for, in the order of the spec's operations; the value that it writes names it. */
-export interface Planned {
+export interface PlannedOperation {
   readonly session: string;
   readonly value?: string;
 }
@@ -28,7 +28,7 @@ export const casPaxosMapping =
   (
     nodes: readonly NodeId[],
     proposers: readonly NodeId[],
-    plan: readonly Planned[],
+    plan: readonly PlannedOperation[],
     rounds?: readonly number[],
   ) =>
   ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, Event<Types>> => {
@@ -56,7 +56,7 @@ export const casPaxosMapping =
       view: (cluster) => ({
         node: (node) => {
           const [register] = Object.values(
-            durable(cluster, nodes[spec.state.node.keys.values.indexOf(node)]).registers,
+            durableState(cluster, nodes[spec.state.node.keys.values.indexOf(node)]).registers,
           );
           if (register === undefined) return { promised: 0, accepted: 0, value: null };
           const { promised, accepted, value } = register;
@@ -71,7 +71,7 @@ export const casPaxosMapping =
         history: {
           observed: (operation) => ({
             ...{ client: unobserved, call: unobserved, after: unobserved },
-            result: resultOf(cluster, plan[operations.indexOf(operation)], writerOf),
+            result: viewResult(cluster, plan[operations.indexOf(operation)], writerOf),
           }),
         },
       }),
@@ -81,11 +81,11 @@ export const casPaxosMapping =
     };
   };
 
-const durable = onDisk(casPaxos);
+const durableState = onDisk(casPaxos);
 
-const resultOf = <V>(
+const viewResult = <V>(
   { replies }: Cluster<Types>,
-  { session }: Planned,
+  { session }: PlannedOperation,
   writerOf: (value: string | null) => V,
 ) => {
   const result = replies.find((reply) => reply.session === session)?.result;

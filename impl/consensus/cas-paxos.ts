@@ -13,22 +13,22 @@ import { schema, type Union } from "../kit/schema.ts";
 export const ballot = z.object({ round: natural, proposer: z.string() });
 const key = name(256);
 /** So that the two values of a `cas` fit into a frame. */
-const LONGEST = 2_500_000;
-const value = text(LONGEST)
+const MAX_VALUE_LENGTH = 2_500_000;
+const value = text(MAX_VALUE_LENGTH)
   .nullable()
   .describe("text of up to 65536 UTF-16 units, or the node's --max-value; without it, no value");
 const vote = z.object({ key, accepted: ballot, value });
-const lost = rejoiningWords(key, vote);
+const rejoinFields = rejoiningWords(key, vote);
 export type Ballot = z.infer<typeof ballot>;
 
-export const words = schema({
+export const casPaxosSchema = schema({
   config: {
     retry: interval(150, 300),
     maxValue: natural
       .min(1)
-      .max(LONGEST)
+      .max(MAX_VALUE_LENGTH)
       .default(65_536)
-      .describe(`the longest value, in UTF-16 units, up to ${LONGEST}`),
+      .describe(`the longest value, in UTF-16 units, up to ${MAX_VALUE_LENGTH}`),
   },
 
   messages: {
@@ -38,14 +38,14 @@ export const words = schema({
     Accepted: { key, ballot },
     /** A later ballot was promised. */
     Conflict: { key, ballot, promised: ballot },
-    ...lost.messages,
+    ...rejoinFields.messages,
   },
   records: {
     /** Rounds up to this one may have been used. */
     Round: { round: natural },
     Promised: { key, ballot },
     Accepted: { key, ballot, value },
-    ...lost.records,
+    ...rejoinFields.records,
   },
   commands: {
     get: { key },
@@ -60,7 +60,7 @@ export const words = schema({
     unknown: {},
     refused: { why: z.string() },
   },
-  timers: { retry: { round: natural }, ...lost.timers },
+  timers: { retry: { round: natural }, ...rejoinFields.timers },
 });
 
 /** What an acceptor keeps for a key. */
@@ -100,21 +100,21 @@ export interface CasPaxosState extends Rejoining<Register> {
   left: number;
 }
 
-export type CasPaxosNode = Node<typeof words, CasPaxosState>;
+export type CasPaxosNode = Node<typeof casPaxosSchema, CasPaxosState>;
 
-export const none: Ballot = { round: 0, proposer: "" };
+export const ZERO_BALLOT: Ballot = { round: 0, proposer: "" };
 export const isBefore = (a: Ballot, b: Ballot): boolean =>
   a.round < b.round || (a.round === b.round && a.proposer < b.proposer);
 
-export const registerOf = (state: CasPaxosState, key: string): Register =>
-  state.registers[key] ?? { promised: none, accepted: none, value: null };
+export const getRegister = (state: CasPaxosState, key: string): Register =>
+  state.registers[key] ?? { promised: ZERO_BALLOT, accepted: ZERO_BALLOT, value: null };
 
 /** After so many tries a client is told that nothing is known. Each waits twice as long as the one before, up to 16 times the first. */
-const TRIES = 8;
-const SLOWEST = 16;
+const MAX_RETRIES = 8;
+const MAX_BACKOFF_FACTOR = 16;
 
 /** Rounds are reserved in blocks: to log each one would make every change wait for the disk once more. */
-const BLOCK = 1000;
+const ROUNDS_PER_RESERVATION = 1000;
 
 export const rejoin = rejoining<z.infer<typeof vote>, CasPaxosNode>({
   fence: ({ state: { proposals, registers, reserved } }, lost) => {
@@ -132,13 +132,13 @@ export const rejoin = rejoining<z.infer<typeof vote>, CasPaxosNode>({
     value: registers[key].value,
   }),
   learn: (node, { key, accepted: ballot, value }) => {
-    if (isBefore(registerOf(node.state, key).accepted, ballot))
+    if (isBefore(getRegister(node.state, key).accepted, ballot))
       node.append({ type: "Accepted", key, ballot, value });
   },
 });
 
 export const casPaxos = protocol(
-  { name: "cas-paxos", version: 1, schema: words },
+  { name: "cas-paxos", version: 1, schema: casPaxosSchema },
   {
     initial: (): CasPaxosState => ({
       ...{ registers: dictionary(), proposals: {}, waiting: dictionary(), reserved: 0, left: 0 },
@@ -152,11 +152,11 @@ export const casPaxos = protocol(
         state.reserved = Math.max(state.reserved, round);
       },
       Promised: (state, { key, ballot }) => {
-        const { accepted, value } = registerOf(state, key);
+        const { accepted, value } = getRegister(state, key);
         state.registers[key] = { promised: ballot, accepted, value };
       },
       Accepted: (state, { key, ballot, value }) => {
-        const { promised } = registerOf(state, key);
+        const { promised } = getRegister(state, key);
         // The vote in a checkpoint may be older than the last promise, and a crash may cut the checkpoint off after it.
         state.registers[key] = {
           promised: isBefore(promised, ballot) ? ballot : promised,
@@ -166,7 +166,7 @@ export const casPaxos = protocol(
       },
       ...rejoin.apply,
     },
-    ...inParts<CasPaxosState, Union<(typeof words)["records"]>>({
+    ...inParts<CasPaxosState, Union<(typeof casPaxosSchema)["records"]>>({
       first: (state) => [{ type: "Round", round: state.reserved }, ...rejoin.checkpoint(state)],
       names: ({ registers }) => Object.keys(registers),
       part: ({ registers }, key) => {
@@ -179,25 +179,25 @@ export const casPaxos = protocol(
     }),
 
     serve: {
-      get: (node, { key }, request) => begin(node, { key, request }),
-      put: (node, { key, value }, request) => begin(node, { key, request, value }),
+      get: (node, { key }, request) => submitChange(node, { key, request }),
+      put: (node, { key, value }, request) => submitChange(node, { key, request, value }),
       cas: (node, { key, expected, value }, request) =>
-        begin(node, { key, request, expected, value }),
+        submitChange(node, { key, request, expected, value }),
     },
 
     receive: {
       // The acceptor.
       Prepare: (node, { key, ballot }, from) => {
-        if (isBarred(node, from, key, ballot)) return;
-        const { promised, accepted, value } = registerOf(node.state, key);
+        if (rejectIfFenced(node, from, key, ballot)) return;
+        const { promised, accepted, value } = getRegister(node.state, key);
         if (!isBefore(promised, ballot))
           return node.send(from, { type: "Conflict", key, ballot, promised });
         node.append({ type: "Promised", key, ballot });
         node.send(from, { type: "Promise", key, ballot, accepted, value });
       },
       Accept: (node, { key, ballot, value }, from) => {
-        if (isBarred(node, from, key, ballot)) return;
-        const { promised } = registerOf(node.state, key);
+        if (rejectIfFenced(node, from, key, ballot)) return;
+        const { promised } = getRegister(node.state, key);
         if (isBefore(ballot, promised))
           return node.send(from, { type: "Conflict", key, ballot, promised });
         node.append({ type: "Accepted", key, ballot, value });
@@ -206,15 +206,15 @@ export const casPaxos = protocol(
 
       // The proposer.
       Promise: (node, { ballot, accepted, value }, from) => {
-        const proposal = proposalOf(node, ballot);
+        const proposal = findProposal(node, ballot);
         if (proposal?.phase !== "prepare") return;
         if (isBefore(proposal.newest.ballot, accepted))
           proposal.newest = { ballot: accepted, value };
-        if (majorityAnswered(node, proposal, from)) accept(node, proposal);
+        if (countResponse(node, proposal, from)) beginAcceptPhase(node, proposal);
       },
       Accepted: (node, { ballot }, from) => {
-        const proposal = proposalOf(node, ballot);
-        if (proposal?.phase !== "accept" || !majorityAnswered(node, proposal, from)) return;
+        const proposal = findProposal(node, ballot);
+        if (proposal?.phase !== "accept" || !countResponse(node, proposal, from)) return;
         const isDifferent = proposal.expected !== undefined && !proposal.changes;
         finish(node, proposal, {
           type: isDifferent ? "different" : "value",
@@ -222,13 +222,13 @@ export const casPaxos = protocol(
         });
       },
       Conflict: (node, { ballot, promised }) => {
-        const proposal = proposalOf(node, ballot);
+        const proposal = findProposal(node, ballot);
         if (proposal === undefined) return;
         if (promised.round > node.state.reserved)
           node.append({ type: "Round", round: promised.round });
         node.state.left = Math.min(node.state.left, node.state.reserved - promised.round);
         // To begin again at once would let two proposers keep each other from ever finishing.
-        node.expireIn({ type: "retry", round: ballot.round }, patience(node, proposal.tries));
+        node.expireIn({ type: "retry", round: ballot.round }, retryInterval(node, proposal.tries));
       },
       ...rejoin.receive,
     },
@@ -238,7 +238,7 @@ export const casPaxos = protocol(
         const proposal = node.state.proposals[round];
         if (proposal === undefined) return;
         // The new value may have been chosen already, and changed again since. To write it once more could undo that.
-        if (proposal.changes || proposal.tries === TRIES)
+        if (proposal.changes || proposal.tries === MAX_RETRIES)
           return finish(node, proposal, { type: "unknown" });
         delete node.state.proposals[round];
         propose(node, proposal, proposal.tries + 1);
@@ -249,7 +249,7 @@ export const casPaxos = protocol(
 );
 
 /** Whether the node does not answer to this ballot. Who proposes a later one is answered. */
-export const isBarred = (
+export const rejectIfFenced = (
   node: CasPaxosNode,
   from: string,
   key: string,
@@ -262,12 +262,12 @@ export const isBarred = (
   return true;
 };
 
-const proposalOf = ({ state }: CasPaxosNode, ballot: Ballot): Proposal | undefined => {
+const findProposal = ({ state }: CasPaxosNode, ballot: Ballot): Proposal | undefined => {
   const proposal = state.proposals[ballot.round];
   return proposal?.ballot.proposer === ballot.proposer ? proposal : undefined;
 };
 
-const begin = (node: CasPaxosNode, change: Change): void => {
+const submitChange = (node: CasPaxosNode, change: Change): void => {
   const [units, { maxValue }] = [change.value?.length ?? 0, node.config];
   if (units > maxValue)
     return node.reply(change.request, {
@@ -280,11 +280,11 @@ const begin = (node: CasPaxosNode, change: Change): void => {
   propose(node, change);
 };
 
-const patience = (
+const retryInterval = (
   { config: { retry } }: CasPaxosNode,
   tries: number,
 ): [least: number, most: number] => {
-  const times = Math.min(2 ** tries, SLOWEST);
+  const times = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
   return [retry[0] * times, retry[1] * times];
 };
 
@@ -303,15 +303,15 @@ const propose = (
     phase: "prepare" as const,
     changes: false,
     answered: [],
-    newest: { ballot: none, value: null },
+    newest: { ballot: ZERO_BALLOT, value: null },
   };
   node.state.proposals[round] = { key, request, expected, value, ballot, tries, ...progress };
-  node.expireIn({ type: "retry", round }, patience(node, tries));
+  node.expireIn({ type: "retry", round }, retryInterval(node, tries));
   node.sendAll(node.config.nodes, { type: "Prepare", key, ballot });
 };
 
 /** Phase 2. A value that stays is written too: a minority may hold it alone, and nobody may be told what could still be lost. */
-const accept = (node: CasPaxosNode, proposal: Proposal): void => {
+const beginAcceptPhase = (node: CasPaxosNode, proposal: Proposal): void => {
   const { key, ballot, expected, value, newest } = proposal;
   proposal.changes = value !== undefined && (expected === undefined || expected === newest.value);
   proposal.phase = "accept";
@@ -323,13 +323,13 @@ const accept = (node: CasPaxosNode, proposal: Proposal): void => {
 const nextRound = (node: CasPaxosNode): number => {
   const { state } = node;
   if (state.left <= 0) {
-    node.append({ type: "Round", round: state.reserved + BLOCK });
-    state.left = BLOCK;
+    node.append({ type: "Round", round: state.reserved + ROUNDS_PER_RESERVATION });
+    state.left = ROUNDS_PER_RESERVATION;
   }
   return state.reserved - --state.left;
 };
 
-const majorityAnswered = ({ config }: CasPaxosNode, proposal: Proposal, from: string): boolean => {
+const countResponse = ({ config }: CasPaxosNode, proposal: Proposal, from: string): boolean => {
   if (!proposal.answered.includes(from)) proposal.answered.push(from);
   return proposal.answered.length > config.nodes.length / 2;
 };
@@ -337,7 +337,7 @@ const majorityAnswered = ({ config }: CasPaxosNode, proposal: Proposal, from: st
 const finish = (
   node: CasPaxosNode,
   { key, ballot, request }: Proposal,
-  result: Union<(typeof words)["results"]>,
+  result: Union<(typeof casPaxosSchema)["results"]>,
 ): void => {
   const { waiting } = node.state;
   node.cancel({ type: "retry", round: ballot.round });

@@ -9,7 +9,7 @@ import {
 import type { Words } from "../kit/core-of.ts";
 import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../runtime/cluster.ts";
-import { type Ballot, first } from "./ballot.ts";
+import { type Ballot, ZERO_BALLOT } from "./ballot.ts";
 import { type PaxosState, paxos } from "./paxos.ts";
 
 type Spec = ReturnType<typeof specOf>;
@@ -30,8 +30,9 @@ export const paxosMapping = (
       const states = statesOf(cluster);
       return {
         acceptor: (id) => {
-          const [{ promised, voted, value } = { promised: first, voted: first, value: null }] =
-            Object.values(states[ids.indexOf(id)].acceptors);
+          const [
+            { promised, voted, value } = { promised: ZERO_BALLOT, voted: ZERO_BALLOT, value: null },
+          ] = Object.values(states[ids.indexOf(id)].acceptors);
           return {
             maxBal: numberOf(promised),
             maxVBal: numberOf(voted),

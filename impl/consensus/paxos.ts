@@ -9,12 +9,12 @@
 import { dictionary, interval, name as nameOf, text } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema, type Union } from "../kit/schema.ts";
-import { type Ballot, ballot, first, isBefore, isSame } from "./ballot.ts";
+import { type Ballot, ballot, isBefore, isSame, ZERO_BALLOT } from "./ballot.ts";
 
 const name = nameOf().describe("what is to be decided");
 const value = text(65_536);
 
-const words = schema({
+const paxosSchema = schema({
   config: {
     retry: interval(150, 450).describe(
       "milliseconds after which a proposer begins a greater ballot",
@@ -41,7 +41,7 @@ interface Acceptor {
 }
 
 /** A client. One that only wants to learn has no value. */
-interface Asked {
+interface ClientRequest {
   readonly request: RequestId;
   readonly value: string | null;
 }
@@ -49,8 +49,8 @@ interface Asked {
 interface Proposal {
   readonly ballot: Ballot;
   /** Clients that asked before the ballot began, and since. The promises may be older than the questions of the latter. */
-  readonly asked: Asked[];
-  readonly late: Asked[];
+  readonly asked: ClientRequest[];
+  readonly late: ClientRequest[];
   phase: "prepare" | "accept";
   answered: string[];
   /** The latest vote that was reported; then what is proposed. */
@@ -66,10 +66,10 @@ export interface PaxosState {
   proposals: Record<string, Proposal>;
   chosen: Record<string, string>;
 }
-type PaxosNode = Node<typeof words, PaxosState>;
+type PaxosNode = Node<typeof paxosSchema, PaxosState>;
 
 export const paxos = protocol(
-  { name: "paxos", version: 1, schema: words, repeatable: true },
+  { name: "paxos", version: 1, schema: paxosSchema, repeatable: true },
   {
     initial: (): PaxosState => ({
       acceptors: dictionary(),
@@ -79,11 +79,11 @@ export const paxos = protocol(
 
     apply: {
       Promised: (state, { name, ballot }) => {
-        state.acceptors[name] = { ...acceptorOf(state, name), promised: ballot };
+        state.acceptors[name] = { ...getAcceptor(state, name), promised: ballot };
       },
       Voted: (state, { name, ballot, value }) => {
         // The vote of a checkpoint may be older than the last promise.
-        const { promised } = acceptorOf(state, name);
+        const { promised } = getAcceptor(state, name);
         state.acceptors[name] = {
           promised: isBefore(promised, ballot) ? ballot : promised,
           voted: ballot,
@@ -91,7 +91,7 @@ export const paxos = protocol(
         };
       },
     },
-    ...inParts<PaxosState, Union<(typeof words)["records"]>>({
+    ...inParts<PaxosState, Union<(typeof paxosSchema)["records"]>>({
       first: () => [],
       names: ({ acceptors }) => Object.keys(acceptors),
       *part({ acceptors }, name) {
@@ -102,21 +102,21 @@ export const paxos = protocol(
     }),
 
     serve: {
-      propose: (node, { name, value }, request) => ask(node, name, { request, value }),
-      learn: (node, { name }, request) => ask(node, name, { request, value: null }),
+      propose: (node, { name, value }, request) => submitRequest(node, name, { request, value }),
+      learn: (node, { name }, request) => submitRequest(node, name, { request, value: null }),
     },
 
     receive: {
       // The acceptor.
       Prepare: (node, { name, ballot }, from) => {
-        const { promised, voted, value } = acceptorOf(node.state, name);
+        const { promised, voted, value } = getAcceptor(node.state, name);
         if (isBefore(ballot, promised))
           return node.send(from, { type: "Conflict", name, promised });
         if (!isSame(ballot, promised)) node.append({ type: "Promised", name, ballot });
         node.send(from, { type: "Promise", name, ballot, voted, value });
       },
       Accept: (node, { name, ballot, value }, from) => {
-        const { promised } = acceptorOf(node.state, name);
+        const { promised } = getAcceptor(node.state, name);
         if (isBefore(ballot, promised))
           return node.send(from, { type: "Conflict", name, promised });
         node.append({ type: "Voted", name, ballot, value });
@@ -128,7 +128,7 @@ export const paxos = protocol(
         const proposal = node.state.proposals[name];
         if (proposal?.phase !== "prepare" || !isSame(proposal.ballot, ballot)) return;
         if (isBefore(proposal.latest.voted, voted)) proposal.latest = { voted, value: reported };
-        if (!majorityAnswered(node, proposal, from)) return;
+        if (!countResponse(node, proposal, from)) return;
         const value =
           proposal.latest.value ?? proposal.asked.find((one) => one.value !== null)?.value ?? null;
         if (value === null) return finish(node, name, { type: "undecided" });
@@ -142,7 +142,7 @@ export const paxos = protocol(
         if (
           proposal?.phase !== "accept" ||
           !isSame(proposal.ballot, ballot) ||
-          !majorityAnswered(node, proposal, from)
+          !countResponse(node, proposal, from)
         )
           return;
         const value = proposal.latest.value as string;
@@ -159,7 +159,7 @@ export const paxos = protocol(
     expire: {
       retry: (node, { name }) => {
         const { asked, late, heard } = node.state.proposals[name];
-        begin(node, name, [...asked, ...late], heard);
+        beginBallot(node, name, [...asked, ...late], heard);
       },
     },
     standing: ({ acceptors, proposals }) => ({
@@ -169,24 +169,29 @@ export const paxos = protocol(
   },
 );
 
-const acceptorOf = (state: PaxosState, name: string): Acceptor =>
-  state.acceptors[name] ?? { promised: first, voted: first, value: null };
+const getAcceptor = (state: PaxosState, name: string): Acceptor =>
+  state.acceptors[name] ?? { promised: ZERO_BALLOT, voted: ZERO_BALLOT, value: null };
 
-const ask = (node: PaxosNode, name: string, asked: Asked): void => {
+const submitRequest = (node: PaxosNode, name: string, asked: ClientRequest): void => {
   const { chosen, proposals } = node.state;
   if (name in chosen) node.reply(asked.request, { type: "chosen", value: chosen[name] });
   else if (name in proposals) proposals[name].late.push(asked);
-  else begin(node, name, [asked], 0);
+  else beginBallot(node, name, [asked], 0);
 };
 
-const begin = (node: PaxosNode, name: string, asked: Asked[], heard: number): void => {
+const beginBallot = (
+  node: PaxosNode,
+  name: string,
+  asked: ClientRequest[],
+  heard: number,
+): void => {
   const ballot = {
-    round: Math.max(acceptorOf(node.state, name).promised.round, heard) + 1,
+    round: Math.max(getAcceptor(node.state, name).promised.round, heard) + 1,
     leader: node.self,
   };
   // On disk before anybody hears of it: after a crash this node must not lead the same ballot again.
   node.append({ type: "Promised", name, ballot });
-  const latest = { voted: first, value: null };
+  const latest = { voted: ZERO_BALLOT, value: null };
   node.state.proposals[name] = {
     ballot,
     asked,
@@ -200,16 +205,20 @@ const begin = (node: PaxosNode, name: string, asked: Asked[], heard: number): vo
   node.expireIn({ type: "retry", name }, node.config.retry);
 };
 
-const majorityAnswered = ({ config }: PaxosNode, proposal: Proposal, from: string): boolean => {
+const countResponse = ({ config }: PaxosNode, proposal: Proposal, from: string): boolean => {
   if (!proposal.answered.includes(from)) proposal.answered.push(from);
   return proposal.answered.length > config.nodes.length / 2;
 };
 
-const finish = (node: PaxosNode, name: string, result: Union<(typeof words)["results"]>): void => {
+const finish = (
+  node: PaxosNode,
+  name: string,
+  result: Union<(typeof paxosSchema)["results"]>,
+): void => {
   const { asked, late } = node.state.proposals[name];
   delete node.state.proposals[name];
   node.cancel({ type: "retry", name });
   for (const { request } of result.type === "chosen" ? [...asked, ...late] : asked)
     node.reply(request, result);
-  if (result.type === "undecided" && late.length > 0) begin(node, name, late, 0);
+  if (result.type === "undecided" && late.length > 0) beginBallot(node, name, late, 0);
 };

@@ -13,7 +13,7 @@ import { dictionary, interval, natural, node as nodeName, z } from "../kit/field
 import { type Node, protocol } from "../kit/protocol.ts";
 import { schema } from "../kit/schema.ts";
 
-const words = schema({
+const failureDetectorSchema = schema({
   config: {
     heartbeat: interval(200, 200).describe("milliseconds between heartbeats"),
     timeout: natural
@@ -36,10 +36,10 @@ export interface FailureDetectorState {
   /** By node, in milliseconds. */
   timeouts: Record<string, number>;
 }
-type Watcher = Node<typeof words, FailureDetectorState>;
+type DetectorNode = Node<typeof failureDetectorSchema, FailureDetectorState>;
 
 export const failureDetector = protocol(
-  { name: "failure-detector", version: 1, schema: words },
+  { name: "failure-detector", version: 1, schema: failureDetectorSchema },
   {
     initial: (config, self): FailureDetectorState => {
       const timeouts = dictionary<number>();
@@ -47,8 +47,8 @@ export const failureDetector = protocol(
       return { suspects: [], timeouts };
     },
     start: (node) => {
-      for (const one of Object.keys(node.state.timeouts)) listen(node, one);
-      beat(node);
+      for (const one of Object.keys(node.state.timeouts)) resetTimeout(node, one);
+      sendHeartbeats(node);
     },
 
     apply: {},
@@ -66,12 +66,12 @@ export const failureDetector = protocol(
           state.suspects = state.suspects.filter((one) => one !== from);
           state.timeouts[from] += config.longer;
         }
-        listen(node, from);
+        resetTimeout(node, from);
       },
     },
 
     expire: {
-      heartbeat: (node) => beat(node),
+      heartbeat: (node) => sendHeartbeats(node),
       silence: (node, { of }) => {
         if (!node.state.suspects.includes(of)) node.state.suspects.push(of);
       },
@@ -83,12 +83,12 @@ export const failureDetector = protocol(
   },
 );
 
-const beat = (node: Watcher): void => {
+const sendHeartbeats = (node: DetectorNode): void => {
   node.sendAll(Object.keys(node.state.timeouts), { type: "Heartbeat" });
   node.expireIn({ type: "heartbeat" }, node.config.heartbeat);
 };
 
-const listen = (node: Watcher, of: string): void => {
+const resetTimeout = (node: DetectorNode, of: string): void => {
   const timeout = node.state.timeouts[of];
   node.expireIn({ type: "silence", of }, [timeout, timeout]);
 };

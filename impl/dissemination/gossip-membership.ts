@@ -23,15 +23,15 @@ import type { Member as ClusterMember } from "../runtime/core.ts";
 
 /** Of the same incarnation, a later one of these overrides an earlier one. */
 const statuses = ["alive", "suspect", "dead", "left"] as const;
-const news = {
+const updateFields = {
   id: nodeName,
   address: z.string().nullable(),
   status: z.enum(statuses),
   incarnation: natural,
 };
-const members = z.array(z.object(news));
+const members = z.array(z.object(updateFields));
 
-const words = schema({
+const membershipSchema = schema({
   config: {
     period: interval(200, 300).describe("milliseconds between the pings of a node"),
     patience: interval(300, 300).describe(
@@ -49,7 +49,7 @@ const words = schema({
     Ack: { origin: nodeName, id: nodeName, members },
     PingForMe: { id: nodeName },
   },
-  records: { Learned: news },
+  records: { Learned: updateFields },
   commands: {
     members: {},
     "add-member": clusterCommands["add-member"],
@@ -65,13 +65,13 @@ const words = schema({
   },
 });
 
-type News = z.infer<typeof members>[number];
+type MemberUpdate = z.infer<typeof members>[number];
 
 export interface GossipMembershipState {
   readonly self: string;
 
   // On disk.
-  members: Record<string, News>;
+  members: Record<string, MemberUpdate>;
   /** Those that have not left: the same list until that changes. */
   list: readonly ClusterMember[];
 
@@ -81,10 +81,10 @@ export interface GossipMembershipState {
   /** Those for which `patience` or `silence` is running. */
   awaited: Record<string, true>;
 }
-type Member = Node<typeof words, GossipMembershipState>;
+type MembershipNode = Node<typeof membershipSchema, GossipMembershipState>;
 
 export const gossipMembership = protocol(
-  { name: "gossip-membership", version: 1, schema: words },
+  { name: "gossip-membership", version: 1, schema: membershipSchema },
   {
     initial: (_, self): GossipMembershipState => ({
       self,
@@ -97,14 +97,14 @@ export const gossipMembership = protocol(
       const { state, config } = node;
       if (Object.keys(state.members).length === 0)
         for (const id of config.nodes)
-          note(node, {
+          recordUpdate(node, {
             id,
             address: config.addresses?.[id] ?? null,
             status: "alive",
             incarnation: 0,
           });
       for (const one of Object.values(state.members))
-        if (one.status === "suspect") giveTime(node, one);
+        if (one.status === "suspect") startSuspicionTimer(node, one);
       node.expireIn({ type: "period" }, config.period);
     },
     members: ({ list }) => list,
@@ -116,7 +116,7 @@ export const gossipMembership = protocol(
         const isSame =
           before?.address === address && (before.status === "left") === (status === "left");
         if (!isSame)
-          state.list = present(state).map((one) => ({ id: one.id, address: one.address }));
+          state.list = listPresent(state).map((one) => ({ id: one.id, address: one.address }));
       },
     },
     *checkpoint({ members }) {
@@ -124,35 +124,36 @@ export const gossipMembership = protocol(
     },
 
     serve: {
-      members: (node, _, request) => node.reply(request, { type: "members", members: known(node) }),
+      members: (node, _, request) =>
+        node.reply(request, { type: "members", members: listKnown(node) }),
       /** Also for a member that has moved to another address. */
       "add-member": (node, { id, address }, request) => {
         const before = node.state.members[id];
-        note(node, {
+        recordUpdate(node, {
           id,
           address,
           status: "alive",
           incarnation: before === undefined ? 0 : before.incarnation + 1,
         });
         ping(node, id);
-        node.reply(request, { type: "members", members: known(node) });
+        node.reply(request, { type: "members", members: listKnown(node) });
       },
       "remove-member": (node, { id }, request) => {
         const before = node.state.members[id];
-        if (before !== undefined) note(node, { ...before, status: "left" });
-        node.reply(request, { type: "members", members: known(node) });
+        if (before !== undefined) recordUpdate(node, { ...before, status: "left" });
+        node.reply(request, { type: "members", members: listKnown(node) });
       },
     },
 
     receive: {
       Ping: (node, { origin, members }, from) => {
-        learn(node, members);
-        node.send(from, { type: "Ack", origin, id: node.self, members: known(node) });
+        mergeUpdates(node, members);
+        node.send(from, { type: "Ack", origin, id: node.self, members: listKnown(node) });
       },
       Ack: (node, { origin, id, members }) => {
-        learn(node, members);
+        mergeUpdates(node, members);
         if (origin !== node.self && isPresent(node, origin))
-          node.send(origin, { type: "Ack", origin, id, members: known(node) });
+          node.send(origin, { type: "Ack", origin, id, members: listKnown(node) });
         if (origin !== node.self) return;
         delete node.state.awaited[id];
         node.cancel({ type: "patience", id });
@@ -160,14 +161,14 @@ export const gossipMembership = protocol(
       },
       PingForMe: (node, { id }, from) => {
         if (isPresent(node, id))
-          node.send(id, { type: "Ping", origin: from, members: known(node) });
+          node.send(id, { type: "Ping", origin: from, members: listKnown(node) });
       },
     },
 
     expire: {
       period: (node) => {
         const { state, config, self } = node;
-        const others = othersOf(node);
+        const others = listOthers(node);
         // A new node waits until it hears that it is a member.
         if (others.length > 0 && isPresent(node, self))
           ping(node, others[state.pings++ % others.length]);
@@ -175,7 +176,7 @@ export const gossipMembership = protocol(
       },
       patience: (node, { id }) => {
         const { state, config } = node;
-        const others = othersOf(node).filter((one) => one !== id);
+        const others = listOthers(node).filter((one) => one !== id);
         const first = others.length === 0 ? 0 : state.pings % others.length;
         const helpers = [...others.slice(first), ...others.slice(0, first)].slice(
           0,
@@ -187,16 +188,16 @@ export const gossipMembership = protocol(
       silence: (node, { id }) => {
         delete node.state.awaited[id];
         const one = node.state.members[id];
-        if (one?.status === "alive") note(node, { ...one, status: "suspect" });
+        if (one?.status === "alive") recordUpdate(node, { ...one, status: "suspect" });
       },
       suspicion: (node, { id, incarnation }) => {
         const one = node.state.members[id];
         if (one?.status === "suspect" && one.incarnation === incarnation)
-          note(node, { ...one, status: "dead" });
+          recordUpdate(node, { ...one, status: "dead" });
       },
     },
     standing: ({ members }) => {
-      const count = (status: News["status"]) =>
+      const count = (status: MemberUpdate["status"]) =>
         Object.values(members).filter((one) => one.status === status).length;
       return {
         role: "member",
@@ -206,45 +207,48 @@ export const gossipMembership = protocol(
   },
 );
 
-const known = ({ state }: Member): News[] =>
+const listKnown = ({ state }: MembershipNode): MemberUpdate[] =>
   Object.values(state.members).sort((one, other) => (one.id < other.id ? -1 : 1));
-const present = ({ members }: GossipMembershipState): News[] =>
+const listPresent = ({ members }: GossipMembershipState): MemberUpdate[] =>
   Object.values(members).filter(({ status }) => status !== "left");
-const isPresent = ({ state }: Member, id: string): boolean =>
+const isPresent = ({ state }: MembershipNode, id: string): boolean =>
   (state.members[id]?.status ?? "left") !== "left";
-const othersOf = ({ state, self }: Member): string[] =>
-  present(state)
+const listOthers = ({ state, self }: MembershipNode): string[] =>
+  listPresent(state)
     .map(({ id }) => id)
     .filter((id) => id !== self)
     .sort();
 
-const ping = (node: Member, id: string): void => {
+const ping = (node: MembershipNode, id: string): void => {
   if (id === node.self) return;
-  node.send(id, { type: "Ping", origin: node.self, members: known(node) });
+  node.send(id, { type: "Ping", origin: node.self, members: listKnown(node) });
   // In a small cluster the next ping comes before the timeout, and must not put it off.
   if (node.state.awaited[id] === true) return;
   node.state.awaited[id] = true;
   node.expireIn({ type: "patience", id }, node.config.patience);
 };
 
-const learn = (node: Member, members: readonly News[]): void => {
+const mergeUpdates = (node: MembershipNode, members: readonly MemberUpdate[]): void => {
   for (const one of members) {
     const before = node.state.members[one.id];
     if (before !== undefined && !overrides(one, before)) continue;
     const isWrong = one.id === node.self && (one.status === "suspect" || one.status === "dead");
-    note(node, isWrong ? { ...one, status: "alive", incarnation: one.incarnation + 1 } : one);
+    recordUpdate(
+      node,
+      isWrong ? { ...one, status: "alive", incarnation: one.incarnation + 1 } : one,
+    );
   }
 };
 
-const overrides = (one: News, before: News): boolean =>
+const overrides = (one: MemberUpdate, before: MemberUpdate): boolean =>
   one.incarnation > before.incarnation ||
   (one.incarnation === before.incarnation &&
     statuses.indexOf(one.status) > statuses.indexOf(before.status));
 
-const note = (node: Member, one: News): void => {
+const recordUpdate = (node: MembershipNode, one: MemberUpdate): void => {
   node.append({ type: "Learned", ...one });
-  if (one.status === "suspect") giveTime(node, one);
+  if (one.status === "suspect") startSuspicionTimer(node, one);
 };
 
-const giveTime = (node: Member, { id, incarnation }: News): void =>
+const startSuspicionTimer = (node: MembershipNode, { id, incarnation }: MemberUpdate): void =>
   node.expireIn({ type: "suspicion", id, incarnation }, node.config.suspicion);

@@ -4,7 +4,7 @@ import { type Instance, type Mapping, unobserved } from "../../specs/language/in
 import type { Words } from "../kit/core-of.ts";
 import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../runtime/cluster.ts";
-import { type GossipState, gossip, itemOf } from "./gossip.ts";
+import { type GossipState, getItem, gossip } from "./gossip.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = Words<typeof gossip.schema, GossipState>;
@@ -19,7 +19,7 @@ export const gossipMapping =
     const statesOf = onDisks(gossip, nodes);
     return {
       view: (cluster) => {
-        const versions = statesOf(cluster).map((state) => itemOf(state, key)?.time ?? 0);
+        const versions = statesOf(cluster).map((state) => getItem(state, key)?.time ?? 0);
         return {
           node: (id) => ({ version: versions[ids.indexOf(id)], interest: unobserved }),
           latest: Math.max(...versions),

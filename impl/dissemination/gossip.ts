@@ -13,7 +13,7 @@ import { clock } from "../kit/clock.ts";
 import { dictionary, interval, name, natural, node as nodeName, text, z } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema, type Union } from "../kit/schema.ts";
-import { hashOf } from "../partitioning/hash.ts";
+import { hashText } from "../partitioning/hash.ts";
 import {
   change,
   childrenOf,
@@ -28,13 +28,13 @@ const value = text(65_536);
 const version = z.object({ key, time: natural, by: nodeName });
 const item = version.extend({ value: value.nullable() });
 /** A node of the tree, and whether the sender gives and takes what is newer below it. */
-const compared = {
+const comparisonFields = {
   path: z.string().regex(/^[0-9a-f]{0,3}$/),
   gives: z.boolean(),
   takes: z.boolean(),
 };
 
-const words = schema({
+const gossipSchema = schema({
   config: {
     antiEntropy: z
       .enum(["push", "pull", "push-pull", "none"])
@@ -49,9 +49,9 @@ const words = schema({
   messages: {
     Rumour: { item },
     Knew: { version },
-    Digests: { ...compared, digests: z.record(z.string(), z.string()) },
+    Digests: { ...comparisonFields, digests: z.record(z.string(), z.string()) },
     /** Of all keys of a leaf. */
-    Versions: { ...compared, versions: z.array(version) },
+    Versions: { ...comparisonFields, versions: z.array(version) },
     Want: { key },
     Item: { item },
   },
@@ -74,13 +74,13 @@ export interface GossipState {
   rounds: number;
   comparisons: number;
 }
-type Member = Node<typeof words, GossipState>;
+type GossipNode = Node<typeof gossipSchema, GossipState>;
 
 /** Rumours in a round. */
-const MOST = 100;
+const MAX_RUMOURS_PER_ROUND = 100;
 
 export const gossip = protocol(
-  { name: "gossip", version: 1, schema: words },
+  { name: "gossip", version: 1, schema: gossipSchema },
   {
     initial: (): GossipState => ({
       items: dictionary(),
@@ -98,21 +98,21 @@ export const gossip = protocol(
 
     apply: {
       Stored: (state, { item }) => {
-        const [leaf, before] = [leafOf(item.key), itemOf(state, item.key)];
-        change(state.digests, item.key, before && textOf(before), textOf(item));
+        const [leaf, before] = [leafOf(item.key), getItem(state, item.key)];
+        change(state.digests, item.key, before && formatVersion(before), formatVersion(item));
         state.items[leaf] ??= dictionary();
         state.items[leaf][item.key] = item;
       },
     },
-    ...inParts<GossipState, Union<(typeof words)["records"]>>({
+    ...inParts<GossipState, Union<(typeof gossipSchema)["records"]>>({
       first: () => [],
       names: ({ items }) => Object.keys(items),
-      part: (state, leaf) => itemsIn(state, leaf).map((item) => ({ type: "Stored", item })),
+      part: (state, leaf) => listLeafItems(state, leaf).map((item) => ({ type: "Stored", item })),
     }),
 
     serve: {
       get: (node, { key }, request) =>
-        node.reply(request, { type: "value", value: itemOf(node.state, key)?.value ?? null }),
+        node.reply(request, { type: "value", value: getItem(node.state, key)?.value ?? null }),
       put: (node, { key, value, now = 0 }, request) => write(node, key, value, now, request),
       delete: (node, { key, now = 0 }, request) => write(node, key, null, now, request),
     },
@@ -120,11 +120,11 @@ export const gossip = protocol(
     receive: {
       // Rumours.
       Rumour: (node, { item }, from) => {
-        if (!learn(node, item)) node.send(from, { type: "Knew", version: versionOf(item) });
+        if (!storeIfNewer(node, item)) node.send(from, { type: "Knew", version: toVersion(item) });
       },
       Knew: ({ state }, { version }) => {
         const { key } = version;
-        if (!(key in state.interest) || isLater(itemOf(state, key) as Item, version)) return;
+        if (!(key in state.interest) || isLater(getItem(state, key) as Item, version)) return;
         if (--state.interest[key] === 0) delete state.interest[key];
       },
 
@@ -137,7 +137,7 @@ export const gossip = protocol(
             node.send(from, {
               type: "Versions",
               ...below,
-              versions: itemsIn(state, path).map(versionOf),
+              versions: listLeafItems(state, path).map(toVersion),
             });
           else
             node.send(from, {
@@ -149,26 +149,26 @@ export const gossip = protocol(
       },
       Versions: (node, { path, versions, gives, takes }, from) => {
         const theirs = new Map(versions.map((one) => [one.key, one]));
-        for (const item of takes ? itemsIn(node.state, path) : [])
+        for (const item of takes ? listLeafItems(node.state, path) : [])
           if (isLater(item, theirs.get(item.key))) node.send(from, { type: "Item", item });
         for (const one of gives ? versions : [])
-          if (isLater(one, itemOf(node.state, one.key)))
+          if (isLater(one, getItem(node.state, one.key)))
             node.send(from, { type: "Want", key: one.key });
       },
       Want: (node, { key }, from) => {
-        const item = itemOf(node.state, key);
+        const item = getItem(node.state, key);
         if (item !== undefined) node.send(from, { type: "Item", item });
       },
-      Item: (node, { item }) => void learn(node, item),
+      Item: (node, { item }) => void storeIfNewer(node, item),
     },
 
     expire: {
       round: (node) => {
         const { state, self } = node;
         // A hash stands in for chance: handlers are deterministic.
-        const partner = partnerOf(node, hashOf(`${self} ${state.rounds++}`));
-        for (const key of Object.keys(state.interest).slice(0, MOST))
-          node.send(partner, { type: "Rumour", item: itemOf(state, key) as Item });
+        const partner = pickPartner(node, hashText(`${self} ${state.rounds++}`));
+        for (const key of Object.keys(state.interest).slice(0, MAX_RUMOURS_PER_ROUND))
+          node.send(partner, { type: "Rumour", item: getItem(state, key) as Item });
         node.expireIn({ type: "round" }, node.config.round);
       },
       compare: (node) => {
@@ -178,7 +178,7 @@ export const gossip = protocol(
           gives: config.antiEntropy !== "pull",
           takes: config.antiEntropy !== "push",
         };
-        node.send(partnerOf(node, state.comparisons++), {
+        node.send(pickPartner(node, state.comparisons++), {
           type: "Digests",
           ...root,
           digests: childrenOf(state.digests, ""),
@@ -193,37 +193,38 @@ export const gossip = protocol(
   },
 );
 
-export const itemOf = ({ items }: GossipState, key: string): Item | undefined =>
+export const getItem = ({ items }: GossipState, key: string): Item | undefined =>
   items[leafOf(key)]?.[key];
-const itemsIn = ({ items }: GossipState, leaf: string): Item[] => Object.values(items[leaf] ?? {});
-const versionOf = ({ key, time, by }: Version): Version => ({ key, time, by });
-const textOf = ({ time, by }: Version): string => `${time} ${by}`;
+const listLeafItems = ({ items }: GossipState, leaf: string): Item[] =>
+  Object.values(items[leaf] ?? {});
+const toVersion = ({ key, time, by }: Version): Version => ({ key, time, by });
+const formatVersion = ({ time, by }: Version): string => `${time} ${by}`;
 const isLater = (one: Version, other: Version | undefined): boolean =>
   other === undefined || one.time > other.time || (one.time === other.time && one.by > other.by);
 
-const partnerOf = ({ config: { nodes }, self }: Member, turn: number): string =>
+const pickPartner = ({ config: { nodes }, self }: GossipNode, turn: number): string =>
   nodes[(nodes.indexOf(self) + 1 + (turn % (nodes.length - 1))) % nodes.length];
 
 /** Says whether it was news. */
-const learn = (node: Member, item: Item): boolean => {
-  if (!isLater(item, itemOf(node.state, item.key))) return false;
+const storeIfNewer = (node: GossipNode, item: Item): boolean => {
+  if (!isLater(item, getItem(node.state, item.key))) return false;
   node.append({ type: "Stored", item });
   if (node.config.rumour > 0) node.state.interest[item.key] = node.config.rumour;
   return true;
 };
 
 const write = (
-  node: Member,
+  node: GossipNode,
   key: string,
   value: string | null,
   now: number,
   request: RequestId,
 ): void => {
   // A write replaces what this node knows, even if its clock is behind.
-  learn(node, {
+  storeIfNewer(node, {
     key,
     value,
-    time: Math.max(now, (itemOf(node.state, key)?.time ?? 0) + 1),
+    time: Math.max(now, (getItem(node.state, key)?.time ?? 0) + 1),
     by: node.self,
   });
   node.reply(request, { type: "written" });

@@ -1,6 +1,6 @@
 import { rejoin } from "../consensus/cas-paxos.ts";
 
-export { isBarred } from "../consensus/cas-paxos.ts";
+export { rejectIfFenced as isBarred } from "../consensus/cas-paxos.ts";
 export const {
   Fence: onFence,
   Fenced: onFenced,

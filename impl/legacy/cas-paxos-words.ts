@@ -6,5 +6,11 @@ export type {
   Proposal,
   Register,
 } from "../consensus/cas-paxos.ts";
-export { ballot, isBefore, none, registerOf, words } from "../consensus/cas-paxos.ts";
+export {
+  ballot,
+  casPaxosSchema as words,
+  getRegister as registerOf,
+  isBefore,
+  ZERO_BALLOT as none,
+} from "../consensus/cas-paxos.ts";
 export type { Joining } from "../kit/rejoining.ts";

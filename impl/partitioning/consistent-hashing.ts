@@ -8,7 +8,7 @@
  *         Store", SOSP 2007, sections 4.2 and 4.3, for virtual nodes and replicas on distinct nodes.
  * Spec:   specs/partitioning/consistent-hashing.ts, which also says how keys move while the ring changes.
  */
-import { hashOf } from "./hash.ts";
+import { hashText } from "./hash.ts";
 
 export interface HashRingOptions {
   /** The positions of each node (default: 128). More of them share the keys more evenly. */
@@ -35,8 +35,8 @@ interface Token {
 
 /** @throws RangeError where the number of virtual nodes is no whole number from 1. */
 export const hashRing = (names: Iterable<string>, options: HashRingOptions = {}): HashRing => {
-  const { virtualNodes = 128, hash = hashOf } = options;
-  checkCount("number of virtual nodes", virtualNodes);
+  const { virtualNodes = 128, hash = hashText } = options;
+  validateCount("number of virtual nodes", virtualNodes);
   if (typeof names === "string")
     throw new TypeError(`the nodes are the text ${JSON.stringify(names)}. Give a list of names.`);
   const nodes = [...new Set(names)].sort();
@@ -51,8 +51,8 @@ export const hashRing = (names: Iterable<string>, options: HashRingOptions = {})
     .sort((one, other) => one.position - other.position);
 
   const replicasOf = (key: string, count: number): string[] => {
-    checkCount("number of replicas", count);
-    const first = firstFrom(tokens, hash(key));
+    validateCount("number of replicas", count);
+    const first = lowerBound(tokens, hash(key));
     const found = new Set<string>();
     for (let i = 0; i < tokens.length && found.size < count; i++)
       found.add(tokens[(first + i) % tokens.length].node);
@@ -77,13 +77,13 @@ export const hashRing = (names: Iterable<string>, options: HashRingOptions = {})
   };
 };
 
-const checkCount = (what: string, count: number): void => {
+const validateCount = (what: string, count: number): void => {
   if (!Number.isSafeInteger(count) || count < 1)
     throw new RangeError(`the ${what} is ${count}. Give a whole number from 1.`);
 };
 
 /** The place of the first token at or after a position. Past the last one it is their number. */
-const firstFrom = (tokens: readonly Token[], position: number): number => {
+const lowerBound = (tokens: readonly Token[], position: number): number => {
   let from = 0;
   let to = tokens.length;
   while (from < to) {

@@ -8,7 +8,7 @@
  */
 import { overlap, type Span } from "../transactions/lock-manager.ts";
 
-export interface Piece {
+export interface RangeSegment {
   readonly from: string;
   /** Under which it was last taken or given away; 0 if never. */
   epoch: number;
@@ -20,38 +20,38 @@ export interface Piece {
 }
 
 /** In the order of their keys, from the empty key on. */
-export type OwnedRanges = Piece[];
+export type OwnedRanges = RangeSegment[];
 
 const initial = (): OwnedRanges => [{ from: "", epoch: 0, state: "away" }];
 
 /** Sees to it that a piece begins at the key. */
-const cutAt = (ranges: OwnedRanges, key: string | null): void => {
+const splitAt = (ranges: OwnedRanges, key: string | null): void => {
   if (key === null) return;
   const place = ranges.findLastIndex(({ from }) => from <= key);
   if (ranges[place].from !== key) ranges.splice(place + 1, 0, { ...ranges[place], from: key });
 };
 
-const piecesIn = (ranges: OwnedRanges, span: Span): Piece[] =>
+const segmentsIn = (ranges: OwnedRanges, span: Span): RangeSegment[] =>
   ranges.filter((piece, i) =>
     overlap(span, { from: piece.from, until: ranges[i + 1]?.from ?? null }),
   );
 
-const cut = (ranges: OwnedRanges, span: Span): Piece[] => {
-  cutAt(ranges, span.from);
-  cutAt(ranges, span.until);
-  return piecesIn(ranges, span);
+const isolateSpan = (ranges: OwnedRanges, span: Span): RangeSegment[] => {
+  splitAt(ranges, span.from);
+  splitAt(ranges, span.until);
+  return segmentsIn(ranges, span);
 };
 
 /** Joins neighbours that do not differ. */
-const tidy = (ranges: OwnedRanges): void => {
+const mergeNeighbours = (ranges: OwnedRanges): void => {
   for (let i = ranges.length - 1; i > 0; i--)
     if (ranges[i].state === ranges[i - 1].state && ranges[i].epoch === ranges[i - 1].epoch)
       ranges.splice(i, 1);
 };
 
 /** Of a span that lies in several pieces, the state that leaves the least to do there. */
-const stateOf = (ranges: OwnedRanges, span: Span): Exclude<Piece["state"], "coming"> => {
-  const states = piecesIn(ranges, span).map(({ state }) => state);
+const stateOf = (ranges: OwnedRanges, span: Span): Exclude<RangeSegment["state"], "coming"> => {
+  const states = segmentsIn(ranges, span).map(({ state }) => state);
   return states.includes("away") || states.includes("coming")
     ? "away"
     : states.includes("closing")
@@ -61,38 +61,38 @@ const stateOf = (ranges: OwnedRanges, span: Span): Exclude<Piece["state"], "comi
 
 /** Whether it can still take the whole span under this epoch. */
 const isNews = (ranges: OwnedRanges, span: Span, epoch: number): boolean =>
-  piecesIn(ranges, span).every((piece) => piece.epoch < epoch);
+  segmentsIn(ranges, span).every((piece) => piece.epoch < epoch);
 
 /** Data of the span arrives. What is there now must not be dropped as if it were left over from before. */
 const expect = (ranges: OwnedRanges, span: Span): void => {
-  for (const piece of cut(ranges, span)) if (piece.state === "away") piece.state = "coming";
-  tidy(ranges);
+  for (const piece of isolateSpan(ranges, span)) if (piece.state === "away") piece.state = "coming";
+  mergeNeighbours(ranges);
 };
 
 const take = (ranges: OwnedRanges, span: Span, epoch: number): void => {
   if (isNews(ranges, span, epoch))
-    for (const piece of cut(ranges, span)) Object.assign(piece, { epoch, state: "served" });
-  tidy(ranges);
+    for (const piece of isolateSpan(ranges, span)) Object.assign(piece, { epoch, state: "served" });
+  mergeNeighbours(ranges);
 };
 
 /** The directory gives the span to another owner under this epoch. */
 const close = (ranges: OwnedRanges, span: Span, epoch: number): void => {
-  for (const piece of cut(ranges, span))
+  for (const piece of isolateSpan(ranges, span))
     if (piece.state === "served" && piece.epoch < epoch) piece.state = "closing";
-  tidy(ranges);
+  mergeNeighbours(ranges);
 };
 
 /** Nothing is left to end there. */
 const leave = (ranges: OwnedRanges, span: Span, epoch: number): void => {
-  for (const piece of cut(ranges, span))
+  for (const piece of isolateSpan(ranges, span))
     if (piece.state === "closing" && piece.epoch < epoch)
       Object.assign(piece, { epoch, state: "away" });
-  tidy(ranges);
+  mergeNeighbours(ranges);
 };
 
 /** Whether it gave all of the span away under this epoch, and has not got it back. */
 const hasLeft = (ranges: OwnedRanges, span: Span, epoch: number): boolean =>
-  piecesIn(ranges, span).every((piece) => piece.state === "away" && piece.epoch === epoch);
+  segmentsIn(ranges, span).every((piece) => piece.state === "away" && piece.epoch === epoch);
 
 export const ownedRanges = {
   initial,

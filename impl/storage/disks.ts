@@ -24,11 +24,11 @@ export const fileDisks: Disks = {
     requireSupportedPlatform("RAID over files");
     const handle = await open(path, "w+");
     await realFiles.syncFolder(dirname(path));
-    return diskOf(handle);
+    return wrapFileHandle(handle);
   },
   open: async (path) => {
     try {
-      return diskOf(await open(path, "r+"));
+      return wrapFileHandle(await open(path, "r+"));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
       throw error;
@@ -37,7 +37,7 @@ export const fileDisks: Disks = {
 };
 
 /** What was never written reads as zeros. */
-const diskOf = (handle: FileHandle): Disk => ({
+const wrapFileHandle = (handle: FileHandle): Disk => ({
   read: async (offset, length) => {
     const bytes = Buffer.alloc(length);
     for (let done = 0; done < length; ) {

@@ -15,7 +15,7 @@ export interface RaidHeader {
   readonly lost: number | null;
 }
 
-const SLOT = 512;
+const HEADER_SLOT_BYTES = 512;
 const MAGIC = "quorate-raid-1";
 /** The data begins here. */
 export const HEADER_BYTES = 4096;
@@ -23,16 +23,16 @@ export const HEADER_BYTES = 4096;
 /** There are two slots, written in turn: a header that a crash tears leaves the one before it. */
 export const writeHeader = async (disk: Disk, header: RaidHeader): Promise<void> => {
   const text = JSON.stringify(header);
-  const slot = Buffer.alloc(SLOT);
+  const slot = Buffer.alloc(HEADER_SLOT_BYTES);
   slot.write(`${MAGIC} ${hexOf(checksum(Buffer.from(text)))} ${text}\n`);
-  await disk.write(slot, (header.generation % 2) * SLOT);
+  await disk.write(slot, (header.generation % 2) * HEADER_SLOT_BYTES);
   await disk.sync();
 };
 
 export const readHeader = async (disk: Disk): Promise<RaidHeader | undefined> => {
   const found: RaidHeader[] = [];
   for (const slot of [0, 1]) {
-    const bytes = Buffer.from(await disk.read(slot * SLOT, SLOT));
+    const bytes = Buffer.from(await disk.read(slot * HEADER_SLOT_BYTES, HEADER_SLOT_BYTES));
     const [magic, sum, ...rest] = bytes.toString("utf8").split("\n", 1)[0].split(" ");
     const text = rest.join(" ");
     if (magic === MAGIC && sum === hexOf(checksum(Buffer.from(text)))) found.push(JSON.parse(text));

@@ -2,7 +2,7 @@
 import { checksum } from "../runtime/wal/checksum.ts";
 import type { Disk } from "./disks.ts";
 
-export interface Intent {
+export interface WriteIntent {
   readonly stripe: number;
   readonly disk: number;
   readonly check: number;
@@ -10,19 +10,23 @@ export interface Intent {
   readonly checkBlock: Uint8Array;
 }
 
-const HEAD = 64;
-const ID_BYTES = 36;
+const INTENT_HEADER_BYTES = 64;
+const ARRAY_ID_BYTES = 36;
 
 /** It takes the place of the one before, whose write is over. */
-export const writeIntent = async (journal: Disk, array: string, intent: Intent): Promise<void> => {
+export const writeIntent = async (
+  journal: Disk,
+  array: string,
+  intent: WriteIntent,
+): Promise<void> => {
   const size = intent.block.length;
-  const bytes = Buffer.alloc(HEAD + 2 * size);
-  bytes.write(array, 4, ID_BYTES, "latin1");
+  const bytes = Buffer.alloc(INTENT_HEADER_BYTES + 2 * size);
+  bytes.write(array, 4, ARRAY_ID_BYTES, "latin1");
   bytes.writeDoubleLE(intent.stripe, 40);
   bytes.writeUInt32LE(intent.disk, 48);
   bytes.writeUInt32LE(intent.check, 52);
-  bytes.set(intent.block, HEAD);
-  bytes.set(intent.checkBlock, HEAD + size);
+  bytes.set(intent.block, INTENT_HEADER_BYTES);
+  bytes.set(intent.checkBlock, INTENT_HEADER_BYTES + size);
   bytes.writeUInt32LE(checksum(bytes.subarray(4)), 0);
   await journal.write(bytes, 0);
   await journal.sync();
@@ -33,18 +37,18 @@ export const readIntent = async (
   journal: Disk,
   array: string,
   blockSize: number,
-): Promise<Intent | undefined> => {
-  const bytes = Buffer.from(await journal.read(0, HEAD + 2 * blockSize));
+): Promise<WriteIntent | undefined> => {
+  const bytes = Buffer.from(await journal.read(0, INTENT_HEADER_BYTES + 2 * blockSize));
   if (
     bytes.readUInt32LE(0) !== checksum(bytes.subarray(4)) ||
-    bytes.toString("latin1", 4, 4 + ID_BYTES) !== array
+    bytes.toString("latin1", 4, 4 + ARRAY_ID_BYTES) !== array
   )
     return undefined;
   return {
     stripe: bytes.readDoubleLE(40),
     disk: bytes.readUInt32LE(48),
     check: bytes.readUInt32LE(52),
-    block: bytes.subarray(HEAD, HEAD + blockSize),
-    checkBlock: bytes.subarray(HEAD + blockSize),
+    block: bytes.subarray(INTENT_HEADER_BYTES, INTENT_HEADER_BYTES + blockSize),
+    checkBlock: bytes.subarray(INTENT_HEADER_BYTES + blockSize),
   };
 };

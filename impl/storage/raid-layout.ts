@@ -3,7 +3,7 @@
 /** 1: every disk has a mirror. 4: one disk has the parity of all others. 5: the parity is spread over all disks. */
 export type RaidLevel = 1 | 4 | 5;
 
-export interface Place {
+export interface BlockLocation {
   readonly stripe: number;
   readonly disk: number;
   /** The disk with the copy of the block, or with the parity of its stripe. */
@@ -11,11 +11,11 @@ export interface Place {
 }
 
 /** How many of the disks the data alone would fill. */
-export const dataDisks = (level: RaidLevel, disks: number): number =>
+export const countDataDisks = (level: RaidLevel, disks: number): number =>
   level === 1 ? disks / 2 : disks - 1;
 
-export const placeOf = (level: RaidLevel, disks: number, block: number): Place => {
-  const data = dataDisks(level, disks);
+export const locateBlock = (level: RaidLevel, disks: number, block: number): BlockLocation => {
+  const data = countDataDisks(level, disks);
   const stripe = Math.floor(block / data);
   const disk = block % data;
   if (level === 1) return { stripe, disk, check: disk + data };
@@ -24,7 +24,7 @@ export const placeOf = (level: RaidLevel, disks: number, block: number): Place =
 };
 
 /** The disks whose exclusive or is the content of a lost one. */
-export const othersOf = (level: RaidLevel, disks: number, lost: number): readonly number[] =>
+export const recoveryDisks = (level: RaidLevel, disks: number, lost: number): readonly number[] =>
   level === 1
     ? [(lost + disks / 2) % disks]
     : Array.from({ length: disks }, (_, disk) => disk).filter((disk) => disk !== lost);

@@ -3,8 +3,8 @@ import { randomUUID } from "node:crypto";
 import { type Disks, fileDisks } from "./disks.ts";
 import { RaidError } from "./raid-error.ts";
 import { HEADER_BYTES, type RaidHeader, readHeader, writeHeader } from "./raid-header.ts";
-import { type Intent, readIntent, writeIntent } from "./raid-journal.ts";
-import { dataDisks, othersOf, placeOf, type RaidLevel } from "./raid-layout.ts";
+import { readIntent, type WriteIntent, writeIntent } from "./raid-journal.ts";
+import { countDataDisks, locateBlock, type RaidLevel, recoveryDisks } from "./raid-layout.ts";
 
 export interface RaidFiles {
   /** The files that are the disks, always in the same order. Put them on different devices. */
@@ -137,13 +137,13 @@ export const openRaid = async (
       }
     }
     const others: Uint8Array[] = [];
-    for (const other of othersOf(level, disks.length, disk)) {
+    for (const other of recoveryDisks(level, disks.length, disk)) {
       if (isLost(other, stripe)) throw new RaidError(`${paths[disk]} and ${paths[other]} are lost`);
       others.push(await disks[other]!.read(at(stripe), blockSize));
     }
-    return sumOf(others);
+    return xorBlocks(others);
   };
-  const put = async ({ stripe, disk, check, block, checkBlock }: Intent): Promise<void> => {
+  const put = async ({ stripe, disk, check, block, checkBlock }: WriteIntent): Promise<void> => {
     for (const [target, bytes] of [
       [disk, block],
       [check, checkBlock],
@@ -172,7 +172,7 @@ export const openRaid = async (
   const rebuild = async (): Promise<void> => {
     const disk = lost;
     if (disk === undefined) return;
-    const stripes = Math.ceil(blocks / dataDisks(level, disks.length));
+    const stripes = Math.ceil(blocks / countDataDisks(level, disks.length));
     const expectRebuilt = (count: number): void => {
       if (lost !== disk || rebuilt !== count)
         throw new RaidError(`${paths[disk]} has failed again while it was rebuilt`);
@@ -215,17 +215,19 @@ export const openRaid = async (
     },
     read: (block) =>
       inTurn(() => {
-        const { disk, stripe } = placeOf(level, disks.length, known(block));
+        const { disk, stripe } = locateBlock(level, disks.length, known(block));
         return read(disk, stripe);
       }),
     write: (block, bytes) =>
       inTurn(async () => {
-        const place = placeOf(level, disks.length, known(block));
+        const place = locateBlock(level, disks.length, known(block));
         if (bytes.length !== blockSize)
           throw new RaidError(`a block has ${blockSize} bytes, not ${bytes.length}`);
         const { disk, check, stripe } = place;
         const checkBlock =
-          level === 1 ? bytes : sumOf([bytes, await read(disk, stripe), await read(check, stripe)]);
+          level === 1
+            ? bytes
+            : xorBlocks([bytes, await read(disk, stripe), await read(check, stripe)]);
         const intent = { ...place, block: Uint8Array.from(bytes), checkBlock };
         await writeIntent(journal, array, intent);
         await put(intent);
@@ -241,7 +243,7 @@ export const openRaid = async (
 };
 
 /** Exclusive or: the parity of some blocks, or the one that is missing among them. */
-const sumOf = (blocks: readonly Uint8Array[]): Uint8Array => {
+const xorBlocks = (blocks: readonly Uint8Array[]): Uint8Array => {
   const sum = Uint8Array.from(blocks[0]);
   for (const block of blocks.slice(1)) for (let i = 0; i < sum.length; i++) sum[i] ^= block[i];
   return sum;

@@ -8,7 +8,7 @@ import { realFiles } from "../runtime/wal/real-files.ts";
 import { replaceFile as replaceIn, UNFINISHED } from "../runtime/wal/replace-file.ts";
 
 /** The latest save of each file that is being written. Two at once would write to the same second file. */
-const saving = new Map<string, Promise<void>>();
+const pendingSaves = new Map<string, Promise<void>>();
 
 /**
  * When the promise is fulfilled, the new content is on disk. Whenever the machine or the process stops before, the file has either
@@ -16,23 +16,23 @@ const saving = new Map<string, Promise<void>>();
  */
 export const replaceFile = async (path: string, content: string | Uint8Array): Promise<void> => {
   requireSupportedPlatform("replaceFile");
-  const target = whereItLeads(path);
-  const save = (saving.get(target) ?? Promise.resolve())
+  const target = resolveSymlinks(path);
+  const save = (pendingSaves.get(target) ?? Promise.resolve())
     .catch(() => {})
     .then(async () => {
-      await keepMode(target);
+      await copyPermissions(target);
       await saveAs(realFiles, target, content);
     });
-  saving.set(target, save);
+  pendingSaves.set(target, save);
   try {
     await save;
   } finally {
-    if (saving.get(target) === save) saving.delete(target);
+    if (pendingSaves.get(target) === save) pendingSaves.delete(target);
   }
 };
 
 /** A link stays, and the file that it leads to is replaced. At once, so that saves keep the order in which they were asked for. */
-const whereItLeads = (path: string): string => {
+const resolveSymlinks = (path: string): string => {
   try {
     return realpathSync(path);
   } catch {
@@ -49,7 +49,7 @@ export const saveAs = (files: Files, path: string, content: string | Uint8Array)
   );
 
 /** Whoever could not read the old content cannot read the new one, not even while it is being written. */
-const keepMode = async (path: string): Promise<void> => {
+const copyPermissions = async (path: string): Promise<void> => {
   const old = await stat(path).catch(() => undefined);
   if (old === undefined) return;
   const mode = old.mode & 0o777;

@@ -22,7 +22,7 @@ import { type LockTable, lockManager, onKey, type Wait } from "./lock-manager.ts
 const transaction = name().describe(
   "a name that is not used again; the greatest in a deadlock is its victim",
 );
-const wanted = {
+const lockRequest = {
   transaction,
   key: name(1_024),
   mode: z.enum(["shared", "exclusive"]).default("exclusive").describe("shared or exclusive"),
@@ -35,7 +35,7 @@ const lock = z.object({
   isGranted: z.boolean(),
 });
 
-const words = schema({
+const deadlockDetectionSchema = schema({
   config: {
     detection: z
       .enum(["probes", "central", "timeouts"])
@@ -51,12 +51,12 @@ const words = schema({
     Victim: { transaction },
   },
   records: {
-    Wanted: wanted,
+    Wanted: lockRequest,
     Aborted: { transaction },
     Released: { transaction },
     Checkpoint: { locks: z.array(lock), victims: z.array(transaction) },
   },
-  commands: { lock: wanted, release: { transaction } },
+  commands: { lock: lockRequest, release: { transaction } },
   results: {
     granted: {},
     /** The transaction keeps its place in line. It must ask again, or release. */
@@ -68,7 +68,7 @@ const words = schema({
   timers: { search: {}, patience: { session: z.string(), seq: natural } },
 });
 
-interface Waiting {
+interface WaitingRequest {
   readonly transaction: string;
   readonly request: RequestId;
 }
@@ -78,17 +78,17 @@ export interface DeadlockDetectionState {
   locks: LockTable;
   victims: string[];
   // Lost in a crash.
-  waiting: Waiting[];
+  waiting: WaitingRequest[];
   /** Probes that were passed on in this period: each once, however many ways lead here. */
   passed: Record<string, true>;
   reports: Record<string, Wait[]>;
   /** Who has waited since the last search. */
   overdue: string[];
 }
-type Site = Node<typeof words, DeadlockDetectionState>;
+type LockSiteNode = Node<typeof deadlockDetectionSchema, DeadlockDetectionState>;
 
 export const deadlockDetection = protocol(
-  { name: "deadlock-detection", version: 1, schema: words },
+  { name: "deadlock-detection", version: 1, schema: deadlockDetectionSchema },
   {
     initial: (): DeadlockDetectionState => ({
       locks: [],
@@ -120,15 +120,15 @@ export const deadlockDetection = protocol(
         if (node.state.victims.includes(transaction))
           return node.reply(request, { type: "victim" });
         node.append({ type: "Wanted", transaction, key, mode });
-        if (!waitersOf(node.state).has(transaction))
+        if (!blockedTransactions(node.state).has(transaction))
           return node.reply(request, { type: "granted" });
         node.state.waiting.push({ transaction, request });
-        node.expireIn(patienceOf(request), node.config.patience);
+        node.expireIn(waitTimer(request), node.config.patience);
       },
       release: (node, { transaction }, request) => {
         node.append({ type: "Released", transaction });
         node.reply(request, { type: "released" });
-        ended(node, transaction, "released");
+        endWait(node, transaction, "released");
       },
     },
 
@@ -138,7 +138,7 @@ export const deadlockDetection = protocol(
         if (id in node.state.passed) return;
         for (const wait of lockManager.waits(node.state.locks).filter((one) => one.from === to)) {
           node.state.passed[id] = true;
-          probe(node, from, wait.to, site);
+          sendProbe(node, from, wait.to, site);
         }
       },
       Report: (node, { waits }, from) => {
@@ -154,7 +154,7 @@ export const deadlockDetection = protocol(
             reports[site] = reports[site].filter((wait) => wait.from !== transaction);
         }
       },
-      Victim: (node, { transaction }) => abort(node, transaction),
+      Victim: (node, { transaction }) => abortVictim(node, transaction),
     },
 
     expire: {
@@ -163,17 +163,17 @@ export const deadlockDetection = protocol(
         const waits = lockManager.waits(state.locks);
         if (config.detection === "probes") {
           state.passed = dictionary();
-          for (const { from, to } of waits) probe(node, from, to, self);
+          for (const { from, to } of waits) sendProbe(node, from, to, self);
         } else if (config.detection === "central")
           node.send([...config.nodes].sort()[0], { type: "Report", waits });
         else {
-          for (const transaction of [...state.overdue]) abort(node, transaction);
-          state.overdue = [...waitersOf(state)];
+          for (const transaction of [...state.overdue]) abortVictim(node, transaction);
+          state.overdue = [...blockedTransactions(state)];
         }
         node.expireIn({ type: "search" }, config.period);
       },
       patience: (node, { session, seq }) =>
-        answer(
+        replyToWaiting(
           node,
           ({ request }) => request.session === session && request.seq === seq,
           "waiting",
@@ -183,45 +183,45 @@ export const deadlockDetection = protocol(
       role: "site",
       also: {
         locks: state.locks.filter(({ isGranted }) => isGranted).length,
-        waiting: waitersOf(state).size,
+        waiting: blockedTransactions(state).size,
         victims: state.victims.length,
       },
     }),
   },
 );
 
-const patienceOf = ({ session, seq }: RequestId) => ({ type: "patience", session, seq }) as const;
+const waitTimer = ({ session, seq }: RequestId) => ({ type: "patience", session, seq }) as const;
 
-const waitersOf = ({ locks }: DeadlockDetectionState): Set<string> =>
+const blockedTransactions = ({ locks }: DeadlockDetectionState): Set<string> =>
   new Set(locks.filter(({ isGranted }) => !isGranted).map(({ transaction }) => transaction));
 
-const probe = (node: Site, from: string, to: string, site: string): void => {
+const sendProbe = (node: LockSiteNode, from: string, to: string, site: string): void => {
   if (to === from) node.send(site, { type: "Victim", transaction: from });
   else if (to < from) node.sendAll(node.config.nodes, { type: "Probe", from, to, site });
 };
 
-const abort = (node: Site, transaction: string): void => {
-  if (!waitersOf(node.state).has(transaction)) return;
+const abortVictim = (node: LockSiteNode, transaction: string): void => {
+  if (!blockedTransactions(node.state).has(transaction)) return;
   node.append({ type: "Aborted", transaction });
-  ended(node, transaction, "victim");
+  endWait(node, transaction, "victim");
 };
 
 /** The transaction waits no more, and those behind it may have their locks. */
-const ended = (node: Site, transaction: string, how: "victim" | "released"): void => {
-  const waiters = waitersOf(node.state);
-  answer(node, (one) => one.transaction === transaction, how);
-  answer(node, (one) => !waiters.has(one.transaction), "granted");
+const endWait = (node: LockSiteNode, transaction: string, how: "victim" | "released"): void => {
+  const waiters = blockedTransactions(node.state);
+  replyToWaiting(node, (one) => one.transaction === transaction, how);
+  replyToWaiting(node, (one) => !waiters.has(one.transaction), "granted");
   node.state.overdue = node.state.overdue.filter((one) => waiters.has(one));
 };
 
-const answer = (
-  node: Site,
-  isMeant: (one: Waiting) => boolean,
-  type: keyof (typeof words)["results"],
+const replyToWaiting = (
+  node: LockSiteNode,
+  isMeant: (one: WaitingRequest) => boolean,
+  type: keyof (typeof deadlockDetectionSchema)["results"],
 ): void => {
   const { state } = node;
   for (const { request } of state.waiting.filter(isMeant)) {
-    node.cancel(patienceOf(request));
+    node.cancel(waitTimer(request));
     node.reply(request, { type });
   }
   state.waiting = state.waiting.filter((one) => !isMeant(one));

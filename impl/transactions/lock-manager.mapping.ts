@@ -10,7 +10,7 @@ import { type LockTable, onKey, overlap } from "./lock-manager.ts";
 
 type Spec = ReturnType<typeof twoPhaseLocking>;
 
-export interface Used {
+export interface KeyAccess {
   readonly kind: "read" | "write";
   readonly key: string;
   /** Whose version a read has found, by number; null for the first one. */
@@ -22,7 +22,7 @@ export interface LockingRun {
   readonly locks: LockTable;
   readonly transactions: readonly {
     readonly state: "running" | "committed" | "aborted";
-    readonly used: readonly Used[];
+    readonly used: readonly KeyAccess[];
   }[];
   /** Who wrote each key, the latest last, but for those who aborted. */
   readonly store: Readonly<Record<string, readonly number[]>>;
@@ -42,7 +42,7 @@ export const lockManagerMapping = ({
   spec,
 }: Instance<Spec>): Mapping<Spec, LockingRun, LockingStep> => {
   const names = spec.state.txn.keys.values;
-  const holdersOf = ({ locks, transactions }: LockingRun, key: string, kind: Used["kind"]) =>
+  const holdersOf = ({ locks, transactions }: LockingRun, key: string, kind: KeyAccess["kind"]) =>
     names.filter((_, i) => {
       const isUsed = transactions[i].used.some((one) => one.kind === kind && one.key === key);
       const isIts = (lock: LockTable[number]) =>

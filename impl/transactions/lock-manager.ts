@@ -34,29 +34,29 @@ export interface Wait {
 
 export const onKey = (key: string): Span => ({ from: key, until: `${key}\0` });
 
-const reaches = (until: string | null, key: string): boolean => until === null || key < until;
+const endsAfter = (until: string | null, key: string): boolean => until === null || key < until;
 
 export const overlap = (one: Span, other: Span): boolean =>
-  reaches(one.until, other.from) && reaches(other.until, one.from);
+  endsAfter(one.until, other.from) && endsAfter(other.until, one.from);
 
 const covers = (one: Span, other: Span): boolean =>
   one.from <= other.from &&
   (one.until === null || (other.until !== null && other.until <= one.until));
 
-const conflict = (one: Lock, other: Lock): boolean =>
+const conflicts = (one: Lock, other: Lock): boolean =>
   one.transaction !== other.transaction &&
   (one.isExclusive || other.isExclusive) &&
   overlap(one, other);
 
 /** Locks that have to go first: those that are granted, and those that wait in front. */
-const blockersOf = (locks: LockTable, lock: Lock): Lock[] => {
+const findBlockers = (locks: LockTable, lock: Lock): Lock[] => {
   const place = locks.indexOf(lock);
-  return locks.filter((other, i) => (other.isGranted || i < place) && conflict(other, lock));
+  return locks.filter((other, i) => (other.isGranted || i < place) && conflicts(other, lock));
 };
 
-const grant = (locks: LockTable): void => {
+const grantWaiting = (locks: LockTable): void => {
   for (const lock of locks)
-    if (!lock.isGranted && blockersOf(locks, lock).length === 0) lock.isGranted = true;
+    if (!lock.isGranted && findBlockers(locks, lock).length === 0) lock.isGranted = true;
 };
 
 /**
@@ -79,7 +79,7 @@ const acquire = (
   locks.splice(line === -1 ? locks.length : line, 0, lock);
   // Read back, since a table that is a draft holds a copy.
   const stored = locks[line === -1 ? locks.length - 1 : line];
-  stored.isGranted = blockersOf(locks, stored).length === 0;
+  stored.isGranted = findBlockers(locks, stored).length === 0;
   return stored.isGranted;
 };
 
@@ -88,7 +88,7 @@ const release = (locks: LockTable, transaction: string): void => {
   const left = locks.filter((lock) => lock.transaction !== transaction);
   if (left.length === locks.length) return;
   locks.splice(0, locks.length, ...left);
-  grant(locks);
+  grantWaiting(locks);
 };
 
 /** The transaction waits no more, and keeps the locks that it has. */
@@ -98,7 +98,7 @@ const withdraw = (locks: LockTable, transaction: string): void => {
     locks.length,
     ...locks.filter((lock) => lock.isGranted || lock.transaction !== transaction),
   );
-  grant(locks);
+  grantWaiting(locks);
 };
 
 /** The graph of who waits for whom. */
@@ -106,7 +106,7 @@ const waits = (locks: LockTable): Wait[] =>
   locks
     .filter(({ isGranted }) => !isGranted)
     .flatMap((lock) =>
-      [...new Set(blockersOf(locks, lock).map(({ transaction }) => transaction))].map(
+      [...new Set(findBlockers(locks, lock).map(({ transaction }) => transaction))].map(
         (to) => [lock, to] as const,
       ),
     )

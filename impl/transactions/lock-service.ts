@@ -59,34 +59,34 @@ export const lockService = replicated({
   initial: (): LockService => ({ locks: dictionary(), lease: 0 }),
   apply: {
     acquire: (service, { name, milliseconds, waited }) => {
-      const lock = lockOf(service, name);
+      const lock = getLock(service, name);
       // A lease that was renewed meanwhile has another number.
-      if (lock !== undefined && lock.lease !== waited) return heldBy(lock);
+      if (lock !== undefined && lock.lease !== waited) return heldResult(lock);
       const token = ++service.lease;
       service.locks[name] = { token, lease: token, milliseconds };
       return { type: "granted", token, milliseconds };
     },
     renew: (service, { name, token }) => {
-      const lock = lockOf(service, name);
+      const lock = getLock(service, name);
       if (lock?.token !== token) return { type: "lost" };
       lock.lease = ++service.lease;
       return { type: "granted", token, milliseconds: lock.milliseconds };
     },
     release: (service, { name, token }) => {
-      if (lockOf(service, name)?.token !== token) return { type: "lost" };
+      if (getLock(service, name)?.token !== token) return { type: "lost" };
       delete service.locks[name];
       return { type: "free" };
     },
     holder: (service, { name }) => {
-      const lock = lockOf(service, name);
-      return lock === undefined ? { type: "free" } : heldBy(lock);
+      const lock = getLock(service, name);
+      return lock === undefined ? { type: "free" } : heldResult(lock);
     },
   },
 });
 
-const lockOf = ({ locks }: LockService, name: string): Lock | undefined => locks[name];
+const getLock = ({ locks }: LockService, name: string): Lock | undefined => locks[name];
 
-const heldBy = ({
+const heldResult = ({
   lease,
   milliseconds,
 }: Lock): { type: "held"; lease: number; milliseconds: number } => ({

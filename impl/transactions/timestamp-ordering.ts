@@ -16,7 +16,7 @@ interface Write {
   readonly value: string | null;
 }
 
-interface Key {
+interface KeyHistory {
   /** Of all transactions that have read it, the latest. 0 if there was none. */
   reader: number;
   /** Writes that stand, the latest last. Only the first can be of a transaction that has committed. */
@@ -24,7 +24,7 @@ interface Key {
 }
 
 export interface TimestampTable {
-  keys: Record<string, Key>;
+  keys: Record<string, KeyHistory>;
   /** Transactions that have written and not ended, with what they have written. */
   running: Record<number, string[]>;
 }

@@ -27,7 +27,7 @@ export interface Row {
 export type VersionedStore = Row[];
 
 /** The place of the first row whose key is not less. */
-const placeOf = (store: VersionedStore, key: string): number => {
+const lowerBound = (store: VersionedStore, key: string): number => {
   let [from, to] = [0, store.length];
   while (from < to) {
     const middle = (from + to) >>> 1;
@@ -37,8 +37,8 @@ const placeOf = (store: VersionedStore, key: string): number => {
   return from;
 };
 
-const rowOf = (store: VersionedStore, key: string): Row | undefined => {
-  const row = store[placeOf(store, key)];
+const findRow = (store: VersionedStore, key: string): Row | undefined => {
+  const row = store[lowerBound(store, key)];
   return row?.key === key ? row : undefined;
 };
 
@@ -47,15 +47,16 @@ const read = (
   store: VersionedStore,
   key: string,
   snapshot = Number.POSITIVE_INFINITY,
-): string | null => rowOf(store, key)?.versions.findLast(({ at }) => at <= snapshot)?.value ?? null;
+): string | null =>
+  findRow(store, key)?.versions.findLast(({ at }) => at <= snapshot)?.value ?? null;
 
 /** The rows of a span, with all their versions. */
 const rowsIn = (store: VersionedStore, { from, until }: Span): Row[] =>
-  store.slice(placeOf(store, from), until === null ? store.length : placeOf(store, until));
+  store.slice(lowerBound(store, from), until === null ? store.length : lowerBound(store, until));
 
 /** Whether a version was committed since the snapshot: then another committer was first. */
 const isChanged = (store: VersionedStore, key: string, snapshot: number): boolean =>
-  (rowOf(store, key)?.versions.at(-1)?.at ?? 0) > snapshot;
+  (findRow(store, key)?.versions.at(-1)?.at ?? 0) > snapshot;
 
 /** Adds a version, and drops those that no snapshot from `oldest` on can show. */
 const write = (
@@ -64,7 +65,7 @@ const write = (
   version: Version,
   oldest = Number.POSITIVE_INFINITY,
 ): void => {
-  const place = placeOf(store, key);
+  const place = lowerBound(store, key);
   if (store[place]?.key !== key) store.splice(place, 0, { key, versions: [] });
   const { versions } = store[place];
   versions.push(version);
@@ -77,14 +78,14 @@ const write = (
 
 /** Takes all rows of a span out of the store. */
 const cut = (store: VersionedStore, { from, until }: Span): Row[] => {
-  const first = placeOf(store, from);
-  return store.splice(first, (until === null ? store.length : placeOf(store, until)) - first);
+  const first = lowerBound(store, from);
+  return store.splice(first, (until === null ? store.length : lowerBound(store, until)) - first);
 };
 
 /** Puts in rows that were cut from another store. */
 const paste = (store: VersionedStore, rows: readonly Row[]): void => {
   for (const row of rows) {
-    const place = placeOf(store, row.key);
+    const place = lowerBound(store, row.key);
     store.splice(place, store[place]?.key === row.key ? 1 : 0, row);
   }
 };

@@ -26,11 +26,11 @@ export interface Coordinated<Name extends string> {
 }
 
 /** Resource managers know transaction 7 as `quorate-7`. What they have prepared under other names is left alone. */
-const nameOf = (transaction: number): string => `quorate-${transaction}`;
-const numbersIn = (names: readonly string[]): number[] =>
+const formatTransactionName = (transaction: number): string => `quorate-${transaction}`;
+const parseTransactionNames = (names: readonly string[]): number[] =>
   names.flatMap((name) => /^quorate-(\d+)$/.exec(name)?.[1] ?? []).map(Number);
 
-const reasonsOf = (settled: readonly PromiseSettledResult<unknown>[]): unknown[] =>
+const collectRejections = (settled: readonly PromiseSettledResult<unknown>[]): unknown[] =>
   settled.flatMap((one) => (one.status === "rejected" ? [one.reason] : []));
 
 /** A resource manager has the same name in all processes, and one coordinator. */
@@ -43,12 +43,14 @@ export const coordinated = <Name extends string>(
     participant: Name,
     isCommitted: boolean,
   ): Promise<void> => {
-    await managers[participant][isCommitted ? "commit" : "abort"](nameOf(transaction));
+    await managers[participant][isCommitted ? "commit" : "abort"](
+      formatTransactionName(transaction),
+    );
     await log.acknowledge({ transaction, participant });
   };
 
   const recover = async (participant: Name): Promise<void> => {
-    const prepared = numbersIn(await managers[participant].recover());
+    const prepared = parseTransactionNames(await managers[participant].recover());
     const pending = await log.pending({ participant });
     for (const transaction of new Set([
       ...prepared,
@@ -59,7 +61,7 @@ export const coordinated = <Name extends string>(
         await finish(transaction, participant, type === "committed");
       else if (type !== "undecided")
         throw new RangeError(
-          `${participant} has prepared ${nameOf(transaction)}, which this coordinator never began`,
+          `${participant} has prepared ${formatTransactionName(transaction)}, which this coordinator never began`,
         );
     }
   };
@@ -76,8 +78,8 @@ export const coordinated = <Name extends string>(
       if (begun.type !== "begun") throw new RangeError("why" in begun ? begun.why : begun.type);
       const { transaction } = begun;
       const prepare = async (name: Name) =>
-        managers[name].prepare(nameOf(transaction), work[name] as string);
-      const refusals = reasonsOf(await Promise.allSettled(participants.map(prepare)));
+        managers[name].prepare(formatTransactionName(transaction), work[name] as string);
+      const refusals = collectRejections(await Promise.allSettled(participants.map(prepare)));
       const votes =
         refusals.length > 0
           ? [log.abort({ transaction })]
@@ -94,7 +96,7 @@ export const coordinated = <Name extends string>(
       };
     },
     recover: async () => {
-      const errors = reasonsOf(
+      const errors = collectRejections(
         await Promise.allSettled((Object.keys(managers) as Name[]).map(recover)),
       );
       if (errors.length > 0)

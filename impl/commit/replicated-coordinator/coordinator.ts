@@ -30,10 +30,14 @@ export interface CoordinatorState {
 }
 
 /** Of the answer `pending`. */
-const MOST = 10_000;
+const MAX_PENDING_LISTED = 10_000;
 
 /** Changes a transaction, and says how it stands then. */
-const change = (state: CoordinatorState, number: number, edit: (one: Transaction) => void) => {
+const updateTransaction = (
+  state: CoordinatorState,
+  number: number,
+  edit: (one: Transaction) => void,
+) => {
   const one = state.transactions[number];
   if (one === undefined)
     return { type: number > state.last ? "never-begun" : "forgotten" } as const;
@@ -90,18 +94,19 @@ export const coordinator = replicated({
       return { type: "begun", transaction: state.last };
     },
     prepared: (state, { transaction, participant }) =>
-      change(state, transaction, (one) => {
+      updateTransaction(state, transaction, (one) => {
         if (one.outcome !== "undecided") return;
         one.unprepared = one.unprepared.filter((other) => other !== participant);
         if (one.unprepared.length === 0) decide(one, "committed");
       }),
-    abort: (state, { transaction }) => change(state, transaction, (one) => decide(one, "aborted")),
+    abort: (state, { transaction }) =>
+      updateTransaction(state, transaction, (one) => decide(one, "aborted")),
     outcome: (state, { transaction, now = 0 }) =>
-      change(state, transaction, (one) => {
+      updateTransaction(state, transaction, (one) => {
         if (now >= one.deadline) decide(one, "aborted");
       }),
     acknowledge: (state, { transaction, participant }) =>
-      change(state, transaction, (one) => {
+      updateTransaction(state, transaction, (one) => {
         if (one.outcome !== "undecided")
           one.unfinished = one.unfinished.filter((other) => other !== participant);
       }),
@@ -111,7 +116,7 @@ export const coordinator = replicated({
         type: "pending",
         transactions: numbers
           .filter((n) => transactions[n].unfinished.includes(participant))
-          .slice(0, MOST),
+          .slice(0, MAX_PENDING_LISTED),
       };
     },
   },

@@ -5,10 +5,10 @@ import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../../runtime/cluster.ts";
 import { threePhaseCommit } from "./three-phase-commit.ts";
-import type { ThreePhaseCommitState, words } from "./words.ts";
+import type { ThreePhaseCommitState, threePhaseCommitSchema } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof words, ThreePhaseCommitState>;
+type Types = Words<typeof threePhaseCommitSchema, ThreePhaseCommitState>;
 
 export const threePhaseCommitMapping = (
   { spec }: Instance<Spec>,

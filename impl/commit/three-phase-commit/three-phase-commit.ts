@@ -17,38 +17,44 @@ import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol, type RequestId } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
 import {
-  coordinatorOf,
+  advanceCoordinator,
+  applyTerminationRule,
+  coordinatorOrder,
   decide,
-  inTurn,
-  learn,
-  others,
-  outcomeOf,
-  proceed,
+  findCoordinator,
+  otherSites,
+  recordDecision,
 } from "./coordinating.ts";
-import { at, isDecided, type Site, type ThreePhaseCommitState, words } from "./words.ts";
+import {
+  ensureTransaction,
+  isDecided,
+  type ThreePhaseCommitNode,
+  type ThreePhaseCommitState,
+  threePhaseCommitSchema,
+} from "./words.ts";
 
 export const threePhaseCommit = protocol(
-  { name: "three-phase-commit", version: 1, schema: words },
+  { name: "three-phase-commit", version: 1, schema: threePhaseCommitSchema },
   {
     initial: (): ThreePhaseCommitState => ({ transactions: dictionary(), silent: [] }),
     start: (node) => {
       node.expireIn({ type: "heartbeat" }, [1, 1]);
-      for (const site of others(node))
+      for (const site of otherSites(node))
         node.expireIn({ type: "silence", node: site }, node.config.silence);
       for (const [transaction, one] of Object.entries(node.state.transactions)) {
         if (isDecided(one)) continue;
         one.isBack = true;
         one.states = {};
-        askForOutcome(node, transaction);
+        requestOutcome(node, transaction);
       }
     },
 
     apply: {
       Became: (state, { transaction, state: became }) => {
-        at(state, transaction).state = became;
+        ensureTransaction(state, transaction).state = became;
       },
     },
-    ...inParts<ThreePhaseCommitState, Union<(typeof words)["records"]>>({
+    ...inParts<ThreePhaseCommitState, Union<(typeof threePhaseCommitSchema)["records"]>>({
       first: () => [],
       names: ({ transactions }) => Object.keys(transactions),
       *part({ transactions }, transaction) {
@@ -58,8 +64,8 @@ export const threePhaseCommit = protocol(
     }),
 
     serve: {
-      prepare: (node, { transaction }, request) => vote(node, transaction, true, request),
-      abort: (node, { transaction }, request) => vote(node, transaction, false, request),
+      prepare: (node, { transaction }, request) => castVote(node, transaction, true, request),
+      abort: (node, { transaction }, request) => castVote(node, transaction, false, request),
     },
 
     receive: {
@@ -68,44 +74,44 @@ export const threePhaseCommit = protocol(
         node.expireIn({ type: "silence", node: from }, node.config.silence);
       },
       Vote: (node, { transaction, yes }, from) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         if (isDecided(one))
           return node.send(from, { type: "Decided", transaction, state: one.state });
         if (Object.keys(one.votes).length === 0)
           node.expireIn({ type: "patience", transaction }, node.config.patience);
         one.votes[from] = yes;
-        proceed(node, transaction);
+        advanceCoordinator(node, transaction);
       },
       PreCommit: (node, { transaction }, from) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         if (one.isBack || one.crashed.includes(from) || isDecided(one)) return;
         if (one.state !== "preCommitted")
           node.append({ type: "Became", transaction, state: "preCommitted" });
         node.send(from, { type: "Ack", transaction });
       },
       Ack: (node, { transaction }, from) => {
-        at(node.state, transaction).acks.push(from);
-        proceed(node, transaction);
+        ensureTransaction(node.state, transaction).acks.push(from);
+        advanceCoordinator(node, transaction);
       },
       StateRequest: (node, { transaction }, from) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         if (one.isBack) return;
         // Whoever takes over has noticed that all sites before it have crashed. They are not listened to any more.
-        const nodes = inTurn(node);
+        const nodes = coordinatorOrder(node);
         for (const site of nodes.slice(0, nodes.indexOf(from)))
           if (!one.crashed.includes(site)) one.crashed.push(site);
         node.send(from, { type: "State", transaction, state: one.state });
       },
       State: (node, { transaction, state }, from) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         if (one.states !== null) one.states[from] = state;
-        proceed(node, transaction);
+        advanceCoordinator(node, transaction);
       },
       Decided: (node, { transaction, state }) => {
-        if (state === "committed" || state === "aborted") learn(node, transaction, state);
+        if (state === "committed" || state === "aborted") recordDecision(node, transaction, state);
       },
       Back: (node, { transaction, state }, from) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         if (isDecided(one))
           return node.send(from, { type: "Decided", transaction, state: one.state });
         if (one.isBack && one.states !== null) {
@@ -113,29 +119,29 @@ export const threePhaseCommit = protocol(
           // All have crashed and are back, and none has decided. So each comes to the same decision by itself.
           const states = [one.state, ...Object.values(one.states)];
           if (states.length === node.config.nodes.length)
-            decide(node, transaction, outcomeOf(states));
-        } else crashed(node, transaction, from);
+            decide(node, transaction, applyTerminationRule(states));
+        } else markCrashed(node, transaction, from);
       },
     },
 
     expire: {
       heartbeat: (node) => {
         // A slow disk is no crash.
-        for (const site of others(node)) node.send(site, { type: "Alive" }, { early: true });
+        for (const site of otherSites(node)) node.send(site, { type: "Alive" }, { early: true });
         node.expireIn({ type: "heartbeat" }, node.config.heartbeat);
       },
       silence: (node, { node: site }) => {
         node.state.silent.push(site);
         for (const [transaction, one] of Object.entries(node.state.transactions))
-          if (!isDecided(one)) crashed(node, transaction, site);
+          if (!isDecided(one)) markCrashed(node, transaction, site);
       },
       patience: (node, { transaction }) => {
-        const one = at(node.state, transaction);
+        const one = ensureTransaction(node.state, transaction);
         const isVoting = one.state === "working" || one.state === "uncertain";
-        if (isVoting && !one.isBack && node.self === inTurn(node)[0])
+        if (isVoting && !one.isBack && node.self === coordinatorOrder(node)[0])
           decide(node, transaction, "aborted");
       },
-      askAgain: (node, { transaction }) => askForOutcome(node, transaction),
+      askAgain: (node, { transaction }) => requestOutcome(node, transaction),
     },
     standing: ({ transactions }) => {
       const all = Object.values(transactions);
@@ -147,32 +153,37 @@ export const threePhaseCommit = protocol(
   },
 );
 
-const vote = (node: Site, transaction: string, yes: boolean, request: RequestId): void => {
-  const one = at(node.state, transaction);
+const castVote = (
+  node: ThreePhaseCommitNode,
+  transaction: string,
+  yes: boolean,
+  request: RequestId,
+): void => {
+  const one = ensureTransaction(node.state, transaction);
   if (one.state === "committed" || one.state === "aborted")
     return node.reply(request, { type: one.state });
   one.waiting.push(request);
   if (one.state !== "working" || one.isBack) return;
   if (yes) node.append({ type: "Became", transaction, state: "uncertain" });
-  else learn(node, transaction, "aborted");
-  const coordinator = coordinatorOf(node, one);
+  else recordDecision(node, transaction, "aborted");
+  const coordinator = findCoordinator(node, one);
   if (coordinator !== undefined) node.send(coordinator, { type: "Vote", transaction, yes });
 };
 
-const crashed = (node: Site, transaction: string, site: string): void => {
-  const one = at(node.state, transaction);
+const markCrashed = (node: ThreePhaseCommitNode, transaction: string, site: string): void => {
+  const one = ensureTransaction(node.state, transaction);
   if (one.crashed.includes(site)) return;
   one.crashed.push(site);
   // The next coordinator may not know the transaction yet.
-  const coordinator = coordinatorOf(node, one);
+  const coordinator = findCoordinator(node, one);
   const hasVoted = one.state === "uncertain" || one.state === "preCommitted";
   if (hasVoted && !one.isBack && coordinator !== undefined)
     node.send(coordinator, { type: "Vote", transaction, yes: true });
-  proceed(node, transaction);
+  advanceCoordinator(node, transaction);
 };
 
-const askForOutcome = (node: Site, transaction: string): void => {
-  const { state } = at(node.state, transaction);
-  node.sendAll(others(node), { type: "Back", transaction, state });
+const requestOutcome = (node: ThreePhaseCommitNode, transaction: string): void => {
+  const { state } = ensureTransaction(node.state, transaction);
+  node.sendAll(otherSites(node), { type: "Back", transaction, state });
   node.expireIn({ type: "askAgain", transaction }, node.config.patience);
 };

@@ -7,7 +7,7 @@ const transaction = name();
 const siteState = z.enum(["working", "uncertain", "preCommitted", "committed", "aborted"]);
 export type SiteState = z.infer<typeof siteState>;
 
-export const words = schema({
+export const threePhaseCommitSchema = schema({
   config: {
     heartbeat: interval(200, 200).describe("milliseconds between signs of life"),
     silence: interval(2_000, 2_000).describe(
@@ -63,9 +63,12 @@ export interface ThreePhaseCommitState {
   /** Lost in a crash. */
   silent: string[];
 }
-export type Site = Node<typeof words, ThreePhaseCommitState>;
+export type ThreePhaseCommitNode = Node<typeof threePhaseCommitSchema, ThreePhaseCommitState>;
 
-export const at = (state: ThreePhaseCommitState, transaction: string): Transaction => {
+export const ensureTransaction = (
+  state: ThreePhaseCommitState,
+  transaction: string,
+): Transaction => {
   state.transactions[transaction] ??= {
     ...{ state: "working", isBack: false, crashed: [...state.silent], waiting: [] },
     ...{ votes: dictionary(), acks: [], states: null },

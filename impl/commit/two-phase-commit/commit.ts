@@ -17,36 +17,47 @@ import type { NodeId } from "../../runtime/core.ts";
 import { type CommitOptions, commitConfig } from "./config.ts";
 import { endIfDone, onAck, onInquiry, onTimeout, onVote, startCoordinator } from "./coordinator.ts";
 import { isFencedOff, onFence } from "./fence.ts";
-import { noneForgotten } from "./forgotten.ts";
-import { onAnswer, onInDoubt, onStoreInquiry } from "./in-doubt.ts";
-import { askForNext, isQuestion, onNext, replacing, tellNext } from "./joining.ts";
+import { NO_FORGOTTEN_IDS } from "./forgotten.ts";
+import { onAnswer, onInDoubtTimeout, onStoreInquiry } from "./in-doubt.ts";
+import {
+  createStoreReplacementRecord,
+  isControlId,
+  onNextId,
+  requestNextId,
+  sendNextId,
+} from "./joining.ts";
 import type { Message } from "./messages.ts";
 import type { CoordinatorNode, ParticipantNode, SiteNode } from "./node.ts";
 import { onDecision, onPrepare, startParticipant } from "./participant.ts";
-import { apply, checkpoint, isLong } from "./records.ts";
-import { onLocked, onStoreRequest, onTransfer } from "./requests.ts";
-import { undecided } from "./resolving.ts";
+import { apply, checkpoint, needsCheckpoint } from "./records.ts";
+import { onRetryTimeout, onStoreRequest, onTransfer } from "./requests.ts";
+import { listUndecided } from "./resolving.ts";
 import type { Site } from "./state.ts";
-import { onReport, pursue, releasePresumed, succeeding } from "./successor.ts";
+import {
+  advanceReplacement,
+  createCoordinatorReplacementRecord,
+  onReport,
+  releasePresumed,
+} from "./successor.ts";
 import { onAgreement, onTakeOver } from "./take-over.ts";
-import { idOf, type TransactionKey } from "./transaction-id.ts";
+import { parseKey, type TransactionKey } from "./transaction-id.ts";
 import { isCommand, isMessage, isResult } from "./wire.ts";
-import { words } from "./words.ts";
+import { commitSchema } from "./words.ts";
 
-const coordinates = ({ state }: SiteNode): boolean => state.role === "coordinator";
+const isCoordinator = ({ state }: SiteNode): boolean => state.role === "coordinator";
 const isJoining = ({ state }: SiteNode): boolean =>
   state.role === "participant" && state.joining !== undefined;
 // `refuses` lets a message through only to the role that it is for.
-const coordinator = (node: SiteNode) => node as CoordinatorNode;
-const store = (node: SiteNode) => node as ParticipantNode;
+const asCoordinator = (node: SiteNode) => node as CoordinatorNode;
+const asStore = (node: SiteNode) => node as ParticipantNode;
 
-const JOINING = "this store replaces a lost one, and waits for the coordinator";
+const JOINING_REASON = "this store replaces a lost one, and waits for the coordinator";
 
 export const commit = protocol(
   {
     name: "two-phase-commit",
     version: 3,
-    schema: frozenSchema(words),
+    schema: frozenSchema(commitSchema),
     configure: (given: CommitOptions & { readonly nodes: readonly NodeId[] }) => ({
       ...commitConfig(given),
       nodes: given.nodes,
@@ -58,7 +69,7 @@ export const commit = protocol(
   {
     initial: (config, self): Site => {
       if (self === config.coordinator) {
-        const remembered = { young: {}, size: 0, old: {}, gone: noneForgotten };
+        const remembered = { young: {}, size: 0, old: {}, gone: NO_FORGOTTEN_IDS };
         return {
           role: "coordinator",
           config,
@@ -84,40 +95,41 @@ export const commit = protocol(
       throw new RangeError(`${JSON.stringify(self)} is none of the nodes ${all}`);
     },
     start: (node) => {
-      if (coordinates(node)) startCoordinator(coordinator(node));
-      else if (isJoining(node)) askForNext(store(node));
-      else startParticipant(store(node));
+      if (isCoordinator(node)) startCoordinator(asCoordinator(node));
+      else if (isJoining(node)) requestNextId(asStore(node));
+      else startParticipant(asStore(node));
     },
 
     apply,
     checkpoint,
-    isLong,
+    isLong: needsCheckpoint,
     synced: (node) => {
       if (node.state.role !== "coordinator") return;
       for (const transaction of Object.values(node.state.transactions))
-        endIfDone(coordinator(node), transaction);
-      releasePresumed(coordinator(node));
+        endIfDone(asCoordinator(node), transaction);
+      releasePresumed(asCoordinator(node));
     },
 
     serve: (node, command, { session, seq }) => {
-      if (coordinates(node)) onTransfer(coordinator(node), { session, seq, command });
-      else if (isJoining(node)) node.reply({ session, seq }, { type: "unavailable", why: JOINING });
-      else onStoreRequest(store(node), { session, seq, command });
+      if (isCoordinator(node)) onTransfer(asCoordinator(node), { session, seq, command });
+      else if (isJoining(node))
+        node.reply({ session, seq }, { type: "unavailable", why: JOINING_REASON });
+      else onStoreRequest(asStore(node), { session, seq, command });
     },
 
     refuses: (node, message, from) => {
       const { type, tx } = message;
-      if (isJoining(node) && type !== "Fence" && !(type === "Decision" && isQuestion(tx)))
-        return JOINING;
+      if (isJoining(node) && type !== "Fence" && !(type === "Decision" && isControlId(tx)))
+        return JOINING_REASON;
       const isFromStore = node.config.participants.includes(from);
       const isForCoordinator = type === "Vote" || type === "Ack" || type === "Report";
-      if (coordinates(node)) {
+      if (isCoordinator(node)) {
         if (!isFromStore) return `${JSON.stringify(from)} is none of the stores`;
         return isForCoordinator || type === "Inquiry"
           ? undefined
           : `${type} is for stores, and this is the coordinator`;
       }
-      if (isFencedOff(store(node).state, message as Message))
+      if (isFencedOff(asStore(node).state, message as Message))
         return `${type} is from a coordinator that has been replaced`;
       const isAllowed =
         type === "Prepare" || type === "Decision" || type === "Fence"
@@ -128,38 +140,39 @@ export const commit = protocol(
         : `${type} is not for ${JSON.stringify(from)} to send to a store`;
     },
     receive: {
-      Prepare: (node, prepare, from) => onPrepare(store(node), from, prepare),
+      Prepare: (node, prepare, from) => onPrepare(asStore(node), from, prepare),
       // `isMessage` has checked that a no has a reason.
       Vote: (node, vote, from) =>
-        onVote(coordinator(node), from, vote as Extract<Message, { type: "Vote" }>),
+        onVote(asCoordinator(node), from, vote as Extract<Message, { type: "Vote" }>),
       Decision: (node, decision, from) =>
-        isQuestion(decision.tx)
-          ? onNext(store(node), decision)
-          : onDecision(store(node), from, decision),
-      Ack: (node, { tx }, from) => onAck(coordinator(node), from, tx),
+        isControlId(decision.tx)
+          ? onNextId(asStore(node), decision)
+          : onDecision(asStore(node), from, decision),
+      Ack: (node, { tx }, from) => onAck(asCoordinator(node), from, tx),
       // A store is in doubt.
       Inquiry: (node, { tx }, from) => {
-        if (!coordinates(node)) return onStoreInquiry(store(node), from, tx);
+        if (!isCoordinator(node)) return onStoreInquiry(asStore(node), from, tx);
         // Nothing can be presumed before all stores have reported.
-        if (coordinator(node).state.reports !== undefined) return;
-        if (isQuestion(tx)) tellNext(coordinator(node), from, tx);
-        else onInquiry(coordinator(node), from, tx);
+        if (asCoordinator(node).state.reports !== undefined) return;
+        if (isControlId(tx)) sendNextId(asCoordinator(node), from, tx);
+        else onInquiry(asCoordinator(node), from, tx);
       },
-      Answer: (node, { tx, decision }) => onAnswer(store(node), tx, decision),
-      TakeOver: (node, { tx }, from) => onTakeOver(store(node), from, tx),
-      Agreement: (node, { tx, state }, from) => onAgreement(store(node), from, tx, state),
-      Fence: (node, { tx }, from) => onFence(store(node), from, tx),
-      Report: (node, report, from) => onReport(coordinator(node), from, report),
+      Answer: (node, { tx, decision }) => onAnswer(asStore(node), tx, decision),
+      TakeOver: (node, { tx }, from) => onTakeOver(asStore(node), from, tx),
+      Agreement: (node, { tx, state }, from) => onAgreement(asStore(node), from, tx, state),
+      Fence: (node, { tx }, from) => onFence(asStore(node), from, tx),
+      Report: (node, report, from) => onReport(asCoordinator(node), from, report),
     },
 
     expire: {
       transaction: (node, { key }) => {
-        if (coordinates(node) && isQuestion(idOf(key))) pursue(coordinator(node));
-        else if (coordinates(node)) onTimeout(coordinator(node), idOf(key));
-        else if (isJoining(node)) askForNext(store(node));
-        else onInDoubt(store(node), idOf(key));
+        if (isCoordinator(node) && isControlId(parseKey(key)))
+          advanceReplacement(asCoordinator(node));
+        else if (isCoordinator(node)) onTimeout(asCoordinator(node), parseKey(key));
+        else if (isJoining(node)) requestNextId(asStore(node));
+        else onInDoubtTimeout(asStore(node), parseKey(key));
       },
-      locked: (node, { key }) => onLocked(coordinator(node), key as TransactionKey),
+      locked: (node, { key }) => onRetryTimeout(asCoordinator(node), key as TransactionKey),
     },
 
     standing: (state) => {
@@ -170,7 +183,7 @@ export const commit = protocol(
           also: {
             transactions,
             waiting: Object.keys(state.waiting).length,
-            ...(state.term !== undefined && { "in doubt": undecided(state).length }),
+            ...(state.term !== undefined && { "in doubt": listUndecided(state).length }),
           },
         };
       return {
@@ -184,7 +197,7 @@ export const commit = protocol(
 /** For a store, which an empty one can replace. Its accounts are nowhere else, so only an operator decides that. */
 export const replaceableStore: typeof commit = {
   ...commit,
-  replacing,
+  replacing: createStoreReplacementRecord,
   isRedundant: () => false,
   ifLost:
     "If the newest folder of this store is gone, start it once on an empty folder with --replace (in a program: replace: true, " +
@@ -194,7 +207,7 @@ export const replaceableStore: typeof commit = {
 /** The same for the coordinator, which alone has the ids of earlier transfers. */
 export const replaceableCoordinator: typeof commit = {
   ...commit,
-  replacing: succeeding,
+  replacing: createCoordinatorReplacementRecord,
   isRedundant: () => false,
   ifLost:
     "If the newest folder of the coordinator is gone, start it once on an empty folder with --replace (in a program: " +

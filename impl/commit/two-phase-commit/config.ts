@@ -1,9 +1,9 @@
 // How coordinator and stores are set up, and what is wrong with a set-up. All of them are given the same.
 import type { Frozen, Shape } from "../../kit/schema.ts";
 import { settingsOf } from "../../kit/settings.ts";
-import { words } from "./words.ts";
+import { commitSchema } from "./words.ts";
 
-export type CommitConfig = Frozen<Shape<typeof words.config>>;
+export type CommitConfig = Frozen<Shape<typeof commitSchema.config>>;
 
 /** What may be left out is replaced by these: abort is presumed. */
 export type CommitOptions = Pick<CommitConfig, "coordinator" | "participants"> &
@@ -14,7 +14,7 @@ export type CommitOptions = Pick<CommitConfig, "coordinator" | "participants"> &
 
 /** @throws RangeError that says what is wrong, and what was allowed. */
 export const commitConfig = (options: CommitOptions): CommitConfig => {
-  const config = settingsOf(words.config, options);
+  const config = settingsOf(commitSchema.config, options);
   const { coordinator, participants } = config;
   if (!participants.includes(coordinator)) return config;
   throw new RangeError(

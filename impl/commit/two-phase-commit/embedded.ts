@@ -9,32 +9,36 @@ import { type Settings, withSettings } from "../../runtime/server/settings.ts";
 import { type NodeOptions, type RunningNode, startNode } from "../../runtime/server/start-node.ts";
 import { commit, replaceableCoordinator, replaceableStore } from "./commit.ts";
 import { type CommitConfig, type CommitOptions, commitConfig } from "./config.ts";
-import { replacing } from "./joining.ts";
+import { createStoreReplacementRecord } from "./joining.ts";
 import type { Command, Result } from "./messages.ts";
-import type { Served, TwoPhaseCommit } from "./protocol.ts";
-import { heldBy, type ResourceManager, resourceOf } from "./resource.ts";
-import { flat } from "./state.ts";
+import type { KitTwoPhaseCommit, TwoPhaseCommit } from "./protocol.ts";
+import { createResourceAdapter, type ResourceManager, recoverPrepared } from "./resource.ts";
+import { flattenState } from "./state.ts";
 import { wire } from "./wire.ts";
 
-type Asked<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
-type Answer<T extends Result["type"]> = Promise<
+type CommandFields<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
+type CommandReply<T extends Result["type"]> = Promise<
   Extract<Result, { type: T | "unavailable" | "refused" }>
 >;
 
 /** Each rejects with `RequestFailed` when there is no answer. Asked again, with the same `id`, none does anything twice. */
 export interface Transactions {
   /** At the coordinator. */
-  readonly transfer: (asked: Omit<Asked<"transfer">, "work">) => Answer<"committed" | "aborted">;
+  readonly transfer: (
+    asked: Omit<CommandFields<"transfer">, "work">,
+  ) => CommandReply<"committed" | "aborted">;
   /** A transfer, and work of resource managers: all of it happens, or nothing. At the coordinator. */
-  readonly transaction: (asked: Asked<"transaction">) => Answer<"committed" | "aborted">;
+  readonly transaction: (
+    asked: CommandFields<"transaction">,
+  ) => CommandReply<"committed" | "aborted">;
   /** At a store. */
-  readonly open: (asked: Asked<"open">) => Answer<"opened">;
+  readonly open: (asked: CommandFields<"open">) => CommandReply<"opened">;
   /** At a store. */
-  readonly balance: (asked: Asked<"balance">) => Answer<"balance" | "locked">;
+  readonly balance: (asked: CommandFields<"balance">) => CommandReply<"balance" | "locked">;
   /** At a coordinator that replaces a lost one: the transactions whose outcome no store knows, and how new ids must begin. */
-  readonly inDoubt: () => Answer<"inDoubt">;
+  readonly inDoubt: () => CommandReply<"inDoubt">;
   /** Gives one of them its outcome: commit if its client was told `committed`, or else abort. */
-  readonly resolve: (asked: Asked<"resolve">) => Answer<"resolved">;
+  readonly resolve: (asked: CommandFields<"resolve">) => CommandReply<"resolved">;
   readonly close: () => Promise<void>;
 }
 
@@ -79,8 +83,8 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
       ...place,
       config,
     },
-  ) as unknown as NodeOptions<Served>;
-  const started = (all: NodeOptions<Served>) =>
+  ) as unknown as NodeOptions<KitTwoPhaseCommit>;
+  const started = (all: NodeOptions<KitTwoPhaseCommit>) =>
     withSettings(
       place.data,
       commitSettings(config),
@@ -90,8 +94,8 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
   if (manager === undefined) {
     const node = await started(usual);
     return {
-      ...callsOf((command) => node.request(command, timeoutMs), node.stop),
-      node: shown(node, flat),
+      ...createCalls((command) => node.request(command, timeoutMs), node.stop),
+      node: shown(node, flattenState),
     };
   }
   if (place.self === coordinator)
@@ -100,11 +104,14 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     throw new RangeError(
       'presumed: with "commit" nobody waits until a resource manager has committed; take "abort" or "nothing"',
     );
-  const resource = resourceOf(manager, coordinator, log);
+  const resource = createResourceAdapter(manager, coordinator, log);
   const { between } = resource;
   // Also without `replace`: an earlier start with it may have ended before it wrote its first record.
-  const held = await heldBy(manager);
-  const core = { ...resource.core, replacing: (at: number) => replacing(at, held) };
+  const held = await recoverPrepared(manager);
+  const core = {
+    ...resource.core,
+    replacing: (at: number) => createStoreReplacementRecord(at, held),
+  };
   let failure: Error | undefined;
   const onEvent: typeof place.onEvent = (event) => {
     if (event.kind === "failed") failure = event.error;
@@ -125,17 +132,17 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     throw error;
   }
   return {
-    ...callsOf((command) => node.request(command, timeoutMs), close),
-    node: shown(node, flat),
+    ...createCalls((command) => node.request(command, timeoutMs), close),
+    node: shown(node, flattenState),
   };
 };
 
 export const connectCommit = (options: ClientOptions): Transactions => {
   const client = connect(commit, options);
-  return callsOf((command) => client[command.type](command as never), client.close);
+  return createCalls((command) => client[command.type](command as never), client.close);
 };
 
-const callsOf = (
+const createCalls = (
   request: (command: Command) => Promise<Result>,
   close: () => Promise<void>,
 ): Transactions => ({ ...wire.calls(request), close }) as Transactions;

@@ -3,7 +3,7 @@ import { find } from "../../runtime/buckets.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Message } from "./messages.ts";
 import type { ParticipantNode } from "./node.ts";
-import { endedOf, sinceOf } from "./since.ts";
+import { endedBefore, votesKnownSince } from "./since.ts";
 import type { Participant } from "./state.ts";
 import type { TransactionId } from "./transaction-id.ts";
 
@@ -12,7 +12,7 @@ export const isFencedOff = ({ term = 0 }: Participant, message: Message): boolea
   return (message.type === "Prepare" || message.type === "Decision") && (message.term ?? 0) < term;
 };
 
-export const fence = (node: ParticipantNode, term = 0): void => {
+export const raiseFence = (node: ParticipantNode, term = 0): void => {
   if (term <= (node.state.term ?? 0)) return;
   node.append({ type: "fenced", term });
   // What other stores have said is not in the report, so nothing may be decided by it.
@@ -20,7 +20,7 @@ export const fence = (node: ParticipantNode, term = 0): void => {
 };
 
 export const onFence = (node: ParticipantNode, from: NodeId, question: TransactionId): void => {
-  fence(node, question.number);
+  raiseFence(node, question.number);
   const { accounts, transactions } = node.state;
   const entries = Object.values(transactions).map(({ tx, id, state, writers, redo }) => ({
     ...{ tx, id: id ?? null, state, writers },
@@ -33,8 +33,8 @@ export const onFence = (node: ParticipantNode, from: NodeId, question: Transacti
   node.send(from, {
     type: "Report",
     tx: question,
-    ended: endedOf(node.state),
-    since: sinceOf(node.state),
+    ended: endedBefore(node.state),
+    since: votesKnownSince(node.state),
     entries,
   });
 };

@@ -1,44 +1,44 @@
 // Transfers that are too old for the coordinator to know what they came to. It still knows that there were such, so that none is done
 // twice: of each id a hash is kept, in 16 bytes, for ever. Should a new id have the hash of an old one, it is refused, which is safe.
 import { hashed } from "../../runtime/hashed.ts";
-import type { Forgotten } from "./state.ts";
+import type { ForgottenIds } from "./state.ts";
 
-const DIGITS = 16;
+const HASH_DIGITS = 16;
 /** Of the digits that say in which text the others stand. */
-const FIRST = 3;
+const BUCKET_DIGITS = 3;
 /** Hashes in a record of the log. */
-const MOST = 65_536;
+const MAX_HASHES_PER_RECORD = 65_536;
 
-export const noneForgotten: Forgotten = Object.freeze({ size: 0, hashes: Object.freeze({}) });
+export const NO_FORGOTTEN_IDS: ForgottenIds = Object.freeze({ size: 0, hashes: Object.freeze({}) });
 
-const slotOf = (hash: string): string => `=${hash.slice(0, FIRST)}`;
+const bucketKey = (hash: string): string => `=${hash.slice(0, BUCKET_DIGITS)}`;
 
-const holds = (text: string, rest: string): boolean => {
+const bucketContains = (text: string, rest: string): boolean => {
   for (let at = text.indexOf(rest); at >= 0; at = text.indexOf(rest, at + 1))
     if (at % rest.length === 0) return true;
   return false;
 };
 
-export const isForgotten = ({ size, hashes }: Forgotten, id: string): boolean => {
+export const isForgotten = ({ size, hashes }: ForgottenIds, id: string): boolean => {
   if (size === 0) return false;
   const hash = hashed(id);
-  return holds(hashes[slotOf(hash)] ?? "", hash.slice(FIRST));
+  return bucketContains(hashes[bucketKey(hash)] ?? "", hash.slice(BUCKET_DIGITS));
 };
 
-export const forget = (known: Forgotten, ids: Iterable<string>): Forgotten =>
-  withHashes(
+export const addForgottenIds = (known: ForgottenIds, ids: Iterable<string>): ForgottenIds =>
+  addHashes(
     known,
     Array.from(ids, (id) => hashed(id)),
   );
 
-const withHashes = (known: Forgotten, more: readonly string[]): Forgotten => {
+const addHashes = (known: ForgottenIds, more: readonly string[]): ForgottenIds => {
   const hashes: Record<string, string> = { ...known.hashes };
   let { size } = known;
   for (const hash of more) {
-    const [slot, rest] = [slotOf(hash), hash.slice(FIRST)];
+    const [slot, rest] = [bucketKey(hash), hash.slice(BUCKET_DIGITS)];
     const text = hashes[slot] ?? "";
     // A log may say again what a checkpoint has said.
-    if (holds(text, rest)) continue;
+    if (bucketContains(text, rest)) continue;
     hashes[slot] = text + rest;
     size++;
   }
@@ -46,17 +46,17 @@ const withHashes = (known: Forgotten, more: readonly string[]): Forgotten => {
 };
 
 /** As texts for the log. Each is of use alone, so that it does not matter which of them a crash leaves. */
-export const textsOf = ({ hashes }: Forgotten): readonly string[] => {
+export const encodeForgottenIds = ({ hashes }: ForgottenIds): readonly string[] => {
   const all = Object.entries(hashes).flatMap(([slot, text]) =>
-    cut(text, DIGITS - FIRST).map((rest) => slot.slice(1) + rest),
+    splitEvery(text, HASH_DIGITS - BUCKET_DIGITS).map((rest) => slot.slice(1) + rest),
   );
-  return Array.from({ length: Math.ceil(all.length / MOST) }, (_, i) =>
-    all.slice(i * MOST, (i + 1) * MOST).join(""),
+  return Array.from({ length: Math.ceil(all.length / MAX_HASHES_PER_RECORD) }, (_, i) =>
+    all.slice(i * MAX_HASHES_PER_RECORD, (i + 1) * MAX_HASHES_PER_RECORD).join(""),
   );
 };
 
-export const withText = (known: Forgotten, text: string): Forgotten =>
-  withHashes(known, cut(text, DIGITS));
+export const addEncodedIds = (known: ForgottenIds, text: string): ForgottenIds =>
+  addHashes(known, splitEvery(text, HASH_DIGITS));
 
-const cut = (text: string, length: number): string[] =>
+const splitEvery = (text: string, length: number): string[] =>
   Array.from({ length: text.length / length }, (_, i) => text.slice(i * length, (i + 1) * length));

@@ -1,22 +1,26 @@
 // What the reports of all stores prove about the transactions of a lost coordinator.
 import type { NodeId } from "../../runtime/core.ts";
-import type { Inherited, Report } from "./messages.ts";
+import type { InheritedTransaction, Report } from "./messages.ts";
 import { BEFORE_ALL } from "./since.ts";
-import { isBefore, keyOf, latest, type TransactionKey } from "./transaction-id.ts";
+import { isBefore, latest, type TransactionKey, toKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
 type Reports = Readonly<Record<NodeId, Report>>;
-type Known = Report["entries"][number] & { readonly store: NodeId };
+type ReportedEntry = Report["entries"][number] & { readonly store: NodeId };
 
 /** Those that need a coordinator still, the earliest first. */
-export const inheritanceOf = (reports: Reports, presumed: Decision): readonly Inherited[] => {
+export const inferInherited = (
+  reports: Reports,
+  presumed: Decision,
+): readonly InheritedTransaction[] => {
   const ended = Object.values(reports).reduce(
     (most, report) => latest(most, report.ended),
     BEFORE_ALL,
   );
-  return byTransaction(reports).flatMap((known) => {
+  return groupByTransaction(reports).flatMap((known) => {
     const [{ tx }] = known;
-    const some = (state: Known["state"]): boolean => known.some((one) => one.state === state);
+    const some = (state: ReportedEntry["state"]): boolean =>
+      known.some((one) => one.state === state);
     const hasEnded = isBefore(tx, ended);
     // Until a commit is acknowledged, a resource manager may have it still to do.
     if (!some("prepared") && (hasEnded || !some("committed"))) return [];
@@ -39,10 +43,10 @@ export const inheritanceOf = (reports: Reports, presumed: Decision): readonly In
   });
 };
 
-const byTransaction = (reports: Reports): readonly (readonly Known[])[] => {
-  const all = new Map<TransactionKey, readonly Known[]>();
+const groupByTransaction = (reports: Reports): readonly (readonly ReportedEntry[])[] => {
+  const all = new Map<TransactionKey, readonly ReportedEntry[]>();
   for (const store of Object.keys(reports).sort())
     for (const entry of reports[store].entries)
-      all.set(keyOf(entry.tx), [...(all.get(keyOf(entry.tx)) ?? []), { ...entry, store }]);
+      all.set(toKey(entry.tx), [...(all.get(toKey(entry.tx)) ?? []), { ...entry, store }]);
   return [...all.values()].sort(([one], [other]) => (isBefore(one.tx, other.tx) ? -1 : 1));
 };

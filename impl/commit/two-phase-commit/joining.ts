@@ -4,21 +4,24 @@
 //
 // Spec: specs/commit/two-phase-commit-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
-import { fence } from "./fence.ts";
+import { raiseFence } from "./fence.ts";
 import type { CommitRecord, Message } from "./messages.ts";
 import {
   type CoordinatorNode,
   cancelTimer,
   type ParticipantNode,
   setTimer,
-  termOf,
+  termField,
 } from "./node.ts";
 import { startParticipant } from "./participant.ts";
 import { storeCheckpoint } from "./records.ts";
-import { keyOf, type TransactionId } from "./transaction-id.ts";
+import { type TransactionId, toKey } from "./transaction-id.ts";
 
 /** `held` is what the resource manager has prepared. */
-export const replacing = (joining: number, held: readonly TransactionId[] = []): CommitRecord => ({
+export const createStoreReplacementRecord = (
+  joining: number,
+  held: readonly TransactionId[] = [],
+): CommitRecord => ({
   type: "participantCheckpoint",
   accounts: [],
   transactions: held.map((tx) => ({ tx, state: "prepared", redo: [], writers: [] })),
@@ -27,38 +30,38 @@ export const replacing = (joining: number, held: readonly TransactionId[] = []):
 });
 
 /** The question is an inquiry about no transaction: starts count from 1. The number tells it from that of an earlier replacement. */
-const questionOf = ({ state }: ParticipantNode): TransactionId => ({
+const joinRequestId = ({ state }: ParticipantNode): TransactionId => ({
   start: 0,
   number: state.joining ?? 0,
 });
 
-export const isQuestion = ({ start }: TransactionId): boolean => start === 0;
+export const isControlId = ({ start }: TransactionId): boolean => start === 0;
 
-export const askForNext = (node: ParticipantNode): void => {
-  const tx = questionOf(node);
+export const requestNextId = (node: ParticipantNode): void => {
+  const tx = joinRequestId(node);
   node.send(node.config.coordinator, { type: "Inquiry", tx });
   setTimer(node, tx, "inDoubt");
 };
 
 /** The answer waits for the log, or a restart could use the numbers before `next` again. */
-export const tellNext = (node: CoordinatorNode, to: NodeId, tx: TransactionId): void => {
+export const sendNextId = (node: CoordinatorNode, to: NodeId, tx: TransactionId): void => {
   const { start, startedAt, begun } = node.state;
   const next = startedAt === null ? { start: start + 1, number: 1 } : { start, number: begun + 1 };
-  node.send(to, { type: "Decision", tx, decision: "abort", next, ...termOf(node) });
+  node.send(to, { type: "Decision", tx, decision: "abort", next, ...termField(node) });
 };
 
 /** A coordinator of an earlier release answers without `next`. */
-export const onNext = (
+export const onNextId = (
   node: ParticipantNode,
   { tx, next, term }: Extract<Message, { type: "Decision" }>,
 ): void => {
   if (
     node.state.joining === undefined ||
     next === undefined ||
-    keyOf(tx) !== keyOf(questionOf(node))
+    toKey(tx) !== toKey(joinRequestId(node))
   )
     return;
-  fence(node, term);
+  raiseFence(node, term);
   const { joining, ...known } = storeCheckpoint(node.state);
   node.append({ ...known, low: next });
   cancelTimer(node, tx);

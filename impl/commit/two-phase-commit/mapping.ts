@@ -14,56 +14,61 @@ import {
 import { byNode } from "../../runtime/by-node.ts";
 import type { Event } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { coordinatorSlots } from "./coordinator.mapping.ts";
+import { coordinatorChoices } from "./coordinator.mapping.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
 import {
-  type Commit,
-  entryAt,
+  type CommitCluster,
+  type CommitSpec,
+  coordinatorTransaction,
+  createSpecNames,
   isDurable,
-  type Looked,
-  logOf,
-  messageOf,
-  type Names,
-  namesOf,
   type ParticipantId,
-  type Sites,
-  transactionAt,
+  participantEntry,
+  type SpecNames,
+  type TrackedTransfer,
+  toSpecMessage,
+  viewLog,
 } from "./sight.mapping.ts";
 import { isBefore } from "./transaction-id.ts";
-import { hintsOf, participantSlots } from "./ways.mapping.ts";
+import { participantChoices, toHints } from "./ways.mapping.ts";
 
-export { commitConstants, type Looked } from "./sight.mapping.ts";
+export { commitConstants, type TrackedTransfer as Looked } from "./sight.mapping.ts";
 
 export const twoPhaseCommitMapping =
-  (looked: Looked) =>
-  (instance: Instance<Commit>): Mapping<Commit, Sites, Event<TwoPhaseCommit>> => {
-    const names = namesOf(instance, looked);
-    const at = (node: NodeId, before: Sites, after: Sites, step: Event<TwoPhaseCommit>) => {
+  (looked: TrackedTransfer) =>
+  (instance: Instance<CommitSpec>): Mapping<CommitSpec, CommitCluster, Event<TwoPhaseCommit>> => {
+    const names = createSpecNames(instance, looked);
+    const at = (
+      node: NodeId,
+      before: CommitCluster,
+      after: CommitCluster,
+      step: Event<TwoPhaseCommit>,
+    ) => {
       const sight = { names, node, before, after, step };
-      if (node === names.coordinator) return hintsOf(coordinatorSlots(sight));
-      return names.participants.includes(node) ? hintsOf(participantSlots(sight)) : "stutter";
+      if (node === names.coordinator) return toHints(coordinatorChoices(sight));
+      return names.participants.includes(node) ? toHints(participantChoices(sight)) : "stutter";
     };
     return {
-      view: (sites) => viewOf(names, sites),
+      view: (sites) => viewCluster(names, sites),
       actions: byNode(at),
     };
   };
 
-const viewOf = (names: Names, sites: Sites): View<Commit["state"]> => ({
-  coordinator: coordinatorOf(names, sites),
+const viewCluster = (names: SpecNames, sites: CommitCluster): View<CommitSpec["state"]> => ({
+  coordinator: viewCoordinator(names, sites),
   participant: ((p: ParticipantId) =>
-    participantOf(names, sites, names.node(p))) as Seen["participant"],
-  messages: messagesOf(names, sites),
+    viewParticipant(names, sites, names.node(p))) as SpecView["participant"],
+  messages: viewMessages(names, sites),
   history: unobserved,
 });
 
-type Seen = View<Commit["state"]>;
+type SpecView = View<CommitSpec["state"]>;
 
-const coordinatorOf = (names: Names, sites: Sites): Seen["coordinator"] => {
-  const transaction = transactionAt(names, sites);
-  const { stable, buffer } = logOf(names, sites, names.coordinator);
+const viewCoordinator = (names: SpecNames, sites: CommitCluster): SpecView["coordinator"] => {
+  const transaction = coordinatorTransaction(names, sites);
+  const { stable, buffer } = viewLog(names, sites, names.coordinator);
   return {
-    state: coordinatorState(names, sites),
+    state: viewCoordinatorState(names, sites),
     yes: (transaction?.yes ?? []).map(names.participant),
     done: (transaction?.done ?? []).map(names.participant),
     stable: stable.filter((word) => word !== "prepared"),
@@ -71,32 +76,33 @@ const coordinatorOf = (names: Names, sites: Sites): Seen["coordinator"] => {
   };
 };
 
-const coordinatorState = (names: Names, sites: Sites) => {
+const viewCoordinatorState = (names: SpecNames, sites: CommitCluster) => {
   if (!names.isAsked(sites)) return "working";
   if (!sites.nodes[names.coordinator].up) return "down";
-  const transaction = transactionAt(names, sites);
+  const transaction = coordinatorTransaction(names, sites);
   if (transaction === undefined) return "noInformation";
   if (transaction.outcome !== null) return transaction.outcome.type;
   return isDurable(sites, names.coordinator, transaction.asksAfter) ? "waiting" : "working";
 };
 
-const participantOf = (names: Names, sites: Sites, node: NodeId) => {
+const viewParticipant = (names: SpecNames, sites: CommitCluster, node: NodeId) => {
   if (names.isReader(node))
     return {
       state: unobserved,
-      ...fenced(names, unobserved),
+      ...fencedField(names, unobserved),
       stable: unobserved,
       buffer: unobserved,
     };
   // A store that agrees to another without having voted has refused, on its disk: that fences it better.
-  return { ...logged(names, sites, node), ...fenced(names, false) };
+  return { ...viewParticipantLog(names, sites, node), ...fencedField(names, false) };
 };
 
 /** Without transfer of coordination the spec has no such field. */
-const fenced = <F>(names: Names, value: F) => (names.areTransferred ? { fenced: value } : {});
+const fencedField = <F>(names: SpecNames, value: F) =>
+  names.areTransferred ? { fenced: value } : {};
 
-const logged = (names: Names, sites: Sites, node: NodeId) => {
-  const { stable, buffer } = logOf(names, sites, node);
+const viewParticipantLog = (names: SpecNames, sites: CommitCluster, node: NodeId) => {
+  const { stable, buffer } = viewLog(names, sites, node);
   if (stable.length === 0) return { state: "working" as const, stable: [], buffer: [] };
   const isRecord = (word: string) => word === "prepared" || word === "commit" || word === "abort";
   const { core } = sites.nodes[node];
@@ -104,16 +110,17 @@ const logged = (names: Names, sites: Sites, node: NodeId) => {
   const isForgotten = core?.role === "participant" && isBefore(names.tx, core.low);
   const last =
     [...stable, ...buffer].at(-1) === "commit" ? ("committed" as const) : ("aborted" as const);
-  const known = entryAt(names, sites, node)?.state ?? (isForgotten ? last : ("working" as const));
+  const known =
+    participantEntry(names, sites, node)?.state ?? (isForgotten ? last : ("working" as const));
   const state = core === undefined ? ("down" as const) : known;
   return { state, stable: stable.filter(isRecord), buffer: buffer.filter(isRecord) };
 };
 
 /** What is in flight was sent; and the client is told what it was told, and nothing else. */
-const messagesOf = (names: Names, { network, replies }: Sites) => {
+const viewMessages = (names: SpecNames, { network, replies }: CommitCluster) => {
   const sent = network
     .filter(({ message }) => names.isIts(message.tx))
-    .map(({ from, to, message }) => messageOf(names, from, to, message));
+    .map(({ from, to, message }) => toSpecMessage(names, from, to, message));
   const told = replies.filter(
     ({ command }) => command.type === "transfer" && names.isTransfer(command),
   );

@@ -5,11 +5,11 @@ import type { CommitConfig } from "./config.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
 import type { Coordinator, Participant, Site } from "./state.ts";
-import { keyOf, type TransactionId } from "./transaction-id.ts";
-import { type Variant, variants } from "./variants.ts";
-import type { words } from "./words.ts";
+import { type TransactionId, toKey } from "./transaction-id.ts";
+import { type PresumptionVariant, variants } from "./variants.ts";
+import type { commitSchema } from "./words.ts";
 
-export type CommitTimer = Union<typeof words.timers>;
+export type CommitTimer = Union<typeof commitSchema.timers>;
 
 export interface SiteNode<S extends Site = Site>
   extends NodeOf<Omit<TwoPhaseCommit, "timer"> & { readonly timer: CommitTimer }, S> {
@@ -20,20 +20,20 @@ export interface SiteNode<S extends Site = Site>
 export type CoordinatorNode = SiteNode<Coordinator>;
 export type ParticipantNode = SiteNode<Participant>;
 
-export const rulesOf = ({ rules = commitRules }: SiteNode): CommitRules => rules;
+export const getRules = ({ rules = commitRules }: SiteNode): CommitRules => rules;
 
-export const variantOf = ({ config }: Pick<SiteNode, "config">): Variant =>
+export const getVariant = ({ config }: Pick<SiteNode, "config">): PresumptionVariant =>
   variants[config.presumed];
 
 /** For Prepare and Decision. */
-export const termOf = ({ state: { term } }: Pick<SiteNode, "state">) =>
+export const termField = ({ state: { term } }: Pick<SiteNode, "state">) =>
   term === undefined ? undefined : { term };
 
 export const setTimer = (
   node: SiteNode,
   tx: TransactionId,
   name: keyof CommitConfig["milliseconds"],
-): void => node.expireIn({ type: "transaction", key: keyOf(tx) }, node.config.milliseconds[name]);
+): void => node.expireIn({ type: "transaction", key: toKey(tx) }, node.config.milliseconds[name]);
 
 export const cancelTimer = (node: SiteNode, tx: TransactionId): void =>
-  node.cancel({ type: "transaction", key: keyOf(tx) });
+  node.cancel({ type: "transaction", key: toKey(tx) });

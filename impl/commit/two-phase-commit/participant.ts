@@ -2,15 +2,15 @@
 import { withValue } from "../../kit/keyed.ts";
 import { find } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
-import type { Message, Operation, Reason, Redo } from "./messages.ts";
-import { cancelTimer, type ParticipantNode, rulesOf, setTimer, variantOf } from "./node.ts";
+import type { AbortReason, Message, Operation, Redo } from "./messages.ts";
+import { cancelTimer, getRules, getVariant, type ParticipantNode, setTimer } from "./node.ts";
 import type { CommitRules } from "./rules.ts";
-import { endedOf, sinceOf } from "./since.ts";
-import type { Account, Entry, Participant } from "./state.ts";
-import { isBefore, keyOf, type TransactionId, type TransactionKey } from "./transaction-id.ts";
+import { endedBefore, votesKnownSince } from "./since.ts";
+import type { Account, Participant, ParticipantEntry } from "./state.ts";
+import { isBefore, type TransactionId, type TransactionKey, toKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
-type Of<T extends Message["type"]> = Extract<Message, { type: T }>;
+type MessageOfType<T extends Message["type"]> = Extract<Message, { type: T }>;
 
 /** What was prepared and not decided is in doubt, and its accounts are locked. */
 export const startParticipant = (node: ParticipantNode): void => {
@@ -18,7 +18,7 @@ export const startParticipant = (node: ParticipantNode): void => {
   forgetEnded(node.state);
   for (const { tx, state, redo } of Object.values(node.state.transactions)) {
     if (state !== "prepared") continue;
-    if (rulesOf(node).keepsLocks()) lock(node, redo, keyOf(tx));
+    if (getRules(node).keepsLocks()) lockAccounts(node, redo, toKey(tx));
     setTimer(node, tx, "inDoubt");
   }
 };
@@ -26,19 +26,19 @@ export const startParticipant = (node: ParticipantNode): void => {
 export const onPrepare = (
   node: ParticipantNode,
   from: NodeId,
-  { tx, low, operations, writers, id }: Of<"Prepare">,
-  rules = rulesOf(node),
+  { tx, low, operations, writers, id }: MessageOfType<"Prepare">,
+  rules = getRules(node),
 ): void => {
   forgetBefore(node, low);
   // The lost store may have refused what its resource manager had prepared.
-  if (isBefore(tx, sinceOf(node.state))) return;
-  const entry = entryOf(node, tx);
-  if (rules.isKnown(entry)) return voteAgain(node, from, entry);
+  if (isBefore(tx, votesKnownSince(node.state))) return;
+  const entry = getEntry(node, tx);
+  if (rules.isKnown(entry)) return repeatVote(node, from, entry);
   const known = node.state.low;
   if (rules.isStale(tx, known)) return;
-  const found = weigh(node, tx, operations, rules);
+  const found = evaluateOperations(node, tx, operations, rules);
   if (typeof found === "string") {
-    const at = refuse(node, tx);
+    const at = abortUnprepared(node, tx);
     return node.send(
       from,
       { type: "Vote", tx, vote: "no", reason: found },
@@ -55,16 +55,20 @@ export const onPrepare = (
     writers,
     ...(id !== undefined && { id }),
   });
-  if (rules.keepsLocks()) lock(node, found.redo, keyOf(tx));
+  if (rules.keepsLocks()) lockAccounts(node, found.redo, toKey(tx));
   setTimer(node, tx, "inDoubt");
   node.send(from, { type: "Vote", tx, vote: "yes" }, { after: rules.votesAfter("yes", at) });
 };
 
 /** Who has refused says so again, though not why. What else has been decided is decided without this vote. */
-const voteAgain = (node: ParticipantNode, to: NodeId, entry: Entry | undefined): void => {
+const repeatVote = (
+  node: ParticipantNode,
+  to: NodeId,
+  entry: ParticipantEntry | undefined,
+): void => {
   if (entry === undefined) return;
   const { tx, state, redo, at } = entry;
-  const { votesAfter } = rulesOf(node);
+  const { votesAfter } = getRules(node);
   if (state === "prepared")
     node.send(to, { type: "Vote", tx, vote: "yes" }, { after: votesAfter("yes", at) });
   else if (redo.length === 0)
@@ -76,12 +80,12 @@ const voteAgain = (node: ParticipantNode, to: NodeId, entry: Entry | undefined):
 };
 
 /** What the operations make of the accounts, and where the log says what they rest on; or why they cannot be done. */
-const weigh = (
+const evaluateOperations = (
   node: ParticipantNode,
   tx: TransactionId,
   operations: readonly Operation[],
   rules: CommitRules,
-): { readonly redo: readonly Redo[]; readonly at: Lsn } | Reason => {
+): { readonly redo: readonly Redo[]; readonly at: Lsn } | AbortReason => {
   const accounts = node.state.accounts;
   const balances = new Map<string, number>();
   let at = 0;
@@ -92,7 +96,7 @@ const weigh = (
     }
     const account = find(accounts, operation.account);
     if (account === undefined) return "unknown account";
-    if (!rules.isFree(account.lock, keyOf(tx))) return "locked";
+    if (!rules.isFree(account.lock, toKey(tx))) return "locked";
     const before = balances.get(operation.account) ?? account.balance;
     const after = "add" in operation ? before + operation.add : before;
     if (!rules.isCovered(after) || ("atLeast" in operation && before < operation.atLeast))
@@ -105,26 +109,27 @@ const weigh = (
 };
 
 /** Whoever is not prepared needs no reason to abort. */
-export const refuse = (node: ParticipantNode, tx: TransactionId): Lsn =>
+export const abortUnprepared = (node: ParticipantNode, tx: TransactionId): Lsn =>
   node.append({ type: "carriedOut", tx, decision: "abort" });
 
 export const onDecision = (
   node: ParticipantNode,
   from: NodeId,
-  { tx, decision }: Of<"Decision">,
+  { tx, decision }: MessageOfType<"Decision">,
 ): void => {
-  const rules = rulesOf(node);
-  const entry = entryOf(node, tx);
+  const rules = getRules(node);
+  const entry = getEntry(node, tx);
   if (entry === undefined) {
     if (rules.isStale(tx, node.state.low)) return acknowledge(node, from, tx, decision, 0);
-    if (decision === "abort") return acknowledge(node, from, tx, decision, refuse(node, tx));
+    if (decision === "abort")
+      return acknowledge(node, from, tx, decision, abortUnprepared(node, tx));
     return node.reject(
       from,
-      `transaction ${keyOf(tx)} cannot have been committed: this store has not voted for it`,
+      `transaction ${toKey(tx)} cannot have been committed: this store has not voted for it`,
     );
   }
   if (rules.isUndecided(entry))
-    return acknowledge(node, from, tx, decision, carryOut(node, entry, decision));
+    return acknowledge(node, from, tx, decision, logDecision(node, entry, decision));
   // What is presumed for an inquiry that comes late can be wrong, and does no harm here.
   const isDone = entry.state === (decision === "commit" ? "committed" : "aborted");
   if (isDone) acknowledge(node, from, tx, decision, entry.at);
@@ -137,41 +142,49 @@ const acknowledge = (
   decision: Decision,
   at: Lsn,
 ): void => {
-  if (!variantOf(node).acknowledged.includes(decision)) return;
-  node.send(to, { type: "Ack", tx }, { after: rulesOf(node).acknowledgesAfter(at) });
+  if (!getVariant(node).acknowledged.includes(decision)) return;
+  node.send(to, { type: "Ack", tx }, { after: getRules(node).acknowledgesAfter(at) });
 };
 
-export const carryOut = (node: ParticipantNode, entry: Entry, decision: Decision): Lsn => {
+export const logDecision = (
+  node: ParticipantNode,
+  entry: ParticipantEntry,
+  decision: Decision,
+): Lsn => {
   const at = node.append({ type: "carriedOut", tx: entry.tx, decision });
-  delete node.state.doubts[keyOf(entry.tx)];
+  delete node.state.doubts[toKey(entry.tx)];
   cancelTimer(node, entry.tx);
   return at;
 };
 
 /** The balances become what was written down when it was prepared. */
-export const settle = (
+export const applyDecision = (
   node: Pick<ParticipantNode, "state">,
-  entry: Entry,
+  entry: ParticipantEntry,
   decision: Decision,
 ): void => {
-  keep(node, { ...entry, state: decision === "commit" ? "committed" : "aborted" });
+  putEntry(node, { ...entry, state: decision === "commit" ? "committed" : "aborted" });
   for (const { account, balance } of entry.redo) {
     const before = find(node.state.accounts, account);
     if (before === undefined) continue;
-    const isHeld = before.lock === keyOf(entry.tx);
+    const isHeld = before.lock === toKey(entry.tx);
     const after = decision === "commit" ? { ...before, balance, at: entry.at } : before;
-    keepAccount(node, account, isHeld ? { ...after, lock: null } : after);
+    putAccount(node, account, isHeld ? { ...after, lock: null } : after);
   }
 };
 
-export const lock = (node: ParticipantNode, redo: readonly Redo[], key: TransactionKey): void => {
+export const lockAccounts = (
+  node: ParticipantNode,
+  redo: readonly Redo[],
+  key: TransactionKey,
+): void => {
   for (const { account } of redo) {
     const before = find(node.state.accounts, account);
-    if (before !== undefined) keepAccount(node, account, { ...before, lock: key });
+    if (before !== undefined) putAccount(node, account, { ...before, lock: key });
   }
 };
 
-export const keepAccount = (
+export const putAccount = (
   { state }: Pick<ParticipantNode, "state">,
   name: string,
   account: Account,
@@ -179,13 +192,16 @@ export const keepAccount = (
   state.accounts = withValue(state.accounts, name, account);
 };
 
-export const entryOf = (
+export const getEntry = (
   { state }: Pick<ParticipantNode, "state">,
   tx: TransactionId,
-): Entry | undefined => state.transactions[keyOf(tx)];
+): ParticipantEntry | undefined => state.transactions[toKey(tx)];
 
-export const keep = ({ state }: Pick<ParticipantNode, "state">, entry: Entry): void => {
-  state.transactions[keyOf(entry.tx)] = entry;
+export const putEntry = (
+  { state }: Pick<ParticipantNode, "state">,
+  entry: ParticipantEntry,
+): void => {
+  state.transactions[toKey(entry.tx)] = entry;
 };
 
 /** The coordinator has ended them. What is in doubt nevertheless can still learn from it what it presumes. */
@@ -197,7 +213,7 @@ export const forgetBefore = ({ state }: ParticipantNode, low: TransactionId): vo
 
 const forgetEnded = (store: Participant): void => {
   const { transactions } = store;
-  const low = endedOf(store);
+  const low = endedBefore(store);
   for (const { tx, state } of Object.values(transactions))
-    if (state !== "prepared" && isBefore(tx, low)) delete transactions[keyOf(tx)];
+    if (state !== "prepared" && isBefore(tx, low)) delete transactions[toKey(tx)];
 };

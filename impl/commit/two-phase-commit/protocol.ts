@@ -16,7 +16,7 @@ export interface TwoPhaseCommit extends Protocol {
 }
 
 /** The same, as the kit runs it. */
-export interface Served extends Omit<TwoPhaseCommit, "state" | "timer"> {
+export interface KitTwoPhaseCommit extends Omit<TwoPhaseCommit, "state" | "timer"> {
   readonly state: Memory<Site>;
   readonly timer: string;
 }

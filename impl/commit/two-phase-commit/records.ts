@@ -1,20 +1,20 @@
 // What each record of the log means, and which records say the same as a whole log.
 import { entries } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
-import { drop, hold } from "./coordinator.ts";
-import { textsOf, withText } from "./forgotten.ts";
-import type { CommitRecord, CoordinatorCheckpoint, Inherited } from "./messages.ts";
-import { entryOf, keep, keepAccount, settle } from "./participant.ts";
-import { allRemembered, remember, remembered } from "./remembered.ts";
+import { dropTransaction, putTransaction } from "./coordinator.ts";
+import { addEncodedIds, encodeForgottenIds } from "./forgotten.ts";
+import type { CommitRecord, CoordinatorCheckpoint, InheritedTransaction } from "./messages.ts";
+import { applyDecision, getEntry, putAccount, putEntry } from "./participant.ts";
+import { listRemembered, rememberOutcome, toRemembered } from "./remembered.ts";
 import { commitRules } from "./rules.ts";
 import type { Coordinator, Participant, Site, Transaction } from "./state.ts";
-import { keyOf, latest } from "./transaction-id.ts";
+import { latest, toKey } from "./transaction-id.ts";
 
-type Apply = {
+type RecordHandlers = {
   readonly [R in CommitRecord as R["type"]]: (state: Site, record: R, at?: Lsn) => void;
 };
 
-const only =
+const forRole =
   <Role extends Site["role"], R extends CommitRecord>(
     role: Role,
     apply: (state: Extract<Site, { role: Role }>, record: R, at: Lsn) => void,
@@ -28,7 +28,7 @@ const only =
   };
 
 /** As far as the log knows it. The coordinator adds who takes part, and what it has heard. */
-const logged = (
+const restoreTransaction = (
   { tx, transfer, outcome }: CoordinatorCheckpoint["transactions"][number],
   decidedAt: Lsn,
 ): Transaction => ({
@@ -45,78 +45,81 @@ const logged = (
   done: [],
 });
 
-const byKey = (all: readonly Inherited[]): Coordinator["inherited"] =>
-  Object.fromEntries(all.map((one) => [keyOf(one.tx), one]));
+const indexByKey = (all: readonly InheritedTransaction[]): Coordinator["inherited"] =>
+  Object.fromEntries(all.map((one) => [toKey(one.tx), one]));
 
-export const apply: Apply = {
-  started: only("coordinator", (state, { start }) => {
+export const apply: RecordHandlers = {
+  started: forRole("coordinator", (state, { start }) => {
     state.start = start;
   }),
-  collecting: only("coordinator", (state, { tx, transfer }) =>
-    hold({ state }, logged({ tx, transfer, outcome: null }, 0)),
+  collecting: forRole("coordinator", (state, { tx, transfer }) =>
+    putTransaction({ state }, restoreTransaction({ tx, transfer, outcome: null }, 0)),
   ),
-  decided: only("coordinator", (state, record, at) => {
-    hold({ state }, logged(record, at));
-    remember({ state }, remembered(record, at));
+  decided: forRole("coordinator", (state, record, at) => {
+    putTransaction({ state }, restoreTransaction(record, at));
+    rememberOutcome({ state }, toRemembered(record, at));
   }),
-  end: only("coordinator", (state, { tx, outcome }) => {
-    const ended = state.transactions[keyOf(tx)];
+  end: forRole("coordinator", (state, { tx, outcome }) => {
+    const ended = state.transactions[toKey(tx)];
     if (ended?.outcome === null)
-      remember({ state }, remembered({ transfer: ended.transfer, outcome }, 0));
-    drop({ state }, tx);
+      rememberOutcome({ state }, toRemembered({ transfer: ended.transfer, outcome }, 0));
+    dropTransaction({ state }, tx);
   }),
-  forgotten: only("coordinator", (state, { ids }) => {
-    state.remembered = { ...state.remembered, gone: withText(state.remembered.gone, ids) };
+  forgotten: forRole("coordinator", (state, { ids }) => {
+    state.remembered = { ...state.remembered, gone: addEncodedIds(state.remembered.gone, ids) };
   }),
-  coordinatorCheckpoint: only("coordinator", (state, record) => {
+  coordinatorCheckpoint: forRole("coordinator", (state, record) => {
     state.start = record.start;
     state.transactions = {};
     state.remembered = { ...state.remembered, young: {}, size: 0, old: {} };
-    for (const one of record.transactions) hold({ state }, logged(one, 0));
-    for (const one of record.remembered) remember({ state }, { ...one, at: 0 });
+    for (const one of record.transactions) putTransaction({ state }, restoreTransaction(one, 0));
+    for (const one of record.remembered) rememberOutcome({ state }, { ...one, at: 0 });
     if (record.successor === undefined) return;
     const { term, isReady, inherited, resolved } = record.successor;
-    Object.assign(state, { term, resolved, inherited: byKey(inherited) });
+    Object.assign(state, { term, resolved, inherited: indexByKey(inherited) });
     if (isReady) delete state.reports;
     else state.reports = {};
   }),
 
-  succeeding: only("coordinator", (state, { term }) => {
+  succeeding: forRole("coordinator", (state, { term }) => {
     state.term = term;
     state.reports = {};
   }),
-  succeeded: only("coordinator", (state, { start, inherited }, at) => {
+  succeeded: forRole("coordinator", (state, { start, inherited }, at) => {
     delete state.reports;
     state.start = start;
-    state.inherited = byKey(inherited);
+    state.inherited = indexByKey(inherited);
     state.inheritedAt = at;
   }),
-  resolved: only("coordinator", (state, { tx, decision }, at) => {
-    const one = state.inherited[keyOf(tx)];
-    if (one !== undefined) state.inherited[keyOf(tx)] = { ...one, decision };
+  resolved: forRole("coordinator", (state, { tx, decision }, at) => {
+    const one = state.inherited[toKey(tx)];
+    if (one !== undefined) state.inherited[toKey(tx)] = { ...one, decision };
     state.inheritedAt = at;
     state.resolved = [...(state.resolved ?? []), { tx, decision }];
   }),
-  released: only("coordinator", (state, { tx }) => {
-    delete state.inherited[keyOf(tx)];
+  released: forRole("coordinator", (state, { tx }) => {
+    delete state.inherited[toKey(tx)];
   }),
 
-  fenced: only("participant", (state, { term }) => {
+  fenced: forRole("participant", (state, { term }) => {
     state.term = term;
   }),
-  opened: only("participant", (state, { account, amount }, at) =>
-    keepAccount({ state }, account, { opened: amount, balance: amount, at, lock: null }),
+  opened: forRole("participant", (state, { account, amount }, at) =>
+    putAccount({ state }, account, { opened: amount, balance: amount, at, lock: null }),
   ),
-  prepared: only("participant", (state, { tx, low, redo, writers, id }, at) => {
+  prepared: forRole("participant", (state, { tx, low, redo, writers, id }, at) => {
     state.low = latest(state.low, low);
-    keep({ state }, { tx, state: "prepared", redo, writers, at, ...(id !== undefined && { id }) });
+    putEntry(
+      { state },
+      { tx, state: "prepared", redo, writers, at, ...(id !== undefined && { id }) },
+    );
   }),
-  carriedOut: only("participant", (state, { tx, decision }, at) => {
+  carriedOut: forRole("participant", (state, { tx, decision }, at) => {
     // Of one that refused there is nothing to undo; and a log that keeps what it may forget can begin in between.
-    const { redo = [], writers = [] } = entryOf({ state }, tx) ?? {};
-    settle({ state }, { tx, state: "prepared", redo, writers, at }, decision);
+    const { redo = [], writers = [] } = getEntry({ state }, tx) ?? {};
+    applyDecision({ state }, { tx, state: "prepared", redo, writers, at }, decision);
   }),
-  participantCheckpoint: only(
+  participantCheckpoint: forRole(
     "participant",
     (state, { low, accounts, transactions, joining, since, term }) => {
       if (term !== undefined) state.term = term;
@@ -128,14 +131,14 @@ export const apply: Apply = {
       state.accounts = {};
       state.transactions = {};
       for (const { account, opened, balance } of accounts)
-        keepAccount({ state }, account, { opened, balance, at: 0, lock: null });
-      for (const one of transactions) keep({ state }, { ...one, at: 0 });
+        putAccount({ state }, account, { opened, balance, at: 0, lock: null });
+      for (const one of transactions) putEntry({ state }, { ...one, at: 0 });
     },
   ),
 };
 
 /** What is written again is at most a few times what was written since, however many ids there are. */
-export const isLong = (state: Site, records: number): boolean =>
+export const needsCheckpoint = (state: Site, records: number): boolean =>
   records >
   state.config.limits.log +
     (state.role === "coordinator" ? Math.floor(state.remembered.gone.size / 8) : 0);
@@ -143,7 +146,7 @@ export const isLong = (state: Site, records: number): boolean =>
 /** All but the forgotten ids is one record, so that it is on disk as a whole or not at all. */
 export function* checkpoint(state: Site, rules = commitRules): Iterable<CommitRecord> {
   if (state.role === "coordinator") {
-    for (const ids of textsOf(state.remembered.gone)) yield { type: "forgotten", ids };
+    for (const ids of encodeForgottenIds(state.remembered.gone)) yield { type: "forgotten", ids };
     yield {
       type: "coordinatorCheckpoint",
       start: state.start,
@@ -154,7 +157,7 @@ export function* checkpoint(state: Site, rules = commitRules): Iterable<CommitRe
           outcome,
         })),
       ),
-      remembered: allRemembered(state.remembered).map(({ id, digest, outcome }) => ({
+      remembered: listRemembered(state.remembered).map(({ id, digest, outcome }) => ({
         id,
         digest,
         outcome,

@@ -3,18 +3,23 @@
 import { withValue } from "../../kit/keyed.ts";
 import { entries, find } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
-import { digestOf } from "./digest.ts";
-import { forget } from "./forgotten.ts";
+import { digestTransfer } from "./digest.ts";
+import { addForgottenIds } from "./forgotten.ts";
 import type { Outcome, Transfer } from "./messages.ts";
 import type { CoordinatorNode } from "./node.ts";
-import type { CoordinatorState, Remembered } from "./state.ts";
+import type { CoordinatorState, RememberedOutcome } from "./state.ts";
 
 type Generations = CoordinatorState["remembered"];
 
-export const recall = ({ young, old }: Generations, id: string): Remembered | undefined =>
-  find(young, id) ?? find(old, id);
+export const findOutcome = (
+  { young, old }: Generations,
+  id: string,
+): RememberedOutcome | undefined => find(young, id) ?? find(old, id);
 
-export const remember = ({ state }: Pick<CoordinatorNode, "state">, one: Remembered): void => {
+export const rememberOutcome = (
+  { state }: Pick<CoordinatorNode, "state">,
+  one: RememberedOutcome,
+): void => {
   const { id } = one;
   const { young, size, old, gone } = state.remembered;
   const isKnown = find(young, id) !== undefined;
@@ -23,25 +28,28 @@ export const remember = ({ state }: Pick<CoordinatorNode, "state">, one: Remembe
     young: withValue(isFull ? {} : young, id, one),
     size: isFull ? 1 : isKnown ? size : size + 1,
     old: isFull ? young : old,
-    gone: isFull ? forget(gone, idsIn(old)) : gone,
+    gone: isFull ? addForgottenIds(gone, listIds(old)) : gone,
   };
 };
 
-export const remembered = ({ transfer, outcome }: Decided, at: Lsn): Remembered => ({
+export const toRemembered = (
+  { transfer, outcome }: DecidedTransfer,
+  at: Lsn,
+): RememberedOutcome => ({
   id: transfer.id,
-  digest: digestOf(transfer),
+  digest: digestTransfer(transfer),
   outcome,
   at,
 });
 
-interface Decided {
+interface DecidedTransfer {
   readonly transfer: Transfer;
   readonly outcome: Outcome;
 }
 
-const idsIn = (generation: Generations["old"]): readonly string[] =>
+const listIds = (generation: Generations["old"]): readonly string[] =>
   entries(generation).map(([id]) => id);
 
 /** The older generation first. */
-export const allRemembered = ({ young, old }: Generations): readonly Remembered[] =>
+export const listRemembered = ({ young, old }: Generations): readonly RememberedOutcome[] =>
   [old, young].flatMap((generation) => entries(generation)).map(([, one]) => one);

@@ -10,7 +10,7 @@ import type { NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
 import type { CommitRecord } from "./messages.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
-import { keyOf, type TransactionId } from "./transaction-id.ts";
+import { type TransactionId, toKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
 type Spec = ReturnType<typeof twoPhaseCommitReplacement>;
@@ -18,44 +18,48 @@ type Sites = Cluster<TwoPhaseCommit>;
 type Step = ActionHint<ActionsOf<Spec>>;
 type Records = readonly CommitRecord[];
 
-const isFirst = ({ tx }: { readonly tx: TransactionId }): boolean => keyOf(tx) === "1.1";
+const isFirstTransaction = ({ tx }: { readonly tx: TransactionId }): boolean => toKey(tx) === "1.1";
 
 /** Logs are too short for any other checkpoint. */
 export const isReplaced = ([first]: Records): boolean =>
   first?.type === "participantCheckpoint" || first?.type === "succeeding";
 
-export const logOf = (records: Records) =>
+export const viewLog = (records: Records) =>
   records.reduce<"empty" | "held" | "prepared" | Decision>((log, record) => {
     if (record.type === "participantCheckpoint")
-      return record.transactions.some(isFirst) ? "held" : "empty";
-    if (record.type === "prepared" && isFirst(record)) return "prepared";
-    return record.type === "carriedOut" && isFirst(record) ? record.decision : log;
+      return record.transactions.some(isFirstTransaction) ? "held" : "empty";
+    if (record.type === "prepared" && isFirstTransaction(record)) return "prepared";
+    return record.type === "carriedOut" && isFirstTransaction(record) ? record.decision : log;
   }, "empty");
 
 /** What the client of this transfer was told. */
-export const toldOf = ({ replies }: Sites, id: string): readonly Decision[] =>
+export const clientOutcomes = ({ replies }: Sites, id: string): readonly Decision[] =>
   replies.flatMap(({ command, result: { type } }): Decision[] => {
     if (command.type !== "transfer" || command.id !== id) return [];
     return type === "committed" ? ["commit"] : type === "aborted" ? ["abort"] : [];
   });
 
-const ofCoordinator = (record: CommitRecord): readonly Step[] => {
+const coordinatorSteps = (record: CommitRecord): readonly Step[] => {
   if (record.type === "succeeding") return ["loseCoordinator"];
-  if (record.type === "resolved" && isFirst(record))
+  if (record.type === "resolved" && isFirstTransaction(record))
     return [{ action: "resolve", args: { outcome: record.decision } }];
   if (record.type !== "succeeded") return [];
-  const found = record.inherited.find(isFirst);
+  const found = record.inherited.find(isFirstTransaction);
   return [
     { action: "succeed", args: { outcome: found === undefined ? unobserved : found.decision } },
   ];
 };
 
-const ofStore = (store: Id<"store">, record: CommitRecord, earlier: Records): readonly Step[] => {
+const storeSteps = (
+  store: Id<"store">,
+  record: CommitRecord,
+  earlier: Records,
+): readonly Step[] => {
   if (record.type === "fenced") return [{ action: "fence", args: { store } }];
   if (earlier.length === 0 && isReplaced([record]))
     return [{ action: "loseStore", args: { store, held: unobserved } }];
-  if (!("tx" in record && isFirst(record))) return [];
-  if (record.type === "carriedOut" && logOf(earlier) !== "empty")
+  if (!("tx" in record && isFirstTransaction(record))) return [];
+  if (record.type === "carriedOut" && viewLog(earlier) !== "empty")
     return [{ action: "carryOut", args: { store, outcome: record.decision } }];
   return [{ action: "vote", args: { store, yes: record.type === "prepared" } }];
 };
@@ -70,8 +74,8 @@ export const replacementMapping = (
   return {
     view: (sites) => ({
       log: (store: Id<"store">) =>
-        logOf(sites.nodes[participants[stores.indexOf(store)]].disk.records),
-      outside: { has: toldOf(sites, id) },
+        viewLog(sites.nodes[participants[stores.indexOf(store)]].disk.records),
+      outside: { has: clientOutcomes(sites, id) },
       begun: unobserved,
       who: unobserved,
       lost: unobserved,
@@ -88,8 +92,8 @@ export const replacementMapping = (
           .slice(kept)
           .flatMap((record, i) =>
             node === coordinator
-              ? ofCoordinator(record)
-              : ofStore(stores[participants.indexOf(node)], record, is.slice(0, kept + i)),
+              ? coordinatorSteps(record)
+              : storeSteps(stores[participants.indexOf(node)], record, is.slice(0, kept + i)),
           );
         if (
           effects.some(
@@ -97,7 +101,8 @@ export const replacementMapping = (
           )
         )
           inOrder.push("begin");
-        if (toldOf(after, id).length > toldOf(before, id).length) inOrder.push("answer");
+        if (clientOutcomes(after, id).length > clientOutcomes(before, id).length)
+          inOrder.push("answer");
         return inOrder.length === 0 ? ("stutter" as const) : { inOrder };
       },
     ),

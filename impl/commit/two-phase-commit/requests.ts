@@ -3,16 +3,16 @@
 import { EARLY } from "../../kit/protocol.ts";
 import { find } from "../../runtime/buckets.ts";
 import type { Request } from "../../runtime/core.ts";
-import { complaintOf } from "./complaint.ts";
-import { attempt, begin, hold } from "./coordinator.ts";
-import { digestOf } from "./digest.ts";
+import { validateCommand } from "./complaint.ts";
+import { beginAttempt, beginTransfer, putTransaction } from "./coordinator.ts";
+import { digestTransfer } from "./digest.ts";
 import { isForgotten } from "./forgotten.ts";
-import { keepWaiting, waitingAs, wake } from "./locked.ts";
+import { findRetry, putRetry, takeRetry } from "./locked.ts";
 import type { Command } from "./messages.ts";
-import { type CoordinatorNode, type ParticipantNode, rulesOf } from "./node.ts";
+import { type CoordinatorNode, getRules, type ParticipantNode } from "./node.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
-import { recall } from "./remembered.ts";
-import { inDoubt, obstacleTo, prefixOf, resolve } from "./resolving.ts";
+import { findOutcome } from "./remembered.ts";
+import { checkCanBegin, describeInDoubt, requiredIdPrefix, resolveInDoubt } from "./resolving.ts";
 import type { Account } from "./state.ts";
 import type { TransactionKey } from "./transaction-id.ts";
 
@@ -22,34 +22,35 @@ import type { TransactionKey } from "./transaction-id.ts";
  */
 export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommit>): void => {
   const { config } = node;
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   const asked = request.command;
-  const prefix = prefixOf(node.state);
+  const prefix = requiredIdPrefix(node.state);
   const refuse = (why: string) =>
     node.reply(request, { type: "refused", why, ...(prefix !== "" && { prefix }) }, EARLY);
-  const complaint = complaintOf(asked, config);
+  const complaint = validateCommand(asked, config);
   if (complaint !== null) return refuse(complaint);
-  if (asked.type === "inDoubt") return node.reply(request, inDoubt(node.state));
-  if (asked.type === "resolve") return node.reply(request, resolve(node, asked));
+  if (asked.type === "inDoubt") return node.reply(request, describeInDoubt(node.state));
+  if (asked.type === "resolve") return node.reply(request, resolveInDoubt(node, asked));
   const command: Command = asked.type === "transaction" ? { ...asked, type: "transfer" } : asked;
   if (command.type !== "transfer") {
     return refuse(
       `the coordinator holds no accounts; ask one of the stores ${config.participants.join(", ")}`,
     );
   }
-  const obstacle = obstacleTo(node.state, command.id);
+  const obstacle = checkCanBegin(node.state, command.id);
   if (obstacle !== undefined) return node.reply(request, obstacle, EARLY);
 
   const transactions = Object.values(node.state.transactions);
   const underWay = transactions.find(({ outcome, transfer }) => {
     return outcome === null && rules.isSameTransfer(transfer, command);
   });
-  const waits = underWay === undefined ? waitingAs(node, command) : undefined;
+  const waits = underWay === undefined ? findRetry(node, command) : undefined;
   const pending = underWay ?? waits?.[1];
-  const remembered = pending === undefined ? recall(node.state.remembered, command.id) : undefined;
+  const remembered =
+    pending === undefined ? findOutcome(node.state.remembered, command.id) : undefined;
   const known = remembered && rules.isSameTransfer(remembered, command) ? remembered : undefined;
-  const digest = pending ? digestOf(pending.transfer) : known?.digest;
-  if (digest !== undefined && digest !== digestOf(command)) {
+  const digest = pending ? digestTransfer(pending.transfer) : known?.digest;
+  if (digest !== undefined && digest !== digestTransfer(command)) {
     return refuse(
       `${JSON.stringify(command.id)} was another transfer; give a new one an id of its own`,
     );
@@ -58,8 +59,8 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
   if (pending !== undefined) {
     if (pending.askers.some((one) => one.session === session && one.seq === seq)) return;
     const askers = [...pending.askers, { session, seq }];
-    if (underWay !== undefined) hold(node, { ...underWay, askers });
-    else if (waits !== undefined) keepWaiting(node, waits[0], { ...waits[1], askers });
+    if (underWay !== undefined) putTransaction(node, { ...underWay, askers });
+    else if (waits !== undefined) putRetry(node, waits[0], { ...waits[1], askers });
     return;
   }
   if (known !== undefined)
@@ -73,7 +74,7 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
 
   const { transactions: most } = config.limits;
   if (transactions.length + Object.keys(node.state.waiting).length < most)
-    return begin(node, request, command);
+    return beginTransfer(node, request, command);
   node.reply(
     request,
     { type: "unavailable", why: `${most} transactions are under way, and no more at a time` },
@@ -82,16 +83,16 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
 };
 
 /** A transfer that met a lock as this transaction is tried again. */
-export const onLocked = (node: CoordinatorNode, key: TransactionKey): void => {
-  const waiting = wake(node, key);
-  if (waiting !== undefined) attempt(node, waiting.transfer, waiting.askers, waiting.tries);
+export const onRetryTimeout = (node: CoordinatorNode, key: TransactionKey): void => {
+  const waiting = takeRetry(node, key);
+  if (waiting !== undefined) beginAttempt(node, waiting.transfer, waiting.askers, waiting.tries);
 };
 
 export const onStoreRequest = (node: ParticipantNode, request: Request<TwoPhaseCommit>): void => {
   const { config } = node;
   const { command } = request;
   const refuse = (why: string) => node.reply(request, { type: "refused", why }, EARLY);
-  const complaint = complaintOf(command, config);
+  const complaint = validateCommand(command, config);
   if (complaint !== null) return refuse(complaint);
   if (command.type === "transfer" || command.type === "transaction")
     return refuse(`a store transfers nothing alone; ask ${config.coordinator}`);
@@ -99,14 +100,14 @@ export const onStoreRequest = (node: ParticipantNode, request: Request<TwoPhaseC
     return refuse(`a store does not know what the others know; ask ${config.coordinator}`);
 
   const account = find(node.state.accounts, command.account);
-  if (command.type === "open") return open(node, request, command, account);
+  if (command.type === "open") return openAccount(node, request, command, account);
   if (account === undefined)
     return refuse(`${JSON.stringify(command.account)} is no account of this store`);
   if (account.lock !== null) return node.reply(request, { type: "locked" }, EARLY);
   node.reply(request, { type: "balance", amount: account.balance }, { after: account.at });
 };
 
-const open = (
+const openAccount = (
   node: ParticipantNode,
   request: Request<TwoPhaseCommit>,
   { account, amount }: Extract<Command, { type: "open" }>,

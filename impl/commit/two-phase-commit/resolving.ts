@@ -2,62 +2,62 @@
 import type { Command, Result } from "./messages.ts";
 import type { CoordinatorNode } from "./node.ts";
 import type { Coordinator } from "./state.ts";
-import { awaited, pursue } from "./successor.ts";
-import { keyOf } from "./transaction-id.ts";
+import { advanceReplacement, missingReports } from "./successor.ts";
+import { toKey } from "./transaction-id.ts";
 
 /** Of the ids that it takes. No client knew it before the loss, so the lost coordinator has done none of them. */
-export const prefixOf = ({ term }: Coordinator): string =>
+export const requiredIdPrefix = ({ term }: Coordinator): string =>
   term === undefined ? "" : `r${term.toString(36)}-`;
 
 /** Why a transfer cannot begin. An old id is never just `unavailable`, which would say that no money has moved. */
-export const obstacleTo = (state: Coordinator, id: string): Result | undefined => {
-  const prefix = prefixOf(state);
-  if (id.startsWith(prefix)) return unready(state);
+export const checkCanBegin = (state: Coordinator, id: string): Result | undefined => {
+  const prefix = requiredIdPrefix(state);
+  if (id.startsWith(prefix)) return checkReady(state);
   const why =
     `${JSON.stringify(id)} may have been done before the coordinator was replaced: look at the accounts, and at ` +
     `quorate in-doubt list. Give a new transfer an id that begins with ${prefix}`;
   return { type: "refused", why, outcome: "unknown", prefix };
 };
 
-const unready = (state: Coordinator): Result | undefined =>
+const checkReady = (state: Coordinator): Result | undefined =>
   state.reports && {
     type: "unavailable",
-    why: `this coordinator replaces a lost one, and waits for ${awaited(state).join(", ")}`,
+    why: `this coordinator replaces a lost one, and waits for ${missingReports(state).join(", ")}`,
   };
 
-export const undecided = ({ inherited }: Coordinator) =>
+export const listUndecided = ({ inherited }: Coordinator) =>
   Object.values(inherited).filter(({ decision }) => decision === null);
 
-export const inDoubt = (state: Coordinator): Result =>
-  unready(state) ?? {
+export const describeInDoubt = (state: Coordinator): Result =>
+  checkReady(state) ?? {
     type: "inDoubt",
-    prefix: prefixOf(state),
-    transactions: undecided(state).map(({ tx, id, stores, changes }) => ({
-      transaction: keyOf(tx),
+    prefix: requiredIdPrefix(state),
+    transactions: listUndecided(state).map(({ tx, id, stores, changes }) => ({
+      transaction: toKey(tx),
       id,
       stores,
       changes,
     })),
   };
 
-export const resolve = (
+export const resolveInDoubt = (
   node: CoordinatorNode,
   { transaction, decision }: Extract<Command, { type: "resolve" }>,
 ): Result => {
   const { state } = node;
-  const before = state.resolved?.find(({ tx }) => keyOf(tx) === transaction);
+  const before = state.resolved?.find(({ tx }) => toKey(tx) === transaction);
   if (before?.decision === decision) return { type: "resolved" };
   if (before)
     return {
       type: "refused",
       why: `${transaction} was resolved to ${before.decision}, and that is final`,
     };
-  const found = undecided(state).find(({ tx }) => keyOf(tx) === transaction);
+  const found = listUndecided(state).find(({ tx }) => toKey(tx) === transaction);
   if (found === undefined) {
     const why = `${JSON.stringify(transaction)} is not in doubt; quorate in-doubt list names the transactions that are`;
-    return unready(state) ?? { type: "refused", why };
+    return checkReady(state) ?? { type: "refused", why };
   }
   node.append({ type: "resolved", tx: found.tx, decision });
-  pursue(node);
+  advanceReplacement(node);
   return { type: "resolved" };
 };

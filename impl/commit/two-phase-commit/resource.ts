@@ -8,23 +8,23 @@ import type { NodeEvent } from "../../runtime/server/node-event.ts";
 import { replaceableStore } from "./commit.ts";
 import { isFencedOff } from "./fence.ts";
 import type { Message } from "./messages.ts";
-import { type ParticipantNode, termOf } from "./node.ts";
+import { type ParticipantNode, termField } from "./node.ts";
 import { onPrepare } from "./participant.ts";
-import type { Served } from "./protocol.ts";
+import type { KitTwoPhaseCommit } from "./protocol.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
-import { endedOf, sinceOf } from "./since.ts";
+import { endedBefore, votesKnownSince } from "./since.ts";
 import type { Participant } from "./state.ts";
 import {
-  idOf,
   isBefore,
-  keyOf,
   latest,
+  parseKey,
   type TransactionId,
   type TransactionKey,
+  toKey,
 } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
-type Done = void | Promise<void>;
+type MaybeAsync = void | Promise<void>;
 
 /**
  * Transactions have names that never come again. After a crash each method may be called again for the same one, and `abort` for one that
@@ -32,43 +32,44 @@ type Done = void | Promise<void>;
  */
 export interface ResourceManager {
   /** When it is done, the work is on disk, hidden, and can be committed whatever happens. Throws to refuse. */
-  prepare(transaction: string, work: string): Done;
-  commit(transaction: string): Done;
-  abort(transaction: string): Done;
+  prepare(transaction: string, work: string): MaybeAsync;
+  commit(transaction: string): MaybeAsync;
+  abort(transaction: string): MaybeAsync;
   /** Transactions that are prepared, and neither committed nor aborted. */
   recover(): readonly string[] | Promise<readonly string[]>;
 }
 
-export interface Resource {
-  readonly core: Core<Served>;
+export interface ResourceAdapter {
+  readonly core: Core<KitTwoPhaseCommit>;
   /** Between the network and the core. */
-  between(hand: Hand): Hand;
-  event(event: NodeEvent<Served>): void;
+  between(hand: Deliver): Deliver;
+  event(event: NodeEvent<KitTwoPhaseCommit>): void;
   /** Finishes what a crash has cut off. What others say waits until then. */
-  begin(booted: Served["state"]): Promise<void>;
+  begin(booted: KitTwoPhaseCommit["state"]): Promise<void>;
   /** Done when nothing is asked of the resource manager any more. */
   end(): Promise<void>;
 }
 
-type Hand = (from: NodeId, message: Message) => void;
+type Deliver = (from: NodeId, message: Message) => void;
 type Prepare = Extract<Message, { type: "Prepare" }>;
 
 /** Milliseconds after which a commit or an abort that has failed is tried again. */
-const AGAIN = 1_000;
+const RETRY_MS = 1_000;
 
-const rules: CommitRules = { ...commitRules, takesWork: (work) => work !== null };
-const takingWork = mutate(replaceableStore, {
+const rulesWithWork: CommitRules = { ...commitRules, takesWork: (work) => work !== null };
+const storeWithWork = mutate(replaceableStore, {
   receive: {
-    Prepare: (node, prepare, from) => onPrepare(node as ParticipantNode, from, prepare, rules),
+    Prepare: (node, prepare, from) =>
+      onPrepare(node as ParticipantNode, from, prepare, rulesWithWork),
   },
 });
 
-export const resourceOf = (
+export const createResourceAdapter = (
   manager: ResourceManager,
   coordinator: NodeId,
   log: (line: string) => void,
-): Resource => {
-  const inner = liveCoreOf(takingWork) as unknown as Core<Served>;
+): ResourceAdapter => {
+  const inner = liveCoreOf(storeWithWork) as unknown as Core<KitTwoPhaseCommit>;
   /** What the resource manager may have prepared and has not finished. */
   const held = new Set<TransactionKey>();
   const preparing = new Set<TransactionKey>();
@@ -77,7 +78,7 @@ export const resourceOf = (
   /** Outcomes that wait for the log. A store that forgot one in a crash could be given the other by a new coordinator. */
   const due: { readonly tx: TransactionId; readonly decision: Decision; readonly at: Lsn }[] = [];
   let state: Participant | undefined;
-  let hand: Hand = () => undefined;
+  let hand: Deliver = () => undefined;
   let open: () => void = () => undefined;
   let isEnded = false;
   const opened = new Promise<void>((resolve) => {
@@ -90,14 +91,14 @@ export const resourceOf = (
   };
 
   const finish = async (tx: TransactionId, decision: Decision): Promise<void> => {
-    const key = keyOf(tx);
+    const key = toKey(tx);
     if (finishing.has(key)) return;
     finishing.add(key);
     while (!(await isDone(key, decision))) if (isEnded) return;
     finishing.delete(key);
     held.delete(key);
     // Now it is acknowledged.
-    hand(coordinator, { type: "Decision", tx, decision, ...(state && termOf({ state })) });
+    hand(coordinator, { type: "Decision", tx, decision, ...(state && termField({ state })) });
   };
 
   const isDone = async (key: TransactionKey, decision: Decision): Promise<boolean> => {
@@ -105,20 +106,22 @@ export const resourceOf = (
       await manager[decision](key);
       return true;
     } catch (error) {
-      log(`the resource manager cannot ${decision} ${key}: ${textOf(error)}; it is asked again`);
-      if (!isEnded) await sleep(AGAIN);
+      log(
+        `the resource manager cannot ${decision} ${key}: ${formatError(error)}; it is asked again`,
+      );
+      if (!isEnded) await sleep(RETRY_MS);
       return false;
     }
   };
 
   const prepare = async (from: NodeId, message: Prepare, text: string): Promise<void> => {
-    const key = keyOf(message.tx);
+    const key = toKey(message.tx);
     preparing.add(key);
     let { operations } = message;
     try {
       await manager.prepare(key, text);
     } catch (error) {
-      log(`the resource manager refuses ${key}: ${textOf(error)}`);
+      log(`the resource manager refuses ${key}: ${formatError(error)}`);
       operations = [{ work: null }];
     }
     preparing.delete(key);
@@ -133,18 +136,18 @@ export const resourceOf = (
   const hear = (from: NodeId, message: Message): void => {
     if (message.type !== "Prepare" || from !== coordinator) return hand(from, message);
     const found = message.operations.find((operation) => "work" in operation);
-    const key = keyOf(message.tx);
+    const key = toKey(message.tx);
     const isOld =
       state === undefined ||
       key in state.transactions ||
-      isBefore(message.tx, latest(state.low, sinceOf(state))) ||
+      isBefore(message.tx, latest(state.low, votesKnownSince(state))) ||
       isFencedOff(state, message);
     if (found === undefined || found.work === null || isOld) return hand(from, message);
     if (!preparing.has(key)) work(prepare(from, message, found.work));
   };
 
-  const isEarly = (effect: Effect<Served>): boolean =>
-    effect.kind === "send" && effect.message.type === "Ack" && held.has(keyOf(effect.message.tx));
+  const isEarly = (effect: Effect<KitTwoPhaseCommit>): boolean =>
+    effect.kind === "send" && effect.message.type === "Ack" && held.has(toKey(effect.message.tx));
 
   return {
     core: {
@@ -164,11 +167,11 @@ export const resourceOf = (
       for (const record of event.effects.flatMap((effect) =>
         effect.kind === "append" ? effect.records : [],
       ))
-        if (record.type === "carriedOut" && held.has(keyOf(record.tx)))
+        if (record.type === "carriedOut" && held.has(toKey(record.tx)))
           due.push({ ...record, at: event.state.lsn });
       while (due.length > 0 && due[0].at <= event.state.durable) {
         const [{ tx, decision }] = due.splice(0, 1);
-        if (!isEnded && held.has(keyOf(tx))) work(finish(tx, decision));
+        if (!isEnded && held.has(toKey(tx))) work(finish(tx, decision));
       }
     },
     begin: async (booted) => {
@@ -178,8 +181,8 @@ export const resourceOf = (
         const entry = store.transactions[key];
         if (
           entry === undefined &&
-          isBefore(idOf(name), sinceOf(store)) &&
-          !isBefore(idOf(name), endedOf(store))
+          isBefore(parseKey(name), votesKnownSince(store)) &&
+          !isBefore(parseKey(name), endedBefore(store))
         )
           throw new RangeError(
             `resource: the outcome of ${name} is not known, since recover did not name it when the store was replaced; ` +
@@ -188,7 +191,7 @@ export const resourceOf = (
         held.add(key);
         // What it has no record of it has not voted for.
         if (entry?.state !== "prepared")
-          await finish(idOf(name), entry?.state === "committed" ? "commit" : "abort");
+          await finish(parseKey(name), entry?.state === "committed" ? "commit" : "abort");
       }
       open();
     },
@@ -200,7 +203,12 @@ export const resourceOf = (
 };
 
 /** What a store that replaces a lost one is in doubt of. Any other name is of no transaction, and must not get into the log. */
-export const heldBy = async (manager: ResourceManager): Promise<readonly TransactionId[]> =>
-  (await manager.recover()).filter((name) => /^[1-9]\d{0,14}\.[1-9]\d{0,14}$/.test(name)).map(idOf);
+export const recoverPrepared = async (
+  manager: ResourceManager,
+): Promise<readonly TransactionId[]> =>
+  (await manager.recover())
+    .filter((name) => /^[1-9]\d{0,14}\.[1-9]\d{0,14}$/.test(name))
+    .map(parseKey);
 
-const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const formatError = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);

@@ -1,9 +1,9 @@
 // What the protocol decides, each decision by its name, so that a test can put a wrong one in its place.
 import type { Lsn, NodeId } from "../../runtime/core.ts";
-import type { CommitRecord, Operation, Outcome, Standing, Transfer } from "./messages.ts";
-import type { Entry } from "./state.ts";
+import type { CommitRecord, Operation, Outcome, ParticipantStatus, Transfer } from "./messages.ts";
+import type { ParticipantEntry } from "./state.ts";
 import { isBefore, type TransactionId, type TransactionKey } from "./transaction-id.ts";
-import type { Decision, Variant } from "./variants.ts";
+import type { Decision, PresumptionVariant } from "./variants.ts";
 
 export interface CommitRules {
   // The coordinator.
@@ -27,7 +27,7 @@ export interface CommitRules {
   /** What is said of a transaction that is known; null is nothing. */
   answers(outcome: Outcome | null): Decision | null;
   /** What is said of one that is not. */
-  presumes(variant: Variant): Decision;
+  presumes(variant: PresumptionVariant): Decision;
 
   // The participant.
   /** Whether an operation may use an account with this lock. */
@@ -41,7 +41,7 @@ export interface CommitRules {
   /** Whether an account stays locked when the vote is given. */
   keepsLocks(): boolean;
   /** Whether a store that is asked to prepare has been asked before. */
-  isKnown(entry: Entry | undefined): boolean;
+  isKnown(entry: ParticipantEntry | undefined): boolean;
   /** Whether a transaction is one that nobody waits for any more. */
   isStale(tx: TransactionId, low: TransactionId): boolean;
   /** Where the log must be durable before a vote is given: a yes, when it is prepared; a no, when it has refused. */
@@ -49,9 +49,9 @@ export interface CommitRules {
   /** Where it must be before a decision is acknowledged. */
   acknowledgesAfter(at: Lsn): Lsn;
   /** Whether a store still obeys. */
-  isUndecided(entry: Entry): boolean;
+  isUndecided(entry: ParticipantEntry): boolean;
   /** What another store is told of a transaction in which this one has a record; null is nothing. */
-  tells(entry: Entry): Decision | null;
+  tells(entry: ParticipantEntry): Decision | null;
   /** Whether a store that has no record of a transaction may refuse it when another asks. */
   mayRefuse(isStale: boolean): boolean;
   /** What a store does that is in doubt for too long: it asks, or decides alone. */
@@ -61,7 +61,7 @@ export interface CommitRules {
   /** Where the log must be durable before a store says where it stands. */
   agreesAfter(at: Lsn): Lsn;
   /** What a store that takes over decides, given where those stand that let it, of so many others; null is nothing yet. */
-  takesOver(agreed: readonly Standing[], others: number): Decision | null;
+  takesOver(agreed: readonly ParticipantStatus[], others: number): Decision | null;
 
   // Both.
   /** What a site that boots takes from its disk. */

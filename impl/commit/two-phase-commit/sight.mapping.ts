@@ -8,26 +8,26 @@ import type { CommitConfig } from "./config.ts";
 import type { CommitRecord, Message, Transfer } from "./messages.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
 import { commitRules } from "./rules.ts";
-import type { Entry, Transaction } from "./state.ts";
-import { keyOf, type TransactionId } from "./transaction-id.ts";
-import { storesOf, workOf, writersOf } from "./work.ts";
+import type { ParticipantEntry, Transaction } from "./state.ts";
+import { type TransactionId, toKey } from "./transaction-id.ts";
+import { listStores, listWriters, splitByStore } from "./work.ts";
 
-export type Commit = ReturnType<typeof twoPhaseCommitRecovery>;
-export type Sites = Cluster<TwoPhaseCommit>;
+export type CommitSpec = ReturnType<typeof twoPhaseCommitRecovery>;
+export type CommitCluster = Cluster<TwoPhaseCommit>;
 type Constants = Parameters<typeof twoPhaseCommitRecovery>[0];
 
 /** The transfer that is looked at, and what its transaction is called. */
-export interface Looked {
+export interface TrackedTransfer {
   readonly config: CommitConfig;
   readonly transfer: Transfer;
   readonly tx: TransactionId;
 }
 
 /** The spec's participants: those that change something first. */
-const participantsOf = (transfer: Transfer): readonly NodeId[] => {
-  const work = workOf(transfer);
-  const writers = writersOf(work, commitRules);
-  return [...writers, ...storesOf(work).filter((store) => !writers.includes(store))];
+const listParticipants = (transfer: Transfer): readonly NodeId[] => {
+  const work = splitByStore(transfer);
+  const writers = listWriters(work, commitRules);
+  return [...writers, ...listStores(work).filter((store) => !writers.includes(store))];
 };
 
 /** The spec that a transfer must conform to. */
@@ -35,8 +35,8 @@ export const commitConstants = (
   { presumed, takesOverAfter }: Pick<CommitConfig, "presumed" | "takesOverAfter">,
   given: Transfer,
 ): Constants => {
-  const work = workOf(given);
-  const readers = work.length - writersOf(work, commitRules).length;
+  const work = splitByStore(given);
+  const readers = work.length - listWriters(work, commitRules).length;
   const transfer = takesOverAfter !== null;
   return {
     participants: work.length,
@@ -47,15 +47,18 @@ export const commitConstants = (
   };
 };
 
-export type Names = ReturnType<typeof namesOf>;
-export type ParticipantId = ReturnType<Names["participant"]>;
+export type SpecNames = ReturnType<typeof createSpecNames>;
+export type ParticipantId = ReturnType<SpecNames["participant"]>;
 
-export const namesOf = ({ spec }: Instance<Commit>, { config, transfer, tx }: Looked) => {
-  const nodes = participantsOf(transfer);
-  const writers = writersOf(workOf(transfer), commitRules);
+export const createSpecNames = (
+  { spec }: Instance<CommitSpec>,
+  { config, transfer, tx }: TrackedTransfer,
+) => {
+  const nodes = listParticipants(transfer);
+  const writers = listWriters(splitByStore(transfer), commitRules);
   const ids = spec.state.participant.keys.values;
-  const key = keyOf(tx);
-  const isIts = (one: TransactionId) => keyOf(one) === key;
+  const key = toKey(tx);
+  const isIts = (one: TransactionId) => toKey(one) === key;
   return {
     tx,
     key,
@@ -69,18 +72,21 @@ export const namesOf = ({ spec }: Instance<Commit>, { config, transfer, tx }: Lo
     node: (participant: (typeof ids)[number]) => nodes[ids.indexOf(participant)],
     isTransfer: ({ id }: Transfer) => id === transfer.id,
     /** Whether its client has asked, that is, whether anybody has heard of it. */
-    isAsked: ({ requests, replies }: Sites) =>
+    isAsked: ({ requests, replies }: CommitCluster) =>
       [...requests, ...replies].some(
         ({ command }) => command.type === "transfer" && command.id === transfer.id,
       ),
     words: (records: readonly CommitRecord[]) =>
-      records.flatMap((record) => wordsOf(record, isIts)),
+      records.flatMap((record) => toSpecRecords(record, isIts)),
   };
 };
 
-type Word = "collecting" | "commit" | "abort" | "end" | "prepared";
+type SpecRecord = "collecting" | "commit" | "abort" | "end" | "prepared";
 
-const wordsOf = (record: CommitRecord, isIts: (tx: TransactionId) => boolean): readonly Word[] => {
+const toSpecRecords = (
+  record: CommitRecord,
+  isIts: (tx: TransactionId) => boolean,
+): readonly SpecRecord[] => {
   if (!("tx" in record) || !isIts(record.tx)) return [];
   if (record.type === "resolved" || record.type === "released") return [];
   if (record.type === "decided") return [record.outcome.type === "committed" ? "commit" : "abort"];
@@ -88,38 +94,42 @@ const wordsOf = (record: CommitRecord, isIts: (tx: TransactionId) => boolean): r
 };
 
 /** The transaction at the coordinator; undefined as well when the coordinator is down. */
-export const transactionAt = (
-  { key, coordinator }: Names,
-  { nodes }: Sites,
+export const coordinatorTransaction = (
+  { key, coordinator }: SpecNames,
+  { nodes }: CommitCluster,
 ): Transaction | undefined => {
   const { core } = nodes[coordinator];
   return core?.role === "coordinator" ? core.transactions[key] : undefined;
 };
 
-export const entryAt = ({ key }: Names, { nodes }: Sites, node: NodeId): Entry | undefined => {
+export const participantEntry = (
+  { key }: SpecNames,
+  { nodes }: CommitCluster,
+  node: NodeId,
+): ParticipantEntry | undefined => {
   const { core } = nodes[node];
   return core?.role === "participant" ? core.transactions[key] : undefined;
 };
 
 /** What the disk says of the transaction, and what is on its way there. */
-export const logOf = ({ words }: Names, { nodes }: Sites, node: NodeId) => {
+export const viewLog = ({ words }: SpecNames, { nodes }: CommitCluster, node: NodeId) => {
   const { records, pending } = nodes[node].disk;
   return { stable: words(records), buffer: words(pending) };
 };
 
 /** What a step makes durable at a node. */
-export const flushed = (
-  { words }: Names,
-  before: Sites,
-  after: Sites,
+export const flushedRecords = (
+  { words }: SpecNames,
+  before: CommitCluster,
+  after: CommitCluster,
   node: NodeId,
-): readonly Word[] => {
+): readonly SpecRecord[] => {
   const { lsn, pending } = before.nodes[node].disk;
   return words(pending.slice(0, Math.max(0, after.nodes[node].disk.lsn - lsn)));
 };
 
 /** A message, in the spec's words. Prepare goes to all of them at once. */
-export const messageOf = (names: Names, from: NodeId, to: NodeId, message: Message) => {
+export const toSpecMessage = (names: SpecNames, from: NodeId, to: NodeId, message: Message) => {
   switch (message.type) {
     case "Prepare":
       return { type: "Prepare" } as const;
@@ -147,5 +157,5 @@ export const messageOf = (names: Names, from: NodeId, to: NodeId, message: Messa
   }
 };
 
-export const isDurable = ({ nodes }: Sites, node: NodeId, lsn: Lsn): boolean =>
+export const isDurable = ({ nodes }: CommitCluster, node: NodeId, lsn: Lsn): boolean =>
   lsn <= nodes[node].disk.lsn;

@@ -6,9 +6,9 @@ export const BEFORE_ALL: TransactionId = Object.freeze({ start: 0, number: 0 });
 const AFTER_ALL: TransactionId = Object.freeze({ start: Number.MAX_SAFE_INTEGER, number: 0 });
 
 /** In transactions before this one, the lost store may have voted. */
-export const sinceOf = ({ joining, since = BEFORE_ALL }: Participant): TransactionId =>
+export const votesKnownSince = ({ joining, since = BEFORE_ALL }: Participant): TransactionId =>
   joining === undefined ? since : AFTER_ALL;
 
 /** The coordinator has ended all transactions before this one. The `low` that a new store begins with does not say so. */
-export const endedOf = (store: Participant): TransactionId =>
-  isBefore(sinceOf(store), store.low) ? store.low : BEFORE_ALL;
+export const endedBefore = (store: Participant): TransactionId =>
+  isBefore(votesKnownSince(store), store.low) ? store.low : BEFORE_ALL;

@@ -4,12 +4,19 @@ import type { Memory } from "../../kit/memory.ts";
 import type { Buckets } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
-import type { Inherited, Outcome, Redo, Report, Standing, Transfer } from "./messages.ts";
+import type {
+  InheritedTransaction,
+  Outcome,
+  ParticipantStatus,
+  Redo,
+  Report,
+  Transfer,
+} from "./messages.ts";
 import type { TransactionId, TransactionKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
 /** What the kit keeps. */
-interface Kept {
+interface KitFields {
   readonly self: NodeId;
   /** The last record's number. */
   readonly lsn: Lsn;
@@ -42,7 +49,7 @@ export interface Transaction {
 }
 
 /** What a transfer came to, for a client that asks again. */
-export interface Remembered {
+export interface RememberedOutcome {
   readonly id: string;
   /** In place of the transfer, which can be as long as a request: many of them would be too long for a checkpoint. */
   readonly digest: string;
@@ -52,13 +59,13 @@ export interface Remembered {
 }
 
 /** Ids of transfers of which nothing else is known any more, as hashes, by how these begin. */
-export interface Forgotten {
+export interface ForgottenIds {
   readonly size: number;
   readonly hashes: Readonly<Record<string, string>>;
 }
 
 /** A transfer that has met a lock, and is tried again as another transaction. */
-export interface Waiting {
+export interface PendingRetry {
   readonly transfer: Transfer;
   readonly askers: Transaction["askers"];
   readonly tries: number;
@@ -75,20 +82,20 @@ export interface Coordinator {
   begun: number;
   transactions: Record<TransactionKey, Transaction>;
   /** Those that have met a lock, by the transaction that did. */
-  waiting: Record<TransactionKey, Waiting>;
+  waiting: Record<TransactionKey, PendingRetry>;
   /** By id, in two generations: when the younger is full the older goes, and is known to have been, and no more. */
   remembered: {
-    readonly young: Buckets<Remembered>;
+    readonly young: Buckets<RememberedOutcome>;
     readonly size: number;
-    readonly old: Buckets<Remembered>;
-    readonly gone: Forgotten;
+    readonly old: Buckets<RememberedOutcome>;
+    readonly gone: ForgottenIds;
   };
   /** When it replaced a lost coordinator, if it did. */
   term?: number;
   /** By store, until all have reported. */
   reports?: Readonly<Record<NodeId, Report>>;
   /** What the lost one left unfinished, and where the log has the latest decision on that. */
-  inherited: Record<TransactionKey, Inherited>;
+  inherited: Record<TransactionKey, InheritedTransaction>;
   inheritedAt?: Lsn;
   /** What operators have decided, for one who asks again. */
   resolved?: readonly { readonly tx: TransactionId; readonly decision: Decision }[];
@@ -105,11 +112,11 @@ export interface Account {
 }
 
 /** A transaction in which a participant has a record. Who has only read, or refuses, has nothing to redo. */
-export interface Entry {
+export interface ParticipantEntry {
   readonly tx: TransactionId;
   /** Of the transfer, while it is prepared. */
   readonly id?: string;
-  readonly state: Standing;
+  readonly state: ParticipantStatus;
   /** The new balances of all accounts that it holds. */
   readonly redo: readonly Redo[];
   readonly writers: readonly NodeId[];
@@ -118,20 +125,20 @@ export interface Entry {
 }
 
 /** What a store in doubt has done to get out of it since it booted. */
-export interface Doubt {
+export interface TerminationProgress {
   /** How often it has asked; counted no further than its patience goes. */
   readonly asked: number;
   /** Who lets it take over, and where they stand. */
-  readonly agreed: readonly { readonly store: NodeId; readonly state: Standing }[];
+  readonly agreed: readonly { readonly store: NodeId; readonly state: ParticipantStatus }[];
 }
 
 export interface Participant {
   readonly role: "participant";
   readonly config: CommitConfig;
   accounts: Buckets<Account>;
-  transactions: Record<TransactionKey, Entry>;
+  transactions: Record<TransactionKey, ParticipantEntry>;
   /** Of those that it is in doubt of. */
-  doubts: Record<TransactionKey, Doubt>;
+  doubts: Record<TransactionKey, TerminationProgress>;
   /** Nobody asks about transactions before this one any more, and those that are decided are forgotten. */
   low: TransactionId;
   /** It replaces a store that lost its disk, and does not know yet which transactions that one may have voted in. */
@@ -145,10 +152,10 @@ export interface Participant {
 export type Site = Coordinator | Participant;
 
 /** With what the kit keeps, as mappings and programs see them. */
-export interface CoordinatorState extends Kept, Readonly<Coordinator> {}
-export interface ParticipantState extends Kept, Readonly<Participant> {}
+export interface CoordinatorState extends KitFields, Readonly<Coordinator> {}
+export interface ParticipantState extends KitFields, Readonly<Participant> {}
 
-export const flat = ({
+export const flattenState = ({
   state,
   self,
   lsn,

@@ -3,41 +3,44 @@
 //
 // Spec: specs/commit/two-phase-commit-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
-import { inheritanceOf } from "./inheritance.ts";
-import type { CommitRecord, Inherited, Report } from "./messages.ts";
-import { type CoordinatorNode, setTimer, termOf, variantOf } from "./node.ts";
+import { inferInherited } from "./inheritance.ts";
+import type { CommitRecord, InheritedTransaction, Report } from "./messages.ts";
+import { type CoordinatorNode, getVariant, setTimer, termField } from "./node.ts";
 import type { Coordinator } from "./state.ts";
-import { keyOf, type TransactionId } from "./transaction-id.ts";
+import { type TransactionId, toKey } from "./transaction-id.ts";
 
-export const succeeding = (term: number): CommitRecord => ({ type: "succeeding", term });
+export const createCoordinatorReplacementRecord = (term: number): CommitRecord => ({
+  type: "succeeding",
+  term,
+});
 
 /** As that of a new store, see joining.ts. It also names the timer. */
-const questionOf = ({ state }: CoordinatorNode): TransactionId => ({
+const fenceId = ({ state }: CoordinatorNode): TransactionId => ({
   start: 0,
   number: state.term ?? 0,
 });
 
 /** The stores whose reports are missing. */
-export const awaited = ({ config, reports }: Coordinator): readonly NodeId[] =>
+export const missingReports = ({ config, reports }: Coordinator): readonly NodeId[] =>
   reports === undefined
     ? []
     : config.participants.filter((store) => !Object.hasOwn(reports, store));
 
 /** Asks and tells whoever has not answered, and again later. */
-export const pursue = (node: CoordinatorNode): void => {
+export const advanceReplacement = (node: CoordinatorNode): void => {
   const { state, config } = node;
-  for (const store of awaited(state)) node.send(store, { type: "Fence", tx: questionOf(node) });
+  for (const store of missingReports(state)) node.send(store, { type: "Fence", tx: fenceId(node) });
   const decided = Object.values(state.inherited).filter(({ decision }) => decision !== null);
   for (const one of decided.slice(0, config.limits.transactions))
-    tellInherited(node, one, one.stores);
-  if (state.reports !== undefined || decided.length > 0) setTimer(node, questionOf(node), "again");
+    sendInheritedDecision(node, one, one.stores);
+  if (state.reports !== undefined || decided.length > 0) setTimer(node, fenceId(node), "again");
 };
 
 export const onReport = (node: CoordinatorNode, from: NodeId, report: Report): void => {
   const { state } = node;
   if (state.reports === undefined || report.tx.number !== state.term) return;
   state.reports = { ...state.reports, [from]: report };
-  if (awaited(state).length > 0) return;
+  if (missingReports(state).length > 0) return;
   // The term is a time in milliseconds, so it is past all earlier starts unless a clock was wrong.
   const start = Object.values(state.reports)
     .flatMap(({ ended, entries }) => [ended, ...entries.map(({ tx }) => tx)])
@@ -45,32 +48,36 @@ export const onReport = (node: CoordinatorNode, from: NodeId, report: Report): v
   node.append({
     type: "succeeded",
     start,
-    inherited: inheritanceOf(state.reports, variantOf(node).presumes),
+    inherited: inferInherited(state.reports, getVariant(node).presumes),
   });
-  pursue(node);
+  advanceReplacement(node);
 };
 
-export const tellInherited = (
+export const sendInheritedDecision = (
   node: CoordinatorNode,
-  { tx, decision }: Inherited,
+  { tx, decision }: InheritedTransaction,
   stores: readonly NodeId[],
 ): void => {
   if (decision !== null)
     for (const store of stores)
-      node.send(store, { type: "Decision", tx, decision, ...termOf(node) });
+      node.send(store, { type: "Decision", tx, decision, ...termField(node) });
 };
 
-export const onInheritedAck = (node: CoordinatorNode, from: NodeId, one: Inherited): void => {
+export const onInheritedAck = (
+  node: CoordinatorNode,
+  from: NodeId,
+  one: InheritedTransaction,
+): void => {
   if (one.decision === null) return;
   const stores = one.stores.filter((store) => store !== from);
   if (stores.length === 0) node.append({ type: "released", tx: one.tx });
-  else node.state.inherited[keyOf(one.tx)] = { ...one, stores };
+  else node.state.inherited[toKey(one.tx)] = { ...one, stores };
 };
 
 /** Nobody acknowledges the outcome that is presumed: it is forgotten once it is on disk. */
 export const releasePresumed = (node: CoordinatorNode): void => {
   if ((node.state.inheritedAt ?? 0) > node.durable) return;
   for (const { tx, decision } of Object.values(node.state.inherited))
-    if (decision !== null && !variantOf(node).acknowledged.includes(decision))
+    if (decision !== null && !getVariant(node).acknowledged.includes(decision))
       node.append({ type: "released", tx });
 };

@@ -9,7 +9,7 @@ export interface TransactionId {
 /** As a property's name. */
 export type TransactionKey = `${number}.${number}`;
 
-export const keyOf = ({ start, number }: TransactionId): TransactionKey => `${start}.${number}`;
+export const toKey = ({ start, number }: TransactionId): TransactionKey => `${start}.${number}`;
 
 export const isBefore = (one: TransactionId, other: TransactionId): boolean =>
   one.start < other.start || (one.start === other.start && one.number < other.number);
@@ -22,7 +22,7 @@ export const earliest = (
 export const latest = (one: TransactionId, other: TransactionId): TransactionId =>
   isBefore(one, other) ? other : one;
 
-export const idOf = (key: string): TransactionId => {
+export const parseKey = (key: string): TransactionId => {
   const [start, number] = key.split(".").map(Number);
   return { start, number };
 };

@@ -5,7 +5,7 @@ export type Presumed = (typeof PRESUMED)[number];
 
 export type Decision = "commit" | "abort";
 
-export interface Variant {
+export interface PresumptionVariant {
   /** What it answers of what it knows nothing about. To presume nothing is to have acknowledged both, and yet to answer. */
   readonly presumes: Decision;
   /** Whether the coordinator writes down whom it asks before it asks. An abort has no other record then. */
@@ -16,7 +16,7 @@ export interface Variant {
   readonly forced: readonly Decision[];
 }
 
-export const variants: Readonly<Record<Presumed, Variant>> = {
+export const variants: Readonly<Record<Presumed, PresumptionVariant>> = {
   nothing: {
     presumes: "abort",
     collects: false,

@@ -35,17 +35,17 @@ const operation = z.union([
   z.object({ work: text.nullable() }),
 ]);
 
-const place = z.object({ store, account });
-const moved = {
+const accountRef = z.object({ store, account });
+const transferFields = {
   id: text.describe("a transfer that is asked for again with the same id is done once"),
-  ...{ from: place, to: place, amount },
-  also: place
+  ...{ from: accountRef, to: accountRef, amount },
+  also: accountRef
     .extend({ amount })
     .array()
     .optional()
     .describe("more that is paid out of the same account"),
   /** They are looked at before the money moves, and may hold less by then. */
-  provided: place
+  provided: accountRef
     .extend({ atLeast: amount })
     .array()
     .optional()
@@ -55,7 +55,11 @@ const work = z
   .object({ store, work: text })
   .array()
   .describe("what stores with a resource manager do besides");
-const transfer = z.object({ type: z.literal("transfer"), ...moved, work: work.optional() });
+const transfer = z.object({
+  type: z.literal("transfer"),
+  ...transferFields,
+  work: work.optional(),
+});
 const aborted = { reason, store: store.nullable() };
 const outcome = z.union([
   z.object({ type: z.literal("committed") }),
@@ -65,10 +69,13 @@ const outcome = z.union([
 /** When the coordinator replaced a lost one. The first coordinator has none. */
 const term = natural;
 /** For an operator: the transfer's id, if a store knows it, and what a commit would add to each account. */
-const described = { id: text.nullable(), changes: place.extend({ add: z.int() }).array() };
+const operatorDetails = {
+  id: text.nullable(),
+  changes: accountRef.extend({ add: z.int() }).array(),
+};
 /** A transaction of a lost coordinator, and the stores that have to hear its outcome. Null is in doubt. */
 const inherited = z
-  .object({ tx, ...described, stores: store.array(), decision: decision.nullable() })
+  .object({ tx, ...operatorDetails, stores: store.array(), decision: decision.nullable() })
   .array();
 
 const presumed = z.enum(PRESUMED, {
@@ -95,7 +102,7 @@ const limits = z.object({
   log: whole(1).default(10_000),
 });
 
-export const words = {
+export const commitSchema = {
   config: {
     coordinator: text.describe("the node that coordinates; all others are stores"),
     participants: distinct("there must be one store at least"),
@@ -149,7 +156,7 @@ export const words = {
       tx,
       ended: tx,
       since: tx,
-      entries: z.object({ tx, state, writers, ...described }).array(),
+      entries: z.object({ tx, state, writers, ...operatorDetails }).array(),
     },
   },
   records: {
@@ -203,9 +210,9 @@ export const words = {
     open: { account, amount },
     balance: { account },
     /** At the coordinator. */
-    transfer: moved,
+    transfer: transferFields,
     /** It has a type of its own, since earlier releases would do the transfer and leave the work out. */
-    transaction: { ...moved, work },
+    transaction: { ...transferFields, work },
     /** At a coordinator that replaces a lost one: the transactions whose outcome no store knows. */
     inDoubt: {},
     resolve: { transaction: text, decision },
@@ -221,7 +228,9 @@ export const words = {
     /** Ids of new transfers must begin with `prefix`. */
     inDoubt: {
       prefix: text,
-      transactions: z.object({ transaction: text, ...described, stores: store.array() }).array(),
+      transactions: z
+        .object({ transaction: text, ...operatorDetails, stores: store.array() })
+        .array(),
     },
     resolved: {},
     unavailable: { why: text },

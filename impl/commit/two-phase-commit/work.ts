@@ -3,20 +3,20 @@ import type { NodeId } from "../../runtime/core.ts";
 import type { Operation, Transfer } from "./messages.ts";
 import type { CommitRules } from "./rules.ts";
 
-export interface Work {
+export interface StoreWork {
   readonly store: NodeId;
   readonly operations: readonly Operation[];
 }
 
 /** By store, in the order in which the transfer names them. */
-export const workOf = ({
+export const splitByStore = ({
   from,
   to,
   amount,
   also = [],
   provided = [],
   work = [],
-}: Transfer): readonly Work[] => {
+}: Transfer): readonly StoreWork[] => {
   const all: readonly (readonly [NodeId, Operation])[] = [
     ...[{ ...to, amount }, ...also].flatMap((paid): readonly (readonly [NodeId, Operation])[] => [
       [from.store, { account: from.account, add: -paid.amount }],
@@ -32,11 +32,11 @@ export const workOf = ({
   }));
 };
 
-export const storesOf = (work: readonly Work[]): readonly NodeId[] =>
+export const listStores = (work: readonly StoreWork[]): readonly NodeId[] =>
   work.map(({ store }) => store);
 
 /** The stores to which it makes a difference whether it commits. */
-export const writersOf = (
-  work: readonly Work[],
+export const listWriters = (
+  work: readonly StoreWork[],
   { hasOnlyRead }: Pick<CommitRules, "hasOnlyRead">,
-): readonly NodeId[] => storesOf(work.filter(({ operations }) => !hasOnlyRead(operations)));
+): readonly NodeId[] => listStores(work.filter(({ operations }) => !hasOnlyRead(operations)));

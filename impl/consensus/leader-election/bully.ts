@@ -16,7 +16,7 @@ import { schema } from "../../kit/schema.ts";
 
 const term = natural;
 
-const words = schema({
+const bullySchema = schema({
   config: {
     silence: interval(300, 600).describe("milliseconds without a leader after which a node stands"),
     patience: interval(100, 150).describe("milliseconds in which higher nodes can answer"),
@@ -52,10 +52,10 @@ export interface BullyState {
   followers: string[];
   waiting: RequestId[];
 }
-type Voter = Node<typeof words, BullyState>;
+type BullyNode = Node<typeof bullySchema, BullyState>;
 
 export const bullyElection = protocol(
-  { name: "bully-election", version: 1, schema: words },
+  { name: "bully-election", version: 1, schema: bullySchema },
   {
     initial: (): BullyState => ({
       term: 0,
@@ -87,14 +87,14 @@ export const bullyElection = protocol(
       /** Answered once this node knows who leads. */
       leader: (node, _, request) => {
         node.state.waiting.push(request);
-        answer(node);
+        replyToWaiting(node);
       },
     },
 
     receive: {
       Stand: (node, _, from) => {
         node.send(from, { type: "GiveWay" });
-        if (node.state.role === "follower") stand(node);
+        if (node.state.role === "follower") startElection(node);
       },
       GiveWay: (node) => {
         if (node.state.role !== "candidate") return;
@@ -118,8 +118,8 @@ export const bullyElection = protocol(
         if (state.role === "leader" || state.followers.length <= config.nodes.length / 2) return;
         Object.assign(state, { role: "leader", leader: node.self });
         node.cancel({ type: "silence" });
-        answer(node);
-        beat(node);
+        replyToWaiting(node);
+        sendHeartbeat(node);
       },
       Later: (node, { term }) => {
         // Whoever is higher than those that it has heard of tries again, in a term that is new to them.
@@ -131,14 +131,14 @@ export const bullyElection = protocol(
         if (term > state.term) follow(node, term, from);
         // A majority has chosen it, whomever this node has followed.
         state.leader = from;
-        answer(node);
+        replyToWaiting(node);
         // A lower leader does not keep this node from standing.
         if (from > node.self) node.expireIn({ type: "silence" }, node.config.silence);
       },
     },
 
     expire: {
-      silence: (node) => stand(node),
+      silence: (node) => startElection(node),
       /** No higher node has answered. */
       patience: (node) => {
         const { state, config, self } = node;
@@ -146,13 +146,13 @@ export const bullyElection = protocol(
         follow(node, state.term + 1, self);
         node.sendAll(config.nodes, { type: "Follow", term: state.term });
       },
-      heartbeat: (node) => beat(node),
+      heartbeat: (node) => sendHeartbeat(node),
     },
     standing: ({ role, leader, term }) => ({ role, also: { leader: leader ?? "none", term } }),
   },
 );
 
-const stand = (node: Voter): void => {
+const startElection = (node: BullyNode): void => {
   const { state, config, self } = node;
   const higher = config.nodes.filter((one) => one > self);
   state.role = "candidate";
@@ -163,19 +163,19 @@ const stand = (node: Voter): void => {
 };
 
 /** From here on it follows nobody else in this term; nobody at all if it only hears that there is such a term. */
-const follow = (node: Voter, term: number, whom: string | null): void => {
+const follow = (node: BullyNode, term: number, whom: string | null): void => {
   if (node.state.role === "leader") node.cancel({ type: "heartbeat" });
   node.append({ type: "Followed", term, node: whom });
   node.expireIn({ type: "silence" }, node.config.silence);
 };
 
-const beat = (node: Voter): void => {
+const sendHeartbeat = (node: BullyNode): void => {
   const { config, state } = node;
   node.sendAll(config.nodes, { type: "Lead", term: state.term });
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
 };
 
-const answer = (node: Voter): void => {
+const replyToWaiting = (node: BullyNode): void => {
   const { leader, term, waiting } = node.state;
   if (leader !== null)
     for (const request of waiting.splice(0))

@@ -13,7 +13,7 @@ import { interval, node as nodeName } from "../../kit/fields.ts";
 import { type Node, protocol, type RequestId } from "../../kit/protocol.ts";
 import { schema } from "../../kit/schema.ts";
 
-const words = schema({
+const ringSchema = schema({
   config: { again: interval(500, 1_000).describe("milliseconds after which a name is sent again") },
   messages: { Election: { highest: nodeName }, Elected: { leader: nodeName } },
   records: { Elected: { leader: nodeName } },
@@ -31,10 +31,10 @@ export interface RingState {
   passedOn: string | null;
   waiting: RequestId[];
 }
-type Member = Node<typeof words, RingState>;
+type RingNode = Node<typeof ringSchema, RingState>;
 
 export const ringElection = protocol(
-  { name: "ring-election", version: 1, schema: words },
+  { name: "ring-election", version: 1, schema: ringSchema },
   {
     initial: (): RingState => ({ leader: null, passedOn: null, waiting: [] }),
 
@@ -52,7 +52,7 @@ export const ringElection = protocol(
         const { leader, waiting } = node.state;
         if (leader !== null) return node.reply(request, { type: "leader", node: leader });
         waiting.push(request);
-        passOn(node, node.self);
+        forwardCandidate(node, node.self);
       },
     },
 
@@ -61,11 +61,11 @@ export const ringElection = protocol(
         const { state, self } = node;
         // The sender has missed the outcome.
         if (state.leader !== null) node.send(from, { type: "Elected", leader: state.leader });
-        else if (highest === self) learn(node, self);
-        else passOn(node, highest > self ? highest : self);
+        else if (highest === self) recordLeader(node, self);
+        else forwardCandidate(node, highest > self ? highest : self);
       },
       Elected: (node, { leader }) => {
-        if (node.state.leader === null) learn(node, leader);
+        if (node.state.leader === null) recordLeader(node, leader);
       },
     },
 
@@ -75,7 +75,7 @@ export const ringElection = protocol(
         const { leader, passedOn } = node.state;
         if (leader !== null || passedOn === null) return;
         node.state.passedOn = null;
-        passOn(node, passedOn);
+        forwardCandidate(node, passedOn);
       },
     },
     standing: ({ leader }) => ({ role: "member", also: { leader: leader ?? "none" } }),
@@ -83,22 +83,22 @@ export const ringElection = protocol(
 );
 
 /** By name: each node may list its peers in another order. */
-const next = ({ config, self }: Member): string => {
+const findSuccessor = ({ config, self }: RingNode): string => {
   const ring = [...config.nodes].sort();
   return ring[(ring.indexOf(self) + 1) % ring.length];
 };
 
-const passOn = (node: Member, name: string): void => {
+const forwardCandidate = (node: RingNode, name: string): void => {
   const { passedOn } = node.state;
   if (passedOn !== null && passedOn >= name) return;
   node.state.passedOn = name;
-  node.send(next(node), { type: "Election", highest: name });
+  node.send(findSuccessor(node), { type: "Election", highest: name });
   node.expireIn({ type: "again" }, node.config.again);
 };
 
-const learn = (node: Member, leader: string): void => {
+const recordLeader = (node: RingNode, leader: string): void => {
   node.append({ type: "Elected", leader });
-  node.send(next(node), { type: "Elected", leader });
+  node.send(findSuccessor(node), { type: "Elected", leader });
   for (const request of node.state.waiting.splice(0))
     node.reply(request, { type: "leader", node: leader });
 };

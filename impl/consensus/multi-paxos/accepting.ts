@@ -9,7 +9,7 @@ import { propose } from "./leading.ts";
 import { type Entry, isMajority, type MultiPaxosNode } from "./words.ts";
 
 /** The leader is asked. It proposes once it has read all that has arrived. */
-export const gather = (node: MultiPaxosNode, { request, command }: PendingRequest): void => {
+export const addToBatch = (node: MultiPaxosNode, { request, command }: PendingRequest): void => {
   const { state } = node;
   const name = nameOf(request);
   if (
@@ -23,7 +23,7 @@ export const gather = (node: MultiPaxosNode, { request, command }: PendingReques
   (state.gathered ??= []).push({ request, command });
 };
 
-export const proposeGathered = (node: MultiPaxosNode): void => {
+export const proposeBatch = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   let left = state.gathered ?? [];
   delete state.gathered;
@@ -47,7 +47,12 @@ export const proposeGathered = (node: MultiPaxosNode): void => {
   }
 };
 
-export const vote = (node: MultiPaxosNode, ballot: Ballot, slot: number, entry: Entry): void => {
+export const acceptEntry = (
+  node: MultiPaxosNode,
+  ballot: Ballot,
+  slot: number,
+  entry: Entry,
+): void => {
   const { votes, base } = node.state;
   const before = votes[slot];
   if (slot > base && (before === undefined || !isSame(before.ballot, ballot)))

@@ -9,10 +9,10 @@ import { type Ballot, isSame } from "../ballot.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "./words.ts";
 
 /** Slots between two records of what is chosen. After a restart of all nodes, the new leader proposes the later ones again. */
-const UNRECORDED = 256;
+const MAX_UNRECORDED_SLOTS = 256;
 
 /** Its leader says that all slots up to `upTo` are chosen. What this node has accepted in the same ballot is what was chosen. */
-export const execute = (
+export const executeChosen = (
   node: MultiPaxosNode,
   machine: AnyStateMachine,
   ballot: Ballot,
@@ -32,14 +32,21 @@ export const execute = (
     delete state.proposed[name];
     answerIfKnown(node, name);
   }
-  if (state.executed - (state.learned ?? 0) >= Math.min(UNRECORDED, Math.max(1, config.keep)))
+  if (
+    state.executed - (state.learned ?? 0) >=
+    Math.min(MAX_UNRECORDED_SLOTS, Math.max(1, config.keep))
+  )
     node.append({ type: "Learned", upTo: state.executed });
   if (state.executed - state.base <= 2 * config.keep) return;
   while (state.base < state.executed - config.keep) delete state.votes[++state.base];
 };
 
 /** Executes only when the log is replayed. A log may begin amid the votes, if a snapshot follows. */
-export const learn = (state: MultiPaxosState, machine: AnyStateMachine, upTo: number): void => {
+export const applyLearned = (
+  state: MultiPaxosState,
+  machine: AnyStateMachine,
+  upTo: number,
+): void => {
   state.learned = upTo;
   while (state.executed < upTo && state.executed + 1 in state.votes) {
     const { request, command } = state.votes[++state.executed].entry;
@@ -48,7 +55,7 @@ export const learn = (state: MultiPaxosState, machine: AnyStateMachine, upTo: nu
 };
 
 /** What the state machine is now stands for all slots that it has executed. */
-export const snapshotOf = ({ executed, machine, answered }: MultiPaxosState) => ({
+export const createSnapshot = ({ executed, machine, answered }: MultiPaxosState) => ({
   executed,
   machine,
   answered,
@@ -61,7 +68,7 @@ interface Snapshot {
   readonly answered?: unknown;
 }
 
-export const install = (
+export const installSnapshot = (
   state: MultiPaxosState,
   { initial }: AnyStateMachine,
   { executed, machine, answered }: Snapshot,
@@ -71,10 +78,10 @@ export const install = (
     machine: likewise(initial(), machine),
     answered: likewise(dictionary(), answered),
   });
-  dropUpTo(state, executed);
+  dropVotesUpTo(state, executed);
 };
 
-const dropUpTo = (state: MultiPaxosState, slot: number): void => {
+const dropVotesUpTo = (state: MultiPaxosState, slot: number): void => {
   for (const one of Object.keys(state.votes))
     if (Number(one) <= slot) delete state.votes[Number(one)];
   state.base = slot;
@@ -82,4 +89,4 @@ const dropUpTo = (state: MultiPaxosState, slot: number): void => {
 
 // Earlier releases exported these from here.
 export { answerIfKnown };
-export const askAll: (node: LogNode) => void = logForwarder.resendAll;
+export const resendRequests: (node: LogNode) => void = logForwarder.resendAll;

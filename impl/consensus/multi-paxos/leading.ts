@@ -4,14 +4,14 @@ import { dictionary } from "../../kit/fields.ts";
 import { nameOf } from "../../kit/log/answers.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Ballot, isBefore } from "../ballot.ts";
-import { snapshotOf } from "./executing.ts";
+import { createSnapshot } from "./executing.ts";
 import type { Entry, MultiPaxosNode, MultiPaxosState, Vote } from "./words.ts";
 
 /** For what is safe to tell before this node's own log is on disk: a slow disk of the leader does not stop the others. */
 const early = { early: true } as const;
 
 /** No leader was heard for a while. If the others hear one, it stays: a node that comes back does not depose it. */
-export const canvass = (node: MultiPaxosNode): void => {
+export const startPreVote = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   state.leader = null;
   state.missing = [];
@@ -20,7 +20,7 @@ export const canvass = (node: MultiPaxosNode): void => {
 };
 
 /** Phase 1, once for all slots. */
-export const stand = (node: MultiPaxosNode): void => {
+export const startPhase1 = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   const ballot = { round: Math.max(state.round, state.promised.round) + 1, leader: node.self };
   // On disk before anybody hears of it: a ballot that is used twice could choose two values.
@@ -33,7 +33,7 @@ export const stand = (node: MultiPaxosNode): void => {
 };
 
 /** What those who have promised voted for may be chosen, so that this is proposed again; gaps are filled with no-ops. */
-export const reported = ({
+export const entriesToRepropose = ({
   promises,
   executed,
 }: MultiPaxosState): { readonly slot: number; readonly entry: Entry }[] => {
@@ -49,9 +49,9 @@ export const reported = ({
 };
 
 /** Enough nodes have promised. */
-export const lead = (node: MultiPaxosNode): void => {
+export const becomeLeader = (node: MultiPaxosNode): void => {
   const { state } = node;
-  const begun = reported(state);
+  const begun = entriesToRepropose(state);
   state.role = "leader";
   state.leader = node.self;
   state.promises = {};
@@ -63,7 +63,7 @@ export const lead = (node: MultiPaxosNode): void => {
   Object.assign(state, { late: 0, stuck: 0, helped: {} });
   for (const { entry } of begun) propose(node, entry);
   node.cancel({ type: "election" });
-  beat(node);
+  sendHeartbeat(node);
   logForwarder.resendAll(node);
 };
 
@@ -82,31 +82,31 @@ export const propose = (node: MultiPaxosNode, entry: Entry): void => {
   for (const id of config.nodes) node.send(id, message, early);
 };
 
-export const heartbeat = (node: MultiPaxosNode): void => {
+export const onHeartbeatTimer = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   if (state.chosen + 1 < state.late) state.stuck++;
   // It may be heard and hear nobody, as when its disk stands still and it has stopped reading. Then the others need another leader.
-  if (state.stuck * config.heartbeat[0] > 2 * config.election[1]) return follow(node, null);
+  if (state.stuck * config.heartbeat[0] > 2 * config.election[1]) return becomeFollower(node, null);
   for (const id of Object.keys(state.helped))
     if (--state.helped[id].beats <= 0) delete state.helped[id];
-  proposeAgain(node);
+  resendProposals(node);
   state.late = state.next;
-  beat(node);
+  sendHeartbeat(node);
 };
 
-export const beat = (node: MultiPaxosNode): void => {
+export const sendHeartbeat = (node: MultiPaxosNode): void => {
   const { config } = node;
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
-  sayChosen(node);
+  broadcastChosen(node);
 };
 
-export const sayChosen = (node: MultiPaxosNode): void => {
+export const broadcastChosen = (node: MultiPaxosNode): void => {
   const { promised: ballot, chosen: upTo } = node.state;
   for (const id of node.config.nodes) node.send(id, { type: "Chosen", ballot, upTo }, early);
 };
 
 /** Messages may be lost: whoever has not accepted is asked again. */
-export const proposeAgain = (node: MultiPaxosNode): void => {
+export const resendProposals = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   for (
     let slot = state.chosen + 1;
@@ -121,7 +121,7 @@ export const proposeAgain = (node: MultiPaxosNode): void => {
 };
 
 /** Proposes to one node what is chosen already. In this ballot nothing else could be proposed. */
-export const catchUp = (node: MultiPaxosNode, executed: number, to: string): void => {
+export const sendCatchUp = (node: MultiPaxosNode, executed: number, to: string): void => {
   const { state, config } = node;
   // It says that it is behind whenever it hears what is chosen. To answer each time would keep the leader from all else.
   if (state.role !== "leader" || state.helped[to]?.executed === executed) return;
@@ -129,21 +129,22 @@ export const catchUp = (node: MultiPaxosNode, executed: number, to: string): voi
     executed,
     beats: executed < state.base ? Math.ceil(config.election[1] / config.heartbeat[0]) : 1,
   };
-  if (executed < state.base) return node.send(to, { type: "CatchUp", snapshot: snapshotOf(state) });
+  if (executed < state.base)
+    return node.send(to, { type: "CatchUp", snapshot: createSnapshot(state) });
   const last = Math.min(state.executed, executed + config.batch);
   for (let slot = executed + 1; slot <= last; slot++)
     node.send(to, { type: "Accept", ballot: state.promised, slot, entry: state.votes[slot].entry });
 };
 
 /** Whether the leader of this ballot is one to follow. */
-export const hear = (node: MultiPaxosNode, ballot: Ballot, leader: string): boolean => {
+export const acceptLeader = (node: MultiPaxosNode, ballot: Ballot, leader: string): boolean => {
   const { promised } = node.state;
   if (isBefore(ballot, promised)) node.send(leader, { type: "Conflict", promised });
-  else if (leader !== node.self) follow(node, leader);
+  else if (leader !== node.self) becomeFollower(node, leader);
   return !isBefore(ballot, promised);
 };
 
-export const follow = (node: MultiPaxosNode, leader: string | null): void => {
+export const becomeFollower = (node: MultiPaxosNode, leader: string | null): void => {
   const { state, config } = node;
   if (state.role === "leader") node.cancel({ type: "heartbeat" });
   const isNews = leader !== null && leader !== state.leader;

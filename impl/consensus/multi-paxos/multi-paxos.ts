@@ -14,16 +14,24 @@ import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import { first, isBefore, isSame } from "../ballot.ts";
-import { countVotes, gather, proposeGathered, vote } from "./accepting.ts";
-import { execute, install, learn, snapshotOf } from "./executing.ts";
-import { begin, hasPromises, lookForOthers, welcomed } from "./joining.ts";
-import { canvass, catchUp, follow, hear, heartbeat, sayChosen, stand } from "./leading.ts";
-import { isMajority, type MultiPaxosState, wordsOf } from "./words.ts";
+import { isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
+import { acceptEntry, addToBatch, countVotes, proposeBatch } from "./accepting.ts";
+import { applyLearned, createSnapshot, executeChosen, installSnapshot } from "./executing.ts";
+import { completePhase1, hasEnoughPromises, onWelcome, requestRejoin } from "./joining.ts";
+import {
+  acceptLeader,
+  becomeFollower,
+  broadcastChosen,
+  onHeartbeatTimer,
+  sendCatchUp,
+  startPhase1,
+  startPreVote,
+} from "./leading.ts";
+import { createMultiPaxosSchema, isMajority, type MultiPaxosState } from "./words.ts";
 
-const initial = (machine: AnyStateMachine): MultiPaxosState => ({
+const createInitialState = (machine: AnyStateMachine): MultiPaxosState => ({
   ...{
-    promised: first,
+    promised: ZERO_BALLOT,
     votes: {},
     base: 0,
     joining: null,
@@ -35,17 +43,17 @@ const initial = (machine: AnyStateMachine): MultiPaxosState => ({
   ...{ next: 1, chosen: 0, proposals: {}, proposed: dictionary(), late: 0, stuck: 0, helped: {} },
 });
 
-const multiPaxosOf = (machine: AnyStateMachine) =>
+const createMultiPaxos = (machine: AnyStateMachine) =>
   protocol(
     {
       name: `multi-paxos-${machine.name}`,
       version: 2,
       opens: [1],
-      schema: wordsOf(machine),
+      schema: createMultiPaxosSchema(machine),
       repeatable: true,
     },
     {
-      initial: () => initial(machine),
+      initial: () => createInitialState(machine),
       start: (node) => node.expireIn({ type: "election" }, node.config.election),
       replacing: () => ({ type: "Joining" }),
 
@@ -58,8 +66,8 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           if (isBefore(state.promised, ballot)) state.promised = ballot;
           state.votes[slot] = { ballot, entry };
         },
-        Executed: (state, { snapshot }) => install(state, machine, snapshot),
-        Learned: (state, { upTo }) => learn(state, machine, upTo),
+        Executed: (state, { snapshot }) => installSnapshot(state, machine, snapshot),
+        Learned: (state, { upTo }) => applyLearned(state, machine, upTo),
         Joining: (state) => {
           state.joining = [];
         },
@@ -69,7 +77,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
       },
       *checkpoint(state) {
         if (state.joining !== null) yield { type: "Joining" };
-        yield { type: "Executed", snapshot: snapshotOf(state) };
+        yield { type: "Executed", snapshot: createSnapshot(state) };
         for (const [slot, { ballot, entry }] of Object.entries(state.votes))
           if (Number(slot) > state.executed)
             yield { type: "Accepted", ballot, slot: Number(slot), entry };
@@ -87,7 +95,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           if (leader !== null || node.state.joining !== null || missing.includes(from)) return;
           missing.push(from);
           if (isMajority(node, missing.length) && !isMajority(node, missing.length - 1))
-            stand(node);
+            startPhase1(node);
         },
 
         // Acceptors.
@@ -98,9 +106,9 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
             return node.send(from, { type: "Conflict", promised: state.promised });
           // The votes that the candidate would have to know are gone. What they led to is not.
           if (executed < state.base)
-            return node.send(from, { type: "CatchUp", snapshot: snapshotOf(state) });
+            return node.send(from, { type: "CatchUp", snapshot: createSnapshot(state) });
           if (!isSame(ballot, state.promised)) node.append({ type: "Promised", ballot });
-          if (from !== node.self) follow(node, null);
+          if (from !== node.self) becomeFollower(node, null);
           const votes = Object.entries(state.votes).map(([slot, vote]) => ({
             slot: Number(slot),
             ...vote,
@@ -112,13 +120,13 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           });
         },
         Accept: (node, { ballot, slot, entry }, from) => {
-          if (node.state.joining !== null || !hear(node, ballot, from)) return;
-          vote(node, ballot, slot, entry);
+          if (node.state.joining !== null || !acceptLeader(node, ballot, from)) return;
+          acceptEntry(node, ballot, slot, entry);
           node.send(from, { type: "Accepted", ballot, slot });
         },
         AcceptAll: (node, { ballot, slot, entries }, from) => {
-          if (node.state.joining !== null || !hear(node, ballot, from)) return;
-          for (const [i, entry] of entries.entries()) vote(node, ballot, slot + i, entry);
+          if (node.state.joining !== null || !acceptLeader(node, ballot, from)) return;
+          for (const [i, entry] of entries.entries()) acceptEntry(node, ballot, slot + i, entry);
           node.send(from, { type: "AcceptedAll", ballot, slot, count: entries.length });
         },
 
@@ -127,7 +135,7 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
           const { state } = node;
           if (state.role !== "candidate" || !isSame(ballot, state.promised)) return;
           state.promises[from] = votes;
-          if (hasPromises(node)) begin(node);
+          if (hasEnoughPromises(node)) completePhase1(node);
         },
         Accepted: (node, { ballot, slot }, from) => countVotes(node, ballot, slot, 1, from),
         AcceptedAll: (node, { ballot, slot, count }, from) =>
@@ -135,24 +143,25 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
         Conflict: (node, { promised }) => {
           const { state } = node;
           state.round = Math.max(state.round, promised.round);
-          if (state.role !== "follower" && isBefore(state.promised, promised)) follow(node, null);
+          if (state.role !== "follower" && isBefore(state.promised, promised))
+            becomeFollower(node, null);
         },
-        Ask: (node, asked) => gather(node, asked),
-        Behind: (node, { executed }, from) => catchUp(node, executed, from),
+        Ask: (node, asked) => addToBatch(node, asked),
+        Behind: (node, { executed }, from) => sendCatchUp(node, executed, from),
 
         Rejoin: (node, { executed }, from) => {
           const { state } = node;
           if (state.joining !== null) return;
           if (executed < state.base)
-            node.send(from, { type: "CatchUp", snapshot: snapshotOf(state) });
+            node.send(from, { type: "CatchUp", snapshot: createSnapshot(state) });
           else node.send(from, { type: "Welcome" }, { early: true });
         },
-        Welcome: (node, _, from) => welcomed(node, from),
+        Welcome: (node, _, from) => onWelcome(node, from),
 
         // Everyone executes what is chosen, slot by slot.
         Chosen: (node, { ballot, upTo }, from) => {
-          if (node.state.joining !== null || !hear(node, ballot, from)) return;
-          execute(node, machine, ballot, upTo);
+          if (node.state.joining !== null || !acceptLeader(node, ballot, from)) return;
+          executeChosen(node, machine, ballot, upTo);
           const { executed } = node.state;
           if (executed < upTo && from !== node.self) node.send(from, { type: "Behind", executed });
         },
@@ -166,11 +175,12 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
       },
 
       expire: {
-        election: (node) => (node.state.joining === null ? canvass(node) : lookForOthers(node)),
-        heartbeat: (node) => heartbeat(node),
-        gathered: (node) => proposeGathered(node),
+        election: (node) =>
+          node.state.joining === null ? startPreVote(node) : requestRejoin(node),
+        heartbeat: (node) => onHeartbeatTimer(node),
+        gathered: (node) => proposeBatch(node),
         chosen: (node) => {
-          if (node.state.role === "leader") sayChosen(node);
+          if (node.state.role === "leader") broadcastChosen(node);
         },
         askAgain: (node) => logForwarder.retry(node),
       },
@@ -186,4 +196,4 @@ const multiPaxosOf = (machine: AnyStateMachine) =>
 export const multiPaxos = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<Carrying<Q, A>, MultiPaxosState> =>
-  multiPaxosOf(machine) as unknown as Protocol<Carrying<Q, A>, MultiPaxosState>;
+  createMultiPaxos(machine) as unknown as Protocol<Carrying<Q, A>, MultiPaxosState>;

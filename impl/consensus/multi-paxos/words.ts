@@ -19,7 +19,7 @@ export interface Vote {
   readonly entry: Entry;
 }
 
-export const wordsOf = ({ commands, results }: AnyStateMachine) => {
+export const createMultiPaxosSchema = ({ commands, results }: AnyStateMachine) => {
   const request = z.object({ session: z.string(), seq: natural });
   const command = unionOf(commands);
   const entry = z.object({ request: request.optional(), command: command.optional() });
@@ -129,7 +129,7 @@ export interface MultiPaxosState {
   helped: Record<string, { readonly executed: number; beats: number }>;
 }
 
-export type MultiPaxosNode = Node<ReturnType<typeof wordsOf>, MultiPaxosState>;
+export type MultiPaxosNode = Node<ReturnType<typeof createMultiPaxosSchema>, MultiPaxosState>;
 
 export const isMajority = ({ config }: MultiPaxosNode, count: number): boolean =>
   count > config.nodes.length / 2;

@@ -17,11 +17,33 @@ import { likewise } from "../../kit/log/prototypes.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Tagged, Variants } from "../../kit/schema.ts";
-import { ask, execute, passAll, take, told } from "./operations.ts";
-import { begin, groupOf, learn, takeState, tend, watch } from "./views.ts";
-import { type ServerState, viewGroup, viewsOf, wordsOf } from "./words.ts";
+import {
+  acceptRequest,
+  deliverResult,
+  executeUpTo,
+  resendRequests,
+  submitRequest,
+} from "./operations.ts";
+import {
+  advancePrimary,
+  asViewGroupNode,
+  detectFailures,
+  installState,
+  observeView,
+  resetForView,
+} from "./views.ts";
+import {
+  createPrimaryBackupSchema,
+  getViewServerState,
+  type ServerState,
+  viewGroup,
+} from "./words.ts";
 
-const initial = (machine: AnyStateMachine, config: never, self: string): ServerState => ({
+const createInitialState = (
+  machine: AnyStateMachine,
+  config: never,
+  self: string,
+): ServerState => ({
   ...{
     self,
     views: viewGroup.initial(config, self),
@@ -37,23 +59,23 @@ const initial = (machine: AnyStateMachine, config: never, self: string): ServerS
   ...{ isRestarted: false, isReady: false, forwarded: {}, numbers: dictionary(), next: 1 },
 });
 
-const snapshotOf = ({ done, machine, answered }: ServerState) => ({ done, machine, answered });
+const createSnapshot = ({ done, machine, answered }: ServerState) => ({ done, machine, answered });
 
-const primaryBackupOf = (machine: AnyStateMachine) =>
+const createPrimaryBackup = (machine: AnyStateMachine) =>
   protocol(
     {
       name: `primary-backup-${machine.name}`,
       version: 1,
-      schema: wordsOf(machine),
+      schema: createPrimaryBackupSchema(machine),
       repeatable: true,
     },
     {
-      initial: (config, self) => initial(machine, config as never, self),
+      initial: (config, self) => createInitialState(machine, config as never, self),
       start: (node) => {
         const { state, self, config } = node;
-        begin(state);
+        resetForView(state);
         state.isRestarted = state.view.primary === self;
-        viewGroup.start?.(groupOf(node));
+        viewGroup.start?.(asViewGroupNode(node));
         node.expireIn({ type: "watch" }, config.watch);
       },
 
@@ -78,15 +100,15 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
       *checkpoint(state) {
         for (const record of viewGroup.checkpoint(state.views))
           yield { type: "views", of: 0, record: record as Tagged };
-        yield { type: "State", view: state.view, snapshot: snapshotOf(state) };
+        yield { type: "State", view: state.view, snapshot: createSnapshot(state) };
       },
 
-      serve: (node, command, request) => ask(node, command, request),
+      serve: (node, command, request) => submitRequest(node, command, request),
 
       receive: {
         views: (node, { message }, from) => {
-          viewGroup.receive[message.type](groupOf(node), message as never, from);
-          learn(node);
+          viewGroup.receive[message.type](asViewGroupNode(node), message as never, from);
+          observeView(node);
         },
 
         // A new view. The backup has to be in it before the primary serves.
@@ -99,18 +121,18 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
           const { state } = node;
           const { view, isReady, isRestarted } = state;
           if (number === view.number && !isReady && !isRestarted)
-            node.send(from, { type: "State", view, snapshot: snapshotOf(state) });
+            node.send(from, { type: "State", view, snapshot: createSnapshot(state) });
         },
-        State: (node, given, from) => takeState(node, given, from),
+        State: (node, given, from) => installState(node, given, from),
         HasState: (node, { number }) => {
           const { state } = node;
           if (number !== state.view.number || state.isReady || state.isRestarted) return;
           state.isReady = true;
-          tend(node);
+          advancePrimary(node);
         },
 
         // Operations.
-        Ask: (node, asked, from) => take(node, asked, from),
+        Ask: (node, asked, from) => acceptRequest(node, asked, from),
         Forward: (node, { number, at, request, command }, from) => {
           const { state } = node;
           if (number !== state.view.number) return;
@@ -118,24 +140,24 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
           node.send(from, { type: "Accepted", number, at: state.done });
         },
         Accepted: (node, { number, at }) => {
-          if (number === node.state.view.number && node.state.isReady) execute(node, at);
+          if (number === node.state.view.number && node.state.isReady) executeUpTo(node, at);
         },
-        Answer: (node, { request, result }) => told(node, request, result),
+        Answer: (node, { request, result }) => deliverResult(node, request, result),
       },
 
       expire: {
         views: (node, { timer }) => {
-          viewGroup.expire[timer.type](groupOf(node), timer as never);
-          learn(node);
+          viewGroup.expire[timer.type](asViewGroupNode(node), timer as never);
+          observeView(node);
         },
         watch: (node) => {
           node.expireIn({ type: "watch" }, node.config.watch);
-          watch(node);
-          tend(node);
-          passAll(node);
+          detectFailures(node);
+          advancePrimary(node);
+          resendRequests(node);
         },
       },
-      isServing: (state) => viewsOf(state).isAcknowledged,
+      isServing: (state) => getViewServerState(state).isAcknowledged,
       standing: ({ self, view, done }) => ({
         role: view.primary === self ? "primary" : view.backup === self ? "backup" : "spare",
         also: {
@@ -152,4 +174,4 @@ const primaryBackupOf = (machine: AnyStateMachine) =>
 export const primaryBackup = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<Carrying<Q, A>, ServerState> =>
-  primaryBackupOf(machine) as unknown as Protocol<Carrying<Q, A>, ServerState>;
+  createPrimaryBackup(machine) as unknown as Protocol<Carrying<Q, A>, ServerState>;

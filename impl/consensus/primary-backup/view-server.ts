@@ -15,7 +15,7 @@ export const view: z.ZodType<View> = z.object({
   backup: node.nullable(),
 });
 
-export interface Views {
+export interface ViewServerState {
   view: View;
   /** The primary has given its state to the backup, and serves from here on. */
   isAcknowledged: boolean;
@@ -24,7 +24,10 @@ export interface Views {
 }
 
 /** The view that these servers need, if it is another one. A server that does not have the state never becomes the primary. */
-export const nextView = ({ view, holders }: Views, up: readonly string[]): View | null => {
+export const nextView = (
+  { view, holders }: ViewServerState,
+  up: readonly string[],
+): View | null => {
   // As long as nobody has served, there is no state to have.
   const able = (holders.length === 0 ? up : holders).filter((one) => up.includes(one));
   const primary = [view.primary, ...able].find((one) => one !== null && able.includes(one));
@@ -38,7 +41,7 @@ export const nextView = ({ view, holders }: Views, up: readonly string[]): View 
     : { number: view.number + 1, primary, backup };
 };
 
-const told = ({ view }: Views) => ({ type: "view", view: { ...view } }) as const;
+const viewResult = ({ view }: ViewServerState) => ({ type: "view", view: { ...view } }) as const;
 
 export const viewServer = replicated({
   name: "views",
@@ -51,7 +54,7 @@ export const viewServer = replicated({
   },
   results: { view: { view } },
   reads: [],
-  initial: (): Views => ({
+  initial: (): ViewServerState => ({
     view: { number: 0, primary: null, backup: null },
     isAcknowledged: false,
     holders: [],
@@ -60,7 +63,7 @@ export const viewServer = replicated({
     change: (views, { number, up }) => {
       const next = number === views.view.number ? nextView(views, up) : null;
       if (next !== null) Object.assign(views, { view: next, isAcknowledged: false });
-      return told(views);
+      return viewResult(views);
     },
     renew: (views, { number }) => {
       if (number === views.view.number)
@@ -68,7 +71,7 @@ export const viewServer = replicated({
           view: { ...views.view, number: number + 1 },
           isAcknowledged: false,
         });
-      return told(views);
+      return viewResult(views);
     },
     acknowledge: (views, { number }) => {
       const { primary, backup } = views.view;
@@ -77,7 +80,7 @@ export const viewServer = replicated({
           isAcknowledged: true,
           holders: [primary, backup].filter((one) => one !== null),
         });
-      return told(views);
+      return viewResult(views);
     },
   },
 });

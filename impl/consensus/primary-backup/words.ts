@@ -7,14 +7,14 @@ import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
 import { type FieldTypes, schema, type Tagged, unionOf } from "../../kit/schema.ts";
 import type { RaftState } from "../raft/raft.ts";
 import { wordsOf as groupWords, raft } from "../raft/raft.ts";
-import { type View, type Views, view, viewServer } from "./view-server.ts";
+import { type View, type ViewServerState, view, viewServer } from "./view-server.ts";
 
 /** Every node has a member of the group that keeps the views. */
 export const viewGroup = raft(viewServer);
 
-const within = <F extends FieldTypes>(fields: F) => ({ of: natural, ...fields });
+const groupEnvelope = <F extends FieldTypes>(fields: F) => ({ of: natural, ...fields });
 
-export const wordsOf = ({ commands, results }: AnyStateMachine) => {
+export const createPrimaryBackupSchema = ({ commands, results }: AnyStateMachine) => {
   const request = z.object({ session: z.string(), seq: natural });
   const command = unionOf(commands);
   /** The state machine after so many operations, with the requests that it has answered. */
@@ -32,7 +32,7 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
       ),
     },
     messages: {
-      views: within({ message: unionOf(group.messages) }),
+      views: groupEnvelope({ message: unionOf(group.messages) }),
 
       // A new view: the primary to its backup, and back.
       NewView: { number: natural },
@@ -50,14 +50,14 @@ export const wordsOf = ({ commands, results }: AnyStateMachine) => {
       Answer: { request, result: answerOf(results) },
     },
     records: {
-      views: within({ record: unionOf(group.records) }),
+      views: groupEnvelope({ record: unionOf(group.records) }),
       View: { view },
       State: { view, snapshot },
       Operation: { request, command },
     },
     commands,
     results,
-    timers: { views: within({ timer: unionOf(group.timers) }), watch: {} },
+    timers: { views: groupEnvelope({ timer: unionOf(group.timers) }), watch: {} },
   });
 };
 
@@ -91,7 +91,8 @@ export interface ServerState {
   next: number;
 }
 
-export type ServerNode = Node<ReturnType<typeof wordsOf>, ServerState>;
+export type ServerNode = Node<ReturnType<typeof createPrimaryBackupSchema>, ServerState>;
 
 /** What this node knows of the view server. It may be out of date. */
-export const viewsOf = ({ views }: ServerState): Views => views.machine as Views;
+export const getViewServerState = ({ views }: ServerState): ViewServerState =>
+  views.machine as ViewServerState;

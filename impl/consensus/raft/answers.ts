@@ -3,22 +3,27 @@
 import { dictionary } from "../../kit/fields.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { remove } from "./by-request.ts";
+import { removeRequest } from "./by-request.ts";
 import { early, type RaftNode, type RaftState } from "./state.ts";
 
 /** Tells the client, through the node that it asked. */
-export const answer = (node: RaftNode, via: string, request: RequestId, result: Tagged): void => {
-  if (via === node.self) told(node, request, result);
+export const sendResult = (
+  node: RaftNode,
+  via: string,
+  request: RequestId,
+  result: Tagged,
+): void => {
+  if (via === node.self) deliverResult(node, request, result);
   else node.send(via, { type: "Answer", request, result }, early);
 };
 
-export const told = (node: RaftNode, request: RequestId, result: Tagged): void => {
-  if (remove(node.state.waiting, request) !== undefined)
+export const deliverResult = (node: RaftNode, request: RequestId, result: Tagged): void => {
+  if (removeRequest(node.state.waiting, request) !== undefined)
     node.reply(request, result as never, early);
 };
 
 /** A change of the members is in the log: whoever asks for it again need not begin it anew. */
-export const begun = (
+export const markChangeStarted = (
   { answered }: Pick<RaftState, "answered">,
   { session, seq }: RequestId,
 ): void => {

@@ -2,39 +2,46 @@
 // to add and delete large numbers as keys, so neighbours share a page.
 import type { RequestId } from "../../kit/protocol.ts";
 
-const PAGE = 32;
+const PAGE_SIZE = 32;
 
 /** No page ends in null, so that equal tables are equal data. */
-export type ByRequest<T> = Record<
+export type RequestTable<T> = Record<
   string,
   { size: number; readonly pages: Record<number, (T | null)[]> }
 >;
 
 /** Whether the request is new to the table. */
-export const put = <T>(table: ByRequest<T>, { session, seq }: RequestId, item: T): boolean => {
+export const putRequest = <T>(
+  table: RequestTable<T>,
+  { session, seq }: RequestId,
+  item: T,
+): boolean => {
   const own = (table[session] ??= { size: 0, pages: {} });
-  const page = (own.pages[Math.floor(seq / PAGE)] ??= []);
-  while (page.length <= seq % PAGE) page.push(null);
-  const isNew = page[seq % PAGE] === null;
-  page[seq % PAGE] = item;
+  const page = (own.pages[Math.floor(seq / PAGE_SIZE)] ??= []);
+  while (page.length <= seq % PAGE_SIZE) page.push(null);
+  const isNew = page[seq % PAGE_SIZE] === null;
+  page[seq % PAGE_SIZE] = item;
   if (isNew) own.size++;
   return isNew;
 };
 
 /** Gives what the table had for the request. */
-export const remove = <T>(table: ByRequest<T>, { session, seq }: RequestId): T | undefined => {
+export const removeRequest = <T>(
+  table: RequestTable<T>,
+  { session, seq }: RequestId,
+): T | undefined => {
   const own = table[session];
-  const page = own?.pages[Math.floor(seq / PAGE)];
-  const item = page?.[seq % PAGE] ?? undefined;
+  const page = own?.pages[Math.floor(seq / PAGE_SIZE)];
+  const item = page?.[seq % PAGE_SIZE] ?? undefined;
   if (item === undefined) return undefined;
-  page[seq % PAGE] = null;
+  page[seq % PAGE_SIZE] = null;
   while (page.length > 0 && page[page.length - 1] === null) page.pop();
   if (--own.size === 0) delete table[session];
-  else if (page.length === 0) delete own.pages[Math.floor(seq / PAGE)];
+  else if (page.length === 0) delete own.pages[Math.floor(seq / PAGE_SIZE)];
   return item;
 };
 
-export const allIn = <T>(table: ByRequest<T>): T[] =>
+export const listRequests = <T>(table: RequestTable<T>): T[] =>
   Object.values(table).flatMap(({ pages }) =>
     Object.values(pages).flatMap((page) => page.filter((item) => item !== null)),
   );

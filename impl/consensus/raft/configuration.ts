@@ -7,12 +7,12 @@ export type { Configuration, Member };
 /** At least one: the last that is committed, and those after it. */
 type Configurations = readonly Configuration[];
 
-export const firstConfiguration = (nodes: readonly NodeId[]): Configuration => ({
+export const initialConfiguration = (nodes: readonly NodeId[]): Configuration => ({
   index: -1,
   members: nodes.map((id) => ({ id, address: null, votes: true })),
 });
 
-export const latest = ({
+export const latestConfiguration = ({
   configurations,
 }: {
   readonly configurations: Configurations;
@@ -23,7 +23,7 @@ export const configurationAt = (configurations: Configurations, index: number): 
   configurations.findLast((one) => one.index <= index) ?? configurations[0];
 
 /** Also those who leave, or may not have joined yet, as long as that is not committed. */
-export const everyone = ({
+export const allMembers = ({
   configurations,
 }: {
   readonly configurations: Configurations;
@@ -38,22 +38,22 @@ export const everyone = ({
 const isVoter = ({ members }: Configuration, id: NodeId): boolean =>
   members.some((member) => member.votes && member.id === id);
 
-export const votes = (log: { readonly configurations: Configurations }, id: NodeId): boolean =>
-  isVoter(latest(log), id);
+export const hasVote = (log: { readonly configurations: Configurations }, id: NodeId): boolean =>
+  isVoter(latestConfiguration(log), id);
 
 /**
  * Who is removed may be needed once more, as long as the others do not know of it: only its log has the entry, so only it can be
  * elected (section 4.2.2 of Ongaro's thesis).
  */
-export const mayStand = (
+export const canCampaign = (
   { configurations }: { readonly configurations: Configurations },
   id: NodeId,
 ): boolean => configurations.some((one) => isVoter(one, id));
 
-export const votersOf = ({ members }: Configuration): readonly NodeId[] =>
+export const listVoters = ({ members }: Configuration): readonly NodeId[] =>
   members.filter((member) => member.votes).map(({ id }) => id);
 
 export const isMajority = (configuration: Configuration, nodes: readonly NodeId[]): boolean => {
-  const voters = votersOf(configuration);
+  const voters = listVoters(configuration);
   return voters.filter((id) => nodes.includes(id)).length * 2 > voters.length;
 };

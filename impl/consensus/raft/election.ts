@@ -2,25 +2,34 @@
 import { dictionary } from "../../kit/fields.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { answer } from "./answers.ts";
-import { everyone, isMajority, latest, mayStand, votersOf } from "./configuration.ts";
-import { meet, replicate } from "./replication.ts";
-import { askAll } from "./requests.ts";
+import { sendResult } from "./answers.ts";
+import {
+  allMembers,
+  canCampaign,
+  isMajority,
+  latestConfiguration,
+  listVoters,
+} from "./configuration.ts";
+import { replicate, trackFollower } from "./replication.ts";
+import { resendRequests } from "./requests.ts";
 import type { RaftNode, RaftState } from "./state.ts";
 
-interface Candidacy {
+interface LastLogEntry {
   readonly lastLogTerm: number;
   readonly lastLogIndex: number;
 }
 
-const candidacyOf = ({ log }: RaftState): Candidacy => ({
+const lastLogEntry = ({ log }: RaftState): LastLogEntry => ({
   lastLogTerm: termAt(log, lastIndex(log)),
   lastLogIndex: lastIndex(log),
 });
 
 /** Whoever has all committed entries is at least as up to date as a majority. */
-export const isUpToDate = (state: RaftState, { lastLogTerm, lastLogIndex }: Candidacy): boolean => {
-  const own = candidacyOf(state);
+export const isUpToDate = (
+  state: RaftState,
+  { lastLogTerm, lastLogIndex }: LastLogEntry,
+): boolean => {
+  const own = lastLogEntry(state);
   return (
     lastLogTerm > own.lastLogTerm ||
     (lastLogTerm === own.lastLogTerm && lastLogIndex >= own.lastLogIndex)
@@ -28,22 +37,22 @@ export const isUpToDate = (state: RaftState, { lastLogTerm, lastLogIndex }: Cand
 };
 
 /** No leader was heard for a while. */
-export const standForElection = (node: RaftNode): void => {
+export const becomePreCandidate = (node: RaftNode): void => {
   const { state } = node;
   state.leader = null;
-  if (!mayStand(state.log, node.self)) return;
+  if (!canCampaign(state.log, node.self)) return;
   state.role = "preCandidate";
   state.votesGranted = [];
   node.expireIn({ type: "election" }, node.config.election);
   const message = {
     type: "PreVoteRequest",
     term: state.currentTerm + 1,
-    ...candidacyOf(state),
+    ...lastLogEntry(state),
   } as const;
-  node.sendAll(votersOf(latest(state.log)), message);
+  node.sendAll(listVoters(latestConfiguration(state.log)), message);
 };
 
-export const beginTerm = (node: RaftNode): void => {
+export const becomeCandidate = (node: RaftNode): void => {
   const { state } = node;
   node.append({ type: "Term", term: state.currentTerm + 1, votedFor: node.self });
   state.role = "candidate";
@@ -53,9 +62,9 @@ export const beginTerm = (node: RaftNode): void => {
   const message = {
     type: "RequestVoteRequest",
     term: state.currentTerm,
-    ...candidacyOf(state),
+    ...lastLogEntry(state),
   } as const;
-  node.sendAll(votersOf(latest(state.log)), message);
+  node.sendAll(listVoters(latestConfiguration(state.log)), message);
 };
 
 /** A vote, or the promise of one, for the role that this node is in. */
@@ -67,12 +76,12 @@ export const countVote = (
   const { state } = node;
   if (state.role !== role || state.votesGranted.includes(from)) return;
   state.votesGranted.push(from);
-  if (!isMajority(latest(state.log), state.votesGranted)) return;
-  if (role === "preCandidate") beginTerm(node);
-  else lead(node);
+  if (!isMajority(latestConfiguration(state.log), state.votesGranted)) return;
+  if (role === "preCandidate") becomeCandidate(node);
+  else becomeLeader(node);
 };
 
-const lead = (node: RaftNode): void => {
+const becomeLeader = (node: RaftNode): void => {
   const { state, config } = node;
   const prevLogIndex = lastIndex(state.log);
   state.role = "leader";
@@ -82,27 +91,27 @@ const lead = (node: RaftNode): void => {
   state.beat = state.round;
   state.transfer = null;
   state.peers = {};
-  for (const { id } of everyone(state.log)) meet(node, id);
-  meet(node, node.self);
+  for (const { id } of allMembers(state.log)) trackFollower(node, id);
+  trackFollower(node, node.self);
   node.append({ type: "Entries", prevLogIndex, entries: [{ term: state.currentTerm }] });
   node.cancel({ type: "election" });
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
   replicate(node, true);
-  askAll(node);
+  resendRequests(node);
 };
 
 /** Whether a message is of this node's term, which is never behind one that it hears of. */
-export const isCurrent = (node: RaftNode, term: number): boolean => {
+export const observeTerm = (node: RaftNode, term: number): boolean => {
   const { state } = node;
   if (term > state.currentTerm) {
     node.append({ type: "Term", term, votedFor: null });
-    follow(node, null);
+    becomeFollower(node, null);
   }
   return term === state.currentTerm;
 };
 
 /** From here on this node leads nobody. */
-export const follow = (node: RaftNode, leader: string | null): void => {
+export const becomeFollower = (node: RaftNode, leader: string | null): void => {
   const { state } = node;
   if (state.role === "leader") {
     node.cancel({ type: "heartbeat" });
@@ -113,22 +122,22 @@ export const follow = (node: RaftNode, leader: string | null): void => {
     state.changes = [];
     state.snapshot = null;
   }
-  if (leader !== null) handedOver(node, leader);
+  if (leader !== null) completeTransfer(node, leader);
   const isNews = leader !== null && state.leader !== leader;
   state.role = "follower";
   state.leader = leader;
-  if (isNews) askAll(node);
+  if (isNews) resendRequests(node);
 };
 
 /** Tells who wanted another leader that there is one. */
-const handedOver = (node: RaftNode, leader: string): void => {
+const completeTransfer = (node: RaftNode, leader: string): void => {
   const asked = node.state.transfer?.asked;
-  if (asked) answer(node, asked.via, asked.request, { type: "leader", id: leader } as Tagged);
+  if (asked) sendResult(node, asked.via, asked.request, { type: "leader", id: leader } as Tagged);
   node.state.transfer = null;
 };
 
 /** The leader of this node's term says something. */
-export const hear = (node: RaftNode, leader: string): void => {
-  follow(node, leader);
+export const onLeaderContact = (node: RaftNode, leader: string): void => {
+  becomeFollower(node, leader);
   node.expireIn({ type: "election" }, node.config.election);
 };

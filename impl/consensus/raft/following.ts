@@ -3,14 +3,14 @@
 import { beforeConflict, type Entry, termAt } from "../../kit/log/log.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
-import { recordOf } from "./bundle.ts";
+import { createEntriesRecord } from "./bundle.ts";
 import type { Member } from "./configuration.ts";
-import { hear, isCurrent } from "./election.ts";
+import { observeTerm, onLeaderContact } from "./election.ts";
 import { commit } from "./replication.ts";
-import { receivedOf } from "./snapshots.ts";
+import { receivedLength } from "./snapshots.ts";
 import type { RaftNode } from "./state.ts";
 
-interface Append {
+interface AppendEntriesRequest {
   readonly term: number;
   readonly round: number;
   readonly prevLogIndex: number;
@@ -19,10 +19,10 @@ interface Append {
   readonly commitIndex: number;
 }
 
-export const append = (
+export const onAppendEntries = (
   node: RaftNode,
   machine: AnyStateMachine,
-  message: Append,
+  message: AppendEntriesRequest,
   from: string,
 ): void => {
   const { term, round, prevLogIndex, prevLogTerm, entries, commitIndex } = message;
@@ -35,8 +35,8 @@ export const append = (
       success,
       matchIndex,
     });
-  if (!isCurrent(node, term)) return answer(false, 0);
-  hear(node, from);
+  if (!observeTerm(node, term)) return answer(false, 0);
+  onLeaderContact(node, from);
   const { log } = state;
   // What was dropped is committed, and so the same everywhere.
   const known = Math.max(0, log.base.index - prevLogIndex);
@@ -46,7 +46,7 @@ export const append = (
   const fresh = entries.findIndex(
     (entry, i) => i >= known && termAt(log, prevLogIndex + i + 1) !== entry.term,
   );
-  if (fresh >= 0) node.append(recordOf(prevLogIndex + fresh, entries.slice(fresh)));
+  if (fresh >= 0) node.append(createEntriesRecord(prevLogIndex + fresh, entries.slice(fresh)));
   const matchIndex = prevLogIndex + entries.length;
   const index = Math.min(commitIndex, matchIndex);
   // The leader waits for this write. So start it first, and apply the committed entries while it runs.
@@ -56,7 +56,7 @@ export const append = (
   answer(true, matchIndex);
 };
 
-interface Install {
+interface InstallSnapshotRequest {
   readonly term: number;
   readonly round: number;
   readonly index: number;
@@ -68,7 +68,11 @@ interface Install {
 }
 
 /** A piece of a snapshot. One that does not follow what is there is not taken, and the leader is told where to go on. */
-export const takePiece = (node: RaftNode, message: Install, from: string): void => {
+export const onInstallSnapshot = (
+  node: RaftNode,
+  message: InstallSnapshotRequest,
+  from: string,
+): void => {
   const { term, round, index, lastTerm, members, at, text, isLast } = message;
   const { state } = node;
   const answer = (success: boolean, matchIndex: number) =>
@@ -79,10 +83,10 @@ export const takePiece = (node: RaftNode, message: Install, from: string): void 
       success,
       matchIndex,
     });
-  if (!isCurrent(node, term)) return answer(false, 0);
-  hear(node, from);
+  if (!observeTerm(node, term)) return answer(false, 0);
+  onLeaderContact(node, from);
   if (index <= state.commitIndex) return answer(true, index);
-  const isNext = at === receivedOf(state, message);
+  const isNext = at === receivedLength(state, message);
   if (isNext && text !== "") node.append({ type: "Piece", term, index, at, text });
   if (!isNext || !isLast) {
     node.send(from, {
@@ -90,7 +94,7 @@ export const takePiece = (node: RaftNode, message: Install, from: string): void 
       term,
       round,
       index,
-      at: receivedOf(state, message),
+      at: receivedLength(state, message),
     });
     return;
   }

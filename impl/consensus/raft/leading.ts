@@ -4,46 +4,46 @@ import { isForCluster } from "../../kit/log/cluster-words.ts";
 import { termAt } from "../../kit/log/log.ts";
 import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { follow } from "./election.ts";
-import { hasLeft, membersOf, reconfigure } from "./membership.ts";
-import { answerReads, commit, ofMajority, replicate } from "./replication.ts";
-import { forgetSnapshot } from "./snapshots.ts";
+import { becomeFollower } from "./election.ts";
+import { advanceMembership, describeMembers, hasLeft } from "./membership.ts";
+import { commit, majorityValue, replicate, serveReads } from "./replication.ts";
+import { releaseSnapshotIfUnused } from "./snapshots.ts";
 import type { RaftNode } from "./state.ts";
-import { giveUpLate, handOver, leave } from "./transfer.ts";
+import { advanceTransfer, expireTransfer, leaveCluster } from "./transfer.ts";
 
 /** Others have stored more, or confirmed that this node leads. */
-export const progress = (node: RaftNode, machine: AnyStateMachine): void => {
+export const advanceLeader = (node: RaftNode, machine: AnyStateMachine): void => {
   const { state } = node;
-  const stored = ofMajority(node, "matchIndex");
+  const stored = majorityValue(node, "matchIndex");
   // Entries of earlier terms are committed with one of this term: a majority alone does not protect them.
   if (termAt(state.log, stored) === state.currentTerm) commit(node, machine, stored);
-  answerReads(
+  serveReads(
     node,
     ({ command }): Tagged =>
       isForCluster(machine, command)
-        ? membersOf(node)
+        ? describeMembers(node)
         : thawed(resultOf(machine, state.machine, thawed(command))),
   );
-  reconfigure(node);
-  if (hasLeft(node)) return leave(node);
-  handOver(node);
+  advanceMembership(node);
+  if (hasLeft(node)) return leaveCluster(node);
+  advanceTransfer(node);
   replicate(node, false);
 };
 
-export const heartbeat = (node: RaftNode): void => {
+export const onHeartbeatTimer = (node: RaftNode): void => {
   const { state, config } = node;
-  state.unheard = ofMajority(node, "round") < state.beat ? state.unheard + 1 : 0;
+  state.unheard = majorityValue(node, "round") < state.beat ? state.unheard + 1 : 0;
   // A leader that no majority answers may have been replaced: its clients had better ask others.
-  if (state.unheard * config.heartbeat[0] > config.election[1]) return follow(node, null);
+  if (state.unheard * config.heartbeat[0] > config.election[1]) return becomeFollower(node, null);
   state.beat = state.round + 1;
   // A piece that has not been answered by now may be lost.
   for (const id in state.peers) {
     state.peers[id].isBusy = false;
     state.peers[id].silence++;
   }
-  giveUpLate(node);
-  forgetSnapshot(node, (10 * config.election[1]) / config.heartbeat[0]);
+  expireTransfer(node);
+  releaseSnapshotIfUnused(node, (10 * config.election[1]) / config.heartbeat[0]);
   replicate(node, true);
-  handOver(node);
+  advanceTransfer(node);
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
 };

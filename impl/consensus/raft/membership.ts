@@ -6,87 +6,97 @@ import type { ClusterCommand, ClusterResult } from "../../kit/log/cluster-words.
 import { indexBefore, lastIndex } from "../../kit/log/log.ts";
 import { answerTo } from "../../kit/log/sessions.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { answer } from "./answers.ts";
-import { latest, type Member, votersOf } from "./configuration.ts";
-import { meet, replicate } from "./replication.ts";
-import type { RaftNode, RaftState, Taken } from "./state.ts";
+import { sendResult } from "./answers.ts";
+import { latestConfiguration, listVoters, type Member } from "./configuration.ts";
+import { replicate, trackFollower } from "./replication.ts";
+import type { AcceptedRequest, RaftNode, RaftState } from "./state.ts";
 
-type Change = Extract<
+type MembershipChange = Extract<
   ClusterCommand,
   { readonly type: "add-member" | "remove-member" | "replace-member" }
 >;
 
 /** A client wants the members to change. */
-export const change = (node: RaftNode, asked: Taken): void => {
+export const requestMembershipChange = (node: RaftNode, asked: AcceptedRequest): void => {
   const { state } = node;
   // Where several groups share their nodes, nobody could connect a new one.
   if (node.config.addresses === undefined)
-    return tell(node, asked, { type: "refused", why: "the members are fixed here" });
+    return sendClusterResult(node, asked, { type: "refused", why: "the members are fixed here" });
   const name = nameOf(asked.request);
   state.changes = [...state.changes.filter(({ request }) => nameOf(request) !== name), asked];
-  reconfigure(node);
+  advanceMembership(node);
 };
 
 /**
  * Whether the members may change: what was said of them before is committed, as is an entry of this leader's term. Without the latter
  * two leaders could make changes whose majorities do not meet (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
  */
-export const isSettled = ({ log, commitIndex, firstIndex }: RaftState): boolean =>
-  commitIndex >= firstIndex && latest(log).index <= commitIndex;
+export const canChangeMembers = ({ log, commitIndex, firstIndex }: RaftState): boolean =>
+  commitIndex >= firstIndex && latestConfiguration(log).index <= commitIndex;
 
 /** Goes on with changes of the members, as far as is possible now. */
-export const reconfigure = (node: RaftNode): void => {
+export const advanceMembership = (node: RaftNode): void => {
   const { state } = node;
-  const { members } = latest(state.log);
-  if (state.changes.length === 0 && members.every(isComplete)) return;
-  if (state.role !== "leader" || !isSettled(state)) return;
+  const { members } = latestConfiguration(state.log);
+  if (state.changes.length === 0 && members.every(isFullMember)) return;
+  if (state.role !== "leader" || !canChangeMembers(state)) return;
   const ready = members.find(
-    (member) => !isComplete(member) && (member.votes || hasCaughtUp(node, member)),
+    (member) => !isFullMember(member) && (member.votes || hasCaughtUp(node, member)),
   );
   if (ready)
-    return configure(
+    return appendConfiguration(
       node,
-      ready.votes ? withoutReplaced(members, ready) : replaced(members, { ...ready, votes: true }),
+      ready.votes
+        ? removeReplacedMember(members, ready)
+        : updateMember(members, { ...ready, votes: true }),
     );
-  state.changes = state.changes.filter((asked) => !isSettled(state) || !proceed(node, asked));
+  state.changes = state.changes.filter(
+    (asked) => !canChangeMembers(state) || !advanceChange(node, asked),
+  );
 };
 
-const isComplete = ({ votes, replaces }: Member): boolean => votes && replaces === undefined;
+const isFullMember = ({ votes, replaces }: Member): boolean => votes && replaces === undefined;
 
 /** It has the entry by which it joined, and lacks less than a message holds. */
 const hasCaughtUp = ({ state, config }: RaftNode, { id }: Member): boolean => {
   const { matchIndex } = state.peers[id];
   return (
-    matchIndex >= latest(state.log).index &&
+    matchIndex >= latestConfiguration(state.log).index &&
     matchIndex >= indexBefore(state.log, lastIndex(state.log), config.batch)
   );
 };
 
 /** Answers a change that is done, and begins one that is not. Whether its client has an answer now. */
-const proceed = (node: RaftNode, asked: Taken): boolean => {
+const advanceChange = (node: RaftNode, asked: AcceptedRequest): boolean => {
   const { state } = node;
-  const command = asked.command as Change;
-  const { members } = latest(state.log);
+  const command = asked.command as MembershipChange;
+  const { members } = latestConfiguration(state.log);
   const joining = members.find(
     ({ id }) => id === (command.type === "replace-member" ? command.by : command.id),
   );
   const hasBegun = answerTo(state.answered, asked.request) !== undefined;
-  const next = hasBegun ? undefined : after(located(node), command, lastIndex(state.log) + 1);
+  const next = hasBegun
+    ? undefined
+    : computeMembers(membersWithAddresses(node), command, lastIndex(state.log) + 1);
   if (typeof next === "object") {
-    configure(node, next, asked);
+    appendConfiguration(node, next, asked);
     return false;
   }
   // It has not caught up, or another has still to leave.
-  if (next === undefined && command.type !== "remove-member" && joining && !isComplete(joining))
+  if (next === undefined && command.type !== "remove-member" && joining && !isFullMember(joining))
     return false;
-  tell(node, asked, next === undefined ? membersOf(node) : { type: "refused", why: next });
+  sendClusterResult(
+    node,
+    asked,
+    next === undefined ? describeMembers(node) : { type: "refused", why: next },
+  );
   return true;
 };
 
 /** The members after a change, which is entry `since`; nothing if they are the same, and a text if it must not be. */
-const after = (
+const computeMembers = (
   members: readonly Member[],
-  command: Change,
+  command: MembershipChange,
   since: number,
 ): readonly Member[] | string | undefined => {
   const member = members.find(({ id }) => id === command.id);
@@ -99,38 +109,42 @@ const after = (
   if (command.type === "replace-member") {
     const { id, by, address } = command;
     if (id === by) return `${id} cannot replace itself: remove it, and add it again`;
-    if (member) return joined(members, { id: by, address, votes: false, replaces: id, since });
+    if (member) return addMember(members, { id: by, address, votes: false, replaces: id, since });
     return members.some((one) => one.id === by)
       ? undefined
-      : `${id} is no member; those are ${namesOf(members)}`;
+      : `${id} is no member; those are ${formatNames(members)}`;
   }
   return member?.address === command.address
     ? undefined
-    : joined(members, { id: command.id, address: command.address, votes: false, since });
+    : addMember(members, { id: command.id, address: command.address, votes: false, since });
 };
 
-const namesOf = (members: readonly Member[]): string => members.map(({ id }) => id).join(", ");
+const formatNames = (members: readonly Member[]): string => members.map(({ id }) => id).join(", ");
 
 /** Whoever is a member already keeps its vote. */
-const joined = (members: readonly Member[], member: Member): readonly Member[] | string => {
+const addMember = (members: readonly Member[], member: Member): readonly Member[] | string => {
   const { id, address } = member;
   const there = members.find((one) => one.address === address && one.id !== id);
   if (there) return `${there.id} has the address ${address}; each node needs its own`;
   const before = members.find((one) => one.id === id);
   return before
-    ? replaced(members, { ...before, ...member, votes: before.votes, since: before.since })
+    ? updateMember(members, { ...before, ...member, votes: before.votes, since: before.since })
     : [...members, member];
 };
 
-const replaced = (members: readonly Member[], by: Member): Member[] =>
+const updateMember = (members: readonly Member[], by: Member): Member[] =>
   members.map((one) => (one.id === by.id ? by : one));
 
-const withoutReplaced = (
+const removeReplacedMember = (
   members: readonly Member[],
   { replaces, ...member }: Member,
-): readonly Member[] => replaced(members, member).filter(({ id }) => id !== replaces);
+): readonly Member[] => updateMember(members, member).filter(({ id }) => id !== replaces);
 
-const configure = (node: RaftNode, members: readonly Member[], asked?: Taken): void => {
+const appendConfiguration = (
+  node: RaftNode,
+  members: readonly Member[],
+  asked?: AcceptedRequest,
+): void => {
   const { log, currentTerm: term } = node.state;
   const entry = {
     term,
@@ -138,27 +152,36 @@ const configure = (node: RaftNode, members: readonly Member[], asked?: Taken): v
     ...(asked && { request: asked.request }),
   };
   node.append({ type: "Entries", prevLogIndex: lastIndex(log), entries: [entry] });
-  for (const { id } of members) meet(node, id);
+  for (const { id } of members) trackFollower(node, id);
   replicate(node, false);
 };
 
 /** The members, with the addresses that only the operator has said. */
-const located = ({ state, config }: RaftNode): readonly Member[] => {
+const membersWithAddresses = ({ state, config }: RaftNode): readonly Member[] => {
   const { addresses = {} } = config;
-  return latest(state.log).members.map((member) => ({
+  return latestConfiguration(state.log).members.map((member) => ({
     ...member,
     address: member.address ?? addresses[member.id] ?? null,
   }));
 };
 
-export const membersOf = (node: RaftNode): ClusterResult => {
-  const members = located(node).map(({ id, address, votes }) => ({ id, address, votes }));
+export const describeMembers = (node: RaftNode): ClusterResult => {
+  const members = membersWithAddresses(node).map(({ id, address, votes }) => ({
+    id,
+    address,
+    votes,
+  }));
   return { type: "members", leader: node.self, members };
 };
 
 /** Whether this leader is no member any more, and everyone who has to know does. */
 export const hasLeft = ({ state, self }: RaftNode): boolean =>
-  state.role === "leader" && isSettled(state) && !votersOf(latest(state.log)).includes(self);
+  state.role === "leader" &&
+  canChangeMembers(state) &&
+  !listVoters(latestConfiguration(state.log)).includes(self);
 
-export const tell = (node: RaftNode, { via, request }: Taken, result: ClusterResult): void =>
-  answer(node, via, request, result as Tagged);
+export const sendClusterResult = (
+  node: RaftNode,
+  { via, request }: AcceptedRequest,
+  result: ClusterResult,
+): void => sendResult(node, via, request, result as Tagged);

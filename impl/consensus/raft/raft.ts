@@ -17,23 +17,46 @@ import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import type { Standing } from "../../runtime/status.ts";
-import { told } from "./answers.ts";
-import { readAhead, recordOf } from "./bundle.ts";
-import { everyone, firstConfiguration, latest, mayStand } from "./configuration.ts";
-import { beginTerm, countVote, isCurrent, isUpToDate, standForElection } from "./election.ts";
-import { append, takePiece } from "./following.ts";
-import { heartbeat, progress } from "./leading.ts";
-import { change } from "./membership.ts";
-import { commit, stored } from "./replication.ts";
-import { ask, askAgain, flush, isRead, take, takeRead } from "./requests.ts";
-import { install, receive, recordsOf, replace } from "./snapshots.ts";
+import { deliverResult } from "./answers.ts";
+import { createEntriesRecord, prefetchBundle } from "./bundle.ts";
+import {
+  allMembers,
+  canCampaign,
+  initialConfiguration,
+  latestConfiguration,
+} from "./configuration.ts";
+import {
+  becomeCandidate,
+  becomePreCandidate,
+  countVote,
+  isUpToDate,
+  observeTerm,
+} from "./election.ts";
+import { onAppendEntries, onInstallSnapshot } from "./following.ts";
+import { advanceLeader, onHeartbeatTimer } from "./leading.ts";
+import { requestMembershipChange } from "./membership.ts";
+import { advanceMatchIndex, commit } from "./replication.ts";
+import {
+  acceptRead,
+  acceptWrite,
+  flushBatch,
+  isRead,
+  retryRequests,
+  submitRequest,
+} from "./requests.ts";
+import {
+  applySnapshotChunk,
+  installSnapshot,
+  restoreFromSnapshot,
+  snapshotRecords,
+} from "./snapshots.ts";
 import type { Peer, RaftNode, RaftState } from "./state.ts";
-import { resign, transfer } from "./transfer.ts";
-import { wordsOf } from "./words.ts";
+import { requestTransfer, resign } from "./transfer.ts";
+import { createRaftSchema } from "./words.ts";
 
-const initial = (machine: AnyStateMachine, nodes: readonly string[]): RaftState => ({
+const createInitialState = (machine: AnyStateMachine, nodes: readonly string[]): RaftState => ({
   ...{ currentTerm: 0, votedFor: null, received: null },
-  log: { base: { index: 0, term: 0 }, entries: [], configurations: [firstConfiguration(nodes)] },
+  log: { base: { index: 0, term: 0 }, entries: [], configurations: [initialConfiguration(nodes)] },
   ...{
     role: "follower",
     leader: null,
@@ -47,7 +70,14 @@ const initial = (machine: AnyStateMachine, nodes: readonly string[]): RaftState 
   ...{ snapshot: null, changes: [], transfer: null, gathered: null },
 });
 
-const standing = ({ role, leader, currentTerm, commitIndex, log, peers }: RaftState): Standing => ({
+const describeStatus = ({
+  role,
+  leader,
+  currentTerm,
+  commitIndex,
+  log,
+  peers,
+}: RaftState): Standing => ({
   role,
   ...(role === "leader" && {
     behind: Object.fromEntries(
@@ -57,24 +87,24 @@ const standing = ({ role, leader, currentTerm, commitIndex, log, peers }: RaftSt
   also: { leader: leader ?? "none", term: currentTerm, committed: commitIndex },
 });
 
-const raftOf = (machine: AnyStateMachine) =>
+const createRaft = (machine: AnyStateMachine) =>
   protocol(
     {
       name: `raft-${machine.name}`,
       version: 2,
       opens: [1],
-      schema: wordsOf(machine),
+      schema: createRaftSchema(machine),
       repeatable: true,
       shares: true,
     },
     {
-      initial: ({ nodes }) => initial(machine, nodes),
+      initial: ({ nodes }) => createInitialState(machine, nodes),
       start: (node) => {
-        const { index, members } = latest(node.state.log);
+        const { index, members } = latestConfiguration(node.state.log);
         if (index < 0) node.append({ type: "Members", members });
         node.expireIn({ type: "election" }, node.config.election);
       },
-      members: ({ log }) => everyone(log),
+      members: ({ log }) => allMembers(log),
       isServing: ({ leader }) => leader !== null,
       stopping: {
         message: { type: "Resign" },
@@ -91,18 +121,22 @@ const raftOf = (machine: AnyStateMachine) =>
         },
         Entries: ({ log }, { prevLogIndex, entries }) => putAfter(log, prevLogIndex, entries),
         Bundles: ({ log }, { prevLogIndex, entries }) => putAfter(log, prevLogIndex, entries),
-        Piece: (state, piece) => receive(state, piece),
-        Installed: (state, snapshot) => install(state, machine, snapshot),
+        Piece: (state, piece) => applySnapshotChunk(state, piece),
+        Installed: (state, snapshot) => installSnapshot(state, machine, snapshot),
         Snapshot: (state, { snapshot }) =>
-          replace(state, snapshot as Parameters<typeof replace>[1], latest(state.log)),
+          restoreFromSnapshot(
+            state,
+            snapshot as Parameters<typeof restoreFromSnapshot>[1],
+            latestConfiguration(state.log),
+          ),
       },
       *checkpoint(state) {
         yield { type: "Term", term: state.currentTerm, votedFor: state.votedFor };
-        yield* recordsOf(state);
-        yield recordOf(state.commitIndex, entriesFrom(state.log, state.commitIndex + 1));
+        yield* snapshotRecords(state);
+        yield createEntriesRecord(state.commitIndex, entriesFrom(state.log, state.commitIndex + 1));
       },
 
-      serve: (node, command, request) => ask(node, { request, command }),
+      serve: (node, command, request) => submitRequest(node, { request, command }),
 
       receive: {
         // Elections.
@@ -119,12 +153,12 @@ const raftOf = (machine: AnyStateMachine) =>
         },
         PreVoteResponse: (node, { term, granted }, from) => {
           if (granted && term === node.state.currentTerm + 1) countVote(node, from, "preCandidate");
-          else if (!granted) isCurrent(node, term);
+          else if (!granted) observeTerm(node, term);
         },
         RequestVoteRequest: (node, { term, ...candidacy }, from) => {
           const { state } = node;
           const granted =
-            isCurrent(node, term) &&
+            observeTerm(node, term) &&
             (state.votedFor ?? from) === from &&
             isUpToDate(state, candidacy);
           if (granted && state.votedFor === null)
@@ -133,44 +167,45 @@ const raftOf = (machine: AnyStateMachine) =>
           node.send(from, { type: "RequestVoteResponse", term: state.currentTerm, granted });
         },
         RequestVoteResponse: (node, { term, granted }, from) => {
-          if (isCurrent(node, term) && granted) countVote(node, from, "candidate");
+          if (observeTerm(node, term) && granted) countVote(node, from, "candidate");
         },
         TimeoutNow: (node, { term }) => {
           if (
-            isCurrent(node, term) &&
+            observeTerm(node, term) &&
             node.state.role !== "leader" &&
-            mayStand(node.state.log, node.self)
+            canCampaign(node.state.log, node.self)
           )
-            beginTerm(node);
+            becomeCandidate(node);
         },
 
         // Followers.
-        AppendEntriesRequest: (node, message, from) => append(node, machine, message, from),
-        InstallSnapshotRequest: (node, message, from) => takePiece(node, message, from),
+        AppendEntriesRequest: (node, message, from) =>
+          onAppendEntries(node, machine, message, from),
+        InstallSnapshotRequest: (node, message, from) => onInstallSnapshot(node, message, from),
         Commit: (node, { index }, from) => {
           if (from === node.self) node.expireIn({ type: "commit", index }, SOON);
         },
 
         // The leader.
         AppendEntriesResponse: (node, { term, success, matchIndex, round }, from) => {
-          const peer = answering(node, { term, round }, from);
+          const peer = recordResponse(node, { term, round }, from);
           if (peer === undefined) return;
-          if (success) stored(peer, matchIndex);
+          if (success) advanceMatchIndex(peer, matchIndex);
           // A refusal of what was sent before the last entries says nothing of them.
-          else if (round >= peer.sentRound) goBack(peer, matchIndex);
+          else if (round >= peer.sentRound) rewindFollower(peer, matchIndex);
           peer.nextIndex = Math.max(peer.nextIndex, peer.matchIndex + 1);
-          progress(node, machine);
+          advanceLeader(node, machine);
           // Its own disk is mostly the first to answer, and then it waits for the others.
           if (from === node.self)
-            readAhead(entryAt(node.state.log, node.state.commitIndex + 1)?.bundle);
+            prefetchBundle(entryAt(node.state.log, node.state.commitIndex + 1)?.bundle);
         },
         InstallSnapshotResponse: (node, { index, at, ...heard }, from) => {
-          const peer = answering(node, heard, from);
+          const peer = recordResponse(node, heard, from);
           if (peer === undefined) return;
           // Of a piece that was sent twice, the second answer is no reason to send the next one twice.
           if (index === node.state.snapshot?.index && at !== peer.at)
             Object.assign(peer, { at, isBusy: false });
-          progress(node, machine);
+          advanceLeader(node, machine);
         },
         Resign: (node, _, from) => {
           if (from === node.self) resign(node);
@@ -181,40 +216,40 @@ const raftOf = (machine: AnyStateMachine) =>
           const taken =
             first === undefined ? { request, command, via } : { request, command, via, first };
           if (node.state.role !== "leader") return;
-          if (isRead(machine, command)) takeRead(node, taken);
-          else if (!isForCluster(machine, command)) take(node, taken);
-          else if (command.type === "transfer-leadership") transfer(node, taken);
-          else change(node, taken);
+          if (isRead(machine, command)) acceptRead(node, taken);
+          else if (!isForCluster(machine, command)) acceptWrite(node, taken);
+          else if (command.type === "transfer-leadership") requestTransfer(node, taken);
+          else requestMembershipChange(node, taken);
         },
-        Answer: (node, { request, result }) => told(node, request, result),
+        Answer: (node, { request, result }) => deliverResult(node, request, result),
       },
 
       expire: {
-        election: (node) => standForElection(node),
-        heartbeat: (node) => heartbeat(node),
-        askAgain: (node) => askAgain(node, machine),
-        flush: (node) => flush(node),
+        election: (node) => becomePreCandidate(node),
+        heartbeat: (node) => onHeartbeatTimer(node),
+        askAgain: (node) => retryRequests(node, machine),
+        flush: (node) => flushBatch(node),
         commit: (node, { index }) => commit(node, machine, index),
       },
-      standing,
+      standing: describeStatus,
     },
   );
 
 /** Back, never forward: of several refusals on their way, a late one could undo what the others achieved, for ever. */
-const goBack = (peer: Peer, matchIndex: number): void => {
+const rewindFollower = (peer: Peer, matchIndex: number): void => {
   peer.nextIndex = Math.min(peer.nextIndex, matchIndex + 1);
   peer.sentIndex = 0;
   peer.credit = 0;
 };
 
 /** What the leader knows of a node that answers it in its term. */
-const answering = (
+const recordResponse = (
   node: RaftNode,
   { term, round }: { readonly term: number; readonly round: number },
   from: string,
 ) => {
   const { state } = node;
-  if (!isCurrent(node, term) || state.role !== "leader") return undefined;
+  if (!observeTerm(node, term) || state.role !== "leader") return undefined;
   const peer = state.peers[from];
   if (peer === undefined) return undefined;
   peer.silence = 0;
@@ -222,7 +257,7 @@ const answering = (
   return peer;
 };
 
-type Words<Q extends Variants, A extends Variants> = Carrying<Q, A> & {
+type RaftSchema<Q extends Variants, A extends Variants> = Carrying<Q, A> & {
   /** What is asked of the cluster has answers of its own. Only the types are apart. */
   readonly beside: {
     readonly commands: typeof clusterCommands;
@@ -233,8 +268,8 @@ type Words<Q extends Variants, A extends Variants> = Carrying<Q, A> & {
 /** Raft that carries this state machine. */
 export const raft = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Words<Q, A>, RaftState> =>
-  raftOf(machine) as unknown as Protocol<Words<Q, A>, RaftState>;
+): Protocol<RaftSchema<Q, A>, RaftState> =>
+  createRaft(machine) as unknown as Protocol<RaftSchema<Q, A>, RaftState>;
 
 // For protocols that embed a Raft group.
-export { type RaftState, wordsOf };
+export { createRaftSchema as wordsOf, type RaftState };

@@ -8,15 +8,15 @@ import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { plain } from "../../runtime/plain.ts";
-import { answer, begun } from "./answers.ts";
-import { hasBundles, requestsIn } from "./bundle.ts";
-import { remove } from "./by-request.ts";
-import { configurationAt, everyone, latest, votersOf } from "./configuration.ts";
-import { sendPiece } from "./snapshots.ts";
+import { markChangeStarted, sendResult } from "./answers.ts";
+import { hasBundles, unpackBundle } from "./bundle.ts";
+import { removeRequest } from "./by-request.ts";
+import { allMembers, configurationAt, latestConfiguration, listVoters } from "./configuration.ts";
+import { sendSnapshotChunk } from "./snapshots.ts";
 import { early, type Peer, type RaftNode, type ReadIndex } from "./state.ts";
 
 /** Nothing is known of this node yet, but that it may have all that the leader has. */
-export const meet = ({ state }: RaftNode, id: string): void => {
+export const trackFollower = ({ state }: RaftNode, id: string): void => {
   const nextIndex = lastIndex(state.log) + 1;
   state.peers[id] ??= {
     ...{ nextIndex, matchIndex: 0, sentIndex: 0, sentRound: 0, credit: 0 },
@@ -29,23 +29,22 @@ export const replicate = (node: RaftNode, isNewRound: boolean): void => {
   const { state, self } = node;
   if (isNewRound) state.round++;
   const last = lastIndex(state.log);
-  let sent: Append | undefined;
+  let sent: AppendEntriesRequest | undefined;
   for (const id in state.peers) {
     const peer = state.peers[id];
-    if (!isNewRound && (peer.nextIndex > last || (id !== self && isWaitedFor(node, peer))))
-      continue;
-    if (id === self) toItself(node, peer);
-    else if (peer.nextIndex <= state.log.base.index) sendPiece(node, id, peer);
+    if (!isNewRound && (peer.nextIndex > last || (id !== self && isPaused(node, peer)))) continue;
+    if (id === self) acknowledgeOwnLog(node, peer);
+    else if (peer.nextIndex <= state.log.base.index) sendSnapshotChunk(node, id, peer);
     else sent = sendEntries(node, id, peer, sent);
   }
 };
 
 /** Messages that may follow one that is not answered yet, and the entries that make one worth its own sync. */
-const PIPELINED = 3;
-const WORTH = 128;
+const MAX_INFLIGHT = 3;
+const MIN_PIPELINED_BATCH = 128;
 
 /** It does not answer; or it has not stored what it was sent, and what is new can wait for that. */
-const isWaitedFor = (
+const isPaused = (
   { state, config }: RaftNode,
   { matchIndex, sentIndex, silence, credit }: Peer,
 ): boolean => {
@@ -53,31 +52,39 @@ const isWaitedFor = (
   if (sentIndex <= matchIndex) return false;
   return (
     credit === 0 ||
-    sentIndex > indexBefore(state.log, lastIndex(state.log), Math.min(WORTH, config.batch))
+    sentIndex >
+      indexBefore(state.log, lastIndex(state.log), Math.min(MIN_PIPELINED_BATCH, config.batch))
   );
 };
 
-export const stored = (peer: Peer, index: number): void => {
+export const advanceMatchIndex = (peer: Peer, index: number): void => {
   if (index <= peer.matchIndex) return;
   peer.matchIndex = index;
-  peer.credit = Math.min(peer.credit + 1, PIPELINED);
+  peer.credit = Math.min(peer.credit + 1, MAX_INFLIGHT);
 };
 
 /** Like any other node it counts once its log is on disk, which is when this arrives. */
-const toItself = (node: RaftNode, peer: Peer): void => {
+const acknowledgeOwnLog = (node: RaftNode, peer: Peer): void => {
   const { currentTerm: term, log, round } = node.state;
   const matchIndex = lastIndex(log);
   node.send(node.self, { type: "AppendEntriesResponse", term, round, success: true, matchIndex });
   peer.nextIndex = matchIndex + 1;
 };
 
-type Append = Extract<Parameters<RaftNode["send"]>[1], { readonly type: "AppendEntriesRequest" }>;
+type AppendEntriesRequest = Extract<
+  Parameters<RaftNode["send"]>[1],
+  { readonly type: "AppendEntriesRequest" }
+>;
 
-const appendAfter = ({ state }: RaftNode, prevLogIndex: number, most: number): Append => {
+const createAppendEntries = (
+  { state }: RaftNode,
+  prevLogIndex: number,
+  most: number,
+): AppendEntriesRequest => {
   const { currentTerm: term, log, commitIndex, round } = state;
   const prevLogTerm = termAt(log, prevLogIndex);
   const entries = batchFrom(log, prevLogIndex + 1, most).map(plain);
-  const message: Append = {
+  const message: AppendEntriesRequest = {
     type: "AppendEntriesRequest",
     term,
     round,
@@ -90,16 +97,23 @@ const appendAfter = ({ state }: RaftNode, prevLogIndex: number, most: number): A
 };
 
 /** Gives the last message with entries, `sent` until now: nodes that are equally far get the same one, which is encoded once. */
-const sendEntries = (node: RaftNode, id: string, peer: Peer, sent?: Append): Append | undefined => {
+const sendEntries = (
+  node: RaftNode,
+  id: string,
+  peer: Peer,
+  sent?: AppendEntriesRequest,
+): AppendEntriesRequest | undefined => {
   const prevLogIndex = peer.nextIndex - 1;
   // Without entries it still asks whether those before have arrived: a refusal says which are to be sent again.
-  const most = isWaitedFor(node, peer) ? 0 : node.config.batch;
+  const most = isPaused(node, peer) ? 0 : node.config.batch;
   const message =
-    most > 0 && sent?.prevLogIndex === prevLogIndex ? sent : appendAfter(node, prevLogIndex, most);
+    most > 0 && sent?.prevLogIndex === prevLogIndex
+      ? sent
+      : createAppendEntries(node, prevLogIndex, most);
   node.send(id, message, early);
   const { entries, round } = message;
   if (entries.length === 0) return sent;
-  peer.credit = prevLogIndex === peer.matchIndex ? PIPELINED : Math.max(0, peer.credit - 1);
+  peer.credit = prevLogIndex === peer.matchIndex ? MAX_INFLIGHT : Math.max(0, peer.credit - 1);
   peer.sentIndex = prevLogIndex + entries.length;
   peer.sentRound = round;
   peer.nextIndex = peer.sentIndex + 1;
@@ -107,13 +121,13 @@ const sendEntries = (node: RaftNode, id: string, peer: Peer, sent?: Append): App
 };
 
 /** The highest that more than half of all voters have reached. */
-export const ofMajority = ({ state }: RaftNode, what: "matchIndex" | "round"): number => {
-  const reached = votersOf(latest(state.log)).map((id) => state.peers[id][what]);
+export const majorityValue = ({ state }: RaftNode, what: "matchIndex" | "round"): number => {
+  const reached = listVoters(latestConfiguration(state.log)).map((id) => state.peers[id][what]);
   return reached.sort((a, b) => b - a)[Math.floor(reached.length / 2)];
 };
 
 /** Requests of one session in one entry. */
-const BUSY = 16;
+const MIN_REQUESTS_FOR_RING = 16;
 
 /** Applies what is committed, and answers the clients of the leader's own entries. */
 export const commit = (node: RaftNode, machine: AnyStateMachine, index: number): void => {
@@ -121,22 +135,23 @@ export const commit = (node: RaftNode, machine: AnyStateMachine, index: number):
   while (state.commitIndex < index) {
     const entry = entryAt(state.log, ++state.commitIndex);
     if (entry?.members !== undefined) {
-      settle(node);
-      if (entry.request !== undefined) begun(state, entry.request);
+      commitConfiguration(node);
+      if (entry.request !== undefined) markChangeStarted(state, entry.request);
     }
     state.kept += entry?.count ?? 1;
     if (entry?.command !== undefined && entry.request !== undefined)
-      execute(node, machine, entry.request, thawed(entry.command));
+      applyCommand(node, machine, entry.request, thawed(entry.command));
     if (entry?.bundle !== undefined)
-      for (const [session, requests] of requestsIn(entry.bundle)) {
-        if (requests.length >= BUSY) useRing(state.answered, session);
-        for (const [seq, command] of requests) execute(node, machine, { session, seq }, command);
+      for (const [session, requests] of unpackBundle(entry.bundle)) {
+        if (requests.length >= MIN_REQUESTS_FOR_RING) useRing(state.answered, session);
+        for (const [seq, command] of requests)
+          applyCommand(node, machine, { session, seq }, command);
       }
   }
-  if (state.kept > 2 * config.keep) shorten(node);
+  if (state.kept > 2 * config.keep) compactLog(node);
 };
 
-const execute = (
+const applyCommand = (
   node: RaftNode,
   machine: AnyStateMachine,
   request: RequestId,
@@ -145,11 +160,11 @@ const execute = (
   const { state } = node;
   const result = applied(state, machine, request, command, itself);
   if (state.role !== "leader") return;
-  const via = remove(state.underWay, request);
-  if (via !== undefined && result !== undefined) answer(node, via, request, result);
+  const via = removeRequest(state.underWay, request);
+  if (via !== undefined && result !== undefined) sendResult(node, via, request, result);
 };
 
-const shorten = ({ state, config }: RaftNode): void => {
+const compactLog = ({ state, config }: RaftNode): void => {
   const { log, snapshot, commitIndex } = state;
   // Whoever gets a snapshot needs all that follows it.
   const needed = snapshot?.index ?? commitIndex;
@@ -160,12 +175,12 @@ const shorten = ({ state, config }: RaftNode): void => {
 };
 
 /** A configuration is committed: those before it do not count any more. Whoever has left is told that it has. */
-const settle = (node: RaftNode): void => {
+const commitConfiguration = (node: RaftNode): void => {
   const { log, peers, commitIndex } = node.state;
   const { index } = configurationAt(log.configurations, commitIndex);
   log.configurations = log.configurations.filter((one) => one.index >= index);
   if (node.state.role !== "leader") return;
-  const members = everyone(log);
+  const members = allMembers(log);
   for (const id of Object.keys(peers)) {
     if (id === node.self || members.some((member) => member.id === id)) continue;
     if (peers[id].nextIndex > log.base.index) sendEntries(node, id, peers[id]);
@@ -174,16 +189,21 @@ const settle = (node: RaftNode): void => {
 };
 
 /** A read is answered once a majority has confirmed that this node still leads, and what was committed then is applied. */
-export const answerReads = (node: RaftNode, read: (asked: ReadIndex) => Tagged): void => {
+export const serveReads = (node: RaftNode, read: (asked: ReadIndex) => Tagged): void => {
   const { reads, commitIndex } = node.state;
   if (reads.length === 0) return;
-  const round = ofMajority(node, "round");
+  const round = majorityValue(node, "round");
   const waiting = reads.findIndex((read) => read.round > round || read.index > commitIndex);
   for (const asked of reads.splice(0, waiting < 0 ? reads.length : waiting))
-    answer(node, asked.via, asked.request, read(asked));
+    sendResult(node, asked.via, asked.request, read(asked));
 };
 
 /** @deprecated A snapshot as version 1 wrote it. See snapshots.ts. */
-export const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftNode["state"]) => ({
+export const createVersion1Snapshot = ({
+  commitIndex: index,
+  log,
+  machine,
+  answered,
+}: RaftNode["state"]) => ({
   ...{ index, term: termAt(log, index), machine, answered: withoutRings(answered) },
 });

@@ -7,15 +7,21 @@ import { answerTo, isForgotten } from "../../kit/log/sessions.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { plain } from "../../runtime/plain.ts";
-import { answer } from "./answers.ts";
-import { bundled, recordOf } from "./bundle.ts";
-import { allIn, put, remove } from "./by-request.ts";
+import { sendResult } from "./answers.ts";
+import { createEntriesRecord, packIntoBundles } from "./bundle.ts";
+import { listRequests, putRequest, removeRequest } from "./by-request.ts";
 import { replicate } from "./replication.ts";
-import { type Asked, early, type RaftNode, type Taken, type Waiting } from "./state.ts";
+import {
+  type AcceptedRequest,
+  type ClientRequest,
+  early,
+  type ForwardedRequest,
+  type RaftNode,
+} from "./state.ts";
 
-const forwarder = createForwarder<RaftNode, Waiting>({
-  add: (node, waiting) => put(node.state.waiting, waiting.request, waiting),
-  list: (node) => allIn(node.state.waiting),
+const forwarder = createForwarder<RaftNode, ForwardedRequest>({
+  add: (node, waiting) => putRequest(node.state.waiting, waiting.request, waiting),
+  list: (node) => listRequests(node.state.waiting),
   send: (node, leader, waiting) => {
     waiting.first ??= leader;
     const { request, command, first } = waiting;
@@ -36,33 +42,33 @@ const forwarder = createForwarder<RaftNode, Waiting>({
 });
 
 /** Takes a request from one of this node's clients. */
-export const ask = (node: RaftNode, { request, command }: Asked): void =>
+export const submitRequest = (node: RaftNode, { request, command }: ClientRequest): void =>
   forwarder.submit(node, { request, command, first: node.state.leader, isLate: false });
 
 /** Sends all pending requests to a new leader. */
-export const askAll: (node: RaftNode) => void = forwarder.resendAll;
+export const resendRequests: (node: RaftNode) => void = forwarder.resendAll;
 
 /** Drops the writes whose outcome the log has forgotten, and retries the other requests. */
-export const askAgain = (node: RaftNode, machine: AnyStateMachine): void => {
-  for (const { request, command } of allIn(node.state.waiting)) {
+export const retryRequests = (node: RaftNode, machine: AnyStateMachine): void => {
+  for (const { request, command } of listRequests(node.state.waiting)) {
     const isWrite = !isRead(machine, command) && !isForCluster(machine, command);
-    if (isWrite && isForgotten(node.state, request)) remove(node.state.waiting, request);
+    if (isWrite && isForgotten(node.state, request)) removeRequest(node.state.waiting, request);
   }
   forwarder.retry(node);
 };
 
 /** The leader is asked to change something, by itself or by another node. */
-export const take = (node: RaftNode, { request, command, via }: Taken): void => {
+export const acceptWrite = (node: RaftNode, { request, command, via }: AcceptedRequest): void => {
   const { state } = node;
   const before = answerTo(state.answered, request);
-  if (before !== undefined) return answer(node, via, request, before);
+  if (before !== undefined) return sendResult(node, via, request, before);
   // The next leader is asked as soon as it is known.
   if (state.transfer !== null) return;
-  if (put(state.underWay, request, via))
-    gathered(node).push({ term: state.currentTerm, request, command });
+  if (putRequest(state.underWay, request, via))
+    ensureBatch(node).push({ term: state.currentTerm, request, command });
 };
 
-const gathered = (node: RaftNode): Requested[] => {
+const ensureBatch = (node: RaftNode): Requested[] => {
   if (node.state.gathered === null) {
     node.state.gathered = [];
     node.expireIn({ type: "flush" }, SOON);
@@ -71,25 +77,27 @@ const gathered = (node: RaftNode): Requested[] => {
 };
 
 /** Entries in a record: so many of the longest requests fit. */
-const RECORD = 64;
+const MAX_ENTRIES_PER_RECORD = 64;
 
 /** Requests that arrived together share their records and messages, and reads share a round. */
-export const flush = (node: RaftNode): void => {
+export const flushBatch = (node: RaftNode): void => {
   const { state } = node;
   if (state.gathered === null) return;
-  const entries = bundled(plain(state.gathered), node.config.batch);
+  const entries = packIntoBundles(plain(state.gathered), node.config.batch);
   state.gathered = null;
-  for (let at = 0; at < entries.length; at += RECORD)
-    node.append(recordOf(lastIndex(state.log), entries.slice(at, at + RECORD)));
+  for (let at = 0; at < entries.length; at += MAX_ENTRIES_PER_RECORD)
+    node.append(
+      createEntriesRecord(lastIndex(state.log), entries.slice(at, at + MAX_ENTRIES_PER_RECORD)),
+    );
   replicate(node, (state.reads.at(-1)?.round ?? 0) > state.round);
 };
 
 /** A read needs no entry: it is answered once a majority has said that this node still leads. */
-export const takeRead = (node: RaftNode, { request, command, via }: Taken): void => {
+export const acceptRead = (node: RaftNode, { request, command, via }: AcceptedRequest): void => {
   const { state } = node;
   const index = Math.max(state.commitIndex, state.firstIndex);
   state.reads.push({ request, command, via, round: state.round + 1, index });
-  gathered(node);
+  ensureBatch(node);
 };
 
 export const isRead = (machine: AnyStateMachine, { type }: { readonly type: string }): boolean =>

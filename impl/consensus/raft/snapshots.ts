@@ -16,7 +16,7 @@ import { type Configuration, configurationAt, type Member } from "./configuratio
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
 
 /** What the state machine is now stands for all entries that it has applied. */
-const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftState): Snapshot => {
+const createSnapshot = ({ commitIndex: index, log, machine, answered }: RaftState): Snapshot => {
   const { members } = configurationAt(log.configurations, index);
   return {
     index,
@@ -28,11 +28,11 @@ const snapshotOf = ({ commitIndex: index, log, machine, answered }: RaftState): 
 
 // The leader.
 
-export const sendPiece = (node: RaftNode, id: string, peer: Peer): void => {
+export const sendSnapshotChunk = (node: RaftNode, id: string, peer: Peer): void => {
   const { state, config } = node;
   if (peer.isBusy) return;
   if (state.snapshot === null || state.snapshot.index < state.log.base.index)
-    state.snapshot = snapshotOf(state);
+    state.snapshot = createSnapshot(state);
   const { index, term: lastTerm, members } = state.snapshot;
   const { currentTerm: term, round } = state;
   // Whoever does not answer is not sent the same over and over.
@@ -50,18 +50,21 @@ export const sendPiece = (node: RaftNode, id: string, peer: Peer): void => {
 };
 
 /** Entries after a snapshot that are kept for nodes which catch up, in multiples of those kept anyway. */
-const PATIENCE = 100;
+const MAX_RETENTION_FACTOR = 100;
 
 /**
  * The snapshot and all entries after it stay until those who needed it have caught up, or the next entries would be gone before they
  * have them. For a node that is away for long, or slower than the others, there will be another.
  */
-export const forgetSnapshot = ({ state, self, config }: RaftNode, mostBeats: number): void => {
+export const releaseSnapshotIfUnused = (
+  { state, self, config }: RaftNode,
+  mostBeats: number,
+): void => {
   if (state.snapshot === null) return;
   const kept = indexBefore(state.log, state.commitIndex, config.keep);
   const lags = ([id, peer]: [string, Peer]) =>
     id !== self && peer.nextIndex <= kept && peer.silence < mostBeats;
-  const isWorthIt = state.kept <= (PATIENCE + 1) * config.keep;
+  const isWorthIt = state.kept <= (MAX_RETENTION_FACTOR + 1) * config.keep;
   if (isWorthIt && Object.entries(state.peers).some(lags)) return;
   state.snapshot = null;
   for (const id in state.peers) state.peers[id].at = 0;
@@ -69,7 +72,7 @@ export const forgetSnapshot = ({ state, self, config }: RaftNode, mostBeats: num
 
 // The receiver.
 
-interface Piece {
+interface SnapshotChunk {
   readonly term: number;
   readonly index: number;
   readonly at: number;
@@ -77,21 +80,21 @@ interface Piece {
 }
 
 /** How many characters of this snapshot are there. */
-export const receivedOf = (
+export const receivedLength = (
   { received }: RaftState,
-  { term, index }: Pick<Piece, "term" | "index">,
+  { term, index }: Pick<SnapshotChunk, "term" | "index">,
 ): number => (received?.term === term && received.index === index ? lengthOfLong(received) : 0);
 
 /** A log may begin amid the pieces of a snapshot, if a later one is complete: they count for nothing. */
-export const receive = (state: RaftState, piece: Piece): void => {
+export const applySnapshotChunk = (state: RaftState, piece: SnapshotChunk): void => {
   const { term, index, at, text } = piece;
   if (at === 0) state.received = { term, index, text };
-  else if (state.received !== null && at === receivedOf(state, piece))
+  else if (state.received !== null && at === receivedLength(state, piece))
     appendSlice(state.received, text);
   else state.received = null;
 };
 
-export const install = (
+export const installSnapshot = (
   state: RaftState,
   machine: AnyStateMachine,
   { index, term, members }: Pick<Snapshot, "index" | "term" | "members">,
@@ -99,7 +102,7 @@ export const install = (
   if (state.received === null) return;
   const [held, answered] = parseLong(state.received) as [unknown, RaftState["answered"]];
   state.received = null;
-  replace(
+  restoreFromSnapshot(
     state,
     { index, term, machine: likewise(machine.initial(), held), answered },
     { index, members },
@@ -107,7 +110,7 @@ export const install = (
 };
 
 /** Entries after it stay, if they follow from it: this node may have told the leader that it has them. */
-export const replace = (
+export const restoreFromSnapshot = (
   state: RaftState,
   {
     index,
@@ -131,9 +134,9 @@ export const replace = (
 // The log on disk.
 
 /** Characters in a record. */
-const LONGEST = 262_144;
+const MAX_CHUNK_RECORD_LENGTH = 262_144;
 
-interface Installed {
+interface InstalledRecord {
   readonly type: "Installed";
   readonly index: number;
   readonly term: number;
@@ -141,23 +144,23 @@ interface Installed {
 }
 
 /** Records that say the same as the state machine, and what has come of another's snapshot. */
-export function* recordsOf(
+export function* snapshotRecords(
   state: RaftState,
-): Iterable<(Piece & { readonly type: "Piece" }) | Installed> {
-  const snapshot = snapshotOf(state);
+): Iterable<(SnapshotChunk & { readonly type: "Piece" }) | InstalledRecord> {
+  const snapshot = createSnapshot(state);
   const { index, term, members } = snapshot;
-  yield* piecesOf({ ...snapshot, term: 0 });
+  yield* chunkRecords({ ...snapshot, term: 0 });
   yield { type: "Installed", index, term, members };
-  if (state.received !== null) yield* piecesOf(state.received);
+  if (state.received !== null) yield* chunkRecords(state.received);
 }
 
-function* piecesOf(
-  snapshot: Pick<Piece, "term" | "index"> & LongJson,
-): Iterable<Piece & { readonly type: "Piece" }> {
+function* chunkRecords(
+  snapshot: Pick<SnapshotChunk, "term" | "index"> & LongJson,
+): Iterable<SnapshotChunk & { readonly type: "Piece" }> {
   const { term, index } = snapshot;
   const length = lengthOfLong(snapshot);
   for (let at = 0; at < length; ) {
-    const piece = sliceLong(snapshot, at, LONGEST);
+    const piece = sliceLong(snapshot, at, MAX_CHUNK_RECORD_LENGTH);
     yield { type: "Piece", term, index, at, text: piece };
     at += piece.length;
   }

@@ -4,9 +4,9 @@ import type { Log, Requested } from "../../kit/log/log.ts";
 import type { LongJson } from "../../kit/long-json.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { ByRequest } from "./by-request.ts";
+import type { RequestTable } from "./by-request.ts";
 import type { Member } from "./configuration.ts";
-import type { wordsOf } from "./words.ts";
+import type { createRaftSchema } from "./words.ts";
 
 /** What a leader knows of a node, itself among them. */
 export interface Peer {
@@ -29,7 +29,7 @@ export interface Peer {
   at: number;
 }
 
-export interface Asked {
+export interface ClientRequest {
   readonly request: RequestId;
   readonly command: Tagged;
   /** The leader that was asked before this one. */
@@ -37,7 +37,7 @@ export interface Asked {
 }
 
 /** A request of this node's own client. */
-export interface Waiting {
+export interface ForwardedRequest {
   readonly request: RequestId;
   readonly command: Tagged;
   /** The first leader that was asked. */
@@ -47,12 +47,12 @@ export interface Waiting {
 }
 
 /** A request that a leader has taken, with the node that the client asked. */
-export interface Taken extends Asked {
+export interface AcceptedRequest extends ClientRequest {
   readonly via: string;
 }
 
 /** It is answered once a majority has answered `round`, and everything up to `index` is applied. */
-export interface ReadIndex extends Taken {
+export interface ReadIndex extends AcceptedRequest {
   readonly round: number;
   readonly index: number;
 }
@@ -65,10 +65,10 @@ export interface Snapshot extends Readonly<LongJson> {
 }
 
 /** The leader has stopped taking commands, so that another can take over. */
-export interface Transfer {
+export interface LeadershipTransfer {
   readonly to: string;
   /** Who wants to know. */
-  readonly asked: Taken | null;
+  readonly asked: AcceptedRequest | null;
   beats: number;
 }
 
@@ -90,7 +90,7 @@ export interface RaftState {
   answered: Record<string, Record<number, Tagged>>;
   votesGranted: string[];
   /** Requests of this node's own clients that are not answered, by name. */
-  waiting: ByRequest<Waiting>;
+  waiting: RequestTable<ForwardedRequest>;
   /** The timer for those that are late is set. */
   asksAgain: boolean;
 
@@ -106,15 +106,15 @@ export interface RaftState {
   /** Of this leader's first entry. Until it is committed, a leader does not know what others have committed. */
   firstIndex: number;
   /** Requests whose entries are not committed, by name, with the node that the client asked. */
-  underWay: ByRequest<string>;
+  underWay: RequestTable<string>;
   /** What is being sent to nodes that lack entries which are gone. */
   snapshot: Snapshot | null;
   /** Changes of the members that clients wait for. */
-  changes: Taken[];
-  transfer: Transfer | null;
+  changes: AcceptedRequest[];
+  transfer: LeadershipTransfer | null;
 }
 
-export type RaftNode = Node<ReturnType<typeof wordsOf>, RaftState>;
+export type RaftNode = Node<ReturnType<typeof createRaftSchema>, RaftState>;
 
 /** For what is safe to tell before this node's own log is on disk: a majority's counts, or nothing depends on it. */
 export const early = { early: true } as const;

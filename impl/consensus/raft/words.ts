@@ -17,7 +17,7 @@ const member = z.object({
 });
 const members = z.array(member).readonly();
 
-export const wordsOf = (machine: AnyStateMachine) => {
+export const createRaftSchema = (machine: AnyStateMachine) => {
   const { commands, results } = withCluster(machine);
   const command = unionOf(commands);
   /** A leader's first entry has neither command nor members. */

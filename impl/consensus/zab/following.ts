@@ -8,17 +8,17 @@ import type { Tagged } from "../../kit/schema.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
 import {
   dropUpTo,
-  type End,
-  endsOf,
   epochAt,
-  lastOf,
+  epochEnds,
+  lastZxid,
   type Transaction,
   transactionsAfter,
+  type Zxid,
 } from "./history.ts";
 import type { ZabNode, ZabState } from "./words.ts";
 
 /** Whether this comes from the leader that the node has promised to follow. */
-export const follows = (node: ZabNode, epoch: Ballot, from: string): boolean => {
+export const acceptEpoch = (node: ZabNode, epoch: Ballot, from: string): boolean => {
   const { state, config } = node;
   const { acceptedEpoch } = state;
   if (isBefore(epoch, acceptedEpoch)) node.send(from, { type: "Conflict", acceptedEpoch });
@@ -29,66 +29,66 @@ export const follows = (node: ZabNode, epoch: Ballot, from: string): boolean => 
 };
 
 /** Tells the leader what this node has. */
-export const report = (node: ZabNode, epoch: Ballot, to: string): void => {
+export const sendAckEpoch = (node: ZabNode, epoch: Ballot, to: string): void => {
   const { currentEpoch, history } = node.state;
-  node.send(to, { type: "AckEpoch", epoch, currentEpoch, ends: endsOf(history) });
+  node.send(to, { type: "AckEpoch", epoch, currentEpoch, ends: epochEnds(history) });
 };
 
-interface Part {
+interface SyncHeader {
   readonly epoch: Ballot;
   readonly start: number;
 }
 
 /** A part of the leader's history replaces what this node has in its place. */
-export const takeOver = (
+export const onNewLeader = (
   node: ZabNode,
   {
     after,
     transactions,
     ...part
-  }: Part & { readonly after: number; readonly transactions: Transaction[] },
+  }: SyncHeader & { readonly after: number; readonly transactions: Transaction[] },
   from: string,
 ): void => {
   const { state } = node;
-  const { at } = lastOf(state.history);
+  const { at } = lastZxid(state.history);
   const isNew = !isSame(state.currentEpoch, part.epoch);
   // It was overtaken by an earlier part, which comes twice.
-  if (isNew && after > at) return report(node, part.epoch, from);
+  if (isNew && after > at) return sendAckEpoch(node, part.epoch, from);
   if (isNew && (after < at || transactions.length > 0))
     node.append({ type: "History", after, transactions });
-  synchronise(node, part, from);
+  finishSynchronisation(node, part, from);
 };
 
 export interface Snapshot {
-  readonly last: End;
+  readonly last: Zxid;
   readonly machine: unknown;
   readonly answered: unknown;
 }
 
-export const takeSnapshot = (
+export const onSnapshot = (
   node: ZabNode,
-  { snapshot, ...part }: Part & { readonly snapshot: Snapshot },
+  { snapshot, ...part }: SyncHeader & { readonly snapshot: Snapshot },
   from: string,
 ): void => {
   const { state } = node;
   // What it has acknowledged to this leader, it keeps.
-  const has = isSame(state.currentEpoch, part.epoch) ? lastOf(state.history).at : state.delivered;
+  const has = isSame(state.currentEpoch, part.epoch) ? lastZxid(state.history).at : state.delivered;
   if (snapshot.last.at > has) node.append({ type: "Delivered", snapshot, transactions: [] });
-  synchronise(node, part, from);
+  finishSynchronisation(node, part, from);
 };
 
 /** The epoch is written after the history: it says how recent that is. */
-const synchronise = (node: ZabNode, { epoch, start }: Part, from: string): void => {
+const finishSynchronisation = (node: ZabNode, { epoch, start }: SyncHeader, from: string): void => {
   const { state } = node;
-  const { at } = lastOf(state.history);
+  const { at } = lastZxid(state.history);
   const isNew = !isSame(state.currentEpoch, epoch);
-  if (isNew && at < start) return report(node, epoch, from);
+  if (isNew && at < start) return sendAckEpoch(node, epoch, from);
   if (isNew) node.append({ type: "CurrentEpoch", epoch });
   node.send(from, { type: "AckLeader", epoch, upTo: at });
 };
 
 /** The leader takes requests from here on. */
-export const hearBroadcast = (node: ZabNode, leader: string): void => {
+export const enterBroadcast = (node: ZabNode, leader: string): void => {
   const { state } = node;
   if (state.phase === "broadcast") return;
   state.phase = "broadcast";
@@ -116,13 +116,13 @@ export const deliver = (node: ZabNode, machine: AnyStateMachine, upTo: number): 
   return committed.length > 0;
 };
 
-export const snapshotOf = ({ history, delivered, machine, answered }: ZabState): Snapshot => ({
+export const createSnapshot = ({ history, delivered, machine, answered }: ZabState): Snapshot => ({
   last: { epoch: epochAt(history, delivered), at: delivered },
   machine,
   answered,
 });
 
-export const install = (
+export const installSnapshot = (
   state: ZabState,
   machine: AnyStateMachine,
   { last, ...held }: Snapshot,

@@ -1,7 +1,7 @@
 // The history of transactions. Its beginning is dropped once it is delivered: then the state machine stands for it.
 
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
-import { type Ballot, first, isBefore, isSame } from "../ballot.ts";
+import { type Ballot, isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 
 /** Transactions are named by their epoch and their place in the history, from 1. No two leaders have the same epoch. */
 export interface Transaction extends PendingRequest {
@@ -9,23 +9,26 @@ export interface Transaction extends PendingRequest {
 }
 
 /** The last transaction of an epoch, at least so far. */
-export interface End {
+export interface Zxid {
   readonly epoch: Ballot;
   readonly at: number;
 }
 
 export interface History {
   /** The last transaction that was dropped. */
-  base: End;
+  base: Zxid;
   transactions: Transaction[];
 }
 
-export const empty = (): History => ({ base: { epoch: first, at: 0 }, transactions: [] });
+export const emptyHistory = (): History => ({
+  base: { epoch: ZERO_BALLOT, at: 0 },
+  transactions: [],
+});
 
 export const epochAt = ({ base, transactions }: History, at: number): Ballot =>
   at === base.at ? base.epoch : transactions[at - base.at - 1].epoch;
 
-export const lastOf = (history: History): End => {
+export const lastZxid = (history: History): Zxid => {
   const at = history.base.at + history.transactions.length;
   return { epoch: epochAt(history, at), at };
 };
@@ -53,7 +56,7 @@ export const dropUpTo = (history: History, at: number): void => {
 };
 
 /** The last transaction of each epoch that is still there. */
-export const endsOf = (history: History): End[] => {
+export const epochEnds = (history: History): Zxid[] => {
   const ends = [history.base];
   history.transactions.forEach(({ epoch }, i) => {
     if (isSame(epoch, ends[ends.length - 1].epoch)) ends.pop();
@@ -63,7 +66,7 @@ export const endsOf = (history: History): End[] => {
 };
 
 /** How far two histories are the same. Where both have a transaction, they have the same ones before it. */
-export const agreement = (one: readonly End[], other: readonly End[]): number => {
+export const commonPrefixLength = (one: readonly Zxid[], other: readonly Zxid[]): number => {
   for (const { epoch, at } of [...other].reverse()) {
     const same = one.find((end) => isSame(end.epoch, epoch));
     if (same !== undefined) return Math.min(at, same.at);
@@ -74,7 +77,7 @@ export const agreement = (one: readonly End[], other: readonly End[]): number =>
 /** How recent a history is: first by the latest leader whose history it is, then by its end. */
 export interface Recency {
   readonly currentEpoch: Ballot;
-  readonly last: End;
+  readonly last: Zxid;
 }
 
 export const isMoreRecent = (one: Recency, other: Recency): boolean => {

@@ -5,15 +5,15 @@ import { nameOf } from "../../kit/log/answers.ts";
 import { fitting } from "../../kit/log/batch.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, isSame } from "../ballot.ts";
-import { snapshotOf } from "./following.ts";
+import { createSnapshot } from "./following.ts";
 import {
-  agreement,
-  type End,
-  endsOf,
+  commonPrefixLength,
+  epochEnds,
   isMoreRecent,
-  lastOf,
+  lastZxid,
   type Recency,
   transactionsAfter,
+  type Zxid,
 } from "./history.ts";
 import { type Follower, isMajority, type ZabNode, type ZabState } from "./words.ts";
 
@@ -21,15 +21,15 @@ import { type Follower, isMajority, type ZabNode, type ZabState } from "./words.
 const early = { early: true } as const;
 
 /** Heartbeats after which a node is sent again what it has not confirmed. */
-const PATIENCE = 5;
+const RESEND_AFTER_HEARTBEATS = 5;
 
-export const recencyOf = ({ currentEpoch, history }: ZabState): Recency => ({
+export const getRecency = ({ currentEpoch, history }: ZabState): Recency => ({
   currentEpoch,
-  last: lastOf(history),
+  last: lastZxid(history),
 });
 
 /** Whether this node has begun the epoch that it is in. */
-export const leads = ({ state, self }: ZabNode): boolean =>
+export const isEpochLeader = ({ state, self }: ZabNode): boolean =>
   state.phase !== "election" && state.acceptedEpoch.leader === self;
 
 /** There is no leader, or another one begins. */
@@ -40,12 +40,12 @@ export const stopLeading = (state: ZabState, phase: "election" | "discovery"): v
 };
 
 /** No leader was heard for a while. If the others hear one, it stays: a node that comes back does not depose it. */
-export const look = (node: ZabNode): void => {
+export const startElection = (node: ZabNode): void => {
   const { state, config } = node;
   stopLeading(state, "election");
   state.votes = [];
   node.expireIn({ type: "election" }, config.election);
-  for (const id of config.nodes) node.send(id, { type: "Looking", ...recencyOf(state) }, early);
+  for (const id of config.nodes) node.send(id, { type: "Looking", ...getRecency(state) }, early);
 };
 
 // Discovery.
@@ -60,26 +60,26 @@ export const beginEpoch = (node: ZabNode): void => {
   node.sendAll(config.nodes, { type: "NewEpoch", epoch });
 };
 
-interface Promised {
+interface AckEpoch {
   readonly epoch: Ballot;
   readonly currentEpoch: Ballot;
-  readonly ends: readonly End[];
+  readonly ends: readonly Zxid[];
 }
 
 /** A node has promised to follow, or says how much of the leader's history it has. */
-export const meet = (
+export const onAckEpoch = (
   node: ZabNode,
-  { epoch, currentEpoch, ends }: Promised,
+  { epoch, currentEpoch, ends }: AckEpoch,
   from: string,
 ): void => {
   const { state } = node;
-  if (!leads(node) || !isSame(epoch, state.acceptedEpoch)) return;
+  if (!isEpochLeader(node) || !isSame(epoch, state.acceptedEpoch)) return;
   const known = state.followers[from];
-  const has = agreement(endsOf(state.history), ends);
+  const has = commonPrefixLength(epochEnds(state.history), ends);
   if (known !== undefined) known.isHeard = true;
   // More may be under way to it.
-  if (known?.isSynchronised || (known?.has === has && known.idle < PATIENCE)) return;
-  const isAhead = isMoreRecent({ currentEpoch, last: ends[ends.length - 1] }, recencyOf(state));
+  if (known?.isSynchronised || (known?.has === has && known.idle < RESEND_AFTER_HEARTBEATS)) return;
+  const isAhead = isMoreRecent({ currentEpoch, last: ends[ends.length - 1] }, getRecency(state));
   state.followers[from] = {
     isAhead,
     isSynchronised: false,
@@ -88,37 +88,37 @@ export const meet = (
     idle: 0,
     isHeard: true,
   };
-  if (state.phase !== "discovery") return feed(node, from);
+  if (state.phase !== "discovery") return sendMissing(node, from);
   const behind = Object.values(state.followers).filter((one) => !one.isAhead);
   // The most recent history of a majority has all that was ever committed.
-  if (isMajority(node, behind.length)) lead(node);
+  if (isMajority(node, behind.length)) beginSynchronisation(node);
 };
 
 // Synchronisation.
 
-const lead = (node: ZabNode): void => {
+const beginSynchronisation = (node: ZabNode): void => {
   const { state, config, self } = node;
   const { acceptedEpoch: epoch, followers } = state;
   state.phase = "synchronisation";
-  state.start = lastOf(state.history).at;
+  state.start = lastZxid(state.history).at;
   state.committed = state.delivered;
   state.proposed = dictionary();
   node.append({ type: "CurrentEpoch", epoch });
   node.expireIn({ type: "election" }, config.synchronisation);
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
   node.send(self, { type: "AckLeader", epoch, upTo: state.start });
-  for (const id of Object.keys(followers)) if (id !== self) feed(node, id);
+  for (const id of Object.keys(followers)) if (id !== self) sendMissing(node, id);
 };
 
 /** Sends a node what it lacks next. */
-const feed = (node: ZabNode, id: string): void => {
+const sendMissing = (node: ZabNode, id: string): void => {
   const { state, config } = node;
   const { acceptedEpoch: epoch, start, history } = state;
   const follower = state.followers[id];
   const after = follower.sent;
   if (after < history.base.at) {
     follower.sent = state.delivered;
-    return node.send(id, { type: "Snapshot", epoch, start, snapshot: snapshotOf(state) });
+    return node.send(id, { type: "Snapshot", epoch, start, snapshot: createSnapshot(state) });
   }
   // Transactions of this epoch follow once the node has the epoch on disk.
   const most = follower.isSynchronised
@@ -135,10 +135,10 @@ const feed = (node: ZabNode, id: string): void => {
 // Broadcast.
 
 /** Every node is asked for its answer by a heartbeat, so that a leader which nobody follows gets to know it. */
-export const beat = (node: ZabNode): void => {
+export const sendHeartbeat = (node: ZabNode): void => {
   const { state, config, self } = node;
   const { acceptedEpoch: epoch, committed: upTo, followers } = state;
-  if (!leads(node)) return;
+  if (!isEpochLeader(node)) return;
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
   for (const id of config.nodes) {
     const follower: Follower | undefined = followers[id];
@@ -150,9 +150,9 @@ export const beat = (node: ZabNode): void => {
 };
 
 /** Whether a majority has answered since this was last asked. */
-export const isFollowed = (node: ZabNode): boolean => {
+export const checkQuorum = (node: ZabNode): boolean => {
   const { state, self } = node;
-  if (!leads(node) || state.phase !== "broadcast") return false;
+  if (!isEpochLeader(node) || state.phase !== "broadcast") return false;
   const heard = Object.entries(state.followers).filter(
     ([id, { isHeard }]) => isHeard || id === self,
   );
@@ -163,36 +163,36 @@ export const isFollowed = (node: ZabNode): boolean => {
 export const propose = (node: ZabNode, { request, command }: PendingRequest): void => {
   const { state, self } = node;
   const epoch = { ...state.acceptedEpoch };
-  const { at: after } = lastOf(state.history);
+  const { at: after } = lastZxid(state.history);
   state.proposed[nameOf(request)] = true;
   node.append({ type: "History", after, transactions: [constant({ epoch, request, command })] });
   node.send(self, { type: "Ack", epoch, upTo: after + 1 });
   for (const [id, { isSynchronised, sent }] of Object.entries(state.followers))
-    if (id !== self && isSynchronised && sent === after) feed(node, id);
+    if (id !== self && isSynchronised && sent === after) sendMissing(node, id);
 };
 
 /** A node has everything up to here on disk, and has taken over the leader's history before. */
-export const count = (
+export const onAck = (
   node: ZabNode,
   { epoch, upTo }: { readonly epoch: Ballot; readonly upTo: number },
   from: string,
 ): void => {
   const { state } = node;
   const follower: Follower | undefined = state.followers[from];
-  if (!leads(node) || !isSame(epoch, state.acceptedEpoch) || follower === undefined) return;
+  if (!isEpochLeader(node) || !isSame(epoch, state.acceptedEpoch) || follower === undefined) return;
   const isNews = !follower.isSynchronised || upTo > follower.has;
   if (isNews) {
     follower.sent = follower.isSynchronised ? Math.max(follower.sent, upTo) : upTo;
     follower.has = upTo;
-  } else if (follower.idle >= PATIENCE) follower.sent = follower.has;
-  if (isNews || follower.idle >= PATIENCE) follower.idle = 0;
+  } else if (follower.idle >= RESEND_AFTER_HEARTBEATS) follower.sent = follower.has;
+  if (isNews || follower.idle >= RESEND_AFTER_HEARTBEATS) follower.idle = 0;
   follower.isSynchronised = true;
   follower.isHeard = true;
-  if (from !== node.self) feed(node, from);
-  commit(node);
+  if (from !== node.self) sendMissing(node, from);
+  advanceCommit(node);
 };
 
-const commit = (node: ZabNode): void => {
+const advanceCommit = (node: ZabNode): void => {
   const { state, config } = node;
   const synchronised = Object.entries(state.followers).filter(
     ([, { isSynchronised }]) => isSynchronised,

@@ -10,7 +10,7 @@ import type { History } from "./history.ts";
 
 const [epoch, at] = [ballot, natural];
 
-export const wordsOf = ({ commands, results }: AnyStateMachine) => {
+export const createZabSchema = ({ commands, results }: AnyStateMachine) => {
   const request = z.object({ session: z.string(), seq: natural });
   const command = unionOf(commands);
   const end = z.object({ epoch, at });
@@ -128,7 +128,7 @@ export interface ZabState {
   proposed: Record<string, true>;
 }
 
-export type ZabNode = Node<ReturnType<typeof wordsOf>, ZabState>;
+export type ZabNode = Node<ReturnType<typeof createZabSchema>, ZabState>;
 
 export const isMajority = ({ config }: ZabNode, count: number): boolean =>
   count > config.nodes.length / 2;

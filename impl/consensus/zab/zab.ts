@@ -15,44 +15,44 @@ import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import { first, isBefore, isSame } from "../ballot.ts";
+import { isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 import {
+  acceptEpoch,
+  createSnapshot,
   deliver,
-  follows,
-  hearBroadcast,
-  install,
-  report,
-  snapshotOf,
-  takeOver,
-  takeSnapshot,
+  enterBroadcast,
+  installSnapshot,
+  onNewLeader,
+  onSnapshot,
+  sendAckEpoch,
 } from "./following.ts";
-import { empty, isMoreRecent, lastOf, putAfter, transactionsAfter } from "./history.ts";
+import { emptyHistory, isMoreRecent, lastZxid, putAfter, transactionsAfter } from "./history.ts";
 import {
-  beat,
   beginEpoch,
-  count,
-  isFollowed,
-  leads,
-  look,
-  meet,
+  checkQuorum,
+  getRecency,
+  isEpochLeader,
+  onAck,
+  onAckEpoch,
   propose,
-  recencyOf,
+  sendHeartbeat,
+  startElection,
   stopLeading,
 } from "./leading.ts";
-import { isMajority, wordsOf, type ZabState } from "./words.ts";
+import { createZabSchema, isMajority, type ZabState } from "./words.ts";
 
-const initial = (machine: AnyStateMachine): ZabState => ({
-  ...{ acceptedEpoch: first, currentEpoch: first, history: empty() },
+const createInitialState = (machine: AnyStateMachine): ZabState => ({
+  ...{ acceptedEpoch: ZERO_BALLOT, currentEpoch: ZERO_BALLOT, history: emptyHistory() },
   ...{ delivered: 0, machine: machine.initial(), answered: dictionary() },
   ...{ phase: "election", leader: null, round: 0, votes: [], waiting: dictionary() },
   ...{ followers: {}, start: 0, committed: 0, proposed: dictionary() },
 });
 
-const zabOf = (machine: AnyStateMachine) =>
+const createZab = (machine: AnyStateMachine) =>
   protocol(
-    { name: `zab-${machine.name}`, version: 1, schema: wordsOf(machine), repeatable: true },
+    { name: `zab-${machine.name}`, version: 1, schema: createZabSchema(machine), repeatable: true },
     {
-      initial: () => initial(machine),
+      initial: () => createInitialState(machine),
       start: (node) => node.expireIn({ type: "election" }, node.config.election),
 
       apply: {
@@ -64,13 +64,13 @@ const zabOf = (machine: AnyStateMachine) =>
         },
         History: ({ history }, { after, transactions }) => putAfter(history, after, transactions),
         Delivered: (state, { snapshot, transactions }) =>
-          install(state, machine, snapshot, transactions),
+          installSnapshot(state, machine, snapshot, transactions),
       },
       *checkpoint(state) {
         const { history, delivered, currentEpoch, acceptedEpoch } = state;
         yield {
           type: "Delivered",
-          snapshot: snapshotOf(state),
+          snapshot: createSnapshot(state),
           transactions: transactionsAfter(history, delivered),
         };
         yield { type: "CurrentEpoch", epoch: currentEpoch };
@@ -83,7 +83,7 @@ const zabOf = (machine: AnyStateMachine) =>
         // Election.
         Looking: (node, candidate, from) => {
           const { state } = node;
-          if (state.phase === "election" && !isMoreRecent(recencyOf(state), candidate))
+          if (state.phase === "election" && !isMoreRecent(getRecency(state), candidate))
             node.send(from, { type: "Vote" }, { early: true });
         },
         Vote: (node, _, from) => {
@@ -100,23 +100,24 @@ const zabOf = (machine: AnyStateMachine) =>
             node.append({ type: "AcceptedEpoch", epoch });
             stopLeading(state, "discovery");
           }
-          if (follows(node, epoch, from)) report(node, epoch, from);
+          if (acceptEpoch(node, epoch, from)) sendAckEpoch(node, epoch, from);
         },
-        AckEpoch: (node, promised, from) => meet(node, promised, from),
+        AckEpoch: (node, promised, from) => onAckEpoch(node, promised, from),
         Conflict: (node, { acceptedEpoch }) => {
           const { state } = node;
           state.round = Math.max(state.round, acceptedEpoch.round);
-          if (leads(node) && isBefore(state.acceptedEpoch, acceptedEpoch)) look(node);
+          if (isEpochLeader(node) && isBefore(state.acceptedEpoch, acceptedEpoch))
+            startElection(node);
         },
 
         // Synchronisation.
         NewLeader: (node, part, from) => {
-          if (follows(node, part.epoch, from)) takeOver(node, part, from);
+          if (acceptEpoch(node, part.epoch, from)) onNewLeader(node, part, from);
         },
         Snapshot: (node, part, from) => {
-          if (follows(node, part.epoch, from)) takeSnapshot(node, part, from);
+          if (acceptEpoch(node, part.epoch, from)) onSnapshot(node, part, from);
         },
-        AckLeader: (node, message, from) => count(node, message, from),
+        AckLeader: (node, message, from) => onAck(node, message, from),
 
         // Broadcast.
         Ask: (node, asked) => {
@@ -124,43 +125,43 @@ const zabOf = (machine: AnyStateMachine) =>
           const { request } = asked;
           const isKnown =
             answered[request.session]?.[request.seq] !== undefined || nameOf(request) in proposed;
-          if (phase === "broadcast" && leads(node) && !isKnown) propose(node, asked);
+          if (phase === "broadcast" && isEpochLeader(node) && !isKnown) propose(node, asked);
         },
         Propose: (node, { epoch, after, transactions }, from) => {
           const { state } = node;
-          if (!follows(node, epoch, from) || !isSame(state.currentEpoch, epoch)) return;
-          const { at } = lastOf(state.history);
+          if (!acceptEpoch(node, epoch, from) || !isSame(state.currentEpoch, epoch)) return;
+          const { at } = lastZxid(state.history);
           // Something before it was lost, and will come again.
           if (after > at) return;
           const fresh = transactions.slice(at - after);
           if (fresh.length > 0) node.append({ type: "History", after: at, transactions: fresh });
           node.send(from, { type: "Ack", epoch, upTo: at + fresh.length });
         },
-        Ack: (node, message, from) => count(node, message, from),
+        Ack: (node, message, from) => onAck(node, message, from),
         Commit: (node, { epoch, upTo }, from) => {
           const { state } = node;
-          if (!follows(node, epoch, from) || !isSame(state.currentEpoch, epoch)) return;
-          hearBroadcast(node, from);
+          if (!acceptEpoch(node, epoch, from) || !isSame(state.currentEpoch, epoch)) return;
+          enterBroadcast(node, from);
           const isNews = deliver(node, machine, upTo);
           // A heartbeat: the leader wants to know who follows it, and how far.
           if (!isNews && from !== node.self)
-            node.send(from, { type: "Ack", epoch, upTo: lastOf(state.history).at });
+            node.send(from, { type: "Ack", epoch, upTo: lastZxid(state.history).at });
         },
       },
 
       expire: {
         election: (node) => {
-          if (isFollowed(node)) node.expireIn({ type: "election" }, node.config.election);
-          else look(node);
+          if (checkQuorum(node)) node.expireIn({ type: "election" }, node.config.election);
+          else startElection(node);
         },
-        heartbeat: (node) => beat(node),
+        heartbeat: (node) => sendHeartbeat(node),
         askAgain: (node) => logForwarder.retry(node),
       },
       isServing: ({ leader }) => leader !== null,
       standing: ({ phase, leader, acceptedEpoch, delivered, followers, history }) => {
         const behind = Object.entries(followers).map(([id, { has }]) => [
           id,
-          lastOf(history).at - has,
+          lastZxid(history).at - has,
         ]);
         return {
           role: phase !== "broadcast" ? phase : behind.length > 0 ? "leader" : "follower",
@@ -175,4 +176,4 @@ const zabOf = (machine: AnyStateMachine) =>
 export const zab = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<Carrying<Q, A>, ZabState> =>
-  zabOf(machine) as unknown as Protocol<Carrying<Q, A>, ZabState>;
+  createZab(machine) as unknown as Protocol<Carrying<Q, A>, ZabState>;

@@ -1,7 +1,7 @@
 import { commit } from "../../commit/two-phase-commit/commit.ts";
 import type { CommitConfig } from "../../commit/two-phase-commit/config.ts";
 import type { CommitRecord } from "../../commit/two-phase-commit/messages.ts";
-import { rulesOf, type SiteNode } from "../../commit/two-phase-commit/node.ts";
+import { getRules, type SiteNode } from "../../commit/two-phase-commit/node.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
 import { joinRecords } from "../../kit/large-records.ts";
 import type { Durable, NodeId } from "../../runtime/core.ts";
@@ -20,7 +20,7 @@ export const blank = (
 });
 
 export const boot = (turn: SiteNode, records: readonly CommitRecord[]): void => {
-  for (const record of rulesOf(turn).recalled([...joinRecords(records)]))
+  for (const record of getRules(turn).recalled([...joinRecords(records)]))
     commit.apply[record.type](turn.state, record as never);
   commit.start?.(turn as never);
 };

@@ -12,7 +12,7 @@ import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
 import { checkpoint } from "../../commit/two-phase-commit/records.ts";
 import type { CommitRules } from "../../commit/two-phase-commit/rules.ts";
 import type { CoordinatorState, ParticipantState } from "../../commit/two-phase-commit/state.ts";
-import { keyOf, type TransactionId } from "../../commit/two-phase-commit/transaction-id.ts";
+import { type TransactionId, toKey } from "../../commit/two-phase-commit/transaction-id.ts";
 import { handlersOf } from "../../kit/core-of.ts";
 import { withValue } from "../../kit/keyed.ts";
 import type { RequestId } from "../../kit/protocol.ts";
@@ -20,7 +20,11 @@ import type { Tagged } from "../../kit/schema.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import { byRules, FlatTurn } from "../flat-turn.ts";
 
-export { cancelTimer, setTimer, variantOf } from "../../commit/two-phase-commit/node.ts";
+export {
+  cancelTimer,
+  getVariant as variantOf,
+  setTimer,
+} from "../../commit/two-phase-commit/node.ts";
 
 type AnyState = CoordinatorState | ParticipantState;
 
@@ -90,4 +94,4 @@ export const reply = (turn: AnyTurn, request: RequestId, result: Result, after: 
 
 export const reject = (turn: AnyTurn, from: NodeId, why: string): void => turn.reject(from, why);
 
-export const timerOf = (tx: TransactionId): Timer => `transaction ${keyOf(tx)}`;
+export const timerOf = (tx: TransactionId): Timer => `transaction ${toKey(tx)}`;

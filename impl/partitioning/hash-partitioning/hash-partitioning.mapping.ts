@@ -10,10 +10,16 @@ import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, Event } from "../../runtime/cluster.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
-import { type HashPartitioningState, placeOf, rowsOf, slotOf, type words } from "./words.ts";
+import {
+  getRows,
+  getSlotStatus,
+  type HashPartitioningState,
+  type hashPartitioningSchema,
+  slotOf,
+} from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof words, HashPartitioningState>;
+type Types = Words<typeof hashPartitioningSchema, HashPartitioningState>;
 
 /** The keys are of one slot, which the first node owns at first. */
 export const hashPartitioningMapping =
@@ -28,7 +34,7 @@ export const hashPartitioningMapping =
     return {
       view: (cluster) => {
         const states = statesOf(cluster);
-        const places = states.map((state) => placeOf(state, slotOf(keys[0])));
+        const places = states.map((state) => getSlotStatus(state, slotOf(keys[0])));
         return {
           node: (id) => {
             const i = ids.indexOf(id);
@@ -41,7 +47,7 @@ export const hashPartitioningMapping =
               ...{ owns: owner === nodes[i], exports, imports },
               move: exports || imports ? move + 1 : unobserved,
               holds: Key.values.filter(
-                (_, k) => rowsOf(states[i], keys[k]).length > 0 && !hasLeft(keys[k]),
+                (_, k) => getRows(states[i], keys[k]).length > 0 && !hasLeft(keys[k]),
               ),
             };
           },

@@ -13,26 +13,26 @@
 import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
-import { announce, moving, push } from "./moving.ts";
+import { announceOwnership, migrationHandlers, sendPending } from "./moving.ts";
 import {
+  getRows,
+  getSlotStatus,
   type HashPartitioningState,
-  placeOf,
+  hashPartitioningSchema,
+  type PartitionNode,
   type Row,
-  rowsOf,
   SLOTS,
-  type Store,
   slotOf,
-  words,
 } from "./words.ts";
 
-type Result = Union<(typeof words)["results"]>;
+type Result = Union<(typeof hashPartitioningSchema)["results"]>;
 
 /** Of one key, which moves in one message. */
-const MOST_ROWS = 10_000;
-const MOST_UNITS = 1_000_000;
+const MAX_ROWS_PER_KEY = 10_000;
+const MAX_UNITS_PER_KEY = 1_000_000;
 
 export const hashPartitioning = protocol(
-  { name: "hash-partitioning", version: 1, schema: words },
+  { name: "hash-partitioning", version: 1, schema: hashPartitioningSchema },
   {
     initial: ({ nodes }): HashPartitioningState => ({
       nodes: [...nodes].sort(),
@@ -42,19 +42,19 @@ export const hashPartitioning = protocol(
     }),
     start: (node) => {
       for (const [slot, { owner }] of Object.entries(node.state.places))
-        if (owner === node.self) announce(node, Number(slot));
+        if (owner === node.self) announceOwnership(node, Number(slot));
       node.expireIn({ type: "again" }, node.config.again);
     },
 
     apply: {
       Row: (state, { key, sort, value }) =>
-        keep(state, key, withRow(rowsOf(state, key), sort, value)),
+        storeRows(state, key, withRow(getRows(state, key), sort, value)),
       Place: (state, { slot, place, partition }) => {
         state.places[slot] = place;
-        if (partition !== undefined) keep(state, partition.key, partition.rows);
+        if (partition !== undefined) storeRows(state, partition.key, partition.rows);
       },
     },
-    ...inParts<HashPartitioningState, Union<(typeof words)["records"]>>({
+    ...inParts<HashPartitioningState, Union<(typeof hashPartitioningSchema)["records"]>>({
       first: ({ places }) =>
         Object.entries(places).map(([slot, place]) => ({
           type: "Place",
@@ -63,42 +63,45 @@ export const hashPartitioning = protocol(
         })),
       names: ({ keys }) => Object.values(keys).flatMap((some) => Object.keys(some)),
       part: (state, key) =>
-        rowsOf(state, key).map(({ sort, value }) => ({ type: "Row", key, sort, value })),
+        getRows(state, key).map(({ sort, value }) => ({ type: "Row", key, sort, value })),
     }),
 
     serve: {
       get: (node, { key, sort, redirected }, request) => {
-        const value = rowsOf(node.state, key).find((row) => row.sort === sort)?.value ?? null;
-        node.reply(request, elsewhere(node, key, redirected) ?? { type: "value", value });
+        const value = getRows(node.state, key).find((row) => row.sort === sort)?.value ?? null;
+        node.reply(request, findRedirect(node, key, redirected) ?? { type: "value", value });
       },
       list: (node, { key, from, until, most, redirected }, request) => {
-        const rows = rowsOf(node.state, key).filter(
+        const rows = getRows(node.state, key).filter(
           ({ sort }) => from <= sort && (until === undefined || sort < until),
         );
         node.reply(
           request,
-          elsewhere(node, key, redirected) ?? { type: "rows", rows: rows.slice(0, most) },
+          findRedirect(node, key, redirected) ?? { type: "rows", rows: rows.slice(0, most) },
         );
       },
       put: (node, { key, sort, value, redirected }, request) =>
-        node.reply(request, elsewhere(node, key, redirected) ?? write(node, key, sort, value)),
+        node.reply(
+          request,
+          findRedirect(node, key, redirected) ?? writeRow(node, key, sort, value),
+        ),
       delete: (node, { key, sort, redirected }, request) =>
-        node.reply(request, elsewhere(node, key, redirected) ?? write(node, key, sort, null)),
-      move: (node, { slot, to }, request) => node.reply(request, move(node, slot, to)),
+        node.reply(request, findRedirect(node, key, redirected) ?? writeRow(node, key, sort, null)),
+      move: (node, { slot, to }, request) => node.reply(request, beginMigration(node, slot, to)),
       table: (node, _, request) => {
         const owners = Array.from(
           { length: SLOTS },
-          (_each, slot) => placeOf(node.state, slot).owner,
+          (_each, slot) => getSlotStatus(node.state, slot).owner,
         );
         node.reply(request, { type: "table", owners, addresses: node.config.addresses ?? {} });
       },
     },
 
-    receive: moving,
+    receive: migrationHandlers,
 
     expire: {
       again: (node) => {
-        for (const slot of Object.keys(node.state.places)) push(node, Number(slot));
+        for (const slot of Object.keys(node.state.places)) sendPending(node, Number(slot));
         node.expireIn({ type: "again" }, node.config.again);
       },
     },
@@ -113,18 +116,18 @@ export const hashPartitioning = protocol(
 );
 
 /** Undefined if this node answers for the key. */
-const elsewhere = (
-  { state, self }: Store,
+const findRedirect = (
+  { state, self }: PartitionNode,
   key: string,
   redirected: number | undefined,
 ): Result | undefined => {
-  const { owner, move, transfer } = placeOf(state, slotOf(key));
+  const { owner, move, transfer } = getSlotStatus(state, slotOf(key));
   // A redirection of an earlier move says nothing of where the key is now.
   if (transfer?.role === "imports" && redirected === move + 1) return undefined;
   if (owner !== self) return { type: "moved", to: owner };
   if (transfer?.role !== "exports") return undefined;
   if (transfer.key === key) return { type: "moving" };
-  return rowsOf(state, key).length > 0
+  return getRows(state, key).length > 0
     ? undefined
     : { type: "ask", to: transfer.peer, redirected: move + 1 };
 };
@@ -135,35 +138,35 @@ const withRow = (rows: readonly Row[], sort: string, value: string | null): Row[
   ...rows.filter((row) => row.sort > sort),
 ];
 
-const keep = ({ keys }: HashPartitioningState, key: string, rows: Row[]): void => {
+const storeRows = ({ keys }: HashPartitioningState, key: string, rows: Row[]): void => {
   const slot = slotOf(key);
   keys[slot] ??= dictionary();
   if (rows.length === 0) delete keys[slot][key];
   else keys[slot][key] = rows;
 };
 
-const write = (node: Store, key: string, sort: string, value: string | null): Result => {
-  const rows = withRow(rowsOf(node.state, key), sort, value);
+const writeRow = (node: PartitionNode, key: string, sort: string, value: string | null): Result => {
+  const rows = withRow(getRows(node.state, key), sort, value);
   if (
-    rows.length > MOST_ROWS ||
-    rows.reduce((sum, row) => sum + row.sort.length + row.value.length, 0) > MOST_UNITS
+    rows.length > MAX_ROWS_PER_KEY ||
+    rows.reduce((sum, row) => sum + row.sort.length + row.value.length, 0) > MAX_UNITS_PER_KEY
   )
     return {
       type: "refused",
-      why: `key: it is full; a key has up to ${MOST_ROWS} rows, of ${MOST_UNITS} UTF-16 units in all`,
+      why: `key: it is full; a key has up to ${MAX_ROWS_PER_KEY} rows, of ${MAX_UNITS_PER_KEY} UTF-16 units in all`,
     };
   node.append({ type: "Row", key, sort, value });
   return { type: "written" };
 };
 
-const move = (node: Store, slot: number, to: string): Result => {
+const beginMigration = (node: PartitionNode, slot: number, to: string): Result => {
   const { state, self } = node;
   if (!state.nodes.includes(to))
     return {
       type: "refused",
       why: `to: ${JSON.stringify(to)} is none of the nodes: ${state.nodes.join(", ")}`,
     };
-  const place = placeOf(state, slot);
+  const place = getSlotStatus(state, slot);
   if (place.owner !== self) return { type: "moved", to: place.owner };
   if (place.transfer !== null) return { type: "moving" };
   if (to === self) return { type: "arrived" };
@@ -172,6 +175,6 @@ const move = (node: Store, slot: number, to: string): Result => {
     slot,
     place: { ...place, transfer: { role: "offers", peer: to, count: 0, key: null } },
   });
-  push(node, slot);
+  sendPending(node, slot);
   return { type: "moving" };
 };

@@ -1,37 +1,46 @@
 // A slot moves key by key. The old owner repeats each message until the new one has answered, so a move outlasts crashes of both.
 import type { Handlers } from "../../kit/protocol.ts";
-import { type HashPartitioningState, placeOf, rowsOf, type Store, type words } from "./words.ts";
+import {
+  getRows,
+  getSlotStatus,
+  type HashPartitioningState,
+  type hashPartitioningSchema,
+  type PartitionNode,
+} from "./words.ts";
 
 /** Sends what the slot waits to have answered. */
-export const push = (node: Store, slot: number): void => {
+export const sendPending = (node: PartitionNode, slot: number): void => {
   const { state } = node;
-  const { owner, move, transfer } = placeOf(state, slot);
+  const { owner, move, transfer } = getSlotStatus(state, slot);
   node.sendAll(state.untold[slot] ?? [], { type: "Owner", slot, move, owner });
   if (transfer === null) return;
   const { role, peer, count, key } = transfer;
   if (role === "offers") node.send(peer, { type: "Import", slot, move: move + 1 });
   if (role !== "exports") return;
-  const partition = key === null ? null : { key, rows: rowsOf(state, key) };
+  const partition = key === null ? null : { key, rows: getRows(state, key) };
   node.send(peer, { type: "Key", slot, move: move + 1, count, partition });
 };
 
-export const announce = (node: Store, slot: number): void => {
+export const announceOwnership = (node: PartitionNode, slot: number): void => {
   node.state.untold[slot] = node.config.nodes.filter((id) => id !== node.self);
-  push(node, slot);
+  sendPending(node, slot);
 };
 
 /** For the old owner this ends the move. */
-const learn = (node: Store, slot: number, owner: string, move: number): void => {
-  if (move <= placeOf(node.state, slot).move) return;
+const recordOwner = (node: PartitionNode, slot: number, owner: string, move: number): void => {
+  if (move <= getSlotStatus(node.state, slot).move) return;
   node.append({ type: "Place", slot, place: { owner, move, transfer: null } });
   delete node.state.untold[slot];
 };
 
-export const moving: Handlers<typeof words, HashPartitioningState>["receive"] = {
+export const migrationHandlers: Handlers<
+  typeof hashPartitioningSchema,
+  HashPartitioningState
+>["receive"] = {
   // The new owner.
   Import: (node, { slot, move }, from) => {
-    learn(node, slot, from, move - 1);
-    const place = placeOf(node.state, slot);
+    recordOwner(node, slot, from, move - 1);
+    const place = getSlotStatus(node.state, slot);
     if (place.move >= move) return;
     if (place.transfer === null)
       node.append({
@@ -42,12 +51,12 @@ export const moving: Handlers<typeof words, HashPartitioningState>["receive"] = 
     node.send(from, { type: "Imported", slot, move, count: 0 });
   },
   Key: (node, { slot, move, count, partition }, from) => {
-    const { owner, move: last, transfer } = placeOf(node.state, slot);
+    const { owner, move: last, transfer } = getSlotStatus(node.state, slot);
     if (transfer === null || move !== last + 1)
       return node.send(from, { type: "Owner", slot, move: last, owner });
     if (partition === null) {
-      learn(node, slot, node.self, move);
-      return announce(node, slot);
+      recordOwner(node, slot, node.self, move);
+      return announceOwnership(node, slot);
     }
     // A key that comes again may have been written here since.
     if (count === transfer.count)
@@ -62,7 +71,7 @@ export const moving: Handlers<typeof words, HashPartitioningState>["receive"] = 
 
   // The old owner.
   Imported: (node, { slot, move, count }) => {
-    const place = placeOf(node.state, slot);
+    const place = getSlotStatus(node.state, slot);
     const { transfer } = place;
     if (
       transfer === null ||
@@ -79,16 +88,16 @@ export const moving: Handlers<typeof words, HashPartitioningState>["receive"] = 
       place: { ...place, transfer: { ...transfer, role: "exports", count, key } },
       ...gone,
     });
-    push(node, slot);
+    sendPending(node, slot);
   },
 
   // All nodes.
   Owner: (node, { slot, move, owner }, from) => {
-    learn(node, slot, owner, move);
+    recordOwner(node, slot, owner, move);
     node.send(from, { type: "Noted", slot, move });
   },
   Noted: ({ state }, { slot, move }, from) => {
-    if (slot in state.untold && move === placeOf(state, slot).move)
+    if (slot in state.untold && move === getSlotStatus(state, slot).move)
       state.untold[slot] = state.untold[slot].filter((id) => id !== from);
   },
 };

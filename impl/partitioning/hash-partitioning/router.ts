@@ -6,7 +6,7 @@ import { node, z } from "../../kit/fields.ts";
 import { faultsIn, type Union } from "../../kit/schema.ts";
 import { RequestFailed } from "../../runtime/tcp/request-failed.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
-import { rowCommands, slot, slotOf, type words } from "./words.ts";
+import { type hashPartitioningSchema, rowCommands, slot, slotOf } from "./words.ts";
 
 export const routerCommands = {
   ...rowCommands,
@@ -18,11 +18,11 @@ export const routerCommands = {
   },
 };
 
-type Result = Union<(typeof words)["results"]>;
-type Answer<T> = Promise<Extract<Result, { readonly type: T | "refused" }>>;
+type Result = Union<(typeof hashPartitioningSchema)["results"]>;
+type RouterReply<T> = Promise<Extract<Result, { readonly type: T | "refused" }>>;
 type Fields<T extends keyof typeof routerCommands> = Given<(typeof routerCommands)[T]>;
 type Table = Extract<Result, { readonly type: "table" }>;
-type Connection = Client<typeof words>;
+type Connection = Client<typeof hashPartitioningSchema>;
 
 /** Successive slots with one owner. */
 export interface SlotRange {
@@ -33,13 +33,13 @@ export interface SlotRange {
 
 /** Calls reject with `RequestFailed` when there is no answer in time. */
 export interface Router {
-  get(row: Fields<"get">): Answer<"value">;
-  put(row: Fields<"put">): Answer<"written">;
-  delete(row: Fields<"delete">): Answer<"written">;
-  list(rows: Fields<"list">): Answer<"rows">;
+  get(row: Fields<"get">): RouterReply<"value">;
+  put(row: Fields<"put">): RouterReply<"written">;
+  delete(row: Fields<"delete">): RouterReply<"written">;
+  list(rows: Fields<"list">): RouterReply<"rows">;
   slots(): Promise<{ readonly type: "slots"; readonly ranges: readonly SlotRange[] }>;
   /** Moving a part of a range splits it. Neighbours with the same owner merge. */
-  move(slots: Fields<"move">): Answer<"arrived">;
+  move(slots: Fields<"move">): RouterReply<"arrived">;
   close(): Promise<void>;
 }
 
@@ -96,7 +96,7 @@ export const connectRouter = (options: ClientOptions): Router => {
     ...{ get: byKey("get"), put: byKey("put"), delete: byKey("delete"), list: byKey("list") },
     slots: async () => ({
       type: "slots",
-      ranges: rangesOf(((await seed.table()) as Table).owners),
+      ranges: toSlotRanges(((await seed.table()) as Table).owners),
     }),
     move: async (fields) => {
       const { data, error } = z.strictObject(routerCommands.move).safeParse(fields);
@@ -117,7 +117,7 @@ export const connectRouter = (options: ClientOptions): Router => {
   };
 };
 
-const rangesOf = (owners: readonly string[]): SlotRange[] => {
+const toSlotRanges = (owners: readonly string[]): SlotRange[] => {
   const firsts = [...owners.keys()].filter((slot) => owners[slot] !== owners[slot - 1]);
   return firsts.map((first, i) => ({
     first,

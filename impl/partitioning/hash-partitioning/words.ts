@@ -2,10 +2,10 @@
 import { interval, name, natural, node as nodeName, text, z } from "../../kit/fields.ts";
 import type { Node } from "../../kit/protocol.ts";
 import { schema } from "../../kit/schema.ts";
-import { hashOf } from "../hash.ts";
+import { hashText } from "../hash.ts";
 
 export const SLOTS = 256;
-export const slotOf = (key: string): number => hashOf(key) % SLOTS;
+export const slotOf = (key: string): number => hashText(key) % SLOTS;
 
 const key = name(1_024).describe("its hash says where the row is");
 const sort = text(1_024);
@@ -16,7 +16,7 @@ const rows = z.array(z.object({ sort, value }));
 const partition = z.object({ key, rows });
 /** The moves of a slot are numbered from 1. */
 const move = natural;
-const place = z.object({
+const slotStatus = z.object({
   /** Who had the slot after that move. There may have been later ones. */
   owner: nodeName,
   move,
@@ -46,7 +46,7 @@ export const rowCommands = {
 /** Only as the answer `ask` gave it, for the same key. */
 const redirected = move.optional();
 
-export const words = schema({
+export const hashPartitioningSchema = schema({
   config: {
     again: interval(500, 1_000).describe("milliseconds after which a message is sent again"),
   },
@@ -61,7 +61,7 @@ export const words = schema({
   records: {
     Row: { key, sort, value: value.nullable() },
     /** With it a key arrives, or leaves if it has no rows. */
-    Place: { slot, place, partition: partition.optional() },
+    Place: { slot, place: slotStatus, partition: partition.optional() },
   },
   commands: {
     get: { ...rowCommands.get, redirected },
@@ -91,26 +91,26 @@ export const words = schema({
 });
 
 export type Row = z.infer<typeof rows>[number];
-export type Place = z.infer<typeof place>;
+export type SlotStatus = z.infer<typeof slotStatus>;
 
 export interface HashPartitioningState {
   /** In the order of their names. */
   readonly nodes: readonly string[];
   // On disk, by slot.
-  places: Record<number, Place>;
+  places: Record<number, SlotStatus>;
   keys: Record<number, Record<string, Row[]>>;
   /** Lost in a crash: by slot, who may not know that it has moved here. */
   untold: Record<number, string[]>;
 }
-export type Store = Node<typeof words, HashPartitioningState>;
+export type PartitionNode = Node<typeof hashPartitioningSchema, HashPartitioningState>;
 
 /** At first each node has an equal range of the slots. */
-export const placeOf = ({ places, nodes }: HashPartitioningState, slot: number): Place =>
+export const getSlotStatus = ({ places, nodes }: HashPartitioningState, slot: number): SlotStatus =>
   places[slot] ?? {
     owner: nodes[Math.floor((slot * nodes.length) / SLOTS)],
     move: 0,
     transfer: null,
   };
 
-export const rowsOf = ({ keys }: HashPartitioningState, key: string): Row[] =>
+export const getRows = ({ keys }: HashPartitioningState, key: string): Row[] =>
   keys[slotOf(key)]?.[key] ?? [];

@@ -3,8 +3,8 @@
 import type { primaryBackup as primaryBackupSpec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { primaryBackup } from "../../consensus/primary-backup/primary-backup.ts";
-import type { View, Views } from "../../consensus/primary-backup/view-server.ts";
-import { type ServerState, viewsOf } from "../../consensus/primary-backup/words.ts";
+import type { View, ViewServerState } from "../../consensus/primary-backup/view-server.ts";
+import { getViewServerState, type ServerState } from "../../consensus/primary-backup/words.ts";
 import type { Words } from "../../kit/core-of.ts";
 import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
@@ -23,9 +23,9 @@ interface Scene {
 }
 
 /** The view server, as the member of its group that has come furthest knows it. */
-export const viewServerOf = ({ nodes }: Cluster<Types>): Views => {
+export const viewServerOf = ({ nodes }: Cluster<Types>): ViewServerState => {
   const states = Object.values(nodes).flatMap((host) => (host.up ? [host.core.state] : []));
-  return viewsOf(
+  return getViewServerState(
     states.reduce((one, other) => (other.views.commitIndex > one.views.commitIndex ? other : one)),
   );
 };

@@ -1,6 +1,6 @@
 import { alone } from "../../../checker/testing/protocol/alone.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
-import { stand } from "../../../impl/consensus/multi-paxos/leading.ts";
+import { startPhase1 } from "../../../impl/consensus/multi-paxos/leading.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
@@ -106,7 +106,7 @@ conformance(protocol, {
   },
   mutants: {
     "whoever hears no leader stands at once": {
-      mistake: { expire: { election: (node) => stand(node as unknown as MultiPaxosNode) } },
+      mistake: { expire: { election: (node) => startPhase1(node as unknown as MultiPaxosNode) } },
       foundBy: "a node that comes back does not depose the leader",
     },
     "a new leader does not look at the votes": {

@@ -1,6 +1,6 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
-import { first } from "../../../impl/consensus/ballot.ts";
+import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
 import { paxosMapping } from "../../../impl/consensus/paxos.mapping.ts";
 import { paxos } from "../../../impl/consensus/paxos.ts";
 import { paxos as spec } from "../../../specs/consensus/paxos.ts";
@@ -22,7 +22,7 @@ const writtenOnce: Model<string | null> = {
 
 const [one, other] = ["0", "1"].map((value) => ({ type: "propose", name: "n", value }) as const);
 const ownValue: typeof paxos.receive.Promise = (node, message, from) =>
-  paxos.receive.Promise(node, { ...message, voted: first, value: null }, from);
+  paxos.receive.Promise(node, { ...message, voted: ZERO_BALLOT, value: null }, from);
 const race = [
   [0, one],
   [1, other],

@@ -1,5 +1,5 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
-import { execute } from "../../../impl/consensus/primary-backup/operations.ts";
+import { executeUpTo } from "../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import type { ServerNode } from "../../../impl/consensus/primary-backup/words.ts";
 import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
@@ -79,7 +79,7 @@ conformance({
         receive: {
           Ask: (node, asked, from) => {
             store.receive.Ask(node, asked, from);
-            execute(node as unknown as ServerNode, node.state.next - 1);
+            executeUpTo(node as unknown as ServerNode, node.state.next - 1);
           },
         },
       },

@@ -1,7 +1,7 @@
 // Runs of primary-backup replication on nodes a, b and c, of which a is the first primary, and b its backup.
 
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
-import { serves } from "../../../impl/consensus/primary-backup/operations.ts";
+import { isServingPrimary } from "../../../impl/consensus/primary-backup/operations.ts";
 import type { ServerState } from "../../../impl/consensus/primary-backup/words.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: what the state machine is asked does not matter here.
@@ -50,7 +50,7 @@ const goOnWithoutA = (run: Run): void => {
   const b = run.stateOf("b");
   run.require(
     "b is the primary, and c its backup",
-    b !== undefined && serves(b) && b.view.backup === "c",
+    b !== undefined && isServingPrimary(b) && b.view.backup === "c",
   );
 };
 
@@ -95,7 +95,7 @@ export const scripts: Readonly<Record<string, Scripted<Schema, ServerState>>> = 
       run.settle(["b", "c"]);
       run.requireAnswer(1);
       const a = run.stateOf("a");
-      run.require("a believes that it is the primary", a !== undefined && serves(a));
+      run.require("a believes that it is the primary", a !== undefined && isServingPrimary(a));
       run.ask(2);
       run.settle(all, () => run.isAnswered(2), /^(Ask|Forward|Accepted|Answer)$/);
       run.require("a does not answer", !run.isAnswered(2));

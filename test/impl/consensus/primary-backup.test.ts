@@ -1,5 +1,8 @@
 import { alone } from "../../../checker/testing/protocol/alone.ts";
-import { execute, serves } from "../../../impl/consensus/primary-backup/operations.ts";
+import {
+  executeUpTo,
+  isServingPrimary,
+} from "../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import type { ServerNode, ServerState } from "../../../impl/consensus/primary-backup/words.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
@@ -14,7 +17,9 @@ const protocol = primaryBackup(keyValue);
 const wrong = (states: readonly ServerState[]): string | undefined => {
   const serving = states.filter((one) => {
     const backup = states.find(({ self }) => self === one.view.backup);
-    return serves(one) && (one.view.backup === null || backup?.view.number === one.view.number);
+    return (
+      isServingPrimary(one) && (one.view.backup === null || backup?.view.number === one.view.number)
+    );
   });
   if (serving.length > 1) return "two primaries serve";
   for (const primary of serving) {
@@ -79,7 +84,7 @@ conformance(protocol, {
         receive: {
           Ask: (node, asked, from) => {
             protocol.receive.Ask(node, asked, from);
-            execute(node as unknown as ServerNode, node.state.next - 1);
+            executeUpTo(node as unknown as ServerNode, node.state.next - 1);
           },
         },
       },

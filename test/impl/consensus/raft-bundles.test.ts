@@ -2,8 +2,17 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { bundled, readAhead, requestsIn } from "../../../impl/consensus/raft/bundle.ts";
-import { allIn, type ByRequest, put, remove } from "../../../impl/consensus/raft/by-request.ts";
+import {
+  packIntoBundles,
+  prefetchBundle,
+  unpackBundle,
+} from "../../../impl/consensus/raft/bundle.ts";
+import {
+  listRequests,
+  putRequest,
+  type RequestTable,
+  removeRequest,
+} from "../../../impl/consensus/raft/by-request.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { configOf } from "../../../impl/kit/config-of.ts";
 import { coreOf, liveCoreOf } from "../../../impl/kit/core-of.ts";
@@ -204,9 +213,9 @@ test("the leader applies what the others read in a bundle, and may edit it", () 
         request: { session: "s", seq },
         command: { type: "set", value },
       }));
-      const [{ bundle = "" }] = bundled(entries, 10);
-      if (isAhead) readAhead(bundle);
-      const requests = requestsIn(bundle);
+      const [{ bundle = "" }] = packIntoBundles(entries, 10);
+      if (isAhead) prefetchBundle(bundle);
+      const requests = unpackBundle(bundle);
       expect(isDeepStrictEqual(requests, JSON.parse(bundle))).toBe(true);
       const waiting = new Set(objectsIn(entries));
       expect(objectsIn(requests).filter((part) => waiting.has(part))).toEqual([]);
@@ -220,7 +229,12 @@ test("a long command has an entry of its own", () => {
     ...{ term: 1, request: { session: "x", seq } },
     command: { type: "add", words: ["w".repeat(length)] },
   }));
-  expect(bundled(entries, 3).map(({ count }) => count)).toEqual([2, undefined, 3, undefined]);
+  expect(packIntoBundles(entries, 3).map(({ count }) => count)).toEqual([
+    2,
+    undefined,
+    3,
+    undefined,
+  ]);
 });
 
 test.for([
@@ -247,17 +261,17 @@ test("a table of requests is a Map, and equal tables are equal data", () => {
     size: "medium",
   });
   const property = fc.property(steps, (steps) => {
-    const [table, fresh]: ByRequest<number>[] = [{}, {}];
+    const [table, fresh]: RequestTable<number>[] = [{}, {}];
     const map = new Map<number, number>();
     for (const [item, [isPut, seq]] of steps.entries()) {
-      if (isPut) expect(put(table, { session: "x", seq }, item)).toBe(!map.has(seq));
-      else expect(remove(table, { session: "x", seq })).toBe(map.get(seq));
+      if (isPut) expect(putRequest(table, { session: "x", seq }, item)).toBe(!map.has(seq));
+      else expect(removeRequest(table, { session: "x", seq })).toBe(map.get(seq));
       if (isPut) map.set(seq, item);
       else map.delete(seq);
     }
-    for (const [seq, item] of map) put(fresh, { session: "x", seq }, item);
+    for (const [seq, item] of map) putRequest(fresh, { session: "x", seq }, item);
     expect(table).toEqual(fresh);
-    expect(allIn(table).sort()).toEqual([...map.values()].sort());
+    expect(listRequests(table).sort()).toEqual([...map.values()].sort());
   });
   fc.assert(property);
 });

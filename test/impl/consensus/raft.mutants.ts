@@ -1,6 +1,6 @@
 // Bugs that implementations of Raft have had, made anew: each replaces handlers of ours, or what they want.
-import { answer } from "../../../impl/consensus/raft/answers.ts";
-import { latest, votersOf } from "../../../impl/consensus/raft/configuration.ts";
+import { sendResult } from "../../../impl/consensus/raft/answers.ts";
+import { latestConfiguration, listVoters } from "../../../impl/consensus/raft/configuration.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { commit } from "../../../impl/consensus/raft/replication.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";
@@ -70,7 +70,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
     source: "CCF #3948: a majority of all nodes, not of each configuration",
     mistake: receiving({
       AppendEntriesResponse: (node, message, from, go) => {
-        const voters = votersOf(latest(node.state.log)).length;
+        const voters = listVoters(latestConfiguration(node.state.log)).length;
         go(node, message as never, from);
         const index = storedBy(node, Object.keys(node.state.peers), Math.floor(voters / 2) + 1);
         if (termAt(node.state.log, index) === node.state.currentTerm) commitUpTo(node, index);
@@ -190,7 +190,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
     mistake: receiving({
       AppendEntriesResponse: (node, message, from, go) => {
         go(node, message as never, from);
-        const voters = votersOf(latest(node.state.log));
+        const voters = listVoters(latestConfiguration(node.state.log));
         commitUpTo(node, storedBy(node, voters, Math.floor(voters.length / 2) + 1));
       },
     }),
@@ -238,7 +238,12 @@ export const bugs: Readonly<Record<string, Bug>> = {
         const isRead = (keyValue.reads as readonly string[]).includes(command.type);
         if (!isRead || node.state.role !== "leader") return go(node, message as never, from);
         const read = keyValue.apply[command.type as "get"];
-        answer(node, from, request, read(node.state.machine as never, command as never) as never);
+        sendResult(
+          node,
+          from,
+          request,
+          read(node.state.machine as never, command as never) as never,
+        );
       },
     }),
     foundBy: "a leader does not know that there is another",
@@ -249,7 +254,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
       expire: {
         election: (node) => {
           const { log } = node.state as RaftState;
-          if (votersOf(latest(log)).includes(node.self))
+          if (listVoters(latestConfiguration(log)).includes(node.self))
             right.expire.election(node, { type: "election" } as never);
         },
       },

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { begun } from "../../../impl/consensus/raft/answers.ts";
+import { markChangeStarted } from "../../../impl/consensus/raft/answers.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 import { applied } from "../../../impl/kit/log/answers.ts";
 import { answerTo, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
@@ -26,7 +26,7 @@ const answersIn = ({ answered }: State) => JSON.stringify(answered).split('"type
 
 test("answers to clients that have gone do not pile up, and nothing is done twice", () => {
   const state = fresh();
-  begun(state, { session: "~0", seq: 600 });
+  markChangeStarted(state, { session: "~0", seq: 600 });
   comeAndGo(state, 0, 199);
   expect(answersIn(state)).toBeLessThanOrEqual(40_000);
   expect(state.answered["~0"][600]).toEqual({ type: "begun" });
@@ -87,7 +87,7 @@ test("a session with a ring answers and forgets as one without", () => {
       if (what === "restore")
         ringed.answered = JSON.parse(JSON.stringify(withoutRings(ringed.answered)));
       if (what === "begin")
-        for (const state of [plain, ringed]) begun(state, { session, seq: first });
+        for (const state of [plain, ringed]) markChangeStarted(state, { session, seq: first });
       if (what === "add") highest[session] = Math.max(highest[session] ?? 0, first + count - 1);
       const [expected, found] = [plain, ringed].map((state) =>
         JSON.stringify([

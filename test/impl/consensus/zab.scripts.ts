@@ -1,7 +1,7 @@
 // Runs of Zab on nodes a, b and c that random ones seldom take.
 
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
-import { lastOf } from "../../../impl/consensus/zab/history.ts";
+import { lastZxid } from "../../../impl/consensus/zab/history.ts";
 import type { ZabState } from "../../../impl/consensus/zab/words.ts";
 import { type AnySchema, beat, begin, logScripts, put } from "./log-scripts.ts";
 
@@ -11,7 +11,7 @@ type Run = Script<AnySchema, ZabState>;
 const BEATS = 7;
 
 const historyOf = (run: Run, node: string): number =>
-  lastOf((run.stateOf(node) as ZabState).history).at;
+  lastZxid((run.stateOf(node) as ZabState).history).at;
 
 export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = {
   ...logScripts<ZabState>({

@@ -1,6 +1,6 @@
 import { alone } from "../../../checker/testing/protocol/alone.ts";
-import { first } from "../../../impl/consensus/ballot.ts";
-import { lastOf } from "../../../impl/consensus/zab/history.ts";
+import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
+import { lastZxid } from "../../../impl/consensus/zab/history.ts";
 import { beginEpoch } from "../../../impl/consensus/zab/leading.ts";
 import type { ZabNode, ZabState } from "../../../impl/consensus/zab/words.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
@@ -33,7 +33,7 @@ const wrong = (states: readonly ZabState[]): string | undefined => {
       if (
         leads &&
         one.currentEpoch.round >= other.acceptedEpoch.round &&
-        lastOf(one.history).at < other.delivered
+        lastZxid(one.history).at < other.delivered
       )
         return "a leader lacks what was delivered before";
     }
@@ -108,7 +108,7 @@ conformance(protocol, {
             if (node.state.phase === "election") node.send(from, { type: "Vote" });
           },
           AckEpoch: (node, message, from) =>
-            protocol.receive.AckEpoch(node, { ...message, currentEpoch: first }, from),
+            protocol.receive.AckEpoch(node, { ...message, currentEpoch: ZERO_BALLOT }, from),
         },
       },
       foundBy: "simulated",

@@ -1,7 +1,7 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
 import { gossipMapping } from "../../../impl/dissemination/gossip.mapping.ts";
-import { type GossipState, gossip, itemOf } from "../../../impl/dissemination/gossip.ts";
+import { type GossipState, getItem, gossip } from "../../../impl/dissemination/gossip.ts";
 import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
 import { gossip as spec } from "../../../specs/dissemination/gossip.ts";
 import { noObject } from "../kit/no-object.ts";
@@ -16,7 +16,7 @@ const next = (draw: Draw, count: number) => {
     : ({ type: "put", key, value: `v${count}` } as const);
 };
 const knows = (run: Script<Words, GossipState>, node: string, key: string) =>
-  itemOf(run.stateOf(node)!, key) !== undefined;
+  getItem(run.stateOf(node)!, key) !== undefined;
 
 const compares = (
   antiEntropy: string,
@@ -45,7 +45,7 @@ conformance({
   protocol: gossip,
   model: noObject,
   unsettled: (states) =>
-    KEYS.some((key) => new Set(states.map((state) => itemOf(state, key)?.value)).size > 1)
+    KEYS.some((key) => new Set(states.map((state) => getItem(state, key)?.value)).size > 1)
       ? "nodes differ"
       : undefined,
   simulated: { nodes: 4, seeds: 1, next },

@@ -5,7 +5,7 @@ import { deepStrictEqual } from "node:assert";
 import { expect, test } from "vitest";
 import { commit as commitProtocol } from "../../../impl/commit/two-phase-commit/commit.ts";
 import { commitRules } from "../../../impl/commit/two-phase-commit/rules.ts";
-import { flat as flatSite } from "../../../impl/commit/two-phase-commit/state.ts";
+import { flattenState as flatSite } from "../../../impl/commit/two-phase-commit/state.ts";
 import { itself } from "../../../impl/kit/copied.ts";
 import { coreOf, liveCoreOf } from "../../../impl/kit/core-of.ts";
 import { liveQuorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";

@@ -10,7 +10,7 @@ import {
   start,
 } from "../../../impl/entries/hash-partitioning.ts";
 import { hashPartitioningMapping } from "../../../impl/partitioning/hash-partitioning/hash-partitioning.mapping.ts";
-import { placeOf } from "../../../impl/partitioning/hash-partitioning/words.ts";
+import { getSlotStatus } from "../../../impl/partitioning/hash-partitioning/words.ts";
 import { hashPartitioning as spec } from "../../../specs/partitioning/hash-partitioning.ts";
 import { temporaryFolder } from "../temporary-folder.ts";
 
@@ -39,14 +39,14 @@ const register: Model<string | null> = {
 
 const servePut = (serve as Exclude<typeof serve, (...args: never) => void>).put;
 const unasked: typeof servePut = (node, command, request) =>
-  servePut(node, { ...command, redirected: placeOf(node.state, slot).move + 1 }, request);
+  servePut(node, { ...command, redirected: getSlotStatus(node.state, slot).move + 1 }, request);
 
 conformance({
   protocol: hashPartitioning,
   config: { again: [50, 100] },
   model: register,
   unsettled: (states) => {
-    const places = states.map((state) => placeOf(state, slot));
+    const places = states.map((state) => getSlotStatus(state, slot));
     return places.some(({ transfer, owner }) => transfer !== null || owner !== places[0].owner)
       ? "a move has not ended"
       : undefined;

@@ -1,7 +1,7 @@
 // What the logs of a bank's sites say was decided.
 import { CLUSTER } from "../../../impl/cli/members.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/protocol.ts";
-import { keyOf } from "../../../impl/commit/two-phase-commit/transaction-id.ts";
+import { toKey } from "../../../impl/commit/two-phase-commit/transaction-id.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { openLog } from "../../../impl/runtime/wal/open-log.ts";
 import { SITES, type Site } from "./bank.ts";
@@ -24,9 +24,9 @@ export const decisionsIn = async (folderOf: (site: Site) => string): Promise<Dec
     for (const record of durable.records) {
       const decision = decisionIn(record);
       if (decision === undefined || !("tx" in record)) continue;
-      const sites = (decisions[keyOf(record.tx)] ??= {});
+      const sites = (decisions[toKey(record.tx)] ??= {});
       if ((sites[node] ?? decision) !== decision)
-        throw new Error(`${node} decided ${keyOf(record.tx)} twice`);
+        throw new Error(`${node} decided ${toKey(record.tx)} twice`);
       sites[node] = decision;
     }
   }

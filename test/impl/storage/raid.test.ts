@@ -4,7 +4,12 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Disks } from "../../../impl/storage/disks.ts";
 import { createRaid, openRaid, type Raid } from "../../../impl/storage/raid.ts";
-import { dataDisks, othersOf, placeOf, type RaidLevel } from "../../../impl/storage/raid-layout.ts";
+import {
+  countDataDisks,
+  locateBlock,
+  type RaidLevel,
+  recoveryDisks,
+} from "../../../impl/storage/raid-layout.ts";
 import * as spec from "../../../specs/storage/raid-layout.ts";
 import { drawn } from "../runtime/wal/choices.ts";
 import { temporaryFolder } from "../temporary-folder.ts";
@@ -88,12 +93,12 @@ const crashAt = async (
 
 describe.each(LEVELS)("level %i", (level, layout, disks) => {
   test("blocks are where the spec has them", () => {
-    const data = dataDisks(level, disks);
+    const data = countDataDisks(level, disks);
     expect(spec.disksNeeded(layout, data)).toBe(disks);
     for (let block = 0; block < 40; block++)
-      expect(placeOf(level, disks, block)).toEqual(spec.placeOf(layout, data, block));
+      expect(locateBlock(level, disks, block)).toEqual(spec.placeOf(layout, data, block));
     for (let disk = 0; disk < disks; disk++)
-      expect(othersOf(level, disks, disk)).toEqual(spec.othersOf(layout, data, disk));
+      expect(recoveryDisks(level, disks, disk)).toEqual(spec.othersOf(layout, data, disk));
   });
 
   test.each([false, true])(

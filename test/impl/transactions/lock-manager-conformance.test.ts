@@ -3,17 +3,17 @@ import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import {
+  type KeyAccess,
   type LockingRun,
   type LockingStep,
   lockManagerMapping,
-  type Used,
 } from "../../../impl/transactions/lock-manager.mapping.ts";
 import { lockManager, onKey } from "../../../impl/transactions/lock-manager.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { twoPhaseLocking } from "../../../specs/transactions/two-phase-locking.ts";
 
 type Run = { -readonly [K in keyof LockingRun]: LockingRun[K] } & {
-  transactions: { state: "running" | "committed" | "aborted"; used: Used[] }[];
+  transactions: { state: "running" | "committed" | "aborted"; used: KeyAccess[] }[];
   store: Record<string, number[]>;
 };
 type Acquire = typeof lockManager.acquire;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { digestOf } from "../../../../impl/commit/two-phase-commit/digest.ts";
+import { digestTransfer } from "../../../../impl/commit/two-phase-commit/digest.ts";
 import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import {
   ack,
@@ -130,7 +130,7 @@ describe("the coordinator's log starts over", () => {
         { tx: tx(1), transfer: transfer("t"), outcome: null },
         { tx: tx(2), transfer: transfer("u"), outcome: committed },
       ],
-      remembered: [{ id: "u", digest: digestOf(transfer("u")), outcome: committed }],
+      remembered: [{ id: "u", digest: digestTransfer(transfer("u")), outcome: committed }],
     } as const;
     const site = new Site("c", { limits, presumed: "commit" }, [checkpoint]);
     expect(site.booted.filter((line) => line.includes("Decision"))).toEqual([

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { complaintOf } from "../../../../impl/commit/two-phase-commit/complaint.ts";
+import { validateCommand } from "../../../../impl/commit/two-phase-commit/complaint.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
 import { isCommand, isMessage, isResult } from "../../../../impl/commit/two-phase-commit/wire.ts";
 import { balance, no, open, prepare, Site, told, transfer, tx, vote } from "./transcript.ts";
@@ -43,7 +43,7 @@ test.each([
     "provided[0].atLeast: -1 is not a whole number",
   ],
 ] as const)("%j", (command, said) => {
-  const complaint = complaintOf(command, config);
+  const complaint = validateCommand(command, config);
   if (said === null) expect(complaint).toBeNull();
   else expect(complaint).toContain(said);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { digestOf } from "../../../../impl/commit/two-phase-commit/digest.ts";
+import { digestTransfer } from "../../../../impl/commit/two-phase-commit/digest.ts";
 import type { Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
 
 const [x, y, z] = [
@@ -17,9 +17,9 @@ test("equal transfers have the same digest, in whatever order their fields stand
     id: "t",
     type: "transfer",
   } as const;
-  expect(digestOf(other)).toBe(digestOf(transfer));
-  expect(digestOf({ ...transfer, also: undefined } as unknown as Transfer)).toBe(
-    digestOf(transfer),
+  expect(digestTransfer(other)).toBe(digestTransfer(transfer));
+  expect(digestTransfer({ ...transfer, also: undefined } as unknown as Transfer)).toBe(
+    digestTransfer(transfer),
   );
 });
 
@@ -34,5 +34,5 @@ test("different ones do not", () => {
     { ...transfer, provided: [{ ...z, atLeast: 1 }] },
     ...Array.from({ length: 10_000 }, (_, i) => ({ ...transfer, amount: i + 6 })),
   ];
-  expect(new Set(transfers.map(digestOf)).size).toBe(transfers.length);
+  expect(new Set(transfers.map(digestTransfer)).size).toBe(transfers.length);
 });

@@ -11,8 +11,8 @@ import {
 } from "../../../../impl/commit/two-phase-commit/mapping.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import {
-  keyOf,
   type TransactionKey,
+  toKey,
 } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
 import type { Cluster, Event } from "../../../../impl/runtime/cluster.ts";
 import type { Observed, Observer } from "../../../../impl/runtime/simulator/simulation.ts";
@@ -41,12 +41,12 @@ export const follows = (options: CommitOptions): Observer<TwoPhaseCommit> => {
     if (action !== "request" || core?.role !== "coordinator") return;
     const known = before.nodes[config.coordinator].core;
     for (const { tx, transfer } of Object.values(core.transactions)) {
-      if (known?.role === "coordinator" && known.transactions[keyOf(tx)] !== undefined) continue;
+      if (known?.role === "coordinator" && known.transactions[toKey(tx)] !== undefined) continue;
       const looked: Looked = { config, transfer, tx };
       const against = instanceOf(commitConstants(config, transfer));
       const watched = watch(against, twoPhaseCommitMapping(looked)(against));
       watched.start(before);
-      watches.set(keyOf(tx), watched);
+      watches.set(toKey(tx), watched);
     }
   };
 
@@ -68,7 +68,7 @@ export const follows = (options: CommitOptions): Observer<TwoPhaseCommit> => {
 const concerns = (step: Step, key: TransactionKey): boolean => {
   switch (step.action) {
     case "deliver":
-      return keyOf(step.args.message.tx) === key;
+      return toKey(step.args.message.tx) === key;
     case "timer":
       return step.args.timer === `transaction ${key}`;
     case "lose":

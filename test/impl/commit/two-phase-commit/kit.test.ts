@@ -4,7 +4,7 @@ import {
   commitConstants,
   twoPhaseCommitMapping,
 } from "../../../../impl/commit/two-phase-commit/mapping.ts";
-import { flat } from "../../../../impl/commit/two-phase-commit/state.ts";
+import { flattenState } from "../../../../impl/commit/two-phase-commit/state.ts";
 import type { Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { shownTo } from "../../../../impl/kit/shown.mapping.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
@@ -33,7 +33,7 @@ conformance({
   mapping: (target) =>
     shownTo(
       twoPhaseCommitMapping({ config, transfer: moved, tx: { start: 1, number: 1 } })(target),
-      flat,
+      flattenState,
     ),
   config,
   model: accounts,

@@ -1,14 +1,14 @@
 // Coordinator a and store b lose their disks at any moment of transfer t, and an operator does as the manual says.
 import type { CommitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { replacing } from "../../../../impl/commit/two-phase-commit/joining.ts";
+import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/joining.ts";
 import type { Command, CommitRecord } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import {
+  clientOutcomes,
   isReplaced,
-  logOf,
-  toldOf,
+  viewLog,
 } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
-import { succeeding } from "../../../../impl/commit/two-phase-commit/successor.ts";
+import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-phase-commit/successor.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { emptyDisk } from "../../../../impl/runtime/host.ts";
 import { deepFreeze } from "../../../../impl/runtime/plain-data.ts";
@@ -51,7 +51,7 @@ const losing = (state: Sites, node: string, first: CommitRecord): Step => {
 
 /** A resource manager may hold t from when it was asked until its store acknowledges a commit. */
 const mayHold = ({ nodes: { a, b }, network }: Sites): boolean => {
-  const log = logOf(b.disk.records);
+  const log = viewLog(b.disk.records);
   if (log === "empty")
     return network.some(
       ({ to, message }) => to === "b" && message.type === "Prepare" && message.id === "t",
@@ -79,7 +79,7 @@ const isAllowed = (state: Sites, step: Step): boolean => {
   const hadCommitted = b.disk.records.some(
     (one) => "joining" in one && one.joining === HAD_COMMITTED,
   );
-  const isCommitted = hadCommitted || toldOf(state, "t").includes("commit");
+  const isCommitted = hadCommitted || clientOutcomes(state, "t").includes("commit");
   return (
     a.core.inherited["1.1"]?.decision === null && isCommitted === (command.decision === "commit")
   );
@@ -124,12 +124,12 @@ export const losingSites = (
       if (isOpening) return;
       const { a, b } = state.nodes;
       if (lost.includes("a") && !isReplaced(a.disk.records))
-        yield losing(state, "a", succeeding(9));
+        yield losing(state, "a", createCoordinatorReplacementRecord(9));
       if (!lost.includes("b") || isReplaced(b.disk.records)) return;
-      const question = logOf(b.disk.records) === "commit" ? HAD_COMMITTED : QUESTION;
-      yield losing(state, "b", replacing(question));
+      const question = viewLog(b.disk.records) === "commit" ? HAD_COMMITTED : QUESTION;
+      yield losing(state, "b", createStoreReplacementRecord(question));
       if (config.presumed !== "commit" && mayHold(state))
-        yield losing(state, "b", replacing(question, [{ start: 1, number: 1 }]));
+        yield losing(state, "b", createStoreReplacementRecord(question, [{ start: 1, number: 1 }]));
     },
   };
 };

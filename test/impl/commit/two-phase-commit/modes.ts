@@ -5,7 +5,7 @@ import { type Tours, tours } from "../../../../checker/conform/tours.ts";
 import { explore } from "../../../../checker/search/explore.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
-import type { Commit } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
+import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
 import { PRESUMED } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { ContractError } from "../../../../impl/runtime/contract-error.ts";
 import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
@@ -94,7 +94,7 @@ export const explorePromised = (scenario: Scenario, rules: CommitRules) => {
   });
 };
 
-type Options = NonNullable<InstanceOptions<Commit>["allow"]>;
+type Options = NonNullable<InstanceOptions<CommitSpec>["allow"]>;
 /** Led along every step of the spec: with one participant and crashes, or with two whose coordinator has asked, and is gone. */
 const smallTours = (kind: string, allow: Options = {}) => [
   ...PRESUMED.map((presumed) => {
@@ -131,8 +131,8 @@ export const largeTourInstances = largeTours("");
 export const strictTourInstances = smallTours("-strict", allow);
 export const largeStrictTourInstances = largeTours("-strict", allow);
 
-const planned = new Map<unknown, Tours<Commit>>();
-export const toursOf = (one: (typeof tourInstances)[number]): Tours<Commit> => {
+const planned = new Map<unknown, Tours<CommitSpec>>();
+export const toursOf = (one: (typeof tourInstances)[number]): Tours<CommitSpec> => {
   const known = planned.get(one) ?? tours(one);
   planned.set(one, known);
   return known;

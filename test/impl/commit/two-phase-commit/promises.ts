@@ -1,19 +1,19 @@
 // What transfers promise, whatever happens: all of one or nothing, no money lost or made, and clients that are told the truth.
 
 import type {
+  AccountRef,
   Outcome,
-  Place,
   Transfer,
 } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import type {
   Account,
-  Entry,
+  ParticipantEntry,
   ParticipantState,
 } from "../../../../impl/commit/two-phase-commit/state.ts";
 import {
-  keyOf,
   type TransactionKey,
+  toKey,
 } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
 import { entries } from "../../../../impl/runtime/buckets.ts";
 import type { Cluster } from "../../../../impl/runtime/cluster.ts";
@@ -80,9 +80,9 @@ export const unsettled = ({ nodes }: Sites): string | undefined => {
       return `${node} has transactions under way`;
     if (core?.role !== "participant") continue;
     const inDoubt = Object.values(core.transactions).find(
-      ({ state }: Entry) => state === "prepared",
+      ({ state }: ParticipantEntry) => state === "prepared",
     );
-    if (inDoubt) return `${node} is in doubt of transaction ${keyOf(inDoubt.tx)}`;
+    if (inDoubt) return `${node} is in doubt of transaction ${toKey(inDoubt.tx)}`;
   }
   return undefined;
 };
@@ -144,7 +144,7 @@ export const keepsPromises = (coordinator: NodeId): Observer<TwoPhaseCommit> => 
       if (effect.kind !== "append") continue;
       for (const record of effect.records) {
         if (record.type !== "carriedOut") continue;
-        const key = keyOf(record.tx);
+        const key = toKey(record.tx);
         const transfer = transfers.get(key);
         const id = transfer?.id ?? key;
         if (record.decision === "abort") {
@@ -212,7 +212,7 @@ class Ledger {
     }
   }
 
-  private move({ store, account }: Place, amount: number): void {
+  private move({ store, account }: AccountRef, amount: number): void {
     const name = `${account} at ${store}`;
     this.moved.set(name, (this.moved.get(name) ?? 0) + amount);
   }

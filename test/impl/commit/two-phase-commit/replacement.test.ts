@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { replacing } from "../../../../impl/commit/two-phase-commit/joining.ts";
+import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/joining.ts";
 import type { Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import { replacementMapping } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
@@ -122,7 +122,7 @@ test.runIf(isLarge).each<[string, Core<TwoPhaseCommit>, Losses["lost"]]>([
 });
 
 test("the new store asks until it has the answer to its own question, and then acknowledges old decisions", () => {
-  const site = new Site("a", {}, [replacing(7)]);
+  const site = new Site("a", {}, [createStoreReplacementRecord(7)]);
   const [tx, next] = [
     { start: 0, number: 7 },
     { start: 1, number: 2 },

@@ -1,13 +1,16 @@
 // A coordinator that replaces a lost one, step by step.
 import { expect, test } from "vitest";
-import { inheritanceOf } from "../../../../impl/commit/two-phase-commit/inheritance.ts";
-import { replacing } from "../../../../impl/commit/two-phase-commit/joining.ts";
-import type { Report, Standing } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import { inferInherited } from "../../../../impl/commit/two-phase-commit/inheritance.ts";
+import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/joining.ts";
+import type {
+  ParticipantStatus,
+  Report,
+} from "../../../../impl/commit/two-phase-commit/messages.ts";
 import { checkpoint } from "../../../../impl/commit/two-phase-commit/records.ts";
-import { succeeding } from "../../../../impl/commit/two-phase-commit/successor.ts";
+import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-phase-commit/successor.ts";
 import { ack, inquiry, prepare, Site, told, transfer, tx } from "./transcript.ts";
 
-const report = (state?: Standing, more: Partial<Report> = {}): Report => ({
+const report = (state?: ParticipantStatus, more: Partial<Report> = {}): Report => ({
   type: "Report",
   ...{ tx: tx(9, 0), ended: tx(0, 0), since: tx(0, 0) },
   entries:
@@ -25,11 +28,11 @@ test.each([
   ["was replaced", report(undefined, { since: tx(2) }), "abort", null],
   ["is in doubt too", report("prepared"), "abort", null],
 ] as const)("one store is in doubt, and the other %s", (_, b, presumed, decision) => {
-  expect(inheritanceOf({ a: report("prepared"), b }, presumed)).toMatchObject([{ decision }]);
+  expect(inferInherited({ a: report("prepared"), b }, presumed)).toMatchObject([{ decision }]);
 });
 
 test("checkpoints keep each stage, and stores forget nothing that is in doubt", () => {
-  let site = restarted(new Site("c", {}, [succeeding(9)]));
+  let site = restarted(new Site("c", {}, [createCoordinatorReplacementRecord(9)]));
   site.hears("a", report("prepared"));
   site.hears("b", report(undefined, { tx: tx(8, 0) }));
   expect(site.hears("a", inquiry())).toEqual([]);
@@ -53,7 +56,7 @@ test("checkpoints keep each stage, and stores forget nothing that is in doubt", 
 });
 
 test("a new store gets the fence, votes for nothing that it holds, and keeps the outcome over restarts", () => {
-  let site = new Site("a", {}, [replacing(7, [tx()])]);
+  let site = new Site("a", {}, [createStoreReplacementRecord(7, [tx()])]);
   site.hears("c", { type: "Decision", tx: tx(7, 0), decision: "abort", next: tx(1, 10), term: 9 });
   site = restarted(site);
   for (const message of [told("abort"), { type: "Fence", tx: tx(8, 0) } as const])

@@ -1,15 +1,15 @@
 import type { Driver } from "../../../../checker/conform/replay-tours.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
 import type { Result, Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
-import { recall } from "../../../../impl/commit/two-phase-commit/remembered.ts";
+import { findOutcome } from "../../../../impl/commit/two-phase-commit/remembered.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
-import type { Commit } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
+import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
 import {
-  entryAt,
-  logOf,
-  messageOf,
-  namesOf,
-  transactionAt,
+  coordinatorTransaction,
+  createSpecNames,
+  participantEntry,
+  toSpecMessage,
+  viewLog,
 } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
 import type { Transaction } from "../../../../impl/commit/two-phase-commit/state.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
@@ -19,7 +19,7 @@ import { LedSites, refused, type Sent, TRANSFER_SEQ, TX } from "./led-sites.ts";
 import { stricter } from "./stricter.ts";
 import { participantsOf } from "./toured-participants.ts";
 
-type P = ReturnType<ReturnType<typeof namesOf>["participant"]>;
+type P = ReturnType<ReturnType<typeof createSpecNames>["participant"]>;
 
 const C = "c";
 /** What the spec has in other instances alone. */
@@ -32,7 +32,7 @@ const BYSTANDER = "z";
  * vote, an acknowledgement or an agreement with which a site does more than to hear it is handed over when the spec does the rest.
  * What the spec allows and the sites never do is not offered, for one of the reasons in stricter.ts; any other is a mistake.
  */
-export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<Commit> => {
+export const toured = (instance: Instance<CommitSpec>, rules: CommitRules): Driver<CommitSpec> => {
   const {
     participants,
     presumed,
@@ -54,7 +54,7 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
     to: { store: stores[participants - 1], account: "y" },
     amount: 5,
   };
-  const names = namesOf(instance, { config, transfer, tx: TX });
+  const names = createSpecNames(instance, { config, transfer, tx: TX });
   let told: Result | undefined;
   /** Votes and acknowledgements that the coordinator is to be given when the spec goes on. */
   let waiting: Sent[] = [];
@@ -68,12 +68,12 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
   const led = new LedSites(config, rules, (node) => {
     const { core } = led.hosts[node];
     if (core?.role !== "coordinator") return;
-    const outcome = known?.outcome ?? recall(core.remembered, transfer.id)?.outcome ?? null;
-    known = transactionAt(names, led.cluster) ?? (known && { ...known, outcome });
+    const outcome = known?.outcome ?? findOutcome(core.remembered, transfer.id)?.outcome ?? null;
+    known = coordinatorTransaction(names, led.cluster) ?? (known && { ...known, outcome });
   });
   const votesAgain = (node: NodeId) => {
     const question = led.found("Prepare", ({ to }) => to === node);
-    return question && entryAt(names, led.cluster, node)
+    return question && participantEntry(names, led.cluster, node)
       ? led.deliver(question)
       : refused("it has not been asked");
   };
@@ -168,13 +168,13 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       coordinatorEnds: () => {
         give();
-        if (transactionAt(names, led.cluster) !== undefined)
+        if (coordinatorTransaction(names, led.cluster) !== undefined)
           return refused("the coordinator waits for more");
         [isOver, hasEnded] = [true, true];
         return undefined;
       },
       coordinatorForgets: () => {
-        if (transactionAt(names, led.cluster) !== undefined) {
+        if (coordinatorTransaction(names, led.cluster) !== undefined) {
           return (
             unlessDurable(C, stricter.forgottenWhenDurable.why) ??
             refused("the coordinator keeps it")
@@ -259,7 +259,7 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
         );
       },
       participantReceivesAnswer: ({ m }) => {
-        if (entryAt(names, led.cluster, names.node(m.to)) === undefined)
+        if (participantEntry(names, led.cluster, names.node(m.to)) === undefined)
           return refused("it is not in doubt");
         return led.deliver(led.found("Answer", decisionTo(m.to, m.decision))!);
       },
@@ -270,7 +270,7 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
       },
       participantRestarts: ({ p }) => {
         const node = names.node(p);
-        if (logOf(names, led.cluster, node).stable.length === 0)
+        if (viewLog(names, led.cluster, node).stable.length === 0)
           return refused(stricter.beginsAfresh.why);
         return led.restarts(node);
       },
@@ -289,7 +289,7 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
           "TakeOver",
           ({ from, to }) => names.participant(from) === m.by && to === node,
         )!;
-        if (entryAt(names, led.cluster, node) === undefined)
+        if (participantEntry(names, led.cluster, node) === undefined)
           return refused(stricter.refusedFirst.why);
         const why = unlessDurable(node, stricter.agreedWhenDurable.why);
         if (why) return why;
@@ -315,7 +315,7 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
     },
 
     view: () => {
-      const { stable, buffer } = logOf(names, led.cluster, C);
+      const { stable, buffer } = viewLog(names, led.cluster, C);
       const isShown = (word: string) => word !== "end" || hasEnded;
       const hears = waiting
         .filter(({ message }) => message.type === "Vote")
@@ -342,7 +342,7 @@ export const toured = (instance: Instance<Commit>, rules: CommitRules): Driver<C
         },
         participant: participantsOf(names, led, areTransferred),
         messages: [
-          ...led.sent.map(({ from, to, message }) => messageOf(names, from, to, message)),
+          ...led.sent.map(({ from, to, message }) => toSpecMessage(names, from, to, message)),
           ...(told === undefined
             ? []
             : [

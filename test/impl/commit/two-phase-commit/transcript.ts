@@ -14,8 +14,8 @@ import type {
 } from "../../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
 import {
-  keyOf,
   type TransactionId,
+  toKey,
 } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Effect, Input } from "../../../../impl/runtime/core.ts";
@@ -134,7 +134,7 @@ const resultText = (result: Result): string => {
 };
 
 const messageText = (message: Message): string => {
-  const name = `${message.type} ${keyOf(message.tx)}`;
+  const name = `${message.type} ${toKey(message.tx)}`;
   switch (message.type) {
     case "Prepare": {
       const operations = message.operations.map((one) => {
@@ -143,7 +143,7 @@ const messageText = (message: Message): string => {
           ? `${one.account}${one.add < 0 ? "" : "+"}${one.add}`
           : `${one.account}>=${one.atLeast}`;
       });
-      return `${name} low ${keyOf(message.low)} ${operations.join(" ")} (${message.writers.join(" ")})`;
+      return `${name} low ${toKey(message.low)} ${operations.join(" ")} (${message.writers.join(" ")})`;
     }
     case "Vote":
       return `${name} ${message.vote}${message.vote === "no" ? `: ${message.reason}` : ""}`;
@@ -162,17 +162,17 @@ const recordText = (record: CommitRecord): string => {
     case "started":
       return `started ${record.start}`;
     case "collecting":
-      return `collecting ${keyOf(record.tx)} ${record.transfer.id}`;
+      return `collecting ${toKey(record.tx)} ${record.transfer.id}`;
     case "decided":
-      return `decided ${keyOf(record.tx)} ${record.transfer.id}: ${outcomeText(record.outcome)}`;
+      return `decided ${toKey(record.tx)} ${record.transfer.id}: ${outcomeText(record.outcome)}`;
     case "end":
-      return `end ${keyOf(record.tx)}`;
+      return `end ${toKey(record.tx)}`;
     case "opened":
       return `opened ${record.account} ${record.amount}`;
     case "prepared":
-      return `prepared ${keyOf(record.tx)} ${record.redo.map(({ account, balance }) => `${account}=${balance}`).join(" ")}`;
+      return `prepared ${toKey(record.tx)} ${record.redo.map(({ account, balance }) => `${account}=${balance}`).join(" ")}`;
     case "carriedOut":
-      return `carried out ${keyOf(record.tx)} ${record.decision}`;
+      return `carried out ${toKey(record.tx)} ${record.decision}`;
     default:
       return JSON.stringify(record);
   }
