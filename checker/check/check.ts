@@ -4,11 +4,11 @@ import { isWorker } from "../engines/compiled/threads/workers/is-worker.ts";
 import type { Model } from "../model/definition/model.ts";
 import { modelOf } from "../model/definition/model-of.ts";
 import type { CheckOptions, ClusterOptions, Result } from "../result.ts";
-import type { KeptSearch } from "../search/checkpoint/kept-search.ts";
-import { PATIENCE } from "../search/patience.ts";
-import { type Decided, runLiveness, UNDECIDED } from "../search/run-liveness.ts";
-import { type Ending, runSearch } from "../search/run-search.ts";
-import type { Search, Searched } from "../search/search.ts";
+import type { Checkpointer } from "../search/checkpoint/kept-search.ts";
+import { WATCHDOG_MS } from "../search/patience.ts";
+import { LIVENESS_NOT_CHECKED, type LivenessOutcome, runLiveness } from "../search/run-liveness.ts";
+import { runSearch, type SearchOutcome } from "../search/run-search.ts";
+import type { Search, SearchSummary } from "../search/search.ts";
 import { validateOptions } from "../search/validate-options.ts";
 import { traceOf } from "../trace/trace-of.ts";
 import { type Engine, engineFor } from "./engine.ts";
@@ -45,7 +45,7 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
     return failed(emptyResult(instance, options), error);
   }
   const { search } = engine;
-  let kept: KeptSearch | undefined;
+  let kept: Checkpointer | undefined;
   try {
     kept = await keptSearch(search, model, options);
     // Not spread: an error's stack, which is not for printing, would be lost.
@@ -66,7 +66,7 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
 
 const keptSearch = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
   if (checkpoint === undefined) return undefined;
-  const { KeptSearch } = await import("../search/checkpoint/kept-search.ts");
+  const { KeptSearch: Checkpointer } = await import("../search/checkpoint/kept-search.ts");
   const { mutant } = mutantOf(model.instance);
   return new KeptSearch(
     search,
@@ -101,7 +101,7 @@ const decided = async (
   model: Model,
   engine: Engine,
   options: CheckOptions,
-  kept?: KeptSearch,
+  kept?: Checkpointer,
 ): Promise<Result> => {
   const { search, ofProof = { seconds: 0, memory: 0 } } = engine;
   const left = {
@@ -109,12 +109,14 @@ const decided = async (
     ...(options.seconds !== undefined && { seconds: options.seconds - ofProof.seconds }),
     ...(options.memory !== undefined && { memory: options.memory - ofProof.memory }),
   };
-  const { ending: searched, seconds } = await runSearch(search, left, PATIENCE, () =>
-    kept?.attend(),
+  const { ending: searched, seconds } = await runSearch(search, left, WATCHDOG_MS, () =>
+    kept?.saveIfDue(),
   );
-  kept?.end(searched);
+  kept?.close(searched);
   const live =
-    searched === "exhausted" ? await runLiveness(model, search, seconds, left) : UNDECIDED;
+    searched === "exhausted"
+      ? await runLiveness(model, search, seconds, left)
+      : LIVENESS_NOT_CHECKED;
   const ending = searched === "exhausted" ? live.ending : searched;
   return judged(
     model,
@@ -129,12 +131,22 @@ const decidedByCluster = async (
   cluster: ClusterOptions,
   options: CheckOptions,
 ): Promise<Result> => {
-  const { coordinate } = await import("../engines/cluster/coordinate.ts");
+  const { runClusterCheck: coordinate } = await import("../engines/cluster/coordinate.ts");
   const { search, ending, seconds } = await coordinate(model, cluster, options);
-  return judged(model, search, { ending, live: UNDECIDED, seconds, searched: ending }, options);
+  return judged(
+    model,
+    search,
+    { ending, live: LIVENESS_NOT_CHECKED, seconds, searched: ending },
+    options,
+  );
 };
 
-const judged = (model: Model, search: Searched, ended: Ended, options: CheckOptions): Result => {
+const judged = (
+  model: Model,
+  search: SearchSummary,
+  ended: Ended,
+  options: CheckOptions,
+): Result => {
   const { ending, live } = ended;
   const result = resultOf(model, search, ended);
   if (typeof ending === "object" && search.findings.length === 0)
@@ -157,7 +169,7 @@ const judged = (model: Model, search: Searched, ended: Ended, options: CheckOpti
 };
 
 /** What was not looked at must not count as verified. */
-const nothingWithin = ({ target }: Model, { cut }: Searched): SpecError => {
+const nothingWithin = ({ target }: Model, { cut }: SearchSummary): SpecError => {
   const bounds = Object.entries(cut).flatMap(([name, times]) =>
     times > 0 ? [`${name} cuts off ${times}`] : [],
   );
@@ -201,17 +213,17 @@ const mutantOf = (instance: AnyInstance): { readonly mutant?: string } => {
 };
 
 interface Ended {
-  readonly ending: Ending;
+  readonly ending: SearchOutcome;
   /** How the search of the states ended. A limit may still come afterwards, while liveness is decided. */
-  readonly searched: Ending;
-  readonly live: Decided;
+  readonly searched: SearchOutcome;
+  readonly live: LivenessOutcome;
   readonly seconds: number;
 }
 
 /** The counts of a search, as far as it came. */
 const resultOf = (
   model: Model,
-  search: Searched,
+  search: SearchSummary,
   { ending, searched, live, seconds }: Ended,
 ): Result => {
   // An error may show that the spec is not deterministic, and then the search has proven nothing.
@@ -248,7 +260,7 @@ const workersOf = (
 
 const symmetricOf = (
   { symmetric }: Model,
-  { perRepresentative, sampled = [] }: Searched,
+  { perRepresentative, sampled = [] }: SearchSummary,
 ): Pick<Result, "symmetric"> => {
   if (symmetric.length === 0) return {};
   const ids = symmetric.map(({ title }) => title);
@@ -258,7 +270,7 @@ const symmetricOf = (
 };
 
 /** The run to the state at which the spec turned out to be wrong, where the search knows it. */
-const ranInto = (model: Model, search: Searched, thrown: unknown): Partial<Result> => {
+const ranInto = (model: Model, search: SearchSummary, thrown: unknown): Partial<Result> => {
   if (!search.failure || !(thrown instanceof SpecError)) return {};
   try {
     return {

@@ -1,5 +1,5 @@
 import { PACE, type Pace } from "../engines/compiled/kernel/pace.ts";
-import type { Crew } from "../engines/compiled/threads/crew.ts";
+import type { WorkerPool } from "../engines/compiled/threads/crew.ts";
 import { referenceSearch } from "../engines/reference/reference-search.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { Alone, CheckOptions, Reduction } from "../result.ts";
@@ -22,12 +22,14 @@ export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Pa
 export const searchBy = async (
   engine: CheckOptions["engine"] = "compiled",
   model: Model,
-  crew?: Crew,
+  crew?: WorkerPool,
   isCompressed = false,
   pace: Partial<Pace> = {},
 ): Promise<Search> => {
   if (engine === "reference") return referenceSearch(model);
-  const { compiledSearch } = await import("../engines/compiled/search/compiled-search.ts");
+  const { createCompiledSearch: compiledSearch } = await import(
+    "../engines/compiled/search/compiled-search.ts"
+  );
   return compiledSearch(model, { ...PACE, ...pace, isCompressed }, crew);
 };
 
@@ -35,7 +37,10 @@ export const searchBy = async (
 export const engineFor = async (model: Model, options: EngineOptions): Promise<Engine> => {
   const { engine, workers = 1 } = options;
   if (options.partialOrder)
-    return (await import("../engines/reduction/reduced-search.ts")).reducedSearch(model, options);
+    return (await import("../engines/reduction/reduced-search.ts")).createReducedSearch(
+      model,
+      options,
+    );
   if (workers === 1)
     return {
       search: await searchBy(engine, model, undefined, options.compress, options[PACE_OPTION]),
@@ -51,12 +56,14 @@ const crewFor = async (
   model: Model,
   { properties, symmetry }: CheckOptions,
   workers: number,
-): Promise<Crew | Alone> => {
+): Promise<WorkerPool | Alone> => {
   const { canBeSent, whereaboutsOf } = await import("../loader/whereabouts.ts");
   const where = whereaboutsOf(model.instance);
   if (where === undefined) return { why: "unaddressed" };
   if (!canBeSent(where)) return { why: "uncloneable" };
-  const { ThreadCrew } = await import("../engines/compiled/threads/workers/thread-crew.ts");
+  const { ThreadCrew: ThreadPool } = await import(
+    "../engines/compiled/threads/workers/thread-crew.ts"
+  );
   const { stampSpec } = await import("../loader/digest/spec-stamp.ts");
   return new ThreadCrew(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });
 };

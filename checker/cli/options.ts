@@ -7,7 +7,7 @@ import {
   positive,
   whole,
 } from "../../impl/cli/command-table.ts";
-import { MOST_WORKERS } from "../search/validate-options.ts";
+import { MAX_WORKERS } from "../search/validate-options.ts";
 import { GUIDES, type Guide } from "../simulate/guide.ts";
 import type {
   CheckFlags,
@@ -49,8 +49,8 @@ const json = (text: string): object => {
 
 const workers = (text: string): number => {
   const value = Number(text);
-  if (Number.isInteger(value) && value >= 1 && value <= MOST_WORKERS) return value;
-  throw new InvalidArgumentError(`Expected a whole number from 1 to ${MOST_WORKERS}.`);
+  if (Number.isInteger(value) && value >= 1 && value <= MAX_WORKERS) return value;
+  throw new InvalidArgumentError(`Expected a whole number from 1 to ${MAX_WORKERS}.`);
 };
 
 const port = (text: string): number => {

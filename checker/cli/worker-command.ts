@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { startWorker } from "../engines/cluster/work.ts";
+import { startClusterWorker } from "../engines/cluster/work.ts";
 import { printable } from "../report/printable.ts";
 import type { WorkerFlags } from "./flags.ts";
 import { interruptible } from "./interrupt.ts";
@@ -13,7 +13,7 @@ export const workerCommand = async (
   if (!cluster || !store)
     throw new SpecError("a worker needs --cluster redis://HOST:PORT and --store DIR");
   const say = (line: string) => void process.stderr.write(`${printable(line)}\n`);
-  const end = await startWorker({ redis: cluster, store, memory, say });
+  const end = await startClusterWorker({ redis: cluster, store, memory, log: say });
   const { signal, release } = interruptible(() =>
     say("ending after the job at hand; once more to leave at once"),
   );

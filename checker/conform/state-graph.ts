@@ -6,7 +6,7 @@ import { modelOf } from "../model/definition/model-of.ts";
 import { Judge } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { systemOf } from "../model/semantics/system-of.ts";
-import { Reached } from "../search/reached.ts";
+import { VisitedStates } from "../search/reached.ts";
 
 export interface GraphEdge {
   readonly index: number;
@@ -31,7 +31,7 @@ export const stateGraph = (instance: Instance<AnySpec>, most: number): StateGrap
   const model = modelOf(instance, []);
   const system = systemOf(model);
   const judge = new Judge(model);
-  const reached = new Reached<PlainState>();
+  const reached = new VisitedStates<PlainState>();
   const edges: GraphEdge[] = [];
   const out: GraphEdge[][] = [];
 

@@ -6,14 +6,14 @@ import type { PlainState } from "../model/semantics/plain.ts";
 import { applied, argumentsOf, refusal } from "../model/semantics/step.ts";
 
 /** A step that can be taken now. */
-export interface Choice {
+export interface EnabledStep {
   readonly action: ModelAction;
   readonly args: Arguments;
   readonly after: PlainState;
 }
 
 /** A step that cannot be taken now, and why. */
-export interface Obstacle {
+export interface DisabledStep {
   readonly action: ModelAction;
   /** Absent where there are no arguments to choose from. */
   readonly args?: Arguments;
@@ -25,48 +25,49 @@ export interface Obstacle {
   readonly reason: string;
 }
 
-export interface Choices {
-  readonly possible: readonly Choice[];
-  readonly refused: readonly Obstacle[];
+export interface StepOptions {
+  readonly possible: readonly EnabledStep[];
+  readonly refused: readonly DisabledStep[];
 }
 
 /** Takes each step with each choice of arguments, in declared order. Bounds of the instance refuse steps, too. */
-export const choicesIn = (
+export const listSteps = (
   model: Model,
   judge: Judge,
   state: PlainState,
   actions = model.actions,
-): Choices => {
+): StepOptions => {
   const outside = judge.outside(state);
   if (outside !== undefined) {
     const reason = `the state is outside the bound ${outside}, where nothing is explored`;
     return { possible: [], refused: actions.map((action) => ({ action, reason })) };
   }
-  const possible: Choice[] = [];
-  const refused: Obstacle[] = [];
+  const possible: EnabledStep[] = [];
+  const refused: DisabledStep[] = [];
   for (const action of actions) {
     try {
       const offered = argumentsOf(model, action, state);
-      if (offered.length === 0) refused.push({ action, reason: nothingFor(model, action, state) });
+      if (offered.length === 0)
+        refused.push({ action, reason: explainNoArguments(model, action, state) });
       for (const args of offered) {
-        const found = tried(model, judge, state, action, args);
+        const found = tryStep(model, judge, state, action, args);
         if ("after" in found) possible.push(found);
         else refused.push(found);
       }
     } catch (error) {
-      refused.push({ action, reason: errorOf(error) });
+      refused.push({ action, reason: specErrorMessage(error) });
     }
   }
   return { possible, refused };
 };
 
-const tried = (
+const tryStep = (
   model: Model,
   judge: Judge,
   state: PlainState,
   action: ModelAction,
   args: Arguments,
-): Choice | Obstacle => {
+): EnabledStep | DisabledStep => {
   try {
     const condition = refusal(model, action, state, args);
     if (condition !== undefined) {
@@ -86,27 +87,27 @@ const tried = (
       ? { action, args, after }
       : { action, args, reason: `the bound ${bound} does not allow it` };
   } catch (error) {
-    return { action, args, reason: errorOf(error) };
+    return { action, args, reason: specErrorMessage(error) };
   }
 };
 
 /** A mistake of the spec is one more reason why a step cannot be taken. */
-const errorOf = (error: unknown): string => {
+const specErrorMessage = (error: unknown): string => {
   if (error instanceof SpecError) return error.message;
   throw error;
 };
 
 /** Which parameter has no value: the first that has none, given what those before it can be. */
-const nothingFor = (model: Model, action: ModelAction, state: PlainState): string => {
+const explainNoArguments = (model: Model, action: ModelAction, state: PlainState): string => {
   const { parameters } = action;
   const at = parameters.findIndex(
     (_, i) =>
       argumentsOf(model, { ...action, parameters: parameters.slice(0, i + 1) }, state).length === 0,
   );
-  return missing(parameters[at]);
+  return describeEmptyParameter(parameters[at]);
 };
 
-const missing = ({ name, source }: Parameter): string =>
+const describeEmptyParameter = ({ name, source }: Parameter): string =>
   source.kind === "drawn"
     ? `${source.variable} holds no ${source.tag ?? "message"} to receive`
     : `there is nothing to choose for ${name}`;

@@ -1,6 +1,6 @@
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Transition, TransitionSystem } from "../model/semantics/transition-system.ts";
-import { Reached } from "./reached.ts";
+import { VisitedStates } from "./reached.ts";
 
 export interface ExploreOptions<State, Args> {
   /** At most so many states are stored. */
@@ -43,7 +43,7 @@ export const explore = <State, Args>(
 };
 
 class Explorer<State, Args> {
-  readonly reached = new Reached<State>();
+  readonly reached = new VisitedStates<State>();
   generated = 0;
   wrong: Wrong<State, Args> | undefined;
   private full = false;

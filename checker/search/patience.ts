@@ -3,10 +3,10 @@ import { url } from "node:inspector";
 import { Script } from "node:vm";
 
 /** What is waited for takes some milliseconds; making room for many millions of states, or collecting garbage, some seconds. */
-export const PATIENCE = 60_000;
+export const WATCHDOG_MS = 60_000;
 
 /** It was ended where it was: no `finally` was run. */
-export class NeverCameBack extends Error {
+export class WatchdogTimeout extends Error {
   override name = "NeverCameBack";
 
   constructor(patience: number) {
@@ -22,35 +22,35 @@ export class Suspended extends Error {
 }
 
 /** Whoever ran for less of the time than this has not had its time. */
-const LEAST_SHARE = 0.05;
+const MIN_CPU_SHARE = 0.05;
 
-const WORK = Symbol.for("quorate: what is waited for");
+const TASK_KEY = Symbol.for("quorate: what is waited for");
 /** The script's own: a test runner may have given this module another. */
-const shared = new Script("globalThis").runInThisContext() as Record<
+const scriptGlobal = new Script("globalThis").runInThisContext() as Record<
   symbol,
   (() => unknown) | undefined
 >;
-const work = new Script(`globalThis[Symbol.for(${JSON.stringify(Symbol.keyFor(WORK))})]()`);
+const callTask = new Script(`globalThis[Symbol.for(${JSON.stringify(Symbol.keyFor(TASK_KEY))})]()`);
 
 /**
  * Runs it, and throws NeverCameBack when that takes so many milliseconds, or Suspended when the process did not run meanwhile;
  * for as long as it takes where someone may be debugging.
  */
-export const patiently = <T>(run: () => T, patience = PATIENCE): T => {
+export const runWithWatchdog = <T>(run: () => T, patience = WATCHDOG_MS): T => {
   if (url() !== undefined) return run();
-  const outer = shared[WORK];
-  shared[WORK] = run;
+  const outer = scriptGlobal[TASK_KEY];
+  scriptGlobal[TASK_KEY] = run;
   const before = process.cpuUsage();
   try {
-    return work.runInThisContext({ timeout: patience }) as T;
+    return callTask.runInThisContext({ timeout: patience }) as T;
   } catch (error) {
     if (!isTimeout(error)) throw error;
     const { user, system } = process.cpuUsage(before);
-    throw (user + system) / 1_000 < LEAST_SHARE * patience
+    throw (user + system) / 1_000 < MIN_CPU_SHARE * patience
       ? new Suspended()
-      : new NeverCameBack(patience);
+      : new WatchdogTimeout(patience);
   } finally {
-    shared[WORK] = outer;
+    scriptGlobal[TASK_KEY] = outer;
   }
 };
 

@@ -1,5 +1,5 @@
 /** The states that a search has reached, in the order in which it did: store and queue in one, with a way back from each. */
-export class Reached<State> {
+export class VisitedStates<State> {
   private readonly states: State[] = [];
   private readonly parents: number[] = [];
   private readonly depths: number[] = [];
@@ -28,7 +28,7 @@ export class Reached<State> {
   }
 
   /** Forgets all but the first states. */
-  keep(size: number): void {
+  truncate(size: number): void {
     this.states.length = this.parents.length = this.depths.length = size;
     for (const [key, index] of this.indices) if (index >= size) this.indices.delete(key);
   }
@@ -53,7 +53,7 @@ export class Reached<State> {
     for (let at = index; at >= 0; at = this.parents[at]) path.push(at);
     return path.reverse();
   }
-  runTo(index: number): State[] {
+  traceTo(index: number): State[] {
     return this.pathTo(index).map((at) => this.states[at]);
   }
 

@@ -2,25 +2,25 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { hasLiveness } from "../model/definition/liveness-names.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, Stop } from "../result.ts";
-import { NeverCameBack, PATIENCE, patiently, Suspended } from "./patience.ts";
-import { type Ending, MEBIBYTE, SLICE } from "./run-search.ts";
+import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./patience.ts";
+import { MEBIBYTE, type SearchOutcome, SLICE_MS } from "./run-search.ts";
 import type { Finding, Search } from "./search.ts";
 
 /** What came of the liveness properties; a limit or an error may have come first. */
-export interface Decided {
+export interface LivenessOutcome {
   readonly findings: readonly Finding[];
   /** Of what `leadsTo` something else: what held in no state. */
   readonly premisesNeverHeld: readonly string[];
   /** Whether all are decided. */
-  readonly isThrough: boolean;
-  readonly ending: Ending;
+  readonly isComplete: boolean;
+  readonly ending: SearchOutcome;
   readonly seconds: number;
 }
 
-export const UNDECIDED: Decided = {
+export const LIVENESS_NOT_CHECKED: LivenessOutcome = {
   findings: [],
   premisesNeverHeld: [],
-  isThrough: false,
+  isComplete: false,
   ending: "exhausted",
   seconds: 0,
 };
@@ -34,15 +34,15 @@ export const runLiveness = async (
   search: Search,
   spentBefore: number,
   options: CheckOptions,
-  patience = PATIENCE,
-): Promise<Decided> => {
-  if (!hasLiveness(model)) return { ...UNDECIDED, isThrough: true };
-  const { decideLiveness } = await import("./liveness/decide.ts");
+  patience = WATCHDOG_MS,
+): Promise<LivenessOutcome> => {
+  if (!hasLiveness(model)) return { ...LIVENESS_NOT_CHECKED, isComplete: true };
+  const { checkLiveness: decideLiveness } = await import("./liveness/decide.ts");
   let deciding = decideLiveness(model, search);
   let spent = 0;
   let findings: readonly Finding[] = [];
-  const ended = (ending: Ending): Decided => ({
-    ...UNDECIDED,
+  const ended = (ending: SearchOutcome): LivenessOutcome => ({
+    ...LIVENESS_NOT_CHECKED,
     findings,
     ending,
     seconds: spent / 1_000,
@@ -50,36 +50,41 @@ export const runLiveness = async (
   for (;;) {
     const start = performance.now();
     try {
-      const { done, value } = patiently(() => advance(deciding, start + SLICE), patience);
+      const { done, value } = runWithWatchdog(
+        () => advanceUntil(deciding, start + SLICE_MS),
+        patience,
+      );
       spent += performance.now() - start;
-      if (done) return { ...value, isThrough: true, ending: "exhausted", seconds: spent / 1_000 };
+      if (done) return { ...value, isComplete: true, ending: "exhausted", seconds: spent / 1_000 };
       findings = value.findings ?? [];
-      const stop = stopOf(options, spentBefore + spent / 1_000, search.bytes + value.bytes);
+      const stop = findStopReason(options, spentBefore + spent / 1_000, search.bytes + value.bytes);
       if (stop) return ended(stop);
     } catch (thrown) {
       if (thrown instanceof Suspended) {
-        search.resume();
+        search.recover();
         deciding = decideLiveness(model, search);
         continue;
       }
       spent += performance.now() - start;
-      return ended({ thrown: thrown instanceof NeverCameBack ? stuck(model, thrown) : thrown });
+      return ended({
+        thrown: thrown instanceof WatchdogTimeout ? createTimeoutError(model, thrown) : thrown,
+      });
     }
     await new Promise((resolve) => setImmediate(resolve));
   }
 };
 
-const stuck = ({ spec }: Model, { message }: Error): SpecError =>
+const createTimeoutError = ({ spec }: Model, { message }: Error): SpecError =>
   new SpecError(`${spec.name}: what is promised ${message}`);
 
-const advance = <T, R>(work: Generator<T, R>, until: number): IteratorResult<T, R> => {
+const advanceUntil = <T, R>(work: Generator<T, R>, until: number): IteratorResult<T, R> => {
   for (;;) {
     const step = work.next();
     if (step.done || performance.now() >= until) return step;
   }
 };
 
-const stopOf = (
+const findStopReason = (
   { signal, seconds, memory }: CheckOptions,
   spent: number,
   bytes: number,

@@ -1,12 +1,12 @@
 import type { CheckOptions, Progress, Stop } from "../result.ts";
-import { NeverCameBack, PATIENCE, patiently, Suspended } from "./patience.ts";
-import type { Search, Searched } from "./search.ts";
+import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./patience.ts";
+import type { Search, SearchSummary } from "./search.ts";
 
 /** How a search ended: by itself, by a limit, or with an error that it threw. */
-export type Ending = "exhausted" | "violated" | Stop | { readonly thrown: unknown };
+export type SearchOutcome = "exhausted" | "violated" | Stop | { readonly thrown: unknown };
 
-export const SLICE = 50;
-const BETWEEN_PROGRESS = 100;
+export const SLICE_MS = 50;
+const PROGRESS_INTERVAL_MS = 100;
 export const MEBIBYTE = 2 ** 20;
 
 /**
@@ -16,9 +16,9 @@ export const MEBIBYTE = 2 ** 20;
 export const runSearch = async (
   search: Search,
   options: CheckOptions,
-  patience = PATIENCE,
+  patience = WATCHDOG_MS,
   betweenSlices: () => void = () => {},
-): Promise<{ readonly ending: Ending; readonly seconds: number }> => {
+): Promise<{ readonly ending: SearchOutcome; readonly seconds: number }> => {
   const {
     states = Number.POSITIVE_INFINITY,
     memory = Number.POSITIVE_INFINITY,
@@ -30,38 +30,40 @@ export const runSearch = async (
   const limits = { states, bytes: memory * MEBIBYTE };
   let spent = 0;
   let told = performance.now();
-  const ended = (ending: Ending) => ({ ending, seconds: spent / 1_000 });
+  const ended = (ending: SearchOutcome) => ({ ending, seconds: spent / 1_000 });
   for (;;) {
     if (signal?.aborted) return ended("interrupted");
     if (spent >= most * 1_000) return ended("time");
     const start = performance.now();
     try {
-      const slice = Math.min(SLICE, most * 1_000 - spent);
-      const came = patiently(() => search.advance(slice, limits), patience);
+      const slice = Math.min(SLICE_MS, most * 1_000 - spent);
+      const came = runWithWatchdog(() => search.advance(slice, limits), patience);
       spent += performance.now() - start;
-      if (came === "violated" && keepGoing) search.goOn();
+      if (came === "violated" && keepGoing) search.continueAfterViolation();
       // To store many millions of states again takes longer than a slice may.
-      else if (came === "broken") search.resume();
+      else if (came === "broken") search.recover();
       else if (came !== "more") return ended(came);
     } catch (thrown) {
       if (thrown instanceof Suspended) {
-        search.resume();
+        search.recover();
         continue;
       }
       spent += performance.now() - start;
-      return ended({ thrown: thrown instanceof NeverCameBack ? search.stuck(thrown) : thrown });
+      return ended({
+        thrown: thrown instanceof WatchdogTimeout ? search.explainTimeout(thrown) : thrown,
+      });
     }
-    if (onProgress && performance.now() - told >= BETWEEN_PROGRESS) {
+    if (onProgress && performance.now() - told >= PROGRESS_INTERVAL_MS) {
       told = performance.now();
-      onProgress(progressOf(search, spent / 1_000));
+      onProgress(buildProgress(search, spent / 1_000));
     }
     betweenSlices();
     await new Promise((resolve) => setImmediate(resolve));
   }
 };
 
-export const progressOf = (
-  { states, generated, depth, queue, growth }: Searched,
+export const buildProgress = (
+  { states, generated, depth, queue, growth }: SearchSummary,
   seconds: number,
 ): Progress => ({
   states,

@@ -5,7 +5,7 @@ import type { Arguments } from "../model/definition/model.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import type { Alone, PropertyKind, Why } from "../result.ts";
 import type { Checkpoint } from "./checkpoint.ts";
-import type { Promised } from "./liveness/question.ts";
+import type { LivenessTable } from "./liveness/question.ts";
 import type { GraphBuilder } from "./liveness/state-graph.ts";
 
 /** A violation as it was found: the states on a shortest run to it, from an initial state on. */
@@ -31,7 +31,7 @@ export interface Finding {
 }
 
 /** What was never exercised, so far. */
-export interface Coverage {
+export interface SearchCoverage {
   readonly guardsAlwaysTrue: readonly string[];
   readonly variablesNeverChanged: readonly string[];
   readonly valuesNeverSeen: readonly string[];
@@ -49,7 +49,7 @@ export interface Cost {
 }
 
 /** As what fairness sees a step of an action, given by its index. */
-export type LabelOf = (action: number, args: Arguments) => number;
+export type StepLabeler = (action: number, args: Arguments) => number;
 
 /**
  * A breadth-first search that runs in slices. After a violation it finishes the depth being expanded and stops. It throws a
@@ -63,7 +63,7 @@ export interface Search {
     limits: { readonly states: number; readonly bytes: number },
   ): "more" | "exhausted" | "violated" | "states" | "memory" | "broken";
   /** After a violation: goes on with the next depth, until another property is violated. */
-  goOn(): void;
+  continueAfterViolation(): void;
   readonly states: number;
   readonly generated: number;
   /** States on the longest shortest run so far. */
@@ -85,39 +85,39 @@ export interface Search {
   /** Of a search that was given other threads: how many have searched, and why it was this one alone. */
   readonly threads?: { readonly threads: number; readonly alone?: Alone } | undefined;
   /** Goes on from where the last slice began, which was ended in its midst. */
-  resume(): void;
+  recover(): void;
   /** What to say when it did not come back from a slice; it is over then, and `failure` leads to where it was. */
-  stuck(error: Error): SpecError;
+  explainTimeout(error: Error): SpecError;
   /** How many times as many states the depth at hand has as the one before. */
   readonly growth?: number | undefined;
   /** Between two slices: what another process needs to go on from here, once there is something. */
   checkpoint?(): Checkpoint | undefined;
   /** Names a difference that shows the checkpoint to be of another search. Finding none does not prove the spec unchanged. */
-  differenceFrom?(checkpoint: Checkpoint): string | undefined;
+  findDifference?(checkpoint: Checkpoint): string | undefined;
   /** Before the first slice: resumes from a checkpoint of the same search. */
-  goOnFrom?(checkpoint: Checkpoint): void;
+  restoreCheckpoint?(checkpoint: Checkpoint): void;
   /** What the actions and properties took in this thread, where that is known. */
   costs?(): readonly Cost[];
   width?(): { readonly bytes: number; readonly variables: Readonly<Record<string, number>> };
   /** How many states this thread has expanded in WebAssembly. */
   batched?(): number;
-  coverage(): Coverage;
+  coverage(): SearchCoverage;
   /** Every state that was stored. */
   stored(): Iterable<PlainState>;
   /**
    * Of a search that is exhausted and has cut nothing: puts all states into the graph, each with its steps, and pauses now and
    * then. States go by their place among those stored.
    */
-  graph(labelOf: LabelOf): Generator<GraphBuilder, GraphBuilder>;
+  buildGraph(labelOf: StepLabeler): Generator<GraphBuilder, GraphBuilder>;
   /** What each stored state says of each liveness property. */
-  promised(): readonly Promised[];
+  evaluateLiveness(): readonly LivenessTable[];
   stateAt(index: number): PlainState;
   /** Lets go of other threads, if there are any. The search is then over. */
   end?(): Promise<void>;
 }
 
 /** What a verdict is made of. A search whose states are not in memory can tell this, too. */
-export interface Searched
+export interface SearchSummary
   extends Pick<
       Search,
       "engine" | "states" | "generated" | "depth" | "queue" | "growth" | "bytes" | "cut" | "taken"

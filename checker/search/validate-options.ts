@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import type { CheckOptions } from "../result.ts";
 
 /** The state table is divided into so many parts. */
-export const MOST_WORKERS = 16;
+export const MAX_WORKERS = 16;
 
 const OPTIONS = membersOf<CheckOptions>({
   states: true,
@@ -29,15 +29,15 @@ const OPTIONS = membersOf<CheckOptions>({
 export const validateOptions = (options: CheckOptions): void => {
   refuseUnknown("the options of check", options, OPTIONS);
   const { states, memory, seconds, workers, engine, properties, checkpoint } = options;
-  refuseNoNames(properties);
-  if (options.partialOrder) refuseBesideReduction(options);
-  refuseNoLimits({ states, memory, seconds });
+  validatePropertyNames(properties);
+  if (options.partialOrder) validateReductionOptions(options);
+  validateLimits({ states, memory, seconds });
   if (
     workers !== undefined &&
-    !(Number.isInteger(workers) && workers >= 1 && workers <= MOST_WORKERS)
+    !(Number.isInteger(workers) && workers >= 1 && workers <= MAX_WORKERS)
   )
     throw new SpecError(
-      `workers is ${given(workers)}. Give a whole number from 1 to ${MOST_WORKERS}, or leave it out.`,
+      `workers is ${formatOptionValue(workers)}. Give a whole number from 1 to ${MAX_WORKERS}, or leave it out.`,
     );
   if (options.compress && ((workers ?? 1) > 1 || engine === "reference"))
     throw new SpecError(
@@ -45,7 +45,7 @@ export const validateOptions = (options: CheckOptions): void => {
     );
   if (checkpoint !== undefined && (typeof checkpoint !== "string" || checkpoint === ""))
     throw new SpecError(
-      `checkpoint is ${given(checkpoint)}. Give the path of a folder, or leave it out.`,
+      `checkpoint is ${formatOptionValue(checkpoint)}. Give the path of a folder, or leave it out.`,
     );
   if (engine !== undefined && engine !== "compiled" && engine !== "reference") {
     throw new SpecError(
@@ -54,7 +54,7 @@ export const validateOptions = (options: CheckOptions): void => {
   }
 };
 
-const refuseBesideReduction = ({
+const validateReductionOptions = ({
   workers = 1,
   engine,
   checkpoint,
@@ -79,17 +79,17 @@ const refuseBesideReduction = ({
       );
 };
 
-export const refuseNoLimits = (limits: Readonly<Record<string, unknown>>): void => {
+export const validateLimits = (limits: Readonly<Record<string, unknown>>): void => {
   for (const [name, limit] of Object.entries(limits)) {
     if (limit === undefined || (typeof limit === "number" && limit > 0)) continue;
     throw new SpecError(
-      `the limit ${name} is ${given(limit)}. Give a positive number, or leave it out.`,
+      `the limit ${name} is ${formatOptionValue(limit)}. Give a positive number, or leave it out.`,
     );
   }
 };
 
 /** A text is a list of letters to whoever goes through it. */
-export const refuseNoNames = (properties: readonly string[] | undefined): void => {
+export const validatePropertyNames = (properties: readonly string[] | undefined): void => {
   if (properties !== undefined && !Array.isArray(properties))
     throw new SpecError(
       `properties is ${JSON.stringify(properties)}. Give a list of names, or leave it out for all.`,
@@ -97,5 +97,5 @@ export const refuseNoNames = (properties: readonly string[] | undefined): void =
 };
 
 /** As it was written: a text is not taken for the number that it reads like. */
-export const given = (value: unknown): string =>
+export const formatOptionValue = (value: unknown): string =>
   typeof value === "string" ? JSON.stringify(value) : String(value);

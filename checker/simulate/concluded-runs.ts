@@ -1,6 +1,6 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
-import { blame } from "../engines/compiled/search/blame.ts";
+import { explainError } from "../engines/compiled/search/blame.ts";
 import { decode } from "../engines/compiled/state/encoding/decode.ts";
 import { lossyNetworksOf } from "../model/definition/lossy-networks.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -147,7 +147,13 @@ const wrong = (
 ): Partial<SimulateResult> => {
   const place = at >= 0 ? `${model.spec.name}.${model.actions[at].name}` : model.spec.name;
   const isExpanded = words === undefined || states.length > 1;
-  const error: SpecError = blame(thrown, model, place, states[states.length - 1], isExpanded);
+  const error: SpecError = explainError(
+    thrown,
+    model,
+    place,
+    states[states.length - 1],
+    isExpanded,
+  );
   try {
     return {
       message: error.message,

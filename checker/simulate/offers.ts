@@ -2,7 +2,7 @@
 
 import { CODED_AGAIN, PACE, WORTH_CODING } from "../engines/compiled/kernel/pace.ts";
 import { TracedActions, type Verify } from "../engines/compiled/memo/traced-actions.ts";
-import { codedOr } from "../engines/compiled/search/coding.ts";
+import { compileOrInterpret } from "../engines/compiled/search/coding.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { lossCounter } from "../engines/compiled/state/encoding/losses.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
@@ -103,6 +103,6 @@ export class Offers {
     while (this.#next <= this.#expanded) this.#next *= CODED_AGAIN;
     if (this.#traced.runs < this.#codedRuns * WORTH_CODING && !this.#traced.isStale) return;
     this.#codedRuns = this.#traced.runs;
-    this.#steps = codedOr(this.#traced, this.#walked);
+    this.#steps = compileOrInterpret(this.#traced, this.#walked);
   }
 }

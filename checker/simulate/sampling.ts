@@ -1,5 +1,8 @@
 // The steps that are offered, held against the reference engine: all at first, and then those of one state in so many.
-import { Differential, type Recorded } from "../engines/compiled/cross-check/differential.ts";
+import {
+  DifferentialCheck,
+  type RecordedStep,
+} from "../engines/compiled/cross-check/differential.ts";
 import {
   CHOICES_PER_STEP,
   PACE,
@@ -12,10 +15,10 @@ import type { Model } from "../model/definition/model.ts";
 import type { OfferedStep } from "./offered-step.ts";
 
 export class Sampling {
-  readonly differential: Differential;
+  readonly differential: DifferentialCheck;
   readonly #pace: Pace;
   readonly #words: number;
-  readonly #recorded: Recorded[] = [];
+  readonly #recorded: RecordedStep[] = [];
   #compared = 0;
   #expanded = 0;
   #isSampled = true;
@@ -23,7 +26,7 @@ export class Sampling {
   states = 0;
 
   constructor(model: Model, layout: Layout, pace: Pace = PACE) {
-    this.differential = new Differential(model, layout);
+    this.differential = new DifferentialCheck(model, layout);
     this.#pace = pace;
     this.#words = layout.words;
   }

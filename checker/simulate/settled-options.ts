@@ -1,6 +1,10 @@
 import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { given, refuseNoLimits, refuseNoNames } from "../search/validate-options.ts";
+import {
+  formatOptionValue,
+  validateLimits,
+  validatePropertyNames,
+} from "../search/validate-options.ts";
 import { GUIDES, type Guide } from "./guide.ts";
 import type { SimulateOptions } from "./simulate-result.ts";
 
@@ -38,20 +42,20 @@ const OPTIONS = membersOf<SimulateOptions>({
 /** Refuses options that there are not or that mean nothing, before a run is begun. */
 export const settledOptions = (options: SimulateOptions): Settled => {
   refuseUnknown("the options of simulate", options, OPTIONS);
-  refuseNoNames(options.properties);
+  validatePropertyNames(options.properties);
   const { seed, seconds, run } = options;
   const { runs, depth, guide, memory } = { ...DEFAULTS, ...thoseGiven(options) };
   for (const [name, value] of Object.entries({ runs, depth, run: run ?? 1 })) {
     if (!Number.isSafeInteger(value) || value < 1)
       throw new SpecError(
-        `${name} is ${given(value)}. Give a whole number, at least 1, or leave it out.`,
+        `${name} is ${formatOptionValue(value)}. Give a whole number, at least 1, or leave it out.`,
       );
   }
   if (seed !== undefined && (!Number.isSafeInteger(seed) || seed < 0))
     throw new SpecError(
-      `the seed is ${given(seed)}. Give a whole number from 0 to 2^53 - 1, or leave it out.`,
+      `the seed is ${formatOptionValue(seed)}. Give a whole number from 0 to 2^53 - 1, or leave it out.`,
     );
-  refuseNoLimits({ memory, seconds });
+  validateLimits({ memory, seconds });
   if (!GUIDES.includes(guide))
     throw new SpecError(`there is no guide "${String(guide)}"; there are ${GUIDES.join(", ")}.`);
   return {

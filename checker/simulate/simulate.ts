@@ -2,8 +2,8 @@ import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { modelOf } from "../model/definition/model-of.ts";
-import { NeverCameBack, PATIENCE, patiently, Suspended } from "../search/patience.ts";
-import { MEBIBYTE, SLICE } from "../search/run-search.ts";
+import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "../search/patience.ts";
+import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
 import { type RunsEnding, type Settled, settledOptions } from "./settled-options.ts";
 import type { Shrunk } from "./shrink.ts";
 import type { SimulateOptions, SimulateResult } from "./simulate-result.ts";
@@ -18,7 +18,7 @@ type AnyInstance = Instance<AnySpec>;
 export const simulate = async (
   instance: AnyInstance,
   options: SimulateOptions = {},
-): Promise<SimulateResult> => simulated(instance, options, PATIENCE);
+): Promise<SimulateResult> => simulated(instance, options, WATCHDOG_MS);
 
 /** The same, with so much patience for a slice of it. */
 export const simulated = async (
@@ -46,7 +46,7 @@ export const simulated = async (
   } catch (error) {
     if (error instanceof Suspended)
       return simulated(instance, { ...options, seed: settled.seed }, patience);
-    return failed(empty, error instanceof NeverCameBack ? simulator.stuck(error) : error);
+    return failed(empty, error instanceof WatchdogTimeout ? simulator.stuck(error) : error);
   }
 };
 
@@ -67,8 +67,8 @@ const runAll = async (
     if (signal?.aborted) return ended("interrupted");
     if (spent >= most * 1_000) return ended("time");
     const start = performance.now();
-    const slice = Math.min(SLICE, most * 1_000 - spent);
-    const came = patiently(
+    const slice = Math.min(SLICE_MS, most * 1_000 - spent);
+    const came = runWithWatchdog(
       () => (isShowing ? simulator.advanceShown(slice) : simulator.advance(slice)),
       patience,
     );
@@ -101,8 +101,8 @@ const shrinkFound = async (
   tell(broken.run);
   let told = performance.now();
   for (;;) {
-    const until = performance.now() + SLICE;
-    const step = patiently(() => {
+    const until = performance.now() + SLICE_MS;
+    const step = runWithWatchdog(() => {
       let last = shrinking.next();
       while (!last.done && !signal?.aborted && performance.now() < until) last = shrinking.next();
       return last;

@@ -4,8 +4,8 @@ import { keyOf } from "../model/semantics/key-of.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Trace } from "../result.ts";
-import { breaksAbstractFairness } from "../search/liveness/abstract-fairness.ts";
-import { Labels } from "../search/liveness/labels.ts";
+import { violatesAbstractFairness } from "../search/liveness/abstract-fairness.ts";
+import { StepLabels } from "../search/liveness/labels.ts";
 import { Differs } from "./replay-steps.ts";
 import type { Run } from "./retrace.ts";
 
@@ -37,11 +37,11 @@ const putOff = (
   round: readonly PlainState[],
   steps: Run["steps"],
 ): string | undefined => {
-  const labels = new Labels(model);
+  const labels = new StepLabels(model);
   const key = (state: PlainState) => keyOf(model.variables, state);
   // A step that changes nothing is none of its action.
   const changes = steps.filter(({ before, after }) => key(before) !== key(after));
-  const labelled = changes.map(({ action, args }) => labels.of(action.index, args));
+  const labelled = changes.map(({ action, args }) => labels.intern(action.index, args));
   const labelsAt = round.map((state) => changing(model, labels, state));
   const { kinds, constraintsOf } = labels.fairness();
   const constraintsIn = (some: readonly number[]) =>
@@ -63,14 +63,14 @@ const putOff = (
 };
 
 /** The labels of what can be done in a state and changes it. */
-const changing = (model: Model, labels: Labels, state: PlainState): number[] => {
+const changing = (model: Model, labels: StepLabels, state: PlainState): number[] => {
   const key = keyOf(model.variables, state);
   const found = new Set<number>();
   for (const action of model.actions) {
     for (const args of argumentsOf(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
       if (keyOf(model.variables, applied(model, action, state, args)) !== key)
-        found.add(labels.of(action.index, args));
+        found.add(labels.intern(action.index, args));
     }
   }
   return [...found];
@@ -84,7 +84,7 @@ const breaks = (
 ): boolean => {
   const refinement = model.fairRefinements.find(({ name }) => name === property);
   if (refinement !== undefined)
-    return breaksAbstractFairness(model, refinement, states.slice(loop));
+    return violatesAbstractFairness(model, refinement, states.slice(loop));
   // Of a property for each value any of them will do.
   return model.liveness.some(({ name, of }) => name === property && isBroken(states.map(of), loop));
 };

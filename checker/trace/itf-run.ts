@@ -5,7 +5,7 @@ import type { Model } from "../model/definition/model.ts";
 import { build } from "../model/semantics/build.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/state-json.ts";
 import type { Json, Trace } from "../result.ts";
-import type { Choice } from "../search/choices.ts";
+import type { EnabledStep } from "../search/choices.ts";
 import { confirmLasso } from "./confirm-lasso.ts";
 import { decodeItfValue, type ItfObject, isItfObject } from "./itf-values.ts";
 import { Differs } from "./replay-steps.ts";
@@ -99,10 +99,10 @@ const stateKey = (state: ItfObject, index: number, { variables, target }: Model)
 
 /** Several steps may lead to one state, and fairness depends on which was taken. Quint and Quorate both record it. */
 const pickStep = (
-  ways: readonly Choice[],
+  ways: readonly EnabledStep[],
   state: ItfObject,
   formatStep: FormatStep,
-): Choice | undefined => {
+): EnabledStep | undefined => {
   const { "#meta": meta, "mbt::actionTaken": taken } = state;
   const recorded = taken ?? (isItfObject(meta) ? meta.action : undefined);
   if (typeof recorded !== "string") return ways[0];

@@ -5,13 +5,13 @@ import type { Model } from "../model/definition/model.ts";
 import { build } from "../model/semantics/build.ts";
 import { stateToJson } from "../model/semantics/state-json.ts";
 import type { TraceStep } from "../result.ts";
-import type { Choice } from "../search/choices.ts";
+import type { EnabledStep } from "../search/choices.ts";
 import { named, Walker } from "./walker.ts";
 
 /** Each possible step with its part of a route. */
 export const turns = (
-  possible: readonly Choice[],
-): readonly { readonly turn: string; readonly choice: Choice }[] => {
+  possible: readonly EnabledStep[],
+): readonly { readonly turn: string; readonly choice: EnabledStep }[] => {
   const seen = new Map<string, number>();
   return possible.map((choice) => {
     const { name } = choice.action;

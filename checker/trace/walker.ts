@@ -7,7 +7,12 @@ import { Judge, type Violated } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { argumentsToJson } from "../model/semantics/state-json.ts";
 import type { Json, Trace } from "../result.ts";
-import { type Choice, type Choices, choicesIn, type Obstacle } from "../search/choices.ts";
+import {
+  type DisabledStep,
+  type EnabledStep,
+  listSteps,
+  type StepOptions,
+} from "../search/choices.ts";
 import { endsAsSaid } from "./confirm-end.ts";
 import type { Retraced, Run } from "./retrace.ts";
 import { stuck } from "./stuck.ts";
@@ -20,7 +25,7 @@ export class Walker {
   readonly initial: PlainState;
   readonly #judge: Judge;
   readonly #taken: Retraced[] = [];
-  #choices: Choices | undefined;
+  #choices: StepOptions | undefined;
 
   constructor(model: Model, initial: number) {
     const { initials, spec } = model;
@@ -47,15 +52,15 @@ export class Walker {
   }
 
   /** What is possible, and what is not: found out once for each state. */
-  choices(): Choices {
-    this.#choices ??= choicesIn(this.model, this.#judge, this.state);
+  choices(): StepOptions {
+    this.#choices ??= listSteps(this.model, this.#judge, this.state);
     return this.#choices;
   }
 
   /** Those of one action, without asking the others. */
-  choicesOf(name: string): Choices {
+  choicesOf(name: string): StepOptions {
     const actions = this.model.actions.filter((action) => action.name === name);
-    return choicesIn(this.model, this.#judge, this.state, actions);
+    return listSteps(this.model, this.#judge, this.state, actions);
   }
 
   enabled() {
@@ -63,7 +68,7 @@ export class Walker {
   }
 
   refused() {
-    return this.choices().refused.map(({ action, args, ...why }: Obstacle) => ({
+    return this.choices().refused.map(({ action, args, ...why }: DisabledStep) => ({
       action: action.name,
       ...(args === undefined ? {} : { args: argumentsToJson(action, args) }),
       ...why,
@@ -75,7 +80,7 @@ export class Walker {
   }
 
   /** Takes one of the choices that are possible now. */
-  choose({ action, args, after }: Choice): this {
+  choose({ action, args, after }: EnabledStep): this {
     this.#taken.push({ action, args, before: this.state, after });
     this.#choices = undefined;
     return this;
@@ -139,7 +144,7 @@ export class Walker {
     return { verdict: "incomplete" };
   }
 
-  #found(name: string, args: Arguments | undefined): Choice {
+  #found(name: string, args: Arguments | undefined): EnabledStep {
     const { actions, spec } = this.model;
     if (!actions.some((action) => action.name === name))
       throw new SpecError(
@@ -186,7 +191,7 @@ export const named = ({
 
 /** Whether these are the arguments, by name or as the values that they are. */
 const isGiven = (
-  { action, args = {} }: Pick<Obstacle, "action" | "args">,
+  { action, args = {} }: Pick<DisabledStep, "action" | "args">,
   given: Arguments,
 ): boolean => {
   const json = argumentsToJson(action, args);
@@ -204,7 +209,8 @@ const isGiven = (
 const same = (one: unknown, other: unknown): boolean =>
   one === other || JSON.stringify(one) === JSON.stringify(other);
 const textOf = (args: Arguments): string => JSON.stringify(args);
-const textOfChoice = ({ action, args }: Choice): string => textOf(argumentsToJson(action, args));
+const textOfChoice = ({ action, args }: EnabledStep): string =>
+  textOf(argumentsToJson(action, args));
 
 const MOST = 8;
 const listed = (texts: readonly string[]): string =>

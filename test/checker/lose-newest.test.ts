@@ -1,7 +1,7 @@
 // A full network that drops what is sent is a bound, so every kind of search counts the steps that lose a message.
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import { compiledSearch } from "../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../checker/engines/compiled/search/compiled-search.ts";
 import type { Loose } from "../../checker/model/definition/model.ts";
 import { modelOf } from "../../checker/model/definition/model-of.ts";
 import { simulate } from "../../checker/simulate/simulate.ts";
@@ -69,7 +69,7 @@ describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, ne
     for (const pace of [...Object.values(PACES), ...Object.values(BATCHED)])
       expect(byCompiled(model, pace)).toMatchObject({ came: "exhausted", cut: CUT });
     for (const crew of [undefined, new OneThread(model, 2, AT_ONCE, BATCHED.batched)]) {
-      const search = compiledSearch(model, BATCHED.batched, crew);
+      const search = createCompiledSearch(model, BATCHED.batched, crew);
       expect([ended(search, UNLIMITED, 0), search.cut]).toEqual(["exhausted", CUT]);
       if (crew === undefined) expect(search.batched!()).toBeGreaterThan(10);
     }

@@ -3,8 +3,8 @@ import { hashOf } from "../../model/semantics/hash-of.ts";
 import { keyOf } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import type { CheckOptions, Result, Trace, Verdict } from "../../result.ts";
-import type { Ending } from "../../search/run-search.ts";
-import type { Finding, Searched } from "../../search/search.ts";
+import type { SearchOutcome } from "../../search/run-search.ts";
+import type { Finding, SearchSummary } from "../../search/search.ts";
 import { traceOf } from "../../trace/trace-of.ts";
 import { strengthOf } from "./strength-of.ts";
 
@@ -12,7 +12,7 @@ type Conclusion = Pick<Result, "verdict"> & Partial<Result>;
 
 /** How it ended, and what was found, in the order in which it is told. */
 interface Ended {
-  readonly ending: Ending;
+  readonly ending: SearchOutcome;
   readonly findings: readonly Finding[];
   /** Of liveness: what should lead to something, and held in no state. */
   readonly premisesNeverHeld: readonly string[];
@@ -21,7 +21,7 @@ interface Ended {
 /** The verdict on a search that came to some end, and what goes with it. A violation stands, whatever came after it. */
 export const concluded = (
   model: Model,
-  search: Searched,
+  search: SearchSummary,
   ended: Ended,
   options: CheckOptions,
 ): Conclusion => ({
@@ -31,7 +31,7 @@ export const concluded = (
 
 const verdictOf = (
   model: Model,
-  search: Searched,
+  search: SearchSummary,
   ended: Ended,
   options: CheckOptions,
 ): Conclusion => {
@@ -69,7 +69,7 @@ const violation = (model: Model, finding: Finding): Trace => {
 };
 
 /** A witness that the instance declares out of its reach, and that was reached: the instance is wrong. */
-const reachedBeyond = (model: Model, search: Searched, property: string): Conclusion => {
+const reachedBeyond = (model: Model, search: SearchSummary, property: string): Conclusion => {
   const run = search.witnessed.get(property)?.run() ?? [];
   return {
     verdict: "error",
@@ -85,7 +85,7 @@ const CAME_FIRST = {
   interrupted: "it was interrupted",
 } as const;
 
-const stopped = (ending: Ending): Partial<Result> => {
+const stopped = (ending: SearchOutcome): Partial<Result> => {
   if (typeof ending === "object")
     return {
       message: ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown),
@@ -97,8 +97,8 @@ const stopped = (ending: Ending): Partial<Result> => {
 /** What differs from what the instance records; a call with limits or properties of its own may find others. */
 const compared = (
   { instance }: Model,
-  search: Searched,
-  ending: Ending,
+  search: SearchSummary,
+  ending: SearchOutcome,
   options: CheckOptions,
   broken: string | undefined,
 ): Partial<Result> => {

@@ -1,15 +1,15 @@
 import type { Model } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import type { PropertyKind, PropertyResult, Verdict } from "../../result.ts";
-import type { Decided } from "../../search/run-liveness.ts";
-import type { Searched } from "../../search/search.ts";
+import type { LivenessOutcome } from "../../search/run-liveness.ts";
+import type { SearchSummary } from "../../search/search.ts";
 
 /** What a search says of each property, in declared order; of what it has not found it says nothing before the end. */
 export const propertyResults = (
   model: Model,
-  search: Searched | undefined,
+  search: SearchSummary | undefined,
   exhausted: boolean,
-  live: Decided,
+  live: LivenessOutcome,
 ): Record<string, PropertyResult> => {
   const findings = new Map(
     [...(search?.findings ?? []), ...live.findings].map((finding) => [finding.property, finding]),
@@ -31,7 +31,7 @@ export const propertyResults = (
   };
   const refinement = (name: string): [string, PropertyResult] => {
     if (model.fairRefinements.some((fair) => fair.name === name))
-      return promised("refinement", "violated", name, live.isThrough);
+      return promised("refinement", "violated", name, live.isComplete);
     const [, result] = promised("refinement", "violated", name);
     return [name, { ...result, safetyOnly: true }];
   };
@@ -40,7 +40,7 @@ export const propertyResults = (
     ...model.steps.map(({ name }) => promised("step", "violated", name)),
     ...model.witnesses.map(({ name }) => witness(name)),
     ...model.refinements.map(({ name }) => refinement(name)),
-    ...model.liveness.map(({ name }) => promised("liveness", "violated", name, live.isThrough)),
+    ...model.liveness.map(({ name }) => promised("liveness", "violated", name, live.isComplete)),
     ...(model.deadlock ? [promised("deadlock", "deadlocked", DEADLOCK)] : []),
   ]);
 };

@@ -2,12 +2,12 @@ import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import { mappingsNeverChanged, neverChanged } from "../../model/symmetry/never-changed.ts";
 import type { Strength } from "../../result.ts";
-import type { Coverage, Searched } from "../../search/search.ts";
+import type { SearchCoverage, SearchSummary } from "../../search/search.ts";
 
 /** How much an exhausted search says, and its liveness. */
 export const strengthOf = (
   model: Model,
-  search: Searched,
+  search: SearchSummary,
   unledTo: readonly string[],
 ): Strength => {
   const coverage = search.coverage();
@@ -24,7 +24,11 @@ export const strengthOf = (
   };
 };
 
-const upToSymmetry = (model: Model, coverage: Coverage, one: PlainState): Partial<Strength> => ({
+const upToSymmetry = (
+  model: Model,
+  coverage: SearchCoverage,
+  one: PlainState,
+): Partial<Strength> => ({
   variablesNeverChanged: neverChanged(model, coverage.variablesNeverChanged, one),
   mappingsNeverChanged: mappingsNeverChanged(model, coverage.mappingsNeverChanged, one),
 });

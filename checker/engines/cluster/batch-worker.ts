@@ -1,14 +1,20 @@
 // A thread that expands the batches of one search of a cluster.
 import { parentPort, workerData } from "node:worker_threads";
 import { Expander } from "./expander.ts";
-import type { States } from "./jobs.ts";
-import { modelBy } from "./plan.ts";
+import type { StateBatch } from "./jobs.ts";
+import { loadPlannedModel } from "./plan.ts";
 
-const expander = new Expander(await modelBy(workerData.task));
+const expander = new Expander(await loadPlannedModel(workerData.task));
 
 parentPort!.on(
   "message",
-  ({ states, witnessed }: { readonly states: States; readonly witnessed: readonly boolean[] }) => {
+  ({
+    states,
+    witnessed,
+  }: {
+    readonly states: StateBatch;
+    readonly witnessed: readonly boolean[];
+  }) => {
     const successors = expander.expand(states, witnessed);
     parentPort!.postMessage(successors, [
       successors.words.buffer as ArrayBuffer,

@@ -2,16 +2,16 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import type { CheckOptions } from "../../result.ts";
-import type { Ending } from "../../search/run-search.ts";
-import type { Coverage, Finding, Searched } from "../../search/search.ts";
+import type { SearchOutcome } from "../../search/run-search.ts";
+import type { Finding, SearchCoverage, SearchSummary } from "../../search/search.ts";
 import { decode } from "../compiled/state/encoding/decode.ts";
-import { Depths } from "./depths.ts";
-import { conditionsOf, type Expander } from "./expander.ts";
-import type { Dispatch, End, Expanded, Report } from "./jobs.ts";
+import { DepthIndex } from "./depths.ts";
+import { type Expander, listConditions } from "./expander.ts";
+import type { BatchReport, Dispatch, ExpandResult, TraceEnd } from "./jobs.ts";
 import { JointCoverage } from "./joint-coverage.ts";
-import type { Store } from "./store.ts";
+import type { ParquetStore } from "./store.ts";
 
-export class ClusterSearch implements Searched {
+export class ClusterSearch implements SearchSummary {
   readonly engine = "compiled";
   generated = 0;
   readonly cut: Record<string, number> = {};
@@ -19,33 +19,35 @@ export class ClusterSearch implements Searched {
   readonly findings: Finding[] = [];
   readonly witnessed = new Map<string, { readonly depth: number; run(): PlainState[] }>();
   sampled: readonly string[] = [];
-  failure: Searched["failure"];
+  failure: SearchSummary["failure"];
   readonly #expander: Expander;
-  readonly #store: Store;
-  readonly #depths: Depths;
+  readonly #store: ParquetStore;
+  readonly #depths: DepthIndex;
   readonly #coverage = new JointCoverage();
   #initial: Int32Array = new Int32Array(0);
 
-  constructor(expander: Expander, store: Store, batch: number) {
+  constructor(expander: Expander, store: ParquetStore, batch: number) {
     this.#expander = expander;
     this.#store = store;
-    this.#depths = new Depths(batch);
+    this.#depths = new DepthIndex(batch);
   }
 
   /** What was counted and found stands when this throws. */
   async run(
     dispatch: Dispatch,
     { keepGoing, states = Number.POSITIVE_INFINITY }: CheckOptions,
-  ): Promise<Ending> {
+  ): Promise<SearchOutcome> {
     for (let depth = 1; ; depth++) {
       await this.#store.beginDepth(depth);
       const witnessed = this.#expander.stepper.model.witnesses.map(({ name }) =>
         this.witnessed.has(name),
       );
       const expanded =
-        depth === 1 ? [await this.#begin()] : await dispatch(this.#depths.expansions(witnessed));
+        depth === 1
+          ? [await this.#begin()]
+          : await dispatch(this.#depths.planExpansions(witnessed));
       for (const { report } of expanded) await this.#hear(report);
-      this.#depths.add(await dispatch(this.#depths.merges(expanded)));
+      this.#depths.add(await dispatch(this.#depths.planMerges(expanded)));
       await this.#store.endDepth(depth);
       if (this.findings.length > 0 && !keepGoing) return "violated";
       if (this.queue === 0) return "exhausted";
@@ -53,14 +55,14 @@ export class ClusterSearch implements Searched {
     }
   }
 
-  async #begin(): Promise<Expanded> {
-    const initial = this.#expander.begin();
+  async #begin(): Promise<ExpandResult> {
+    const initial = this.#expander.initialStates();
     this.#initial = initial.words;
     return { ...(await this.#store.write(1, 0, initial)), report: initial.report };
   }
 
   /** Reports come in the order of their states, so the first violation of a property is the one that a single thread finds. */
-  async #hear(report: Report): Promise<void> {
+  async #hear(report: BatchReport): Promise<void> {
     this.generated += report.generated;
     for (const what of ["cut", "taken"] as const) {
       const counts = this[what];
@@ -88,7 +90,7 @@ export class ClusterSearch implements Searched {
     throw new SpecError(report.failure.message);
   }
 
-  async #runTo({ id, last }: End, violated?: string): Promise<Pick<Finding, "depth" | "run">> {
+  async #runTo({ id, last }: TraceEnd, violated?: string): Promise<Pick<Finding, "depth" | "run">> {
     const states: Int32Array[] = last === undefined ? [] : [Int32Array.from(last)];
     for (let depth = this.#depths.sizes.length, at = id; depth > 0; depth--) {
       const { words, parents } = await this.#store.read(
@@ -98,7 +100,7 @@ export class ClusterSearch implements Searched {
       states.unshift(words);
       at = parents[0];
     }
-    return { depth: states.length, run: () => this.#expander.runOf(states, violated) };
+    return { depth: states.length, run: () => this.#expander.decodeTrace(states, violated) };
   }
 
   get states(): number {
@@ -118,8 +120,8 @@ export class ClusterSearch implements Searched {
   get bytes(): number {
     return this.#depths.bytes;
   }
-  coverage(): Coverage {
-    return this.#coverage.of(conditionsOf(this.#expander.stepper.model));
+  coverage(): SearchCoverage {
+    return this.#coverage.build(listConditions(this.#expander.stepper.model));
   }
   stateAt(_first: 0): PlainState {
     return decode(this.#expander.stepper.layout.root, this.#initial);

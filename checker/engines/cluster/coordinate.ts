@@ -5,34 +5,34 @@ import { resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { CheckOptions, ClusterOptions, Stop } from "../../result.ts";
-import { type Ending, progressOf } from "../../search/run-search.ts";
-import type { Searched } from "../../search/search.ts";
+import { buildProgress, type SearchOutcome } from "../../search/run-search.ts";
+import type { SearchSummary } from "../../search/search.ts";
 import { ClusterSearch } from "./cluster-search.ts";
 import { Database } from "./database.ts";
 import { Expander } from "./expander.ts";
 import { openQueue } from "./job-queue.ts";
-import { planOf, writePlan } from "./plan.ts";
-import { refuseForCluster } from "./refusals.ts";
-import { Store } from "./store.ts";
+import { createPlan, writePlan } from "./plan.ts";
+import { validateClusterOptions } from "./refusals.ts";
+import { ParquetStore } from "./store.ts";
 
 /** A batch has at most so many states, and so many words. */
-const BATCH_STATES = 2 ** 17;
-const BATCH_WORDS = 2 ** 20;
-const BETWEEN_LOOKS = 100;
+const MAX_BATCH_STATES = 2 ** 17;
+const MAX_BATCH_WORDS = 2 ** 20;
+const POLL_INTERVAL_MS = 100;
 
-interface Coordinated {
-  readonly search: Searched;
-  readonly ending: Ending;
+interface ClusterOutcome {
+  readonly search: SearchSummary;
+  readonly ending: SearchOutcome;
   readonly seconds: number;
 }
 
-export const coordinate = async (
+export const runClusterCheck = async (
   model: Model,
   cluster: ClusterOptions,
   options: CheckOptions,
-): Promise<Coordinated> => {
-  refuseForCluster(model, cluster, options);
-  const plan = planOf(model, options);
+): Promise<ClusterOutcome> => {
+  validateClusterOptions(model, cluster, options);
+  const plan = createPlan(model, options);
   const { redis, store, onNotice = () => {} } = cluster;
   const name = `search-${randomUUID()}`;
   const folder = resolve(store, name);
@@ -55,10 +55,10 @@ export const coordinate = async (
     const queue = await openQueue(redis, name, stop.signal, onNotice);
     undo.push(queue.close);
 
-    const batch = Math.min(BATCH_STATES, Math.ceil(BATCH_WORDS / plan.width));
+    const batch = Math.min(MAX_BATCH_STATES, Math.ceil(MAX_BATCH_WORDS / plan.width));
     const search = new ClusterSearch(
       new Expander(model),
-      new Store(database, folder, plan.width),
+      new ParquetStore(database, folder, plan.width),
       batch,
     );
     const began = performance.now();
@@ -67,15 +67,15 @@ export const coordinate = async (
       if (options.signal?.aborted) stop.abort("interrupted" satisfies Stop);
       if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY))
         stop.abort("time" satisfies Stop);
-      options.onProgress?.(progressOf(search, seconds()));
+      options.onProgress?.(buildProgress(search, seconds()));
     };
-    const timer = setInterval(look, BETWEEN_LOOKS);
+    const timer = setInterval(look, POLL_INTERVAL_MS);
     undo.push(() => clearInterval(timer));
     look();
     const ending = await search
       .run(queue.dispatch, options)
       .catch(
-        (thrown: unknown): Ending =>
+        (thrown: unknown): SearchOutcome =>
           thrown === stop.signal.reason ? (thrown as Stop) : { thrown },
       );
     return { search, ending, seconds: seconds() };

@@ -2,10 +2,10 @@
 import { randomUUID } from "node:crypto";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type DuckDBConnection, type DuckDBInstance, type DuckDb, duckDb } from "./peers.ts";
+import { type DuckDBConnection, type DuckDBInstance, type DuckDb, importDuckDb } from "./peers.ts";
 
-const DEFAULT_MEMORY = 1_024;
-const CHUNK = 2_048;
+const DEFAULT_MEMORY_MIB = 1_024;
+const ROWS_PER_CHUNK = 2_048;
 
 export interface Column {
   readonly name: string;
@@ -25,8 +25,8 @@ export class Database {
   }
 
   /** Past so many MiB it uses the folder for temporary files. It has one thread, since there is a worker for each core. */
-  static async open(memory: number = DEFAULT_MEMORY): Promise<Database> {
-    const api = await duckDb();
+  static async open(memory: number = DEFAULT_MEMORY_MIB): Promise<Database> {
+    const api = await importDuckDb();
     const instance = await api.DuckDBInstance.create(":memory:", {
       threads: "1",
       memory_limit: `${Math.ceil(memory)}MiB`,
@@ -42,7 +42,7 @@ export class Database {
   }
 
   /** The columns of a result, which must all be INTEGER or DOUBLE. */
-  async columns(sql: string): Promise<Float64Array[]> {
+  async queryColumns(sql: string): Promise<Float64Array[]> {
     const result = await this.#connection.run(sql);
     const columns = Array.from(
       { length: result.columnCount },
@@ -62,14 +62,14 @@ export class Database {
   }
 
   /** Makes a table, in place of any of that name. */
-  async fill(table: string, columns: readonly Column[], rows: number): Promise<void> {
+  async replaceTable(table: string, columns: readonly Column[], rows: number): Promise<void> {
     await this.run(
       `CREATE OR REPLACE TABLE ${table} (${columns.map(({ name, type }) => `${name} ${type}`).join(", ")})`,
     );
     const appender = await this.#connection.createAppender(table);
     const types = columns.map(({ type }) => this.#api[type]);
-    for (let first = 0; first < rows; first += CHUNK) {
-      const values = new Array<number>(Math.min(CHUNK, rows - first)).fill(0);
+    for (let first = 0; first < rows; first += ROWS_PER_CHUNK) {
+      const values = new Array<number>(Math.min(ROWS_PER_CHUNK, rows - first)).fill(0);
       const chunk = this.#api.DuckDBDataChunk.create(types, values.length);
       columns.forEach(({ at }, i) => {
         for (let row = 0; row < values.length; row++) values[row] = at(first + row);

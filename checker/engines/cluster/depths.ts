@@ -1,12 +1,12 @@
 // Which files hold the states of each depth, and how the next depth is divided into jobs.
 import {
   BUCKETS,
-  type Expand,
-  type Input,
-  type Merge,
-  type Merged,
-  type Range,
-  type Written,
+  type ExpandJob,
+  type HalfOpenRange,
+  type JobInput,
+  type MergeJob,
+  type MergeResult,
+  type WrittenFile,
 } from "./jobs.ts";
 
 /** A merge takes about so many batches of successors, or compares them with so many batches of known states. */
@@ -14,11 +14,11 @@ const SUCCESSORS_PER_MERGE = 4;
 const KNOWN_PER_MERGE = 64;
 const BLOCKS_PER_BATCH = 4;
 
-const rowsOf = (counted: Written["buckets"]): number =>
+const sumRows = (counted: WrittenFile["buckets"]): number =>
   counted.reduce((sum, [, rows]) => sum + rows, 0);
 
 /** For each of so many equal ranges of buckets, the files that have rows in it. */
-const divided = (written: readonly Written[], parts: number): Input[] => {
+const partitionByBucket = (written: readonly WrittenFile[], parts: number): JobInput[] => {
   const inputs = Array.from({ length: parts }, () => ({ files: [] as string[], rows: 0 }));
   for (const { file, buckets } of written) {
     for (const [bucket, rows] of buckets) {
@@ -30,12 +30,12 @@ const divided = (written: readonly Written[], parts: number): Input[] => {
   return inputs;
 };
 
-export class Depths {
+export class DepthIndex {
   readonly #batch: number;
   readonly #block: number;
-  readonly #written: (readonly Written[])[] = [];
+  readonly #written: (readonly WrittenFile[])[] = [];
   /** Of the last depth: how many states each block of ids has, in order. */
-  #blocks: Merged["blocks"] = [];
+  #blocks: MergeResult["blocks"] = [];
   /** States of each depth. The last is 0 when the search is exhausted. */
   readonly sizes: number[] = [];
   states = 0;
@@ -52,10 +52,10 @@ export class Depths {
     return this.#written[depth - 1].map(({ file }) => file);
   }
 
-  expansions(witnessed: readonly boolean[]): Expand[] {
+  planExpansions(witnessed: readonly boolean[]): ExpandJob[] {
     const depth = this.sizes.length + 1;
     const files = this.filesAt(depth - 1);
-    const jobs: Expand[] = [];
+    const jobs: ExpandJob[] = [];
     let [from, rows] = [0, 0];
     this.#blocks.forEach(([block, states], i) => {
       rows += states;
@@ -74,15 +74,15 @@ export class Depths {
     return jobs;
   }
 
-  merges(written: readonly Written[]): Merge[] {
-    const [{ rows }] = divided(written, 1);
+  planMerges(written: readonly WrittenFile[]): MergeJob[] {
+    const [{ rows }] = partitionByBucket(written, 1);
     const wanted =
       Math.max(rows / SUCCESSORS_PER_MERGE, this.states / KNOWN_PER_MERGE) / this.#batch;
     const parts = Math.min(BUCKETS, 2 ** Math.ceil(Math.log2(Math.max(1, wanted))));
-    const known = divided(this.#written.flat(), parts);
-    return divided(written, parts)
-      .map((successors, i): Merge => {
-        const buckets: Range = [(i * BUCKETS) / parts, ((i + 1) * BUCKETS) / parts];
+    const known = partitionByBucket(this.#written.flat(), parts);
+    return partitionByBucket(written, parts)
+      .map((successors, i): MergeJob => {
+        const buckets: HalfOpenRange = [(i * BUCKETS) / parts, ((i + 1) * BUCKETS) / parts];
         return {
           kind: "merge",
           depth: this.sizes.length + 1,
@@ -95,7 +95,7 @@ export class Depths {
       .filter(({ successors }) => successors.rows > 0);
   }
 
-  add(merged: readonly Merged[]): void {
+  add(merged: readonly MergeResult[]): void {
     const blocks = new Map<number, number>();
     for (const one of merged) {
       for (const [block, rows] of one.blocks) blocks.set(block, (blocks.get(block) ?? 0) + rows);
@@ -105,7 +105,7 @@ export class Depths {
     this.#written.push(
       merged.flatMap(({ file, buckets }) => (buckets.length === 0 ? [] : [{ file, buckets }])),
     );
-    this.sizes.push(rowsOf(this.#blocks));
-    this.states += rowsOf(this.#blocks);
+    this.sizes.push(sumRows(this.#blocks));
+    this.states += sumRows(this.#blocks);
   }
 }

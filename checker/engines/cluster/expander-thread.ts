@@ -1,15 +1,15 @@
 // Each search has a thread of its own in a worker. It imports the spec anew, and leaves the main thread free to renew the job's lock.
 import type { Worker } from "node:worker_threads";
 import { startWorker } from "../../loader/start-worker.ts";
-import type { States, Successors } from "./jobs.ts";
-import type { Plan } from "./plan.ts";
+import type { StateBatch, SuccessorBatch } from "./jobs.ts";
+import type { ClusterPlan } from "./plan.ts";
 
 export class ExpanderThread {
   readonly #thread: Worker;
   #waiting: { resolve(answer: unknown): void; reject(error: Error): void } | undefined;
   #failure: Error | undefined;
 
-  private constructor(plan: Plan) {
+  private constructor(plan: ClusterPlan) {
     const fail = (error: Error) => {
       this.#failure ??= error;
       this.#waiting?.reject(this.#failure);
@@ -28,7 +28,7 @@ export class ExpanderThread {
       );
   }
 
-  static async start(plan: Plan): Promise<ExpanderThread> {
+  static async start(plan: ClusterPlan): Promise<ExpanderThread> {
     const thread = new ExpanderThread(plan);
     await thread.#answer();
     return thread;
@@ -41,12 +41,12 @@ export class ExpanderThread {
     });
   }
 
-  expand({ words, ids }: States, witnessed: readonly boolean[]): Promise<Successors> {
+  expand({ words, ids }: StateBatch, witnessed: readonly boolean[]): Promise<SuccessorBatch> {
     this.#thread.postMessage({ states: { words, ids }, witnessed }, [
       words.buffer as ArrayBuffer,
       ids.buffer as ArrayBuffer,
     ]);
-    return this.#answer() as Promise<Successors>;
+    return this.#answer() as Promise<SuccessorBatch>;
   }
 
   async end(): Promise<void> {

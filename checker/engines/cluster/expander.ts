@@ -2,27 +2,27 @@
 
 import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
-import { NeverCameBack, patiently, Suspended } from "../../search/patience.ts";
-import { SLICE } from "../../search/run-search.ts";
+import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/patience.ts";
+import { SLICE_MS } from "../../search/run-search.ts";
 import { PACE, type Pace } from "../compiled/kernel/pace.ts";
 import { constantMappings } from "../compiled/memo/refinement/constant-mappings.ts";
 import { RefinedStep, refinedBySteps } from "../compiled/memo/refinement/refined-by-steps.ts";
-import { Beginning, type Tell } from "../compiled/search/beginning.ts";
-import { blame } from "../compiled/search/blame.ts";
-import { cutBy, takenBy } from "../compiled/search/counted.ts";
-import { coverageOf } from "../compiled/search/coverage.ts";
+import { InitialStates, type ViolationHandler } from "../compiled/search/beginning.ts";
+import { explainError } from "../compiled/search/blame.ts";
+import { countActions, countCuts } from "../compiled/search/counted.ts";
+import { computeCoverage } from "../compiled/search/coverage.ts";
 import { Findings } from "../compiled/search/findings.ts";
-import { haltedAt } from "../compiled/search/halted.ts";
-import { listening } from "../compiled/search/listening.ts";
-import { Runs } from "../compiled/search/runs.ts";
+import { locateFailure } from "../compiled/search/halted.ts";
+import { createListener } from "../compiled/search/listening.ts";
+import { TraceReader } from "../compiled/search/runs.ts";
 import { Stepper } from "../compiled/search/stepper.ts";
 import { forget } from "../compiled/state/accessors/array-faces.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
-import type { End, Report, States, Successors } from "./jobs.ts";
+import type { BatchReport, StateBatch, SuccessorBatch, TraceEnd } from "./jobs.ts";
 
 export class Expander {
   readonly stepper: Stepper;
-  readonly #runs: Runs;
+  readonly #runs: TraceReader;
   readonly #refined: readonly RefinedStep[];
   readonly #findings = new Findings(() => []);
   readonly #witnessed = new Map<string, number>();
@@ -35,13 +35,13 @@ export class Expander {
     this.stepper = new Stepper(
       model,
       pace,
-      listening(model, { ...heard, kernel: () => this.stepper.kernel, level: () => 0 }),
+      createListener(model, { ...heard, kernel: () => this.stepper.kernel, level: () => 0 }),
     );
-    this.#runs = new Runs(this.stepper.kernel, this.stepper.layout, this.stepper.symmetry);
+    this.#runs = new TraceReader(this.stepper.kernel, this.stepper.layout, this.stepper.symmetry);
     this.#refined = RefinedStep.among(model.steps);
   }
 
-  readonly #found: Tell = (kind, property, place, state, ordinal, last) =>
+  readonly #found: ViolationHandler = (kind, property, place, state, ordinal, last) =>
     this.#findings.add({
       kind,
       property,
@@ -52,16 +52,16 @@ export class Expander {
     });
 
   /** The initial states. Only before any batch. */
-  begin(): Successors {
-    const beginning = new Beginning(this.stepper.model, this.#found);
+  initialStates(): SuccessorBatch {
+    const beginning = new InitialStates(this.stepper.model, this.#found);
     const failure = this.#failureOf(() =>
-      patiently(() => beginning.go(this.stepper, this.#refined)),
+      runWithWatchdog(() => beginning.addAll(this.stepper, this.#refined)),
     );
     return this.#successors(this.#report(beginning, failure));
   }
 
   /** After a failure the expander must not be used again. */
-  expand({ words, ids }: States, witnessed: readonly boolean[]): Successors {
+  expand({ words, ids }: StateBatch, witnessed: readonly boolean[]): SuccessorBatch {
     const { kernel, layout, model } = this.stepper;
     const width = layout.words;
     this.#ids = ids;
@@ -74,25 +74,27 @@ export class Expander {
     this.#findings.restore({ told: 0, found: [] });
     this.#witnessed.clear();
     const slice = () => {
-      const until = performance.now() + SLICE;
+      const until = performance.now() + SLICE_MS;
       do this.stepper.expand(ids.length);
       while (kernel.head < ids.length && performance.now() < until);
     };
     const failure = this.#failureOf(() => {
-      while (kernel.head < ids.length) patiently(slice);
+      while (kernel.head < ids.length) runWithWatchdog(slice);
     });
-    return this.#successors(this.#report({ dealt: 0, cut: model.within.map(() => 0) }, failure));
-  }
-
-  /** The run along these states. Its last step violates the step property, if one is named. */
-  runOf(states: readonly Int32Array[], violated?: string): PlainState[] {
-    return (
-      this.stepper.symmetry?.run(states, violated) ??
-      states.map((words) => this.#runs.decoded(words))
+    return this.#successors(
+      this.#report({ processed: 0, cut: model.within.map(() => 0) }, failure),
     );
   }
 
-  #failureOf(work: () => void): Report["failure"] {
+  /** The run along these states. Its last step violates the step property, if one is named. */
+  decodeTrace(states: readonly Int32Array[], violated?: string): PlainState[] {
+    return (
+      this.stepper.symmetry?.concretize(states, violated) ??
+      states.map((words) => this.#runs.decode(words))
+    );
+  }
+
+  #failureOf(work: () => void): BatchReport["failure"] {
     try {
       work();
       return undefined;
@@ -104,22 +106,25 @@ export class Expander {
       const end = isExpanded
         ? { id: this.#ids[kernel.head] }
         : { id: -1, last: [...kernel.words()] };
-      const { place, state } = haltedAt(model, kernel, this.#runs, isExpanded);
-      if (error instanceof NeverCameBack) return { ...end, message: `${place} ${error.message}` };
-      return { ...end, message: blame(error, model, place, state(), isExpanded).message };
+      const { name: place, state } = locateFailure(model, kernel, this.#runs, isExpanded);
+      if (error instanceof WatchdogTimeout) return { ...end, message: `${place} ${error.message}` };
+      return { ...end, message: explainError(error, model, place, state(), isExpanded).message };
     }
   }
 
-  #endAt(state: number, last?: readonly number[]): End {
+  #endAt(state: number, last?: readonly number[]): TraceEnd {
     const { kernel } = this.stepper;
     if (state < this.#ids.length) return { id: this.#ids[state] ?? -1, ...(last && { last }) };
     kernel.load(state);
     return { last: [...kernel.words()], id: this.#ids[kernel.parentOf(state)] ?? -1 };
   }
 
-  #report(initial: Pick<Beginning, "dealt" | "cut">, failure: Report["failure"]): Report {
+  #report(
+    initial: Pick<InitialStates, "dealt" | "cut">,
+    failure: BatchReport["failure"],
+  ): BatchReport {
     const { model, layout, kernel, view, sampled } = this.stepper;
-    const violations = [...this.#findings.saved(Number.POSITIVE_INFINITY).found]
+    const violations = [...this.#findings.save(Number.POSITIVE_INFINITY).found]
       .sort(({ order: a }, { order: b }) => a[0] - b[0] || a[1] - b[1] || a[2] - b[2])
       .map(({ kind, property, state, last }) => ({ kind, property, ...this.#endAt(state, last) }));
     const witnesses = [...this.#witnessed].map(([property, at]) => ({
@@ -128,20 +133,26 @@ export class Expander {
       ...this.#endAt(at),
     }));
     const report = {
-      generated: [...kernel.taken, ...kernel.allowCut].reduce((sum, n) => sum + n, initial.dealt),
-      taken: takenBy(model, kernel),
-      cut: cutBy(model, kernel, initial.cut),
+      generated: [...kernel.taken, ...kernel.allowCut].reduce(
+        (sum, n) => sum + n,
+        initial.processed,
+      ),
+      taken: countActions(model, kernel),
+      cut: countCuts(model, kernel, initial.cut),
       found: [...violations, ...witnesses],
-      falsified: conditionsOf(model).filter((_, i) => kernel.falsified[i] === 1),
+      falsified: listConditions(model).filter((_, i) => kernel.falsified[i] === 1),
       sampled,
     };
     if (failure !== undefined) return { ...report, failure };
     if (kernel.count === 0) return report;
     const mappingsNeverChanged = constantMappings(this.#refined, kernel, view);
-    return { ...report, coverage: { ...coverageOf(model, layout, kernel), mappingsNeverChanged } };
+    return {
+      ...report,
+      coverage: { ...computeCoverage(model, layout, kernel), mappingsNeverChanged },
+    };
   }
 
-  #successors(report: Report): Successors {
+  #successors(report: BatchReport): SuccessorBatch {
     const { kernel, layout } = this.stepper;
     const [first, width] = [this.#ids.length, layout.words];
     const parents = new Float64Array(kernel.count - first);
@@ -156,7 +167,7 @@ export class Expander {
 }
 
 /** `action` or `action.condition`, in declared order. */
-export const conditionsOf = ({ actions }: Model): string[] =>
+export const listConditions = ({ actions }: Model): string[] =>
   actions.flatMap(({ name, conditions }) =>
     conditions.map((one) => (one.name === undefined ? name : `${name}.${one.name}`)),
   );

@@ -1,22 +1,22 @@
 // The coordinator's end of the queue. It asks for answers and does not wait for events, so it also notices a job that Redis has lost.
 import { setTimeout as sleep } from "node:timers/promises";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Answer, Dispatch, Job } from "./jobs.ts";
-import { bullMq } from "./peers.ts";
-import { connectTo, QUEUE, type Queued, redactRedisError } from "./redis.ts";
+import type { Dispatch, Job, JobResult } from "./jobs.ts";
+import { importBullMq } from "./peers.ts";
+import { connectToRedis, QUEUE_NAME, type QueuedJob, redactRedisError } from "./redis.ts";
 
 /** What a killed coordinator leaves behind is dropped after a day. */
-const KEPT = { age: 24 * 60 * 60 };
-const OPTIONS = {
+const RETENTION = { age: 24 * 60 * 60 };
+const JOB_OPTIONS = {
   attempts: 4,
   backoff: { type: "exponential", delay: 250 },
-  removeOnComplete: KEPT,
-  removeOnFail: KEPT,
+  removeOnComplete: RETENTION,
+  removeOnFail: RETENTION,
 };
 /** Milliseconds. */
-const LONGEST_PAUSE = 100;
-const UNTIL_NOTICE = 3_000;
-const TO_CLEAN_UP = 2_000;
+const MAX_POLL_INTERVAL_MS = 100;
+const NO_WORKER_NOTICE_MS = 3_000;
+const CLEANUP_TIMEOUT_MS = 2_000;
 
 export interface JobQueue {
   /** Throws the signal's reason as soon as that is aborted. */
@@ -30,10 +30,10 @@ export const openQueue = async (
   signal: AbortSignal,
   say: (line: string) => void,
 ): Promise<JobQueue> => {
-  const { Queue } = await bullMq();
-  const connection = await connectTo(address, say);
+  const { Queue } = await importBullMq();
+  const connection = await connectToRedis(address, say);
   // The connection says itself when it is lost.
-  const queue = new Queue<Queued>(QUEUE, { connection }).on("error", () => {});
+  const queue = new Queue<QueuedJob>(QUEUE_NAME, { connection }).on("error", () => {});
   const open = new Map<string, Job>();
   let made = 0;
 
@@ -43,12 +43,12 @@ export const openQueue = async (
       [...open].map(([jobId, job]) => ({
         name: job.kind,
         data: { search, job },
-        opts: { ...OPTIONS, jobId },
+        opts: { ...JOB_OPTIONS, jobId },
       })),
     );
 
   const answerTo = async (id: string): Promise<unknown> => {
-    for (let waited = 0, notice = UNTIL_NOTICE; ; ) {
+    for (let waited = 0, notice = NO_WORKER_NOTICE_MS; ; ) {
       const job = await queue.getJob(id);
       signal.throwIfAborted();
       if (job === undefined) await offer();
@@ -60,20 +60,20 @@ export const openQueue = async (
         const isAlone = (await queue.getWorkersCount().catch(() => undefined)) === 0;
         if (isAlone)
           say("waiting for a worker: start quorate worker with the same --cluster and --store");
-        notice = isAlone ? Number.POSITIVE_INFINITY : notice + UNTIL_NOTICE;
+        notice = isAlone ? Number.POSITIVE_INFINITY : notice + NO_WORKER_NOTICE_MS;
       }
-      const pause = Math.min(LONGEST_PAUSE, 5 + waited / 8);
+      const pause = Math.min(MAX_POLL_INTERVAL_MS, 5 + waited / 8);
       await sleep(pause);
       waited += pause;
     }
   };
 
-  const answers = async <J extends Job>(jobs: readonly J[]): Promise<Answer<J>[]> => {
+  const answers = async <J extends Job>(jobs: readonly J[]): Promise<JobResult<J>[]> => {
     for (const job of jobs) open.set(`${search}-${made++}`, job);
     await offer();
-    const all: Answer<J>[] = [];
+    const all: JobResult<J>[] = [];
     for (const id of open.keys()) {
-      all.push((await answerTo(id)) as Answer<J>);
+      all.push((await answerTo(id)) as JobResult<J>);
       open.delete(id);
       await queue.remove(id);
     }
@@ -96,7 +96,10 @@ export const openQueue = async (
       const cleaned = Promise.allSettled([...open.keys()].map((id) => queue.remove(id))).then(() =>
         queue.close(),
       );
-      await Promise.race([cleaned.catch(() => {}), sleep(TO_CLEAN_UP, undefined, { ref: false })]);
+      await Promise.race([
+        cleaned.catch(() => {}),
+        sleep(CLEANUP_TIMEOUT_MS, undefined, { ref: false }),
+      ]);
       connection.disconnect();
     },
   };

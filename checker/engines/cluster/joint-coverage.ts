@@ -1,5 +1,5 @@
-import type { Coverage } from "../../search/search.ts";
-import type { Report } from "./jobs.ts";
+import type { SearchCoverage } from "../../search/search.ts";
+import type { BatchReport } from "./jobs.ts";
 
 /**
  * What no batch has exercised. A batch sees both ends of its steps, and one batch sees all initial states: so what changes within
@@ -8,9 +8,9 @@ import type { Report } from "./jobs.ts";
 export class JointCoverage {
   readonly #held = new Set<string>();
   readonly #falsified = new Set<string>();
-  #never: Omit<Coverage, "guardsAlwaysTrue"> | undefined;
+  #never: Omit<SearchCoverage, "guardsAlwaysTrue"> | undefined;
 
-  add({ coverage, falsified }: Report): void {
+  add({ coverage, falsified }: BatchReport): void {
     if (coverage === undefined) return;
     for (const name of coverage.guardsAlwaysTrue) this.#held.add(name);
     for (const name of falsified) this.#falsified.add(name);
@@ -26,7 +26,7 @@ export class JointCoverage {
   }
 
   /** Once there is a state. */
-  of(conditions: readonly string[]): Coverage {
+  build(conditions: readonly string[]): SearchCoverage {
     return {
       guardsAlwaysTrue: conditions.filter(
         (name) => this.#held.has(name) && !this.#falsified.has(name),

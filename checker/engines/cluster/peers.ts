@@ -6,7 +6,7 @@ export type { Redis, RedisOptions } from "ioredis";
 
 export type DuckDb = typeof import("@duckdb/node-api");
 
-export const peer = async <T>(name: string, load: () => Promise<T>): Promise<T> => {
+export const importPeer = async <T>(name: string, load: () => Promise<T>): Promise<T> => {
   try {
     return await load();
   } catch (cause) {
@@ -22,9 +22,9 @@ export const peer = async <T>(name: string, load: () => Promise<T>): Promise<T> 
   }
 };
 
-export const duckDb = (): Promise<DuckDb> =>
-  peer("@duckdb/node-api", () => import("@duckdb/node-api"));
-export const bullMq = (): Promise<typeof import("bullmq")> =>
-  peer("bullmq", () => import("bullmq"));
-export const ioRedis = (): Promise<Pick<typeof import("ioredis"), "Redis">> =>
-  peer("ioredis", () => import("ioredis"));
+export const importDuckDb = (): Promise<DuckDb> =>
+  importPeer("@duckdb/node-api", () => import("@duckdb/node-api"));
+export const importBullMq = (): Promise<typeof import("bullmq")> =>
+  importPeer("bullmq", () => import("bullmq"));
+export const importIoRedis = (): Promise<Pick<typeof import("ioredis"), "Redis">> =>
+  importPeer("ioredis", () => import("ioredis"));

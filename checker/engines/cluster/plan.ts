@@ -20,7 +20,7 @@ import type { CheckOptions } from "../../result.ts";
 import { layoutOf } from "../compiled/state/encoding/layout.ts";
 import { fingerprintOf } from "../compiled/state/fingerprint.ts";
 
-export interface Plan {
+export interface ClusterPlan {
   readonly where: Whereabouts;
   /** The module, from the coordinator's working folder. */
   readonly path: string;
@@ -34,7 +34,7 @@ export interface Plan {
 }
 
 /** Of the model's outline, and of the text of its module and of the engine, with what these import by relative paths. */
-const digestOf = (model: Model, module: string): string => {
+const computeDigest = (model: Model, module: string): string => {
   const hash = createHash("sha256").update(fingerprintOf(model, layoutOf(model.variables)));
   const engine = import.meta.url.replace(/plan(\.\w+)$/, "cluster-search$1");
   for (const url of [module, engine])
@@ -42,7 +42,7 @@ const digestOf = (model: Model, module: string): string => {
   return hash.digest("hex");
 };
 
-export const planOf = (model: Model, { properties, symmetry }: CheckOptions): Plan => {
+export const createPlan = (model: Model, { properties, symmetry }: CheckOptions): ClusterPlan => {
   const where = whereaboutsOf(model.instance);
   if (where === undefined)
     throw new SpecError(
@@ -55,22 +55,30 @@ export const planOf = (model: Model, { properties, symmetry }: CheckOptions): Pl
   const path = relative(process.cwd(), fileURLToPath(where.module));
   const stamp = stampSpec(model);
   const width = layoutOf(model.variables).words;
-  return { where, path, properties, symmetry, width, digest: digestOf(model, where.module), stamp };
+  return {
+    where,
+    path,
+    properties,
+    symmetry,
+    width,
+    digest: computeDigest(model, where.module),
+    stamp,
+  };
 };
 
 /** The model of a plan, from this machine's files. Throws if these are not the coordinator's. */
-export const modelBy = async ({
+export const loadPlannedModel = async ({
   where,
   path,
   properties,
   symmetry,
   digest,
   stamp,
-}: Plan): Promise<Model> => {
+}: ClusterPlan): Promise<Model> => {
   const module = existsSync(path) ? pathToFileURL(resolve(path)).href : where.module;
   const model = modelOf(await instanceAt({ ...where, module }), properties, symmetry);
   const difference = compareWithStamp(model, stamp);
-  if (digestOf(model, module) !== digest)
+  if (computeDigest(model, module) !== digest)
     throw new Error(
       `its ${path}, a file that this imports, or its Quorate differs from the coordinator's. Give every machine the same files.`,
     );
@@ -82,10 +90,10 @@ export const modelBy = async ({
 };
 
 /** Not as JSON, which would change constants such as Infinity. */
-export const writePlan = (folder: string, plan: Plan): Promise<void> =>
+export const writePlan = (folder: string, plan: ClusterPlan): Promise<void> =>
   writeFile(join(folder, "plan"), serialize(plan));
 
-export const readPlan = async (folder: string): Promise<Plan> => {
+export const readPlan = async (folder: string): Promise<ClusterPlan> => {
   const bytes = await readFile(join(folder, "plan")).catch(({ code }: NodeJS.ErrnoException) => {
     throw new Error(
       `it cannot read ${folder} (${code}). --store must be the same shared folder on every machine.`,

@@ -19,15 +19,15 @@ export const parseRedisAddress = (address: string): RedisAddress => {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   // An unescaped `?` or `#` in a password ends the URL's host early, and the start of the password would be taken for the port.
   if (url === undefined || !isRedisUrl(url) || url.hash !== "" || url.search.includes("@"))
-    throw invalidAddress();
+    throw createAddressError();
   const { family, db, username, password, ...others } = Object.fromEntries(url.searchParams);
   const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
   const options: RedisAddress["options"] = {
     ...others,
     host,
     port: url.port === "" ? DEFAULT_PORT : Number(url.port),
-    username: decode(url.username) || (username ?? ""),
-    password: decode(url.password) || (password ?? ""),
+    username: percentDecode(url.username) || (username ?? ""),
+    password: percentDecode(url.password) || (password ?? ""),
     db: Number(url.pathname.slice(1) || (db ?? 0)),
   };
   if (family !== undefined) options.family = Number(family);
@@ -46,15 +46,15 @@ export const hidePassword = (message: string, address: string): string => {
 const isRedisUrl = ({ protocol, hostname, pathname }: URL): boolean =>
   /^rediss?:$/.test(protocol) && hostname !== "" && /^(\/\d*)?$/.test(pathname);
 
-const decode = (text: string): string => {
+const percentDecode = (text: string): string => {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw invalidAddress();
+    throw createAddressError();
   }
 };
 
-const invalidAddress = (): SpecError =>
+const createAddressError = (): SpecError =>
   new SpecError(
     "the cluster is no address of Redis. Write redis://HOST:PORT, or rediss://USER:PASSWORD@HOST:PORT/NUMBER. " +
       "Percent-encode the characters / ? # @ % in a password.",

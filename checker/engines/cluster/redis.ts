@@ -1,12 +1,12 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Job } from "./jobs.ts";
-import { ioRedis, type Redis } from "./peers.ts";
+import { importIoRedis, type Redis } from "./peers.ts";
 import { hidePassword, parseRedisAddress } from "./redis-address.ts";
 
 /** The number is the version of the jobs and of the store. */
-export const QUEUE = "quorate-1";
+export const QUEUE_NAME = "quorate-1";
 
-export interface Queued {
+export interface QueuedJob {
   /** The name of the search's folder in the store. */
   readonly search: string;
   readonly job: Job;
@@ -20,19 +20,22 @@ export const redactRedisError = (error: unknown, address: string): SpecError =>
         `a request to Redis failed: ${hidePassword(error instanceof Error ? error.message : String(error), address)}`,
       );
 
-const SECONDS_TO_CONNECT = 10;
+const CONNECT_TIMEOUT_SECONDS = 10;
 
 /** Throws if Redis does not answer now. Later it connects again for as long as it takes. No message has the password. */
-export const connectTo = async (address: string, say: (line: string) => void): Promise<Redis> => {
+export const connectToRedis = async (
+  address: string,
+  say: (line: string) => void,
+): Promise<Redis> => {
   const { label, options } = parseRedisAddress(address);
-  const redis = new (await ioRedis()).Redis({ ...options, maxRetriesPerRequest: null });
+  const redis = new (await importIoRedis()).Redis({ ...options, maxRetriesPerRequest: null });
   let timer: NodeJS.Timeout | undefined;
   try {
     await new Promise((resolve, reject) => {
       redis.once("ready", resolve).on("error", reject);
       timer = setTimeout(
-        () => reject(new Error(`no answer in ${SECONDS_TO_CONNECT} seconds`)),
-        SECONDS_TO_CONNECT * 1_000,
+        () => reject(new Error(`no answer in ${CONNECT_TIMEOUT_SECONDS} seconds`)),
+        CONNECT_TIMEOUT_SECONDS * 1_000,
       );
     });
   } catch (error) {

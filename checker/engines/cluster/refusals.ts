@@ -5,10 +5,10 @@ import type { Model } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import type { CheckOptions, ClusterOptions } from "../../result.ts";
 
-const MEMBERS = membersOf<ClusterOptions>({ redis: true, store: true, onNotice: true });
+const CLUSTER_OPTIONS = membersOf<ClusterOptions>({ redis: true, store: true, onNotice: true });
 
 /** Refuses what a cluster cannot do, before anything is started. */
-export const refuseForCluster = (
+export const validateClusterOptions = (
   model: Model,
   cluster: ClusterOptions,
   options: CheckOptions,
@@ -17,7 +17,7 @@ export const refuseForCluster = (
     throw new SpecError(
       'a cluster needs an address and a folder: { redis: "redis://HOST:PORT", store: "DIR" }.',
     );
-  refuseUnknown("the options of a cluster", cluster, MEMBERS);
+  refuseUnknown("the options of a cluster", cluster, CLUSTER_OPTIONS);
   const { engine, workers = 1, memory } = options;
   if (engine === "reference")
     throw new SpecError("a cluster cannot use the reference engine. Leave out the engine.");
@@ -32,10 +32,10 @@ export const refuseForCluster = (
   for (const option of ["checkpoint", "compress", "hash", "profile"] as const)
     if (options[option])
       throw new SpecError(`a cluster cannot be combined with ${option}. Leave out one of them.`);
-  if (hasLiveness(model)) throw noLiveness(model);
+  if (hasLiveness(model)) throw createLivenessError(model);
 };
 
-const noLiveness = (model: Model): SpecError => {
+const createLivenessError = (model: Model): SpecError => {
   const { target, invariants, steps, refinements, fairRefinements, witnesses, deadlock } = model;
   const refused = livenessNames(model).join(", ");
   const safetyOnly = refinements.filter((refinement) => !fairRefinements.includes(refinement));

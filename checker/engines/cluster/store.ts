@@ -7,26 +7,26 @@ import { hashOfWords } from "../compiled/state/encoding/hash-of-words.ts";
 import type { Column, Database } from "./database.ts";
 import {
   BUCKETS,
+  type HalfOpenRange,
   IDS_PER_BATCH,
-  type Input,
-  type Merge,
-  type Merged,
-  type Range,
-  type States,
-  type Successors,
-  type Written,
+  type JobInput,
+  type MergeJob,
+  type MergeResult,
+  type StateBatch,
+  type SuccessorBatch,
+  type WrittenFile,
 } from "./jobs.ts";
 
-const FILE = /^(states|successors)-\d+\/[\da-f-]+\.parquet$/;
+const FILE_PATTERN = /^(states|successors)-\d+\/[\da-f-]+\.parquet$/;
 /** Small row groups let a job skip most of a file. */
-const FORMAT =
+const PARQUET_OPTIONS =
   "FORMAT parquet, COMPRESSION zstd, COMPRESSION_LEVEL 1, PARQUET_VERSION v2, ROW_GROUP_SIZE 16384";
 
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
-const within = (column: string, [from, to]: Range): string =>
+const sqlString = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+const sqlInRange = (column: string, [from, to]: HalfOpenRange): string =>
   `${column} >= ${Number(from)} AND ${column} < ${Number(to)}`;
 
-export class Store {
+export class ParquetStore {
   readonly #database: Database;
   readonly #folder: string;
   /** A column for each word of a state. */
@@ -53,9 +53,12 @@ export class Store {
   }
 
   /** In the order of their ids. */
-  async read({ files, rows }: Input, range: Range): Promise<States & Pick<Successors, "parents">> {
-    const [ids, parents, buckets, ...columns] = await this.#database.columns(
-      `SELECT id::DOUBLE, parent::DOUBLE, bucket, ${this.#words} FROM ${this.#scan(files)} WHERE ${within("id", range)} ORDER BY id`,
+  async read(
+    { files, rows }: JobInput,
+    range: HalfOpenRange,
+  ): Promise<StateBatch & Pick<SuccessorBatch, "parents">> {
+    const [ids, parents, buckets, ...columns] = await this.#database.queryColumns(
+      `SELECT id::DOUBLE, parent::DOUBLE, bucket, ${this.#words} FROM ${this.#scan(files)} WHERE ${sqlInRange("id", range)} ORDER BY id`,
     );
     this.#expect(rows, ids.length);
     const words = new Int32Array(rows * columns.length);
@@ -67,7 +70,11 @@ export class Store {
     return { words, ids, parents };
   }
 
-  async write(depth: number, batch: number, { words, parents }: Successors): Promise<Written> {
+  async write(
+    depth: number,
+    batch: number,
+    { words, parents }: SuccessorBatch,
+  ): Promise<WrittenFile> {
     const width = this.#words.length;
     const columns: Column[] = [
       { name: "id", type: "DOUBLE", at: (row) => batch * IDS_PER_BATCH + row },
@@ -77,17 +84,17 @@ export class Store {
         (name, i): Column => ({ name, type: "INTEGER", at: (row) => words[row * width + i] }),
       ),
     ];
-    await this.#database.fill("found", columns, parents.length);
+    await this.#database.replaceTable("found", columns, parents.length);
     const { file } = await this.#save(`successors-${depth}`, "bucket");
     return { file, buckets: await this.#counted("bucket") };
   }
 
   /** States are compared word by word. Of equal successors the one with the least id also has the least parent. */
-  async merge({ depth, buckets, successors, known, block }: Merge): Promise<Merged> {
-    const rowsOf = ({ files }: Input) =>
-      `(FROM ${this.#scan(files)} WHERE ${within("bucket", buckets)})`;
+  async merge({ depth, buckets, successors, known, block }: MergeJob): Promise<MergeResult> {
+    const rowsOf = ({ files }: JobInput) =>
+      `(FROM ${this.#scan(files)} WHERE ${sqlInRange("bucket", buckets)})`;
     for (const input of known.rows === 0 ? [successors] : [successors, known]) {
-      const [[rows]] = await this.#database.columns(
+      const [[rows]] = await this.#database.queryColumns(
         `SELECT count(*)::DOUBLE FROM ${rowsOf(input)}`,
       );
       this.#expect(input.rows, rows);
@@ -104,7 +111,7 @@ export class Store {
   }
 
   async #counted(by: string): Promise<[number, number][]> {
-    const [keys, rows] = await this.#database.columns(
+    const [keys, rows] = await this.#database.queryColumns(
       `SELECT (${by})::DOUBLE, count(*)::DOUBLE FROM found GROUP BY ALL`,
     );
     return Array.from(keys, (key, i) => [key, rows[i]]);
@@ -116,7 +123,9 @@ export class Store {
   ): Promise<{ readonly file: string; readonly bytes: number }> {
     const file = `${folder}/${randomUUID()}.parquet`;
     const rows = `SELECT id::BIGINT AS id, parent::BIGINT AS parent, bucket, ${this.#words} FROM found ORDER BY ${order}`;
-    await this.#database.run(`COPY (${rows}) TO ${literal(this.#path(file))} (${FORMAT})`);
+    await this.#database.run(
+      `COPY (${rows}) TO ${sqlString(this.#path(file))} (${PARQUET_OPTIONS})`,
+    );
     // The machine may fail once it has answered.
     const handle = await open(this.#path(file), "r+");
     try {
@@ -129,12 +138,12 @@ export class Store {
 
   /** DuckDB reads a path as a pattern, and a folder `name=value` as a column. */
   #scan(files: readonly string[]): string {
-    const patterns = files.map((file) => literal(this.#path(file).replace(/[*?[]/g, "[$&]")));
+    const patterns = files.map((file) => sqlString(this.#path(file).replace(/[*?[]/g, "[$&]")));
     return `read_parquet([${patterns}], hive_partitioning = false)`;
   }
 
   #path(file: string): string {
-    if (!FILE.test(file)) throw new Error(`${JSON.stringify(file)} is no file of a search`);
+    if (!FILE_PATTERN.test(file)) throw new Error(`${JSON.stringify(file)} is no file of a search`);
     return join(this.#folder, file);
   }
 

@@ -2,38 +2,41 @@
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { Database } from "./database.ts";
-import { doJob } from "./do-job.ts";
+import { runJob } from "./do-job.ts";
 import { ExpanderThread } from "./expander-thread.ts";
-import type { Answer, Job } from "./jobs.ts";
-import { bullMq } from "./peers.ts";
+import type { Job, JobResult } from "./jobs.ts";
+import { importBullMq } from "./peers.ts";
 import { readPlan } from "./plan.ts";
-import { connectTo, QUEUE, type Queued, redactRedisError } from "./redis.ts";
-import { Store } from "./store.ts";
+import { connectToRedis, QUEUE_NAME, type QueuedJob, redactRedisError } from "./redis.ts";
+import { ParquetStore } from "./store.ts";
 
 /** The job of a dead worker is handed out again when its lock has run out. One that kills every worker fails in the end. */
-const LOCKS = { lockDuration: 10_000, stalledInterval: 2_500, maxStalledCount: 10 };
+const LOCK_OPTIONS = { lockDuration: 10_000, stalledInterval: 2_500, maxStalledCount: 10 };
 /** So many searches keep their threads. */
-const MOST_SEARCHES = 2;
+const MAX_OPEN_SEARCHES = 2;
 
-export interface WorkOptions {
+export interface ClusterWorkerOptions {
   readonly redis: string;
   readonly store: string;
   /** MiB for DuckDB. */
   readonly memory: number | undefined;
-  say(line: string): void;
+  log(line: string): void;
 }
 
 /** Gives what ends the worker, after the job at hand. */
-export const startWorker = async ({
+export const startClusterWorker = async ({
   redis,
   store,
   memory,
-  say,
-}: WorkOptions): Promise<() => Promise<void>> => {
-  const { Worker } = await bullMq();
+  log: say,
+}: ClusterWorkerOptions): Promise<() => Promise<void>> => {
+  const { Worker } = await importBullMq();
   const database = await Database.open(memory);
-  const connection = await connectTo(redis, say);
-  const searches = new Map<string, { readonly files: Store; readonly thread: ExpanderThread }>();
+  const connection = await connectToRedis(redis, say);
+  const searches = new Map<
+    string,
+    { readonly files: ParquetStore; readonly thread: ExpanderThread }
+  >();
 
   const leave = async (search: string): Promise<void> => {
     await searches.get(search)?.thread.end();
@@ -45,19 +48,19 @@ export const startWorker = async ({
       throw new Error(`${JSON.stringify(search)} is no name of a search`);
     const folder = resolve(store, search);
     const plan = await readPlan(folder);
-    if (searches.size >= MOST_SEARCHES) await leave([...searches.keys()][0]);
+    if (searches.size >= MAX_OPEN_SEARCHES) await leave([...searches.keys()][0]);
     searches.set(search, {
-      files: new Store(database, folder, plan.width),
+      files: new ParquetStore(database, folder, plan.width),
       thread: await ExpanderThread.start(plan),
     });
     say(`working on ${plan.where.target}`);
   };
 
-  const take = async ({ search, job }: Queued): Promise<Answer<Job>> => {
+  const take = async ({ search, job }: QueuedJob): Promise<JobResult<Job>> => {
     try {
       if (!searches.has(search)) await join(search);
       const { files, thread } = searches.get(search)!;
-      const answer = await doJob(job, files, thread);
+      const answer = await runJob(job, files, thread);
       if ("report" in answer && answer.report.failure !== undefined) await leave(search);
       return answer;
     } catch (error) {
@@ -68,7 +71,10 @@ export const startWorker = async ({
     }
   };
 
-  const worker = new Worker<Queued>(QUEUE, ({ data }) => take(data), { connection, ...LOCKS });
+  const worker = new Worker<QueuedJob>(QUEUE_NAME, ({ data }) => take(data), {
+    connection,
+    ...LOCK_OPTIONS,
+  });
   worker.on("error", (error) => {
     if (connection.status === "ready") say(redactRedisError(error, redis).message);
   });

@@ -7,7 +7,7 @@ import { Unproven } from "./unproven.ts";
 
 export type Assignment = readonly [cell: number, value: number];
 
-export interface Outcome {
+export interface CaseOutcome {
   /** A step is enabled, a property is violated, a witness is reached; or there is an error. */
   readonly isActive: boolean;
   /** In the order of the cells. */
@@ -17,45 +17,48 @@ export interface Outcome {
   readonly failure?: { readonly error: unknown };
 }
 
-export const INACTIVE: Outcome = { isActive: false, writes: [] };
-export const ACTIVE: Outcome = { isActive: true, writes: [] };
+export const INACTIVE: CaseOutcome = { isActive: false, writes: [] };
+export const ACTIVE: CaseOutcome = { isActive: true, writes: [] };
 
 /** Runs on the words at hand, and leaves them as they were. The outcome depends on the cells that are read, and on no other. */
-export type Run = () => { readonly reads: readonly number[]; readonly outcome: Outcome };
+export type CaseEvaluation = () => {
+  readonly reads: readonly number[];
+  readonly outcome: CaseOutcome;
+};
 
 interface Branch {
   readonly cell: number;
-  readonly next: Node[];
+  readonly next: CaseNode[];
 }
-type Node = Branch | Outcome;
+type CaseNode = Branch | CaseOutcome;
 
 /** A run that reads much counts as several, so that the budget bounds memory and time. */
 const BRANCHES_PER_RUN = 4;
 const READS_PER_RUN = 32;
 
 /** How many more runs a proof may take, and until when, by `performance.now`. */
-export interface Budget {
+export interface ProofBudget {
   runs: number;
   readonly until: number;
 }
 
-export class Cases {
+export class CaseTree {
   readonly name: string;
   readonly #cells: Cells;
-  readonly #run: Run;
-  #top: Node | undefined;
+  readonly #run: CaseEvaluation;
+  #top: CaseNode | undefined;
 
-  constructor(name: string, cells: Cells, run: Run) {
+  constructor(name: string, cells: Cells, run: CaseEvaluation) {
     this.name = name;
     this.#cells = cells;
     this.#run = run;
   }
 
   /** Adds the cases of all values that are known by now. False if the budget does not suffice. */
-  complete(budget: Budget): boolean {
+  complete(budget: ProofBudget): boolean {
     const { all } = this.#cells;
     const path: number[] = [];
-    const grow = (known: Node | undefined): Node => {
+    const grow = (known: CaseNode | undefined): CaseNode => {
       const node = known ?? this.#learn(path, budget);
       if (!("cell" in node)) return node;
       path.push(node.cell);
@@ -71,7 +74,7 @@ export class Cases {
     return budget.runs >= 0;
   }
 
-  #learn(path: readonly number[], budget: Budget): Node {
+  #learn(path: readonly number[], budget: ProofBudget): CaseNode {
     const { all } = this.#cells;
     if (performance.now() > budget.until)
       throw new Unproven("the proof needs more than half of the time limit");
@@ -84,15 +87,15 @@ export class Cases {
     );
     if (path.some((cell, i) => cells[i] !== cell))
       throw new Unproven(`${this.name} depends on more than the state`);
-    return cells.slice(path.length).reduceRight<Node>((below, cell) => {
-      const next: Node[] = [];
+    return cells.slice(path.length).reduceRight<CaseNode>((below, cell) => {
+      const next: CaseNode[] = [];
       next[all[cell % all.length].read(cell < all.length ? CURRENT : BEFORE)] = below;
       return { cell, next };
     }, outcome);
   }
 
   /** The outcome where the cells have these values. The cells that decide it are added to `reads`. */
-  at(values: Int32Array, reads?: number[]): Outcome {
+  at(values: Int32Array, reads?: number[]): CaseOutcome {
     let node = this.#top!;
     while ("cell" in node) {
       reads?.push(node.cell);
@@ -102,9 +105,9 @@ export class Cases {
   }
 
   /** Shows every case: the values that are read, by cell, and the outcome. */
-  each(see: (read: ReadonlyMap<number, number>, outcome: Outcome) => void): void {
+  each(see: (read: ReadonlyMap<number, number>, outcome: CaseOutcome) => void): void {
     const read = new Map<number, number>();
-    const visit = (node: Node): void => {
+    const visit = (node: CaseNode): void => {
       if (!("cell" in node)) return see(read, node);
       node.next.forEach((next, value) => {
         read.set(node.cell, value);

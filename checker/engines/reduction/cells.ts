@@ -7,7 +7,7 @@ import type { Bits } from "../compiled/state/tracer.ts";
 import { Unproven } from "./unproven.ts";
 
 /** Past this a proof hardly ever ends, so it is given up early. */
-const MOST_VALUES = 4_096;
+const MAX_CELL_VALUES = 4_096;
 
 /** Its values are numbered in the order in which they are found. */
 export class Cell {
@@ -33,8 +33,10 @@ export class Cell {
       parts.length === 1 ? words[parts[0].word] & parts[0].mask : this.#bits(words).join();
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
-    if (this.size === MOST_VALUES)
-      throw new Unproven(`a network, a list or a value can be in more than ${MOST_VALUES} states`);
+    if (this.size === MAX_CELL_VALUES)
+      throw new Unproven(
+        `a network, a list or a value can be in more than ${MAX_CELL_VALUES} states`,
+      );
     this.#numbers.set(key, this.size);
     return this.#values.push(this.#bits(words)) - 1;
   }
@@ -51,14 +53,14 @@ export class Cell {
   }
 }
 
-const fieldsOf = (place: Place): (readonly Field[])[] => {
+const splitIntoCells = (place: Place): (readonly Field[])[] => {
   switch (place.kind) {
     case "value":
       return [place.fields];
     case "record":
-      return place.fields.flatMap(fieldsOf);
+      return place.fields.flatMap(splitIntoCells);
     case "map":
-      return place.items.flatMap(fieldsOf);
+      return place.items.flatMap(splitIntoCells);
     case "array":
       return place.length === undefined
         ? [...place.items]
@@ -81,7 +83,7 @@ export class Cells {
   readonly #byWord: { readonly cell: number; readonly mask: number }[][];
 
   constructor({ root, words }: Layout) {
-    this.all = fieldsOf(root)
+    this.all = splitIntoCells(root)
       .sort((one, other) => one.length - other.length)
       .map((fields) => new Cell(fields));
     this.#byWord = Array.from({ length: words }, () => []);
@@ -103,7 +105,7 @@ export class Cells {
   }
 
   /** The cells that decide what was read in the words of both states, in the order of reading. */
-  deciding(reads: readonly Bits[], words: Int32Array): number[] {
+  findDeciding(reads: readonly Bits[], words: Int32Array): number[] {
     const cells: number[] = [];
     for (const { word, mask, isTest } of reads) {
       for (const part of this.#byWord[word % MOST_WORDS]) {

@@ -1,12 +1,12 @@
 // Who can get into whose way, read off all cases. A member is a transition or a goal, by its index.
-import type { Cases } from "./cases.ts";
+import type { CaseTree } from "./cases.ts";
 import type { Cells } from "./cells.ts";
 
 /** Members, by cell and by its value. */
-type Table = readonly (readonly (readonly number[])[])[];
+type MemberTable = readonly (readonly (readonly number[])[])[];
 
 /** A member is active only while the cell has one of these values. */
-export interface Need {
+export interface EnablingCondition {
   readonly cell: number;
   readonly values: ReadonlySet<number>;
   /** Who can give the cell one of these values. */
@@ -15,37 +15,37 @@ export interface Need {
 
 export interface Conflicts {
   /** Who can change the cell while it has the value. */
-  readonly changers: Table;
+  readonly changers: MemberTable;
   /** Who can be active, and read or write the cell, while it has the value. */
-  readonly users: Table;
-  readonly needs: readonly (readonly Need[])[];
+  readonly users: MemberTable;
+  readonly needs: readonly (readonly EnablingCondition[])[];
 }
 
 /** Members are added in ascending order. */
-const add = (members: number[], member: number): void => {
+const addMember = (members: number[], member: number): void => {
   if (members.at(-1) !== member) members.push(member);
 };
 
-export const conflictsOf = ({ all }: Cells, members: readonly Cases[]): Conflicts => {
+export const computeConflicts = ({ all }: Cells, members: readonly CaseTree[]): Conflicts => {
   const table = () => all.map(({ size }) => Array.from({ length: size }, (): number[] => []));
   const [changers, users, providers] = [table(), table(), table()];
   members.forEach((cases, member) => {
     const write = (cell: number, from: number, to: number) => {
-      add(users[cell][from], member);
+      addMember(users[cell][from], member);
       if (from === to) return;
-      add(changers[cell][from], member);
-      add(providers[cell][to], member);
+      addMember(changers[cell][from], member);
+      addMember(providers[cell][to], member);
     };
     cases.each((read, { isActive, writes }) => {
       if (!isActive) return;
-      for (const [cell, value] of read) add(users[cell][value], member);
+      for (const [cell, value] of read) addMember(users[cell][value], member);
       for (const [cell, to] of writes)
         for (const from of read.has(cell) ? [read.get(cell)!] : users[cell].keys())
           write(cell, from, to);
     });
   });
   const needs = members.map((cases) =>
-    [...neededBy(cases)]
+    [...findRequiredValues(cases)]
       .filter(([cell, values]) => values.size < all[cell].size)
       .map(([cell, values]) => ({
         cell,
@@ -57,7 +57,7 @@ export const conflictsOf = ({ all }: Cells, members: readonly Cases[]): Conflict
 };
 
 /** The cells that every active case reads, with the values that they have there. */
-const neededBy = (cases: Cases): ReadonlyMap<number, ReadonlySet<number>> => {
+const findRequiredValues = (cases: CaseTree): ReadonlyMap<number, ReadonlySet<number>> => {
   let needed: Map<number, Set<number>> | undefined;
   cases.each((read, { isActive }) => {
     if (!isActive) return;

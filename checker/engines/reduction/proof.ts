@@ -7,36 +7,38 @@ import type { Model } from "../../model/definition/model.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
 import { layoutOf } from "../compiled/state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../compiled/state/encoding/words.ts";
-import { type Budget, Cases } from "./cases.ts";
+import { CaseTree, type ProofBudget } from "./cases.ts";
 import { Cells } from "./cells.ts";
-import { Runs } from "./runs.ts";
-import { type Transition, transitionsOf } from "./transitions.ts";
+import { CellEvaluator } from "./runs.ts";
+import { type AnalyzedTransition, createTransitionSource } from "./transitions.ts";
 import { Unproven } from "./unproven.ts";
-import { type Examine, type Visible, visibleOf } from "./visible.ts";
+import { computeVisibility, type PredicateAnalyzer, type Visibility } from "./visible.ts";
 
 export interface Proof {
   readonly cells: Cells;
   /** Without those that are never enabled. */
-  readonly transitions: readonly Transition[];
+  readonly transitions: readonly AnalyzedTransition[];
   /** Invariants and witnesses: transitions that write nothing, and are enabled in the states that are looked for. */
-  readonly goals: readonly Cases[];
-  readonly visible: Visible;
+  readonly goals: readonly CaseTree[];
+  readonly visible: Visibility;
 }
 
 /** Takes its runs from the budget. Throws Unproven if that does not suffice. */
-export const proofOf = (model: Model, budget: Budget): Proof => {
+export const buildProof = (model: Model, budget: ProofBudget): Proof => {
   const layout = layoutOf(model.variables);
   const cells = new Cells(layout);
-  const runs = new Runs(model, layout, cells);
+  const runs = new CellEvaluator(model, layout, cells);
   for (const initial of model.initials) {
     encode(layout.root, initial, CURRENT, layout.words, "init");
     for (const cell of cells.all) cell.read(CURRENT);
   }
   BEFORE.set(CURRENT);
 
-  const complete = completer(budget);
-  const sources = model.actions.map((action) => transitionsOf(action, layout, cells, runs));
-  let transitions: Transition[] = [];
+  const complete = createCompleter(budget);
+  const sources = model.actions.map((action) =>
+    createTransitionSource(action, layout, cells, runs),
+  );
+  let transitions: AnalyzedTransition[] = [];
   for (let known = -1; known < cells.values; ) {
     known = cells.values;
     transitions = sources.flatMap((source) => source());
@@ -44,16 +46,21 @@ export const proofOf = (model: Model, budget: Budget): Proof => {
   }
   transitions = transitions.filter(({ cases }) => isEverActive(cases));
 
-  const examine: Examine = (name, answer, holds) =>
-    complete(new Cases(name, cells, runs.ofPredicate(name, answer, holds)));
+  const examine: PredicateAnalyzer = (name, answer, holds) =>
+    complete(new CaseTree(name, cells, runs.forPredicate(name, answer, holds)));
   const goals = [
     ...model.invariants.map(({ name, holds }) => examine(name, false, (state) => holds(state))),
     ...model.witnesses.map(({ name, holds }) => examine(name, true, (state) => holds(state))),
   ];
-  return { cells, transitions, goals, visible: visibleOf(model, cells, transitions, examine) };
+  return {
+    cells,
+    transitions,
+    goals,
+    visible: computeVisibility(model, cells, transitions, examine),
+  };
 };
 
-const completer = (budget: Budget): ((cases: Cases) => Cases) => {
+const createCompleter = (budget: ProofBudget): ((cases: CaseTree) => CaseTree) => {
   const given = budget.runs;
   const spent = new Map<string, number>();
   return (cases) => {
@@ -66,7 +73,7 @@ const completer = (budget: Budget): ((cases: Cases) => Cases) => {
   };
 };
 
-const isEverActive = (cases: Cases): boolean => {
+const isEverActive = (cases: CaseTree): boolean => {
   let isEver = false;
   cases.each((_, { isActive }) => {
     isEver ||= isActive;

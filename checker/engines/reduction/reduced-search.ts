@@ -1,40 +1,40 @@
 import { hasLiveness } from "../../model/definition/liveness-names.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { CheckOptions, Reduction } from "../../result.ts";
-import { NeverCameBack, patiently, Suspended } from "../../search/patience.ts";
+import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/patience.ts";
 import type { Search } from "../../search/search.ts";
 import { PACE } from "../compiled/kernel/pace.ts";
-import { compiledSearch } from "../compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../compiled/search/compiled-search.ts";
 import { forget } from "../compiled/state/accessors/array-faces.ts";
 import { Refusal } from "../compiled/state/encoding/words.ts";
-import type { Budget } from "./cases.ts";
-import { type Proof, proofOf } from "./proof.ts";
+import type { ProofBudget } from "./cases.ts";
+import { buildProof, type Proof } from "./proof.ts";
 import { ReducedStepper } from "./reduced-stepper.ts";
 import { Unproven } from "./unproven.ts";
 
-interface Reduced {
+interface ReducedSearch {
   readonly search: Search;
   reduction(): Reduction;
   readonly ofProof: { readonly seconds: number; readonly memory: number };
 }
 
-const MOST_RUNS = 200_000;
+const MAX_RUNS = 200_000;
 /** A case takes about half a kibibyte. */
 const RUNS_PER_MEBIBYTE = 2_000;
 
 /** A search with partial order reduction. Where that is not proven to be sound, it is a full one. The proof gets up to half of each limit. */
-export const reducedSearch = (
+export const createReducedSearch = (
   model: Model,
   {
     seconds = Number.POSITIVE_INFINITY,
     memory = Number.POSITIVE_INFINITY,
   }: Pick<CheckOptions, "seconds" | "memory"> = {},
-  mostRuns = MOST_RUNS,
-): Reduced => {
+  mostRuns = MAX_RUNS,
+): ReducedSearch => {
   const began = performance.now();
   const runs = Math.min(mostRuns, Math.floor((memory / 2) * RUNS_PER_MEBIBYTE));
   const budget = { runs, until: began + (seconds / 2) * 1_000 };
-  const proof = provenOrWhyNot(model, budget);
+  const proof = tryProof(model, budget);
   // Also if it was given up: V8 is slow to give memory back.
   const ofProof = {
     seconds: (performance.now() - began) / 1_000,
@@ -42,12 +42,12 @@ export const reducedSearch = (
   };
   if (typeof proof === "string")
     return {
-      search: compiledSearch(model),
+      search: createCompiledSearch(model),
       ofProof,
       reduction: () => ({ skipped: 0, unused: proof }),
     };
   const steppers: ReducedStepper[] = [];
-  const search = compiledSearch(model, PACE, undefined, (searched, pace, listener) => {
+  const search = createCompiledSearch(model, PACE, undefined, (searched, pace, listener) => {
     steppers.push(new ReducedStepper(proof, searched, pace, listener));
     return steppers.at(-1)!;
   });
@@ -58,15 +58,15 @@ export const reducedSearch = (
   };
 };
 
-const provenOrWhyNot = (model: Model, budget: Budget): Proof | string => {
+const tryProof = (model: Model, budget: ProofBudget): Proof | string => {
   if (hasLiveness(model)) return "liveness needs every step";
   if (model.symmetric.length > 0) return "states are counted up to symmetry";
   try {
-    return patiently(() => proofOf(model, budget));
+    return runWithWatchdog(() => buildProof(model, budget));
   } catch (error) {
     forget();
     // A recipe may loop in a state that is not reachable. What is wrong with an initial state the search tells better.
-    if (error instanceof NeverCameBack || error instanceof Suspended)
+    if (error instanceof WatchdogTimeout || error instanceof Suspended)
       return "the proof took too long";
     if (error instanceof Unproven || error instanceof Refusal || error instanceof RangeError)
       return error.message;

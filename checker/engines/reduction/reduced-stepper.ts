@@ -1,22 +1,22 @@
 // Gives the kernel only the steps that suffice. The kernel stores states, and asks properties and bounds, as in any search.
 
 import type { Model } from "../../model/definition/model.ts";
-import { Differential } from "../compiled/cross-check/differential.ts";
+import { DifferentialCheck } from "../compiled/cross-check/differential.ts";
 import type { Listener } from "../compiled/kernel/listener.ts";
 import { type Pace, STATES_BETWEEN_CLOCKS } from "../compiled/kernel/pace.ts";
 import { Stepper } from "../compiled/search/stepper.ts";
 import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { Proof } from "./proof.ts";
-import { Stubborn } from "./stubborn.ts";
+import { StubbornSets } from "./stubborn.ts";
 
 /** All steps of so many states are compared with the reference engine, and then those of a sample. */
-const COMPARED_FIRST = 100;
+const FULLY_COMPARED_STATES = 100;
 
 export class ReducedStepper extends Stepper {
   readonly #proof: Proof;
-  readonly #stubborn: Stubborn;
-  readonly #differential: Differential;
+  readonly #stubborn: StubbornSets;
+  readonly #differential: DifferentialCheck;
   readonly #betweenCompared: number;
   #nextCompared = 0;
   /** Enabled steps that were not taken. */
@@ -25,8 +25,8 @@ export class ReducedStepper extends Stepper {
   constructor(proof: Proof, model: Model, pace: Pace, listener: Listener) {
     super(model, pace, listener);
     this.#proof = proof;
-    this.#stubborn = new Stubborn(proof, model.deadlock);
-    this.#differential = new Differential(model, this.layout);
+    this.#stubborn = new StubbornSets(proof, model.deadlock);
+    this.#differential = new DifferentialCheck(model, this.layout);
     this.#betweenCompared = pace.comparedStates;
     this.kernel.takeStepsBy(() => this.#steps());
     // A premise may hold in a state that is left out, so none is reported as never held.
@@ -37,14 +37,14 @@ export class ReducedStepper extends Stepper {
     const { head } = this.kernel;
     if (head >= this.#nextCompared) {
       this.#compare(head);
-      this.#nextCompared = head + (head < COMPARED_FIRST ? 1 : this.#betweenCompared);
+      this.#nextCompared = head + (head < FULLY_COMPARED_STATES ? 1 : this.#betweenCompared);
     }
     this.kernel.run(Math.min(STATES_BETWEEN_CLOCKS, this.#nextCompared - head), end);
   }
 
   #steps(): void {
-    const enabled = this.#stubborn.enabledIn(CURRENT);
-    const taken = this.#stubborn.sufficient(enabled);
+    const enabled = this.#stubborn.findEnabled(CURRENT);
+    const taken = this.#stubborn.reduce(enabled);
     this.skipped += enabled.length - taken.length;
     for (const transition of taken) {
       const { action, step } = this.#proof.transitions[transition];
@@ -68,7 +68,7 @@ export class ReducedStepper extends Stepper {
   #compare(state: number): void {
     this.kernel.load(state);
     const words = this.kernel.words();
-    const enabled = this.#stubborn.enabledIn(words);
+    const enabled = this.#stubborn.findEnabled(words);
     if (enabled.some((transition) => this.#stubborn.outcomes[transition].failure !== undefined))
       return;
     const steps = enabled.map((transition) => {

@@ -26,18 +26,24 @@ import {
   tracingBefore,
   Untraceable,
 } from "../compiled/state/tracer.ts";
-import { ACTIVE, type Assignment, INACTIVE, type Outcome, type Run } from "./cases.ts";
+import {
+  ACTIVE,
+  type Assignment,
+  type CaseEvaluation,
+  type CaseOutcome,
+  INACTIVE,
+} from "./cases.ts";
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";
 
 /** Whether a message that a step receives is there, and the cell that tells. */
-export interface Gate {
+export interface MessageGate {
   readonly cell: number;
   isOpen(): boolean;
 }
 
 /** An error is an outcome like any other: it counts only if the search reaches it. */
-const outcomeOf = (name: string, isActive: () => boolean): Outcome => {
+const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
   try {
     return rethrowingCaught(isActive) ? ACTIVE : INACTIVE;
   } catch (error) {
@@ -49,7 +55,7 @@ const outcomeOf = (name: string, isActive: () => boolean): Outcome => {
   }
 };
 
-export class Runs {
+export class CellEvaluator {
   readonly #cells: Cells;
   readonly #width: number;
   readonly #faces: ReturnType<typeof facesOf>;
@@ -67,20 +73,20 @@ export class Runs {
   }
 
   /** Active where the predicate gives that answer. */
-  ofPredicate(
+  forPredicate(
     name: string,
     answer: boolean,
     holds: (state: unknown, before: unknown) => boolean,
-  ): Run {
+  ): CaseEvaluation {
     return () => {
       const { result, reads } = traced(undefined, () =>
-        outcomeOf(name, () => decided(holds(this.#faces.view, this.#before)) === answer),
+        captureOutcome(name, () => decided(holds(this.#faces.view, this.#before)) === answer),
       );
-      return { reads: this.#cells.deciding(reads, WORDS), outcome: result };
+      return { reads: this.#cells.findDeciding(reads, WORDS), outcome: result };
     };
   }
 
-  ofStep(action: ModelAction, root: Root, gates: readonly Gate[]): Run {
+  forStep(action: ModelAction, root: Root, gates: readonly MessageGate[]): CaseEvaluation {
     const gated = gates.map(({ cell }) => cell);
     return () => {
       const closed = gates.findIndex((gate) => !gate.isOpen());
@@ -88,7 +94,7 @@ export class Runs {
       const words = CURRENT.slice(0, this.#width);
       clearLosses();
       const trace = traced(root.drawn, () =>
-        outcomeOf(action.name, () => this.#take(this.#actions[action.index], root.step.args)),
+        captureOutcome(action.name, () => this.#take(this.#actions[action.index], root.step.args)),
       );
       const written = [
         ...trace.writes.flatMap(({ word, mask }) => this.#cells.at(word, mask)),
@@ -98,7 +104,7 @@ export class Runs {
       ].sort((one, other) => one - other);
       let outcome =
         trace.result === ACTIVE
-          ? outcomeOf(action.name, () => this.#operate(trace.operations))
+          ? captureOutcome(action.name, () => this.#operate(trace.operations))
           : trace.result;
       if (outcome === ACTIVE)
         outcome = {
@@ -111,7 +117,10 @@ export class Runs {
       CURRENT.set(words);
       // The new value of a cell that is written in part depends on the old one.
       const edited = written.filter((cell) => !this.#isReplaced(cell, trace.writes));
-      return { reads: [...gated, ...this.#cells.deciding(trace.reads, words), ...edited], outcome };
+      return {
+        reads: [...gated, ...this.#cells.findDeciding(trace.reads, words), ...edited],
+        outcome,
+      };
     };
   }
 

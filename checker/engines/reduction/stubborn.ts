@@ -2,17 +2,17 @@
 //
 // No run of transitions outside the set can enable a member, or fail to commute with an enabled one. So a run to something that is
 // looked for either has a member, which can be taken first, or is still possible after any member.
-import type { Cases, Outcome } from "./cases.ts";
-import { type Conflicts, conflictsOf } from "./conflicts.ts";
+import type { CaseOutcome, CaseTree } from "./cases.ts";
+import { type Conflicts, computeConflicts } from "./conflicts.ts";
 import type { Proof } from "./proof.ts";
 
 /** In choosing how to keep a member disabled, an enabled member more counts as so many disabled ones. */
 const ENABLED_COST = 100;
 
-export class Stubborn {
+export class StubbornSets {
   readonly #proof: Proof;
   readonly #keepsDeadlocks: boolean;
-  readonly #members: readonly Cases[];
+  readonly #members: readonly CaseTree[];
   readonly #conflicts: Conflicts;
   /** Goals that were reached. They hold nothing back any more. */
   readonly #reached: Uint8Array;
@@ -21,20 +21,20 @@ export class Stubborn {
   #set = 0;
   readonly #values: Int32Array;
   /** Of each member, in the state that was looked at last. */
-  readonly outcomes: Outcome[] = [];
+  readonly outcomes: CaseOutcome[] = [];
 
   constructor(proof: Proof, keepsDeadlocks: boolean) {
     this.#proof = proof;
     this.#keepsDeadlocks = keepsDeadlocks;
     this.#members = [...proof.transitions.map(({ cases }) => cases), ...proof.goals];
-    this.#conflicts = conflictsOf(proof.cells, this.#members);
+    this.#conflicts = computeConflicts(proof.cells, this.#members);
     this.#reached = new Uint8Array(this.#members.length);
     this.#marks = new Float64Array(this.#members.length);
     this.#values = new Int32Array(proof.cells.all.length);
   }
 
   /** Looks at a state that the search has stored, and gives its enabled transitions. */
-  enabledIn(words: Int32Array): number[] {
+  findEnabled(words: Int32Array): number[] {
     const { cells, transitions } = this.#proof;
     for (let cell = 0; cell < cells.all.length; cell++)
       this.#values[cell] = cells.all[cell].read(words);
@@ -49,7 +49,7 @@ export class Stubborn {
   }
 
   /** Of those, the ones that must be taken. */
-  sufficient(enabled: readonly number[]): readonly number[] {
+  reduce(enabled: readonly number[]): readonly number[] {
     if (enabled.some((member) => this.outcomes[member].failure !== undefined)) return enabled;
     // A set with an earlier seed in it is hardly smaller than that seed's own.
     const barred = new Set(enabled.filter((member) => this.#isVisible(member)));

@@ -6,15 +6,15 @@ import { slotsAt } from "../compiled/state/accessors/slots.ts";
 import { readField } from "../compiled/state/encoding/fields.ts";
 import type { Layout } from "../compiled/state/encoding/layout.ts";
 import { CURRENT, current } from "../compiled/state/encoding/words.ts";
-import { Cases } from "./cases.ts";
+import { CaseTree } from "./cases.ts";
 import type { Cells } from "./cells.ts";
-import type { Gate, Runs } from "./runs.ts";
+import type { CellEvaluator, MessageGate } from "./runs.ts";
 import { Unproven } from "./unproven.ts";
 
-export interface Transition {
+export interface AnalyzedTransition {
   readonly action: ModelAction;
   readonly step: Root["step"];
-  readonly cases: Cases;
+  readonly cases: CaseTree;
 }
 
 /** A bag or one queue, and the ranks of the messages that it offers in the state at hand. */
@@ -23,7 +23,7 @@ interface Channel {
   ranks(): number[];
 }
 
-const channelsOf = ({ place }: DrawnRoots, cells: Cells): Channel[] => {
+const listChannels = ({ place }: DrawnRoots, cells: Cells): Channel[] => {
   if (place.kind === "queues") {
     return place.queues.map(({ length, items }, queue) => ({
       cell: cells.at(length.word, 1 << length.shift)[0],
@@ -44,24 +44,24 @@ const channelsOf = ({ place }: DrawnRoots, cells: Cells): Channel[] => {
 };
 
 /** Gives the action's transitions for the values that are known by then, in the order in which the engines take them. */
-export const transitionsOf = (
+export const createTransitionSource = (
   action: ModelAction,
   layout: Layout,
   cells: Cells,
-  runs: Runs,
-): (() => readonly Transition[]) => {
-  const made = new Map<Root, Transition>();
-  const transition = (root: Root, gates: readonly Gate[]): Transition => {
+  runs: CellEvaluator,
+): (() => readonly AnalyzedTransition[]) => {
+  const made = new Map<Root, AnalyzedTransition>();
+  const transition = (root: Root, gates: readonly MessageGate[]): AnalyzedTransition => {
     if (!made.has(root))
       made.set(root, {
         action,
         step: root.step,
-        cases: new Cases(action.name, cells, runs.ofStep(action, root, gates)),
+        cases: new CaseTree(action.name, cells, runs.forStep(action, root, gates)),
       });
     return made.get(root)!;
   };
 
-  const gateOf = ({ word, bit }: Root["present"][number]): Gate => ({
+  const gateOf = ({ word, bit }: Root["present"][number]): MessageGate => ({
     cell: cells.at(word, bit)[0],
     isOpen: () => (CURRENT[word] & bit) !== 0,
   });
@@ -72,7 +72,7 @@ export const transitionsOf = (
 
   const drawn = drawnRoots(action, layout);
   if (drawn === undefined) throw new Unproven(`${action.name} has too many choices of arguments`);
-  const channels = channelsOf(drawn, cells);
+  const channels = listChannels(drawn, cells);
   const messagesIn = ({ cell, ranks }: Channel) => {
     const offered = new Set<number>();
     for (let value = 0; value < cells.all[cell].size; value++) {

@@ -4,32 +4,32 @@ import type { Model, Refinement, StepProperty } from "../../model/definition/mod
 import { variablesOf } from "../../model/definition/variables.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
 import { layoutOf } from "../compiled/state/encoding/layout.ts";
-import type { Cases } from "./cases.ts";
+import type { CaseTree } from "./cases.ts";
 import type { Cells } from "./cells.ts";
-import type { Transition } from "./transitions.ts";
+import type { AnalyzedTransition } from "./transitions.ts";
 
-export interface Visible {
+export interface Visibility {
   /** A step that changes one of these is visible. */
   readonly cells: ReadonlySet<number>;
   /** These are visible whatever they change: a predicate may be false of them though nothing changes that it reads. */
-  readonly transitions: ReadonlySet<Transition>;
+  readonly transitions: ReadonlySet<AnalyzedTransition>;
 }
 
 /** All cases of a predicate, which is active where it gives that answer. */
-export type Examine = (
+export type PredicateAnalyzer = (
   name: string,
   answer: boolean,
   holds: (state: unknown, before: unknown) => boolean,
-) => Cases;
+) => CaseTree;
 
-export const visibleOf = (
+export const computeVisibility = (
   model: Model,
   { all }: Cells,
-  transitions: readonly Transition[],
-  examine: Examine,
-): Visible => {
-  const visible = { cells: new Set<number>(), transitions: new Set<Transition>() };
-  const see = (cases: Cases, judged: readonly Transition[] = []): void => {
+  transitions: readonly AnalyzedTransition[],
+  examine: PredicateAnalyzer,
+): Visibility => {
+  const visible = { cells: new Set<number>(), transitions: new Set<AnalyzedTransition>() };
+  const see = (cases: CaseTree, judged: readonly AnalyzedTransition[] = []): void => {
     let mindsStuttering = false;
     cases.each((read, { isActive }) => {
       for (const cell of read.keys()) visible.cells.add(cell % all.length);
@@ -41,14 +41,15 @@ export const visibleOf = (
   };
   for (const { name, holds } of model.within) see(examine(name, false, (state) => holds(state)));
   for (const refinement of model.refinements)
-    see(examine(refinement.name, false, readingAllOf(refinement)));
+    see(examine(refinement.name, false, createMappingReader(refinement)));
   for (const property of [...model.steps, ...model.allow])
-    for (const [cases, judged] of byStep(property, transitions, examine)) see(cases, judged);
+    for (const [cases, judged] of analyzePerStep(property, transitions, examine))
+      see(cases, judged);
   return visible;
 };
 
 /** A mapping may return parts of the state that it has not read. */
-const readingAllOf = ({ of, mapping }: Refinement): ((state: unknown) => boolean) => {
+const createMappingReader = ({ of, mapping }: Refinement): ((state: unknown) => boolean) => {
   const { root, words } = layoutOf(variablesOf(of.spec));
   const image = new Int32Array(words);
   return (state) => {
@@ -58,11 +59,11 @@ const readingAllOf = ({ of, mapping }: Refinement): ((state: unknown) => boolean
 };
 
 /** The predicate's cases, once for each group of transitions that it does not tell apart. */
-function* byStep(
+function* analyzePerStep(
   { name, holds }: StepProperty,
-  transitions: readonly Transition[],
-  examine: Examine,
-): Iterable<[Cases, Transition[]]> {
+  transitions: readonly AnalyzedTransition[],
+  examine: PredicateAnalyzer,
+): Iterable<[CaseTree, AnalyzedTransition[]]> {
   for (let left = transitions; left.length > 0; ) {
     const [first] = left;
     const asked = { name: false, args: false };
@@ -77,7 +78,7 @@ function* byStep(
       },
     };
     const cases = examine(name, false, (after, before) => holds(before, after, step));
-    const isAlike = (other: Transition) =>
+    const isAlike = (other: AnalyzedTransition) =>
       asked.args ? other === first : !asked.name || other.action === first.action;
     yield [cases, left.filter(isAlike)];
     left = left.filter((other) => !isAlike(other));

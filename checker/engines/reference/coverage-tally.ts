@@ -5,7 +5,7 @@ import { keyOfValue } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import type { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { nameOf } from "../../model/semantics/show.ts";
-import type { Coverage } from "../../search/search.ts";
+import type { SearchCoverage } from "../../search/search.ts";
 
 /** Keeps count of what a search exercises: every guard as it is asked, every state as it is stored. */
 export class CoverageTally {
@@ -77,7 +77,7 @@ export class CoverageTally {
     for (const [name, premise] of this.premises) if (premise(state)) this.premises.delete(name);
   }
 
-  coverage(): Coverage {
+  coverage(): SearchCoverage {
     return {
       guardsAlwaysTrue: this.conditions
         .filter(({ asked, refused }) => asked && !refused)

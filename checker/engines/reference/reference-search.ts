@@ -10,11 +10,11 @@ import { recordingLosses } from "../../model/semantics/plain-flight.ts";
 import { sameTwice } from "../../model/semantics/same-twice.ts";
 import { applied, argumentsOf, refusal } from "../../model/semantics/step.ts";
 import { Orbits } from "../../model/symmetry/orbits.ts";
-import { Promises } from "../../search/liveness/promises.ts";
-import type { Promised } from "../../search/liveness/question.ts";
+import { LivenessRecorder } from "../../search/liveness/promises.ts";
+import type { LivenessTable } from "../../search/liveness/question.ts";
 import { GraphBuilder } from "../../search/liveness/state-graph.ts";
-import { Reached } from "../../search/reached.ts";
-import type { Coverage, Finding, LabelOf, Search } from "../../search/search.ts";
+import { VisitedStates } from "../../search/reached.ts";
+import type { Finding, Search, SearchCoverage, StepLabeler } from "../../search/search.ts";
 import { CoverageTally } from "./coverage-tally.ts";
 
 /** The search as DESIGN.md §4 tells it, one step after the other through the reference engine. */
@@ -34,7 +34,7 @@ class ReferenceSearch implements Search {
   private readonly model: Model;
   private readonly judge: Judge;
   private readonly tally: CoverageTally;
-  private readonly reached = new Reached<PlainState>();
+  private readonly reached = new VisitedStates<PlainState>();
   private readonly found = new Map<string, Finding>();
   private readonly symmetric: Orbits | undefined;
   private work: Iterator<"step" | "room">;
@@ -86,13 +86,13 @@ class ReferenceSearch implements Search {
   get findings(): readonly Finding[] {
     return [...this.found.values()].sort((a, b) => a.depth - b.depth);
   }
-  stuck({ message }: Error): SpecError {
+  explainTimeout({ message }: Error): SpecError {
     const { name } = this.model.spec;
     return new SpecError(
       `${this.doing === undefined ? name : `${name}.${this.doing}, or a property after it,`} ${message}`,
     );
   }
-  coverage(): Coverage {
+  coverage(): SearchCoverage {
     return this.tally.coverage();
   }
   stored(): Iterable<PlainState> {
@@ -121,7 +121,7 @@ class ReferenceSearch implements Search {
     if (this.found.size === 0) yield* this.expandAll();
   }
 
-  goOn(): void {
+  continueAfterViolation(): void {
     this.told = this.found.size;
     this.last = Number.POSITIVE_INFINITY;
     this.work = this.expandAll();
@@ -141,9 +141,9 @@ class ReferenceSearch implements Search {
     };
   }
 
-  resume(): void {
+  recover(): void {
     const { states, generated, cut, taken } = this.mark;
-    this.reached.keep(states);
+    this.reached.truncate(states);
     this.generated = generated;
     Object.assign(this.cut, cut);
     Object.assign(this.taken, taken);
@@ -250,7 +250,7 @@ class ReferenceSearch implements Search {
       this.witnessed.set(name, { depth: this.reached.depthOf(index), run: this.runTo(index) });
   }
 
-  *graph(labelOf: LabelOf): Generator<GraphBuilder, GraphBuilder> {
+  *buildGraph(labelOf: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
     const { model, reached } = this;
     const indices = Array.from({ length: this.states }, (_, index) => index);
     const builder = new GraphBuilder(indices.filter((index) => reached.depthOf(index) === 1));
@@ -260,31 +260,31 @@ class ReferenceSearch implements Search {
         for (const args of argumentsOf(model, action, state)) {
           if (refusal(model, action, state, args)) continue;
           const key = keyOf(model.variables, applied(model, action, state, args));
-          builder.step(reached.indexOf(key)!, labelOf(action.index, args));
+          builder.addEdge(reached.indexOf(key)!, labelOf(action.index, args));
         }
       }
-      builder.end();
+      builder.endState();
       yield builder;
     }
     return builder;
   }
-  promised(): readonly Promised[] {
-    const promises = new Promises(this.model.liveness, this.states);
+  evaluateLiveness(): readonly LivenessTable[] {
+    const promises = new LivenessRecorder(this.model.liveness, this.states);
     let index = 0;
-    for (const state of this.reached) promises.state(index++, state);
-    return promises.all;
+    for (const state of this.reached) promises.record(index++, state);
+    return promises.tables;
   }
   stateAt(index: number): PlainState {
     return this.reached.at(index);
   }
 
   private runTo(index: number): () => PlainState[] {
-    return () => this.reached.runTo(index);
+    return () => this.reached.traceTo(index);
   }
 
   private report(violated: readonly Violated[], parent: number, state: PlainState): void {
     const depth = this.reached.depthOf(parent) + 1;
-    const run = () => [...this.reached.runTo(parent), state];
+    const run = () => [...this.reached.traceTo(parent), state];
     for (const { kind, property } of violated) this.find({ kind, property, depth, run }, parent);
   }
 

@@ -7,7 +7,7 @@ import { keyOf } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
-import { choicesIn } from "../../search/choices.ts";
+import { listSteps } from "../../search/choices.ts";
 import { named } from "../../trace/walker.ts";
 import { actionText } from "../value-text.ts";
 
@@ -48,7 +48,7 @@ export const stateGraph = (model: Model, most: number): StateGraph | undefined =
   for (let at = 0; at < found.length; at++) {
     if (found.length > most) return undefined;
     const { state, before } = found[at];
-    const choices = choicesIn(model, judge, state);
+    const choices = listSteps(model, judge, state);
     for (const { action, condition, text } of choices.refused) {
       if (text === undefined) continue;
       const name = condition === undefined ? action.name : `${action.name}.${condition}`;

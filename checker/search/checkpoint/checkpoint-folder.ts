@@ -20,10 +20,10 @@ import type { Checkpoint } from "../checkpoint.ts";
 
 const FORMAT = 2;
 const READABLE_FORMATS: readonly unknown[] = [1, FORMAT];
-const ROWS = 1 << 16;
+const ROWS_PER_BLOCK = 1 << 16;
 
 /** Which spec the stored states belong to. */
-export interface Origin {
+export interface CheckpointOrigin {
   /** The spec that wrote the checkpoint. Format 1 has none. */
   readonly spec?: SpecDigest;
   /** How many of the states were taken over from format 1, where the spec that found them is not fully known. */
@@ -31,11 +31,11 @@ export interface Origin {
 }
 
 export interface StoredCheckpoint extends Checkpoint {
-  readonly origin: Origin;
+  readonly origin: CheckpointOrigin;
 }
 
 /** The contents of `search.json`. The digest covers the bytes of the states, then `progress`, then `origin`. */
-interface Written {
+interface Manifest {
   readonly format: number;
   readonly digest: string;
   readonly states: number;
@@ -46,7 +46,7 @@ interface Written {
   readonly origin?: string;
 }
 
-const bytesOf = (rows: Int32Array): Uint8Array =>
+const asBytes = (rows: Int32Array): Uint8Array =>
   new Uint8Array(rows.buffer, rows.byteOffset, rows.byteLength);
 
 /** `writeSync` may write only a part, for example when the disk fills up, and reports the error on the next call. */
@@ -59,7 +59,7 @@ const writeAll = (file: number, bytes: Uint8Array, position: number): void => {
 };
 
 /** A name that any file system takes, and no two targets share. */
-const nameOf = (target: string): string =>
+const toFolderName = (target: string): string =>
   `${target.replace(/[^\w.-]+/g, "_").slice(0, 60)}-${createHash("sha256").update(target).digest("hex").slice(0, 8)}`;
 
 export class CheckpointFolder {
@@ -73,7 +73,7 @@ export class CheckpointFolder {
 
   /** The folder of one target among those in this one. */
   constructor(folder: string, target: string) {
-    this.path = join(folder, nameOf(target));
+    this.path = join(folder, toFolderName(target));
     this.#states = join(this.path, "states.bin");
     this.#search = join(this.path, "search.json");
     try {
@@ -91,7 +91,7 @@ export class CheckpointFolder {
     const { states, width, of, progress, origin = "" } = written;
     const rows = (from: number, to: number): Int32Array => {
       const some = new Int32Array((to - from) * width);
-      const into = bytesOf(some);
+      const into = asBytes(some);
       for (let at = 0; at < into.length; ) {
         const read = readSync(this.#file, into, at, into.length - at, from * width * 4 + at);
         if (read === 0) throw this.#damaged("states are missing");
@@ -99,17 +99,18 @@ export class CheckpointFolder {
       }
       return some;
     };
-    for (let from = 0; from < states; from += ROWS)
-      this.#hash.update(bytesOf(rows(from, Math.min(states, from + ROWS))));
+    for (let from = 0; from < states; from += ROWS_PER_BLOCK)
+      this.#hash.update(asBytes(rows(from, Math.min(states, from + ROWS_PER_BLOCK))));
     this.#written = states;
     if (this.#digest(progress + origin) !== written.digest)
       throw this.#damaged("its checksum is another");
-    const parsedOrigin: Origin = origin === "" ? { uncheckedStates: states } : JSON.parse(origin);
+    const parsedOrigin: CheckpointOrigin =
+      origin === "" ? { uncheckedStates: states } : JSON.parse(origin);
     return { states, width, of, progress: JSON.parse(progress), rows, origin: parsedOrigin };
   }
 
-  #parsed(): Written {
-    let written: Partial<Written> | null;
+  #parsed(): Manifest {
+    let written: Partial<Manifest> | null;
     try {
       written = JSON.parse(readFileSync(this.#search, "utf8"));
     } catch {
@@ -126,7 +127,7 @@ export class CheckpointFolder {
       typeof progress === "string" &&
       typeof of === "object";
     if (!isWhole) throw this.#damaged("search.json is incomplete");
-    return written as Written;
+    return written as Manifest;
   }
 
   #digest(text: string): string {
@@ -140,10 +141,10 @@ export class CheckpointFolder {
   }
 
   /** Adds the states that are new since the last one. Whatever ends the process meanwhile, the last checkpoint stands. */
-  write({ states, width, of, progress, rows }: Checkpoint, origin: Origin): void {
+  write({ states, width, of, progress, rows }: Checkpoint, origin: CheckpointOrigin): void {
     for (let from = this.#written; from < states; from = this.#written) {
-      const to = Math.min(states, from + ROWS);
-      const bytes = bytesOf(rows(from, to));
+      const to = Math.min(states, from + ROWS_PER_BLOCK);
+      const bytes = asBytes(rows(from, to));
       writeAll(this.#file, bytes, from * width * 4);
       this.#hash.update(bytes);
       this.#written = to;
@@ -152,7 +153,7 @@ export class CheckpointFolder {
     const progressText = JSON.stringify(progress);
     const originText = JSON.stringify(origin);
     const digest = this.#digest(progressText + originText);
-    const written: Written = {
+    const written: Manifest = {
       format: FORMAT,
       digest,
       states,

@@ -3,15 +3,15 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { describeChange, digestSpec, type SpecDigest } from "../../loader/digest/spec-digest.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { CheckpointReport } from "../../result.ts";
-import type { Ending } from "../run-search.ts";
+import type { SearchOutcome } from "../run-search.ts";
 import type { Search } from "../search.ts";
 import { CheckpointFolder, type StoredCheckpoint } from "./checkpoint-folder.ts";
 
 /** Milliseconds between two checkpoints at least; and so many times as long as the last one took. */
-const LEAST = 1_000;
-const SHARE = 20;
+const MIN_INTERVAL_MS = 1_000;
+const INTERVAL_PER_SAVE_TIME = 20;
 
-export class KeptSearch {
+export class Checkpointer {
   readonly #search: Search;
   readonly #folder: CheckpointFolder;
   readonly #spec: SpecDigest;
@@ -22,7 +22,7 @@ export class KeptSearch {
   #restarted: string | undefined;
   /** The size of an unused checkpoint. It stays until this search is as far, so that undoing an edit loses no work. */
   #staleStates: number | undefined;
-  #next = performance.now() + LEAST;
+  #next = performance.now() + MIN_INTERVAL_MS;
   /** Why the last checkpoint could not be written. */
   #failure: string | undefined;
 
@@ -45,7 +45,7 @@ export class KeptSearch {
   }
 
   #resume(checkpoint: StoredCheckpoint): void {
-    const difference = this.#search.differenceFrom!(checkpoint);
+    const difference = this.#search.findDifference!(checkpoint);
     if (difference !== undefined)
       throw new SpecError(
         `the checkpoint in ${this.#folder.path} is of another search: ${difference} differs. Delete the folder to start again, or name another one.`,
@@ -56,14 +56,14 @@ export class KeptSearch {
       this.#staleStates = checkpoint.states;
       return;
     }
-    this.#search.goOnFrom!(checkpoint);
+    this.#search.restoreCheckpoint!(checkpoint);
     this.#from = checkpoint.states;
     this.#uncheckedStates = uncheckedStates;
     this.#folder.trim(checkpoint.width);
   }
 
   /** Between two slices: writes a checkpoint if it is time for one. */
-  attend(): void {
+  saveIfDue(): void {
     if (performance.now() >= this.#next) this.#write(false);
   }
 
@@ -82,11 +82,11 @@ export class KeptSearch {
       this.#failure = (error as Error).message;
     }
     const now = performance.now();
-    this.#next = now + Math.max(LEAST, SHARE * (now - began));
+    this.#next = now + Math.max(MIN_INTERVAL_MS, INTERVAL_PER_SAVE_TIME * (now - began));
   }
 
   /** Writes the last checkpoint, unless the search threw: its state may then be half changed. */
-  end(ending: Ending): void {
+  close(ending: SearchOutcome): void {
     if (typeof ending !== "object") this.#write(ending === "exhausted");
     this.#folder.close();
   }

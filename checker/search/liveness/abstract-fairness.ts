@@ -7,33 +7,33 @@ import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { argumentsToJson } from "../../model/semantics/state-json.ts";
 import { applied, argumentsOf, enabled } from "../../model/semantics/step.ts";
 import type { AbstractFair } from "../../result.ts";
-import { Labels } from "./labels.ts";
-import type { Promised } from "./question.ts";
+import { StepLabels } from "./labels.ts";
+import type { LivenessTable } from "./question.ts";
 
 /** Estimates of heap use, for the memory limit. */
-const BYTES_PER_IMAGE = 400;
+const BYTES_PER_ABSTRACT_STATE = 400;
 const BYTES_PER_STEP = 150;
 
 /** A state of the abstract spec. */
-interface Image {
+interface AbstractState {
   /** The fairness constraints that it enables. Undefined until a concrete state maps to it. */
   enabled?: Set<number>;
   /** The constraints that the step to each successor falls under. */
-  readonly steps: Map<Image, Set<number>>;
+  readonly steps: Map<AbstractState, Set<number>>;
 }
 
 export class AbstractFairness {
   readonly #check: RefinementCheck;
-  readonly #labels: Labels;
-  readonly #imagesByKey = new Map<string, Image>();
+  readonly #labels: StepLabels;
+  readonly #imagesByKey = new Map<string, AbstractState>();
   /** By concrete state. */
-  readonly #images: Image[] = [];
+  readonly #images: AbstractState[] = [];
   readonly #descriptions: AbstractFair[] = [];
   bytes = 0;
 
   constructor(model: Model, refinement: Refinement) {
     this.#check = new RefinementCheck(model, refinement);
-    this.#labels = new Labels(this.#check.other);
+    this.#labels = new StepLabels(this.#check.other);
   }
 
   /** Adds a concrete state. States are numbered in the order in which they are added. */
@@ -51,7 +51,7 @@ export class AbstractFairness {
   }
 
   /** Weak fairness is "disabled or taken, again and again". Strong fairness is "disabled for good, or taken again and again". */
-  promiseOf(constraint: number): Promised {
+  buildTable(constraint: number): LivenessTable {
     const images = this.#images;
     return {
       kind:
@@ -62,18 +62,18 @@ export class AbstractFairness {
     };
   }
 
-  #intern(state: PlainState): Image {
+  #intern(state: PlainState): AbstractState {
     const key = keyOf(this.#check.other.variables, state);
     let image = this.#imagesByKey.get(key);
     if (image === undefined) {
       image = { steps: new Map() };
       this.#imagesByKey.set(key, image);
-      this.bytes += BYTES_PER_IMAGE + key.length;
+      this.bytes += BYTES_PER_ABSTRACT_STATE + key.length;
     }
     return image;
   }
 
-  #expand(image: Image, state: PlainState): void {
+  #expand(image: AbstractState, state: PlainState): void {
     const { other } = this.#check;
     image.enabled = new Set();
     for (const action of other.actions) {
@@ -89,7 +89,7 @@ export class AbstractFairness {
         const constraints = image.steps.get(successor) ?? new Set();
         image.steps.set(successor, constraints);
         this.bytes += BYTES_PER_STEP;
-        const label = this.#labels.of(action.index, args);
+        const label = this.#labels.intern(action.index, args);
         for (const constraint of this.#labels.fairness().constraintsOf[label]) {
           constraints.add(constraint);
           image.enabled.add(constraint);
@@ -114,7 +114,7 @@ export class AbstractFairness {
 }
 
 /** Whether a run that goes round these states for ever is unfair in the abstract spec. The last state equals the first. */
-export const breaksAbstractFairness = (
+export const violatesAbstractFairness = (
   model: Model,
   refinement: Refinement,
   round: readonly PlainState[],
@@ -122,7 +122,7 @@ export const breaksAbstractFairness = (
   const fairness = new AbstractFairness(model, refinement);
   for (const state of round) fairness.add(state);
   return fairness.constraints.some(({ fairness: kind }, constraint) => {
-    const { met, isMetByStep } = fairness.promiseOf(constraint);
+    const { met, isMetByStep } = fairness.buildTable(constraint);
     const isTaken = round.some((_, i) => i > 0 && isMetByStep!(i - 1, i));
     return !isTaken && (kind === "weak" ? !met.includes(1) : met.includes(0));
   });

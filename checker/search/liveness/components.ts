@@ -6,7 +6,7 @@ const CLOSED = 0x7fffffff;
  * Finds strongly connected components of parts of a graph, one state alone included: a run may stay where it is. Tarjan,
  * "Depth-First Search and Linear Graph Algorithms", SIAM J. Comput. 1(2), 1972, without recursion.
  */
-export class Components {
+export class ComponentFinder {
   readonly #graph: StateGraph;
   /** Which part a state belongs to; the caller's to write. */
   readonly part: Int32Array;
@@ -28,7 +28,7 @@ export class Components {
   }
 
   /** The components of the part `id`, which has these states. */
-  of(states: Int32Array, id: number): Int32Array[] {
+  find(states: Int32Array, id: number): Int32Array[] {
     for (const state of states) this.#order[state] = 0;
     this.#discovered = 0;
     const found: Int32Array[] = [];

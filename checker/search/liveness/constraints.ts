@@ -1,14 +1,14 @@
-import type { Fairness, Kind } from "./fairness.ts";
+import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
 
 /** Numbers the constraints that steps fall under: one for each declaration of fairness, and choice of what it is for. */
-export class Constraints {
-  readonly kinds: Kind[] = [];
+export class ConstraintRegistry {
+  readonly kinds: FairnessKind[] = [];
   /** Of each constraint, which declaration it comes from. */
   readonly declarations: number[] = [];
   readonly #known = new Map<string, number>();
 
   /** `choice` tells apart the values by which the declaration holds. */
-  of(declaration: number, kind: Kind, choice: string): number {
+  intern(declaration: number, kind: FairnessKind, choice: string): number {
     const key = `${declaration}|${choice}`;
     const known = this.#known.get(key);
     if (known !== undefined) return known;
@@ -17,7 +17,7 @@ export class Constraints {
     return this.kinds.push(kind) - 1;
   }
 
-  fairness(constraintsOf: Fairness["constraintsOf"]): Fairness {
+  fairness(constraintsOf: FairnessConstraints["constraintsOf"]): FairnessConstraints {
     return { kinds: this.kinds, constraintsOf };
   }
 }

@@ -4,24 +4,24 @@ import type { Liveness, Model, Refinement } from "../../model/definition/model.t
 import { toJson } from "../../model/semantics/json.ts";
 import type { Finding, Search } from "../search.ts";
 import { AbstractFairness } from "./abstract-fairness.ts";
-import { brokenPromise } from "./broken-promise.ts";
-import { Enabled } from "./fairness.ts";
-import { FineLabels } from "./fine-labels.ts";
-import { Labels } from "./labels.ts";
+import { findLasso } from "./broken-promise.ts";
+import { EnabledConstraints } from "./fairness.ts";
+import { ArgumentLabels } from "./fine-labels.ts";
+import { StepLabels } from "./labels.ts";
 import type { Cycle, Lasso } from "./lasso.ts";
-import type { Promised } from "./question.ts";
-import { sufficientFairness } from "./sufficient.ts";
-import { sufficientTogether } from "./sufficient-together.ts";
+import type { LivenessTable } from "./question.ts";
+import { findSufficientFairness } from "./sufficient.ts";
+import { findJointFairness } from "./sufficient-together.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
 /** How far a decision has come: the bytes that it holds, and what it has found, of which it is not yet said what would keep it. */
-export interface Deciding {
+export interface LivenessProgress {
   readonly bytes: number;
   readonly findings?: readonly Finding[];
 }
 
-export interface LivenessDecided {
+export interface LivenessFindings {
   readonly findings: readonly Finding[];
   /** Of what `leadsTo` something else: what held in no state. */
   readonly premisesNeverHeld: readonly string[];
@@ -31,28 +31,28 @@ export interface LivenessDecided {
  * Decides the model's liveness on all states of a search that is exhausted, and pauses now and then. Runs that a bound has cut
  * look as if they stopped, so that nothing is decided where one did: that is an error, which says so.
  */
-export function* decideLiveness(
+export function* checkLiveness(
   model: Model,
   search: Search,
-): Generator<Deciding, LivenessDecided> {
-  refuseCut(model, search);
-  const labels = new Labels(model);
-  const builder = yield* search.graph((action, args) => labels.of(action, args));
-  const graph = builder.graph();
-  const promised = search.promised();
+): Generator<LivenessProgress, LivenessFindings> {
+  assertNotCut(model, search);
+  const labels = new StepLabels(model);
+  const builder = yield* search.buildGraph((action, args) => labels.intern(action, args));
+  const graph = builder.build();
+  const promised = search.evaluateLiveness();
   const fairness = labels.fairness();
-  const enabled = new Enabled(graph, fairness);
+  const enabled = new EnabledConstraints(graph, fairness);
   const findings: Finding[] = [];
-  const broken: Promised[] = [];
+  const broken: LivenessTable[] = [];
   for (const [i, { name, choice }] of model.liveness.entries()) {
     // The first value for which a property is broken is enough.
     if (findings.some(({ property }) => property === name)) continue;
     yield { bytes: builder.bytes, findings };
-    const lasso = brokenPromise(graph, fairness, promised[i], enabled);
+    const lasso = findLasso(graph, fairness, promised[i], enabled);
     if (lasso === undefined) continue;
     findings.push({
-      ...findingOf(search, name, lasso, labels),
-      ...(choice === undefined ? {} : { choice: choiceOf(choice) }),
+      ...buildFinding(search, name, lasso, labels),
+      ...(choice === undefined ? {} : { choice: choiceToJson(choice) }),
     });
     broken.push(promised[i]);
   }
@@ -67,11 +67,11 @@ export function* decideLiveness(
     for (const [constraint, abstractFairness] of abstract.constraints.entries()) {
       // The second graph is the one without the steps of the constraint.
       yield { bytes: 2 * builder.bytes + abstract.bytes, findings };
-      const promise = abstract.promiseOf(constraint);
-      const lasso = brokenPromise(graph, fairness, promise, enabled);
+      const promise = abstract.buildTable(constraint);
+      const lasso = findLasso(graph, fairness, promise, enabled);
       if (lasso === undefined) continue;
       findings.push({
-        ...findingOf(search, name, lasso, labels),
+        ...buildFinding(search, name, lasso, labels),
         kind: "refinement",
         abstractFairness,
       });
@@ -82,10 +82,10 @@ export function* decideLiveness(
   const least =
     broken.length === 0
       ? []
-      : yield* sufficientOf(model, search, { bytes: builder.bytes, findings }, broken);
+      : yield* suggestFairness(model, search, { bytes: builder.bytes, findings }, broken);
   return {
     findings: findings.map((finding, i) => ({ ...finding, ...least[i] })),
-    premisesNeverHeld: neverRaised(model, promised),
+    premisesNeverHeld: findVacuousProperties(model, promised),
   };
 }
 
@@ -94,8 +94,8 @@ function* mapStates(
   model: Model,
   search: Search,
   refinement: Refinement,
-  before: Deciding,
-): Generator<Deciding, AbstractFairness> {
+  before: LivenessProgress,
+): Generator<LivenessProgress, AbstractFairness> {
   const abstract = new AbstractFairness(model, refinement);
   for (let state = 0; state < search.states; state++) {
     if (state % STATES_BETWEEN_PAUSES === 0)
@@ -106,50 +106,53 @@ function* mapStates(
 }
 
 /** The values for which a property is broken. */
-const choiceOf = (choice: NonNullable<Liveness["choice"]>): NonNullable<Finding["choice"]> =>
+const choiceToJson = (choice: NonNullable<Liveness["choice"]>): NonNullable<Finding["choice"]> =>
   choice.map(({ domain, value }) => toJson(domain, value));
 
 /** What should lead to something and held in no state; of a property for each value, for none of them. */
-const neverRaised = ({ liveness }: Model, promised: readonly Promised[]): string[] => {
-  const isRaised = ({ kind, raised }: Promised) => kind !== "leadsTo" || raised.includes(1);
+const findVacuousProperties = (
+  { liveness }: Model,
+  promised: readonly LivenessTable[],
+): string[] => {
+  const isRaised = ({ kind, raised }: LivenessTable) => kind !== "leadsTo" || raised.includes(1);
   const raised = new Set(liveness.flatMap(({ name }, i) => (isRaised(promised[i]) ? [name] : [])));
-  return namesOf(liveness).filter((name) => !raised.has(name));
+  return distinctNames(liveness).filter((name) => !raised.has(name));
 };
 
 /** Each once, though there may be one for each value. */
-const namesOf = (liveness: readonly Liveness[]): string[] => [
+const distinctNames = (liveness: readonly Liveness[]): string[] => [
   ...new Set(liveness.map(({ name }) => name)),
 ];
 
 /** Of each promise what would keep it: told by a graph of its own, in which every step has its arguments. */
-function* sufficientOf(
+function* suggestFairness(
   model: Model,
   search: Search,
-  before: Deciding,
-  promised: readonly Promised[],
-): Generator<Deciding, Pick<Finding, "sufficient" | "together">[]> {
-  const labels = new FineLabels(model);
-  const building = search.graph((action, args) => labels.of(action, args));
+  before: LivenessProgress,
+  promised: readonly LivenessTable[],
+): Generator<LivenessProgress, Pick<Finding, "sufficient" | "together">[]> {
+  const labels = new ArgumentLabels(model);
+  const building = search.buildGraph((action, args) => labels.intern(action, args));
   let step = building.next();
   const held = () => ({ ...before, bytes: before.bytes + step.value.bytes });
   for (; !step.done; step = building.next()) yield held();
-  const graph = step.value.graph();
-  const told = function* <T>(trying: Generator<undefined, T>): Generator<Deciding, T> {
+  const graph = step.value.build();
+  const told = function* <T>(trying: Generator<undefined, T>): Generator<LivenessProgress, T> {
     let tried = trying.next();
     for (; !tried.done; tried = trying.next()) yield held();
     return tried.value;
   };
   const found: Pick<Finding, "sufficient" | "together">[] = [];
   for (const one of promised) {
-    const sufficient = yield* told(sufficientFairness(model, graph, labels, one));
+    const sufficient = yield* told(findSufficientFairness(model, graph, labels, one));
     const together =
-      sufficient.length > 0 ? [] : yield* told(sufficientTogether(model, graph, labels, one));
+      sufficient.length > 0 ? [] : yield* told(findJointFairness(model, graph, labels, one));
     found.push({ sufficient, ...(together.length === 0 ? {} : { together }) });
   }
   return found;
 }
 
-const refuseCut = (model: Model, search: Search): void => {
+const assertNotCut = (model: Model, search: Search): void => {
   // A step that loses a message to a full network is still taken, so it ends no run.
   const cut = [...model.within, ...model.allow].filter(({ name }) => search.cut[name] > 0);
   if (cut.length === 0) return;
@@ -162,13 +165,13 @@ const refuseCut = (model: Model, search: Search): void => {
   );
 };
 
-const findingOf = (
+const buildFinding = (
   search: Search,
   property: string,
   { stem, cycle }: Lasso,
-  labels: Labels,
+  labels: StepLabels,
 ): Finding => {
-  const states = [...stem, ...around(cycle)];
+  const states = [...stem, ...unrollCycle(cycle)];
   return {
     kind: "liveness",
     property,
@@ -176,11 +179,11 @@ const findingOf = (
     run: () => states.map((state) => search.stateAt(state)),
     loop: stem.length - 1,
     isTaken: (step, action, args) =>
-      step < stem.length || labels.of(action, args) === cycle.labels[step - stem.length],
+      step < stem.length || labels.intern(action, args) === cycle.labels[step - stem.length],
     sufficient: [],
   };
 };
 
 /** The states after the first, and back to it. */
-const around = ({ states, labels }: Cycle): number[] =>
+const unrollCycle = ({ states, labels }: Cycle): number[] =>
   labels.length === 0 ? [] : [...states.slice(1), states[0]];

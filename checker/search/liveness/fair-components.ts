@@ -1,5 +1,5 @@
-import { Components } from "./components.ts";
-import type { Enabled, Fairness } from "./fairness.ts";
+import { ComponentFinder } from "./components.ts";
+import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
 import type { StateGraph } from "./state-graph.ts";
 
 /** A part of a graph in which a run can stay for ever and be fair; together with others like it, all such parts. */
@@ -11,29 +11,29 @@ export type FairComponent = Int32Array;
  * states in which it is are taken out, and what is left is split again (Emerson and Lei, "Modalities for Model Checking",
  * Science of Computer Programming 8, 1987; Lichtenstein and Pnueli, POPL 1985).
  */
-export const fairComponents = (
+export const findFairComponents = (
   graph: StateGraph,
-  fairness: Fairness,
-  enabled: Enabled,
+  fairness: FairnessConstraints,
+  enabled: EnabledConstraints,
   among: Int32Array,
   visited?: Uint8Array,
 ): FairComponent[] => {
   // No step leads from a state to itself, so staying in one is fair only if it enables no constraint.
-  const components = new Components(graph, (state) => !enabled.hasAny(state));
+  const components = new ComponentFinder(graph, (state) => !enabled.hasAny(state));
   const { part } = components;
   let parts = 0;
   const fair: FairComponent[] = [];
   const split = (states: Int32Array): Int32Array[] => {
     const id = ++parts;
     for (const state of states) part[state] = id;
-    return components.of(states, id);
+    return components.find(states, id);
   };
   const work = split(among);
   for (let component = work.pop(); component !== undefined; component = work.pop()) {
     if (visited && !component.some((state) => visited[state] === 1)) continue;
     const id = ++parts;
     for (const state of component) part[state] = id;
-    const { isUnfair, forbidden } = judged(graph, fairness, enabled, component, part);
+    const { isUnfair, forbidden } = checkComponent(graph, fairness, enabled, component, part);
     if (isUnfair) continue;
     if (forbidden.length === 0) {
       fair.push(component);
@@ -48,10 +48,10 @@ export const fairComponents = (
 };
 
 /** Whether no run can stay there and be weakly fair, and else what is strongly fair and can be done there, but never is. */
-const judged = (
+const checkComponent = (
   { offsets, targets, labels }: StateGraph,
-  { kinds, constraintsOf }: Fairness,
-  enabled: Enabled,
+  { kinds, constraintsOf }: FairnessConstraints,
+  enabled: EnabledConstraints,
   component: Int32Array,
   part: Int32Array,
 ): { readonly isUnfair: boolean; readonly forbidden: readonly number[] } => {

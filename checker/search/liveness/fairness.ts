@@ -5,21 +5,24 @@ import type { StateGraph } from "./state-graph.ts";
  * Weak: what can be done from some point on for ever is done again and again. Strong: what can be done again and again is. As
  * in TLA+ (Lamport, "The Temporal Logic of Actions", TOPLAS 16(3), 1994, section 5) only steps that change something count.
  */
-export type Kind = "weak" | "strong";
+export type FairnessKind = "weak" | "strong";
 
-export interface Fairness {
+export interface FairnessConstraints {
   /** Of each constraint. */
-  readonly kinds: readonly Kind[];
+  readonly kinds: readonly FairnessKind[];
   /** The constraints that each label falls under. */
   readonly constraintsOf: readonly (readonly number[])[];
 }
 
 /** Which constraints each state enables: some step under it can be taken there. */
-export class Enabled {
+export class EnabledConstraints {
   readonly #words: number;
   readonly #bits: Uint32Array;
 
-  constructor({ states, offsets, labels }: StateGraph, { kinds, constraintsOf }: Fairness) {
+  constructor(
+    { states, offsets, labels }: StateGraph,
+    { kinds, constraintsOf }: FairnessConstraints,
+  ) {
     this.#words = Math.ceil(kinds.length / 32);
     this.#bits = new Uint32Array(states * this.#words);
     for (let state = 0; state < states; state++) {

@@ -1,18 +1,18 @@
 import type { Arguments, Fairness as Declared, Model } from "../../model/definition/model.ts";
 import { keyOfValue } from "../../model/semantics/key-of.ts";
 import { sourceSchema } from "../../model/semantics/step-text.ts";
-import { Constraints } from "./constraints.ts";
-import type { Fairness, Kind } from "./fairness.ts";
+import { ConstraintRegistry } from "./constraints.ts";
+import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
 
 /** That actions are fair together: as wholes, or for each choice of these of their parameters, given by their places. */
-export interface FairBy {
-  readonly kind: Kind;
+export interface FairnessAssumption {
+  readonly kind: FairnessKind;
   readonly actions: readonly { readonly action: number; readonly by: readonly number[] }[];
   /** The declaration of the spec whose `where` says which steps count. */
   readonly where?: Declared;
 }
 
-interface Label {
+interface ArgumentLabel {
   readonly action: number;
   /** The arguments as texts. */
   readonly given: readonly string[];
@@ -21,16 +21,16 @@ interface Label {
 }
 
 /** The labels of steps, one for each action with all of its arguments, so that any fairness can be told by them. */
-export class FineLabels {
+export class ArgumentLabels {
   readonly #model: Model;
   readonly #known = new Map<string, number>();
-  readonly #labels: Label[] = [];
+  readonly #labels: ArgumentLabel[] = [];
 
   constructor(model: Model) {
     this.#model = model;
   }
 
-  of(action: number, args: Arguments): number {
+  intern(action: number, args: Arguments): number {
     const { parameters } = this.#model.actions[action];
     const given = parameters.map(({ name, source }) =>
       keyOfValue(sourceSchema(source), args[name]),
@@ -47,7 +47,7 @@ export class FineLabels {
   }
 
   /** What the spec says is fair. */
-  get declared(): readonly FairBy[] {
+  get declared(): readonly FairnessAssumption[] {
     const { actions, fairness } = this.#model;
     return fairness.map((fair) => ({
       kind: fair.kind,
@@ -59,13 +59,13 @@ export class FineLabels {
     }));
   }
 
-  fairness(fair: readonly FairBy[]): Fairness {
-    const constraints = new Constraints();
+  fairness(fair: readonly FairnessAssumption[]): FairnessConstraints {
+    const constraints = new ConstraintRegistry();
     const constraintsOf = this.#labels.map(({ action, given, leftOutBy }) =>
       fair.flatMap(({ kind, actions, where }, i) => {
         const one = actions.find((other) => other.action === action);
         if (one === undefined || (where && leftOutBy.includes(where))) return [];
-        return [constraints.of(i, kind, one.by.map((place) => given[place]).join("|"))];
+        return [constraints.intern(i, kind, one.by.map((place) => given[place]).join("|"))];
       }),
     );
     return constraints.fairness(constraintsOf);

@@ -1,18 +1,18 @@
 import type { Arguments, Model } from "../../model/definition/model.ts";
 import { keyOfValue } from "../../model/semantics/key-of.ts";
 import { sourceSchema } from "../../model/semantics/step-text.ts";
-import { Constraints } from "./constraints.ts";
-import type { Fairness } from "./fairness.ts";
+import { ConstraintRegistry } from "./constraints.ts";
+import type { FairnessConstraints } from "./fairness.ts";
 
 /** The labels of steps: two of one action share a label when the same constraints are about them. */
-export class Labels {
+export class StepLabels {
   readonly #model: Model;
   /** By action: which declarations are about it, and for each choice of which parameters. */
   readonly #declared: readonly (readonly {
     readonly index: number;
     readonly by: Model["fairness"][number]["actions"][number]["by"];
   }[])[];
-  readonly #constraints = new Constraints();
+  readonly #constraints = new ConstraintRegistry();
   readonly #known = new Map<string, number>();
   /** By label. */
   readonly #constraintsOf: (readonly number[])[] = [];
@@ -26,7 +26,7 @@ export class Labels {
     );
   }
 
-  of(action: number, args: Arguments): number {
+  intern(action: number, args: Arguments): number {
     const constraints: number[] = [];
     for (const { index, by } of this.#declared[action]) {
       const { kind, where } = this.#model.fairness[index];
@@ -34,7 +34,7 @@ export class Labels {
       const choice = by
         .map(({ name, source }) => keyOfValue(sourceSchema(source), args[name]))
         .join("|");
-      constraints.push(this.#constraints.of(index, kind, choice));
+      constraints.push(this.#constraints.intern(index, kind, choice));
     }
     const key = `${action}|${constraints.join()}`;
     const known = this.#known.get(key);
@@ -44,7 +44,7 @@ export class Labels {
   }
 
   /** What the spec says is fair. */
-  fairness(): Fairness {
+  fairness(): FairnessConstraints {
     return this.#constraints.fairness(this.#constraintsOf);
   }
 

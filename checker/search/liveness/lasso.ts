@@ -1,5 +1,5 @@
 // A run that goes on for ever, in finite words: a stem, and a cycle that it does not leave.
-import type { Enabled, Fairness } from "./fairness.ts";
+import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
 import type { StateGraph } from "./state-graph.ts";
 
 /** A way round, from its first state back to it. One state, and no step, stays where it is. */
@@ -15,27 +15,27 @@ export interface Lasso {
 }
 
 /** A cycle within a fair component, from this state on, that is fair and comes to a state of `visited`, if that is given. */
-export const fairCycle = (
+export const buildFairCycle = (
   graph: StateGraph,
-  fairness: Fairness,
-  enabled: Enabled,
+  fairness: FairnessConstraints,
+  enabled: EnabledConstraints,
   component: ReadonlySet<number>,
   start: number,
   visited?: Uint8Array,
 ): Cycle => {
-  const owed = new Owed(fairness, enabled, visited);
+  const owed = new CycleObligations(fairness, enabled, visited);
   owed.visit(start);
-  const way: Step[] = [];
+  const way: PathStep[] = [];
   const at = () => way.at(-1)?.[0] ?? start;
   const goOn = (isWanted: (state: number, label: number) => boolean) => {
-    for (const step of nearest(graph, component, at(), isWanted)) {
+    for (const step of findShortestPath(graph, component, at(), isWanted)) {
       owed.take(step[1]);
       owed.visit(step[0]);
       way.push(step);
     }
   };
   for (;;) {
-    while (!owed.isPaid) goOn((state, label) => owed.isPaidBy(state, label));
+    while (!owed.areMet) goOn((state, label) => owed.isAdvancedBy(state, label));
     if (at() === start) break;
     goOn((state) => state === start);
   }
@@ -46,15 +46,19 @@ export const fairCycle = (
 };
 
 /** What a cycle must still do. A strong constraint is owed from the first state on that enables it. */
-class Owed {
-  readonly #fairness: Fairness;
-  readonly #enabled: Enabled;
+class CycleObligations {
+  readonly #fairness: FairnessConstraints;
+  readonly #enabled: EnabledConstraints;
   readonly #visited: Uint8Array | undefined;
   readonly #paid: Uint8Array;
   readonly #isOwed: Uint8Array;
   #isVisited: boolean;
 
-  constructor(fairness: Fairness, enabled: Enabled, visited: Uint8Array | undefined) {
+  constructor(
+    fairness: FairnessConstraints,
+    enabled: EnabledConstraints,
+    visited: Uint8Array | undefined,
+  ) {
     this.#fairness = fairness;
     this.#enabled = enabled;
     this.#visited = visited;
@@ -76,7 +80,7 @@ class Owed {
     for (const constraint of this.#fairness.constraintsOf[label]) this.#paid[constraint] = 1;
   }
 
-  get isPaid(): boolean {
+  get areMet(): boolean {
     return (
       this.#isVisited &&
       this.#isOwed.every((isOwed, constraint) => !isOwed || this.#paid[constraint] === 1)
@@ -84,7 +88,7 @@ class Owed {
   }
 
   /** Whether this step, or the state it leads to, pays some of what is owed. */
-  isPaidBy(state: number, label: number): boolean {
+  isAdvancedBy(state: number, label: number): boolean {
     const { kinds, constraintsOf } = this.#fairness;
     const isUnpaid = (constraint: number) =>
       this.#isOwed[constraint] === 1 && this.#paid[constraint] === 0;
@@ -97,15 +101,15 @@ class Owed {
   }
 }
 
-type Step = readonly [to: number, label: number];
+type PathStep = readonly [to: number, label: number];
 
 /** A shortest way within the component to a step that is wanted. */
-const nearest = (
+const findShortestPath = (
   { offsets, targets, labels }: StateGraph,
   component: ReadonlySet<number>,
   start: number,
   isWanted: (state: number, label: number) => boolean,
-): Step[] => {
+): PathStep[] => {
   const cameBy = new Map<number, readonly [from: number, label: number]>();
   const queue = [start];
   for (let i = 0; i < queue.length; i++) {
@@ -114,7 +118,7 @@ const nearest = (
       const [target, label] = [targets[edge], labels[edge]];
       if (!component.has(target)) continue;
       if (isWanted(target, label)) {
-        const way: Step[] = [[target, label]];
+        const way: PathStep[] = [[target, label]];
         for (let at = from; at !== start; at = cameBy.get(at)![0])
           way.push([at, cameBy.get(at)![1]]);
         return way.reverse();

@@ -3,16 +3,16 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Liveness } from "../../model/definition/model.ts";
 import { blamed } from "../../model/semantics/blamed.ts";
 import { showAny } from "../../model/semantics/show.ts";
-import { KINDS, type Promised } from "./question.ts";
+import { LIVENESS_KINDS, type LivenessTable } from "./question.ts";
 
 /** Writes down what each state says of each liveness property. */
-export class Promises {
-  readonly all: readonly { -readonly [K in keyof Promised]: Promised[K] }[];
+export class LivenessRecorder {
+  readonly tables: readonly { -readonly [K in keyof LivenessTable]: LivenessTable[K] }[];
   readonly #liveness: readonly Liveness[];
 
   constructor(liveness: readonly Liveness[], states: number) {
     this.#liveness = liveness;
-    this.all = liveness.map(() => ({
+    this.tables = liveness.map(() => ({
       kind: "eventually",
       raised: new Uint8Array(states),
       met: new Uint8Array(states),
@@ -20,14 +20,14 @@ export class Promises {
   }
 
   /** States come in their order. */
-  state(index: number, state: unknown): void {
+  record(index: number, state: unknown): void {
     this.#liveness.forEach(({ name, of }, i) => {
-      const promised = this.all[i];
+      const promised = this.tables[i];
       const asked = index === 0 ? undefined : promised.kind;
       const { kind, raised, met } = blamed(
         () => `liveness property ${name}`,
         "predicate",
-        () => obligation(of(state), asked),
+        () => validateObligation(of(state), asked),
         [state],
       );
       promised.kind = kind;
@@ -38,8 +38,11 @@ export class Promises {
 }
 
 /** A promise is about whole runs, so that it cannot be one in some states and another in others. */
-const obligation = (said: Obligation, asked: Promised["kind"] | undefined): Obligation => {
-  if (!KINDS.includes(said?.kind))
+const validateObligation = (
+  said: Obligation,
+  asked: LivenessTable["kind"] | undefined,
+): Obligation => {
+  if (!LIVENESS_KINDS.includes(said?.kind))
     throw new SpecError(
       `it returned ${showAny(said)}. Liveness is promised by eventually(p), leadsTo(p, q), infinitelyOften(p) or eventuallyAlways(p).`,
     );

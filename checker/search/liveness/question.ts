@@ -1,11 +1,16 @@
 // What is asked of all fair runs, in the terms of a graph: which states a run that breaks the promise stays in, from where on.
 import type { StateGraph } from "./state-graph.ts";
 
-export const KINDS = ["eventually", "leadsTo", "infinitelyOften", "eventuallyAlways"] as const;
+export const LIVENESS_KINDS = [
+  "eventually",
+  "leadsTo",
+  "infinitelyOften",
+  "eventuallyAlways",
+] as const;
 
 /** What a property says of each state. */
-export interface Promised {
-  readonly kind: (typeof KINDS)[number];
+export interface LivenessTable {
+  readonly kind: (typeof LIVENESS_KINDS)[number];
   readonly raised: Uint8Array;
   readonly met: Uint8Array;
   /** Steps that keep the promise if they are taken again and again. Only for `infinitelyOften` and `eventuallyAlways`. */
@@ -13,14 +18,14 @@ export interface Promised {
 }
 
 /** A run breaks the promise that comes to a state of `from`, stays in `stays` for ever and, if need be, visits `visited` for ever. */
-export interface Question {
+export interface ViolationPattern {
   /** Undefined: in an initial state, and nowhere else. */
   readonly from: Uint8Array | undefined;
   readonly stays: Uint8Array;
   readonly visited?: Uint8Array;
 }
 
-export const questionOf = ({ kind, raised, met }: Promised): Question => {
+export const negateProperty = ({ kind, raised, met }: LivenessTable): ViolationPattern => {
   const unmet = met.map((isMet) => 1 - isMet);
   const all = new Uint8Array(met.length).fill(1);
   switch (kind) {
@@ -39,13 +44,13 @@ export const questionOf = ({ kind, raised, met }: Promised): Question => {
  * Shortest ways to where a promise is being broken: breadth first over the states before and, apart from them, those from
  * where on it is. A place is a state, plus the number of states once the run stays.
  */
-export class Ways {
+export class StemSearch {
   readonly #graph: StateGraph;
   readonly #parent: Int32Array;
   /** The states in which a run may stay from some point on, the nearest first. */
   readonly reached: Int32Array;
 
-  constructor(graph: StateGraph, { from, stays }: Question) {
+  constructor(graph: StateGraph, { from, stays }: ViolationPattern) {
     const { states, initial, offsets, targets } = graph;
     this.#graph = graph;
     this.#parent = new Int32Array(2 * states).fill(-2);
@@ -76,7 +81,7 @@ export class Ways {
   }
 
   /** The states on a shortest way to a reached one, from an initial state on. */
-  to(state: number): number[] {
+  pathTo(state: number): number[] {
     const { states } = this.#graph;
     const way: number[] = [];
     for (let place = state + states; place >= 0; place = this.#parent[place]) {

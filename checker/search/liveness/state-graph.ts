@@ -25,20 +25,20 @@ export class GraphBuilder {
   }
 
   /** A step from the state that `end` comes for next. */
-  step(target: number, label: number): void {
+  addEdge(target: number, label: number): void {
     if (target === this.#states) return;
     if (this.#edges === this.#targets.length) {
-      this.#targets = grown(this.#targets, new Int32Array(2 * this.#edges));
-      this.#labels = grown(this.#labels, new Int32Array(2 * this.#edges));
+      this.#targets = copyInto(this.#targets, new Int32Array(2 * this.#edges));
+      this.#labels = copyInto(this.#labels, new Int32Array(2 * this.#edges));
     }
     this.#targets[this.#edges] = target;
     this.#labels[this.#edges++] = label;
   }
 
   /** All steps from the state are known. */
-  end(): void {
+  endState(): void {
     if (this.#states + 2 > this.#offsets.length)
-      this.#offsets = grown(this.#offsets, new Float64Array(2 * this.#offsets.length));
+      this.#offsets = copyInto(this.#offsets, new Float64Array(2 * this.#offsets.length));
     this.#offsets[++this.#states] = this.#edges;
   }
 
@@ -46,7 +46,7 @@ export class GraphBuilder {
     return this.#offsets.byteLength + this.#targets.byteLength + this.#labels.byteLength;
   }
 
-  graph(): StateGraph {
+  build(): StateGraph {
     return {
       states: this.#states,
       initial: this.#initial,
@@ -58,7 +58,7 @@ export class GraphBuilder {
 }
 
 /** The same states with fewer steps. */
-export const withoutSteps = (
+export const removeEdges = (
   graph: StateGraph,
   isLeftOut: (from: number, to: number) => boolean,
 ): StateGraph => {
@@ -82,7 +82,7 @@ export const withoutSteps = (
   };
 };
 
-const grown = <T extends Int32Array | Float64Array>(from: T, to: T): T => {
+const copyInto = <T extends Int32Array | Float64Array>(from: T, to: T): T => {
   to.set(from);
   return to;
 };

@@ -1,38 +1,38 @@
 // Which fairness of one action would leave no fair run that breaks a promise.
 import type { Model, ModelAction } from "../../model/definition/model.ts";
 import type { Fair } from "../../result.ts";
-import { brokenPromise } from "./broken-promise.ts";
-import type { Fairness, Kind } from "./fairness.ts";
-import type { FairBy, FineLabels } from "./fine-labels.ts";
+import { findLasso } from "./broken-promise.ts";
+import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
+import type { ArgumentLabels, FairnessAssumption } from "./fine-labels.ts";
 import type { Cycle } from "./lasso.ts";
-import type { Promised } from "./question.ts";
+import type { LivenessTable } from "./question.ts";
 import type { StateGraph } from "./state-graph.ts";
 
 /**
  * Of each action the least that suffices, in place of what the spec says of it: weak before strong, as a whole before by one
  * parameter before by all. Pauses before each that is tried.
  */
-export function* sufficientFairness(
+export function* findSufficientFairness(
   model: Model,
   graph: StateGraph,
-  labels: FineLabels,
-  promised: Promised,
+  labels: ArgumentLabels,
+  promised: LivenessTable,
 ): Generator<undefined, Fair[]> {
   const { declared } = labels;
-  const broken = brokenPromise(graph, labels.fairness(declared), promised);
+  const broken = findLasso(graph, labels.fairness(declared), promised);
   const found: Fair[] = [];
   if (broken === undefined) return found;
   for (const action of model.actions) {
-    const own = declared.filter((fair) => isOf(fair, action));
+    const own = declared.filter((fair) => isOnlyAbout(fair, action));
     // That a fault must happen is no advice, unless the spec says so itself.
     if (action.environment && own.length === 0) continue;
     const others = declared.filter((fair) => !own.includes(fair));
-    for (const one of candidates(action, own)) {
+    for (const one of listCandidates(action, own)) {
       yield;
       // What leaves this run fair need not be tried on all.
       if (!rulesOut(graph, labels.fairness([one]), broken.cycle)) continue;
-      if (brokenPromise(graph, labels.fairness([...others, one]), promised) !== undefined) continue;
-      found.push(named(model, one));
+      if (findLasso(graph, labels.fairness([...others, one]), promised) !== undefined) continue;
+      found.push(describeAssumption(model, one));
       break;
     }
   }
@@ -40,17 +40,19 @@ export function* sufficientFairness(
 }
 
 /** Whether it says of this action alone that it is fair, with whatever arguments. */
-export const isOf = ({ actions, where }: FairBy, { index }: ModelAction): boolean =>
-  where === undefined && actions.length === 1 && actions[0].action === index;
+export const isOnlyAbout = (
+  { actions, where }: FairnessAssumption,
+  { index }: ModelAction,
+): boolean => where === undefined && actions.length === 1 && actions[0].action === index;
 
 /** What is more than the spec says of the action, or other than that. */
-export const candidates = (
+export const listCandidates = (
   { index, parameters }: ModelAction,
-  own: readonly FairBy[],
-): FairBy[] => {
+  own: readonly FairnessAssumption[],
+): FairnessAssumption[] => {
   const places = parameters.map((_, place) => place);
   const choices = [[], ...places.map((place) => [place]), ...(places.length > 1 ? [places] : [])];
-  const kinds: readonly Kind[] = own.some(({ kind }) => kind === "strong")
+  const kinds: readonly FairnessKind[] = own.some(({ kind }) => kind === "strong")
     ? ["strong"]
     : ["weak", "strong"];
   return kinds
@@ -64,7 +66,7 @@ export const candidates = (
 /** Whether a run that goes round for ever puts off what would be fair: what it could always do, or, strongly, what it could at times. */
 export const rulesOut = (
   { offsets, labels }: StateGraph,
-  { kinds, constraintsOf }: Fairness,
+  { kinds, constraintsOf }: FairnessConstraints,
   cycle: Cycle,
 ): boolean => {
   const taken = new Set(cycle.labels.flatMap((label) => constraintsOf[label]));
@@ -83,7 +85,10 @@ export const rulesOut = (
 };
 
 /** Of fairness that is about one action alone. */
-export const named = (model: Model, { kind, actions: [{ action, by }] }: FairBy): Fair => {
+export const describeAssumption = (
+  model: Model,
+  { kind, actions: [{ action, by }] }: FairnessAssumption,
+): Fair => {
   const { name, parameters } = model.actions[action];
   return {
     action: name,

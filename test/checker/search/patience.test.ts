@@ -1,10 +1,10 @@
 // A recipe or a property that goes round for ever holds the thread.
 import { expect, test, vi } from "vitest";
-import { compiledSearch } from "../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../checker/engines/compiled/search/compiled-search.ts";
 import { referenceSearch } from "../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../checker/model/definition/model-of.ts";
-import { NeverCameBack, patiently } from "../../../checker/search/patience.ts";
+import { runWithWatchdog, WatchdogTimeout } from "../../../checker/search/patience.ts";
 import { runLiveness } from "../../../checker/search/run-liveness.ts";
 import { runSearch } from "../../../checker/search/run-search.ts";
 import type { Search } from "../../../checker/search/search.ts";
@@ -50,7 +50,7 @@ const counting = (where: Where) => {
 };
 
 const engines: [string, (model: Model) => Search][] = [
-  ["compiled", compiledSearch],
+  ["compiled", createCompiledSearch],
   ["reference", referenceSearch],
 ];
 
@@ -136,8 +136,8 @@ test.each(engines)("a process that was suspended goes on: by the %s engine", asy
 });
 
 test("a broken search may take longer to resume than a slice may", async () => {
-  const search = compiledSearch(modelOf(counting("nowhere")));
-  const resume = search.resume.bind(search);
+  const search = createCompiledSearch(modelOf(counting("nowhere")));
+  const resume = search.recover.bind(search);
   vi.spyOn(search, "advance").mockReturnValueOnce("broken");
   const resumed = vi.spyOn(search, "resume").mockImplementation(() => {
     for (const until = performance.now() + 1.5 * PATIENCE; performance.now() < until; );
@@ -159,12 +159,12 @@ test("random runs say so, too", async () => {
 });
 
 test("what comes back gives what it gives, and throws what it throws", () => {
-  expect(patiently(() => patiently(() => 3) + 1)).toBe(4);
+  expect(runWithWatchdog(() => runWithWatchdog(() => 3) + 1)).toBe(4);
   expect(() =>
-    patiently(() => {
+    runWithWatchdog(() => {
       throw new TypeError("its own");
     }),
   ).toThrow(new TypeError("its own"));
-  expect(() => patiently(forEver, 50)).toThrow(NeverCameBack);
-  expect(() => patiently(() => patiently(forEver, 50))).toThrow(NeverCameBack);
+  expect(() => runWithWatchdog(forEver, 50)).toThrow(WatchdogTimeout);
+  expect(() => runWithWatchdog(() => runWithWatchdog(forEver, 50))).toThrow(WatchdogTimeout);
 });

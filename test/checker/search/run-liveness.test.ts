@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { compiledSearch } from "../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../checker/engines/compiled/search/compiled-search.ts";
 import { referenceSearch } from "../../../checker/engines/reference/reference-search.ts";
 import { modelOf } from "../../../checker/model/definition/model-of.ts";
 import { runLiveness } from "../../../checker/search/run-liveness.ts";
-import { SLICE } from "../../../checker/search/run-search.ts";
+import { SLICE_MS } from "../../../checker/search/run-search.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
 import { ended } from "../engines/compiled/summary.ts";
 import { named } from "./liveness/mutex.ts";
@@ -17,15 +17,19 @@ const interruptedAt = async (nth: number) => {
   ended(search);
   const controller = new AbortController();
   let asked = 0;
-  const graph: typeof search.graph = function* (labelOf) {
+  const graph: typeof search.buildGraph = function* (labelOf) {
     if (++asked === nth) {
       controller.abort();
-      for (const until = performance.now() + 2 * SLICE; performance.now() < until; );
+      for (const until = performance.now() + 2 * SLICE_MS; performance.now() < until; );
     }
-    return yield* search.graph(labelOf);
+    return yield* search.buildGraph(labelOf);
   };
   const interrupted = Object.assign(Object.create(search) as typeof search, { graph });
-  const { findings, isThrough, ending } = await runLiveness(model, interrupted, 0, {
+  const {
+    findings,
+    isComplete: isThrough,
+    ending,
+  } = await runLiveness(model, interrupted, 0, {
     signal: controller.signal,
   });
   return {
@@ -54,11 +58,11 @@ test("what is broken stands, though a limit came before it was known what would 
 });
 
 test("the steps that are taken again for the graph are not counted, wherever a limit ends the check", () => {
-  const search = compiledSearch(model);
+  const search = createCompiledSearch(model);
   ended(search);
   const { generated } = search;
   const atPauses = Array.from(
-    search.graph(() => 0),
+    search.buildGraph(() => 0),
     () => search.generated,
   );
   expect(new Set(atPauses)).toEqual(new Set([generated]));
@@ -83,7 +87,7 @@ test("invariants are decided, though a limit came while liveness was", async () 
   const controller = new AbortController();
   const isDone = ({ n }: { n: number }) => {
     if (!controller.signal.aborted)
-      for (const until = performance.now() + 2 * SLICE; performance.now() < until; );
+      for (const until = performance.now() + 2 * SLICE_MS; performance.now() < until; );
     controller.abort();
     return n === 2;
   };

@@ -8,26 +8,26 @@ import type { Taken } from "../../../model/symmetry/symmetry-check.ts";
 import { decoded } from "../state/encoding/decoded.ts";
 import { encodeChanges } from "../state/encoding/encode-changes.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { GhostCheck, type Tried } from "./ghost-check.ts";
-import { PropertyCheck, type TakenByBoth } from "./property-check.ts";
+import { type AttemptedStep, GhostCheck } from "./ghost-check.ts";
+import { type ComparedStep, PropertyCheck } from "./property-check.ts";
 
 /** One step that the compiled engine took. */
-export interface Recorded {
+export interface RecordedStep {
   readonly action: number;
   readonly args: Arguments;
   readonly words: Int32Array;
 }
 
-const TEACHING =
+const PURITY_ADVICE =
   "A recipe must depend on its arguments and on the state alone, keep nothing from one call to the next, and hand no list or record of the state on to another variable.";
 
 /** Is shown what was compared: a state with all steps from it. */
-export interface Audience {
+export interface StepObserver {
   check(state: PlainState, steps: readonly Taken[]): void;
 }
 
 /** Compares every step from one state. So each recipe runs twice, once in each engine, and a random one is caught as well. */
-export class Differential {
+export class DifferentialCheck {
   readonly #model: Model;
   readonly #layout: Layout;
   readonly #words: Int32Array;
@@ -35,11 +35,11 @@ export class Differential {
   readonly #decoded: (words: Int32Array) => PlainState;
   readonly #ghosts: GhostCheck | undefined;
   readonly #properties: PropertyCheck;
-  readonly #audience: Audience | undefined;
+  readonly #audience: StepObserver | undefined;
 
-  constructor(model: Model, layout: Layout, audience?: Audience) {
+  constructor(model: Model, layout: Layout, audience?: StepObserver) {
     this.#audience = audience;
-    this.#ghosts = GhostCheck.of(model);
+    this.#ghosts = GhostCheck.create(model);
     this.#properties = new PropertyCheck(model, layout);
     this.#model = model;
     this.#layout = layout;
@@ -48,10 +48,10 @@ export class Differential {
   }
 
   /** Throws a SpecError that names the action when the engines disagree. Tells how many choices of arguments it tried. */
-  compare(parent: Int32Array, recorded: readonly Recorded[]): number {
+  compare(parent: Int32Array, recorded: readonly RecordedStep[]): number {
     const state = this.#decoded(parent);
-    const tried: Tried[] = [];
-    const steps: TakenByBoth[] = [];
+    const tried: AttemptedStep[] = [];
+    const steps: ComparedStep[] = [];
     let choices = 0;
     let next = 0;
     for (const action of this.#model.actions) {
@@ -149,6 +149,6 @@ export class Differential {
   }
 
   #disagree(action: ModelAction, args: Arguments, how: string): never {
-    throw new SpecError(`${stepText(this.#model, action, args)}: ${how}. ${TEACHING}`);
+    throw new SpecError(`${stepText(this.#model, action, args)}: ${how}. ${PURITY_ADVICE}`);
   }
 }

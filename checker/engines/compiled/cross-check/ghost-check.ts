@@ -11,7 +11,7 @@ import { stepText } from "../../../model/semantics/step-text.ts";
 import { dependsOnGhost } from "../memo/checked-actions.ts";
 
 /** A step of a state as it is: the state after it, and undefined where its action is disabled. */
-export interface Tried {
+export interface AttemptedStep {
   readonly action: ModelAction;
   readonly args: Arguments;
   readonly after: PlainState | undefined;
@@ -26,14 +26,14 @@ const hasGhosts = (schema: Schema): boolean => {
 };
 
 /** The value with the ghosts of another. */
-const withGhosts = (schema: Schema, value: Loose, other: Loose): Loose => {
+const replaceGhosts = (schema: Schema, value: Loose, other: Loose): Loose => {
   if (schema.kind === "ghost") return other;
   if (!hasGhosts(schema)) return value;
   if (schema.kind === "record") {
     const fields = Object.entries(schema.fields);
     return plainRecord(
       Object.fromEntries(
-        fields.map(([name, of]) => [name, withGhosts(of, value[name], other[name])]),
+        fields.map(([name, of]) => [name, replaceGhosts(of, value[name], other[name])]),
       ),
     );
   }
@@ -41,15 +41,15 @@ const withGhosts = (schema: Schema, value: Loose, other: Loose): Loose => {
   const { keys, values } = schema;
   return plainMap(
     keys,
-    keys.values.map((key: Loose) => withGhosts(values, value[key], other[key])),
+    keys.values.map((key: Loose) => replaceGhosts(values, value[key], other[key])),
   );
 };
 
 /** So many states are kept for their histories. */
-const MOST_KEPT = 256;
+const MAX_RETAINED_STATES = 256;
 /** Every state is asked about until so many steps were tried, and then one in so many. */
-const ALL_STEPS = 2_000;
-const ONE_IN = 8;
+const FULLY_CHECKED_STEPS = 2_000;
+const SAMPLE_INTERVAL = 8;
 
 /** Takes the steps of each state given to it once more, with the history of one that was given earlier. */
 export class GhostCheck {
@@ -67,18 +67,18 @@ export class GhostCheck {
     };
   }
 
-  static of(model: Model): GhostCheck | undefined {
+  static create(model: Model): GhostCheck | undefined {
     return model.variables.some(({ schema }) => hasGhosts(schema))
       ? new GhostCheck(model)
       : undefined;
   }
 
   /** Throws a SpecError that names the action. All that was tried from the state is given, in order. */
-  check(state: PlainState, tried: readonly Tried[]): void {
+  check(state: PlainState, tried: readonly AttemptedStep[]): void {
     const other = this.#another(state);
-    if (this.#steps > ALL_STEPS && this.#asked % ONE_IN !== 0) return;
+    if (this.#steps > FULLY_CHECKED_STEPS && this.#asked % SAMPLE_INTERVAL !== 0) return;
     this.#steps += tried.length;
-    const haunted = withGhosts(this.#whole, state, other) as PlainState;
+    const haunted = replaceGhosts(this.#whole, state, other) as PlainState;
     if (this.#keyOf(haunted) === this.#keyOf(state)) return;
     for (const action of this.#model.actions) {
       const steps = tried.filter((step) => step.action === action);
@@ -95,12 +95,12 @@ export class GhostCheck {
   #another(state: PlainState): PlainState {
     const kept = this.#kept;
     const other = kept.length > 0 ? kept[(this.#asked * 7_919) % kept.length] : state;
-    kept[this.#asked++ % MOST_KEPT] = state;
+    kept[this.#asked++ % MAX_RETAINED_STATES] = state;
     return other;
   }
 
   /** Undefined when a recipe ends in an error: no run leads to this state, and it need not bear it. */
-  #triedAgain(action: ModelAction, state: PlainState): readonly Tried[] | undefined {
+  #triedAgain(action: ModelAction, state: PlainState): readonly AttemptedStep[] | undefined {
     try {
       return argumentsOf(this.#model, action, state).map((args) => ({
         action,
@@ -118,7 +118,7 @@ export class GhostCheck {
     action: ModelAction,
     args: Arguments,
     after: PlainState | undefined,
-    again: Tried,
+    again: AttemptedStep,
   ): void {
     const step = stepText(this.#model, action, args);
     if (again.args !== args && stepText(this.#model, action, again.args) !== step)
@@ -126,7 +126,7 @@ export class GhostCheck {
     if ((after === undefined) !== (again.after === undefined))
       this.#depends(`${step}: whether it is enabled`);
     if (after === undefined || again.after === undefined) return;
-    const back = withGhosts(this.#whole, again.after, after) as PlainState;
+    const back = replaceGhosts(this.#whole, again.after, after) as PlainState;
     if (this.#keyOf(back) !== this.#keyOf(after)) this.#depends(`${step}: what it does`);
   }
 

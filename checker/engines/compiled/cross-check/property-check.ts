@@ -17,16 +17,16 @@ import { type Layout, layoutOf } from "../state/encoding/layout.ts";
 import { BEFORE, before, CURRENT, current } from "../state/encoding/words.ts";
 
 /** A step with the plain state after it, and its words. */
-export interface TakenByBoth extends Taken {
+export interface ComparedStep extends Taken {
   readonly words: Int32Array;
 }
 
 /** All steps are asked about until so many were, and then those of one state in so many. */
-const ALL_STEPS = 2_000;
-const ONE_IN = 8;
+const FULLY_CHECKED_STEPS = 2_000;
+const SAMPLE_INTERVAL = 8;
 
 /** What a state stands for in the spec that is refined, in words. */
-const mappedBy = ({ of, mapping }: Refinement): ((seen: unknown) => string) => {
+const createMappingKey = ({ of, mapping }: Refinement): ((seen: unknown) => string) => {
   const { root, words } = layoutOf(variablesOf(of.spec));
   const image = new Int32Array(words);
   return (seen) => {
@@ -51,15 +51,15 @@ export class PropertyCheck {
     this.#ofSteps = stepPredicates(model);
     this.#mappings = refinementsOf(model).map((refinement) => ({
       name: refinement.name,
-      of: mappedBy(refinement),
+      of: createMappingKey(refinement),
     }));
     this.#view = facesOf(layout.root, current).view;
     this.#viewBefore = facesOf(layout.root, before).view;
   }
 
   /** Throws a SpecError that names the property. The words at hand are as they were, afterwards. */
-  check(state: PlainState, words: Int32Array, steps: readonly TakenByBoth[]): void {
-    if (this.#askedSteps > ALL_STEPS && this.#asked++ % ONE_IN !== 0) return;
+  check(state: PlainState, words: Int32Array, steps: readonly ComparedStep[]): void {
+    if (this.#askedSteps > FULLY_CHECKED_STEPS && this.#asked++ % SAMPLE_INTERVAL !== 0) return;
     this.#askedSteps += steps.length;
     const [now, former] = [CURRENT.slice(0, words.length), BEFORE.slice(0, words.length)];
     try {

@@ -8,7 +8,7 @@ import { CURRENT } from "../state/encoding/words.ts";
 import type { Stepper } from "./stepper.ts";
 
 /** Is told of a violation: the property's kind, name and place, the state stored for it or -1, the initial state's ordinal, and its words if it is not stored. */
-export type Tell = (
+export type ViolationHandler = (
   kind: PropertyKind,
   property: string,
   place: number,
@@ -17,22 +17,22 @@ export type Tell = (
   last: Int32Array | undefined,
 ) => void;
 
-export class Beginning {
-  readonly #tell: Tell;
+export class InitialStates {
+  readonly #tell: ViolationHandler;
   /** How many initial states were dealt with. */
-  dealt = 0;
+  processed = 0;
   /** How many each bound has cut off. */
   readonly cut: number[];
 
-  constructor({ within }: Model, tell: Tell) {
+  constructor({ within }: Model, tell: ViolationHandler) {
     this.#tell = tell;
     this.cut = within.map(() => 0);
   }
 
   /** Goes on with the initial states, until there is no room for one. */
-  go(stepper: Stepper, refined: readonly RefinedStep[]): void {
+  addAll(stepper: Stepper, refined: readonly RefinedStep[]): void {
     const { model, kernel, layout, view } = stepper;
-    for (let i = this.dealt; i < model.initials.length; i++) {
+    for (let i = this.processed; i < model.initials.length; i++) {
       encode(layout.root, model.initials[i], CURRENT, layout.words, "init");
       const outside = model.within.findIndex(({ holds }) => !decided(holds(view)));
       if (outside >= 0) {
@@ -46,7 +46,7 @@ export class Beginning {
           this.#askStart(stepper, refined, index, i);
         }
       }
-      this.dealt++;
+      this.processed++;
     }
   }
 

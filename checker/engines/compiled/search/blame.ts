@@ -5,10 +5,10 @@ import { Judge } from "../../../model/semantics/judge.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
 import { applied, argumentsOf, enabled } from "../../../model/semantics/step.ts";
 
-const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
+const getMessage = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
 /** Asks of a state all that a search asks, for the sake of the error that it ends in. */
-const ask = (judge: Judge, state: PlainState): void => {
+const evaluateState = (judge: Judge, state: PlainState): void => {
   judge.outside(state);
   judge.state(state);
   judge.witnessed(state);
@@ -16,7 +16,7 @@ const ask = (judge: Judge, state: PlainState): void => {
 };
 
 /** Takes every step from the state, likewise. */
-const expand = (model: Model, judge: Judge, state: PlainState): void => {
+const evaluateSteps = (model: Model, judge: Judge, state: PlainState): void => {
   for (const action of model.actions) {
     for (const args of argumentsOf(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
@@ -24,7 +24,7 @@ const expand = (model: Model, judge: Judge, state: PlainState): void => {
       const step = { name: action.name, args };
       judge.refused(state, after, step);
       judge.step(state, after, step);
-      ask(judge, after);
+      evaluateState(judge, after);
     }
   }
 };
@@ -33,7 +33,7 @@ const expand = (model: Model, judge: Judge, state: PlainState): void => {
  * The error that a search ended in, as the reference engine words it: with spec, action, arguments, variable, value and
  * domain. What only the compiled engine refuses keeps its own words. `expanded` is undefined before the first expansion.
  */
-export const blame = (
+export const explainError = (
   error: unknown,
   model: Model,
   place: string,
@@ -43,11 +43,11 @@ export const blame = (
   if (error instanceof SpecError) return error;
   try {
     const judge = new Judge(asDeclared(model));
-    ask(judge, state);
-    if (isExpanded) expand(model, judge, state);
+    evaluateState(judge, state);
+    if (isExpanded) evaluateSteps(model, judge, state);
     else judge.initial(state);
   } catch (worded) {
     if (worded instanceof SpecError) return worded;
   }
-  return new SpecError(`${place}: ${reasonOf(error)}`, { cause: error });
+  return new SpecError(`${place}: ${getMessage(error)}`, { cause: error });
 };

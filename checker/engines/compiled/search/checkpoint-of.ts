@@ -2,44 +2,44 @@
 import type { Checkpoint } from "../../../search/checkpoint.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { Findings, SavedFindings } from "./findings.ts";
-import { type Mark, recount } from "./mark.ts";
-import { sourcesOf } from "./sources.ts";
+import { restoreCounters, type Savepoint } from "./mark.ts";
+import { hashModelParts } from "./sources.ts";
 import type { Stepper } from "./stepper.ts";
 
-export interface Heard {
+export interface Discoveries {
   readonly findings: Findings;
   /** By witness, the first state that is one. */
   readonly witnessed: Map<string, number>;
 }
 
-interface Progress {
-  readonly mark: Mark;
+interface SavedProgress {
+  readonly mark: Savepoint;
   readonly findings: SavedFindings;
   readonly witnessed: readonly (readonly [name: string, state: number])[];
   readonly sampled: readonly string[];
 }
 
 /** States are read from a checkpoint so many at a time. */
-const ROWS = 1 << 16;
+const ROWS_PER_READ = 1 << 16;
 
 /** The search as it was at the mark; undefined while nothing is stored. */
-export const checkpointOf = (
+export const createCheckpoint = (
   { kernel, layout, model }: Stepper,
-  mark: Mark,
-  { findings, witnessed, sampled }: Heard & { readonly sampled: readonly string[] },
+  mark: Savepoint,
+  { findings, witnessed, sampled }: Discoveries & { readonly sampled: readonly string[] },
 ): Checkpoint | undefined => {
   if (mark.head === 0) return undefined;
   const width = layout.words + 1;
-  const progress: Progress = {
+  const progress: SavedProgress = {
     mark,
-    findings: findings.saved(mark.head),
+    findings: findings.save(mark.head),
     witnessed: [...witnessed].filter(([, state]) => state < mark.count),
     sampled,
   };
   return {
     states: mark.count,
     width,
-    of: sourcesOf(model, layout),
+    of: hashModelParts(model, layout),
     progress,
     rows: (from, to) => {
       const arena = kernel.arena(from, to);
@@ -55,32 +55,32 @@ export const checkpointOf = (
 };
 
 /** Loads the states, counts and findings of a checkpoint. */
-export const goneOnFrom = (
+export const loadCheckpoint = (
   checkpoint: Checkpoint,
   { kernel }: Stepper,
-  { findings, witnessed }: Heard,
-): Pick<Progress, "mark" | "sampled"> => {
-  const progress = checkpoint.progress as Progress;
+  { findings, witnessed }: Discoveries,
+): Pick<SavedProgress, "mark" | "sampled"> => {
+  const progress = checkpoint.progress as SavedProgress;
   const { mark } = progress;
-  kernel.adopt(statesIn(checkpoint), mark.count, mark.head);
+  kernel.adopt(createStateReader(checkpoint), mark.count, mark.head);
   if (kernel.count !== mark.count)
     throw new Error(
       "the states of a checkpoint are not all different; this is a mistake of the checker",
     );
-  recount(kernel, mark);
+  restoreCounters(kernel, mark);
   findings.restore(progress.findings);
   for (const [name, state] of progress.witnessed) witnessed.set(name, state);
   return { mark, sampled: progress.sampled };
 };
 
 /** The states one after another, as a kernel adopts them. */
-const statesIn = ({ states, width, rows }: Checkpoint) => {
+const createStateReader = ({ states, width, rows }: Checkpoint) => {
   let first = 0;
   let some: Int32Array = new Int32Array(0);
   const at = (state: number): number => {
     if (state < first || state >= first + some.length / width) {
       first = state;
-      some = rows(state, Math.min(states, state + ROWS));
+      some = rows(state, Math.min(states, state + ROWS_PER_READ));
     }
     return (state - first) * width;
   };

@@ -4,7 +4,7 @@ import type { TracedActions } from "../memo/traced-actions.ts";
 import { stepsFrom } from "../memo/tree-source.ts";
 
 /** Makes code of what is known of the recipes, at ever longer intervals and only when more is known. */
-export class Coding {
+export class CompileScheduler {
   readonly #kernel: Kernel;
   readonly #traced: TracedActions;
   /** When it is next worth a look, in states expanded, and how many runs of recipes were known the last time. */
@@ -21,7 +21,7 @@ export class Coding {
   }
 
   /** Before the next state is expanded, after so many. Recipes and properties need no code while nearly all states are expanded in batches. */
-  attend(expanded: number, isBatched: boolean): void {
+  compileIfDue(expanded: number, isBatched: boolean): void {
     if (expanded < this.#next && !this.#traced.isStale && isBatched === this.#wasBatched) return;
     this.#wasBatched = isBatched;
     while (this.#next <= expanded) this.#next *= CODED_AGAIN;
@@ -29,12 +29,12 @@ export class Coding {
     if (isBatched && !this.#traced.isStale) return;
     if (this.#traced.runs < this.#codedRuns * WORTH_CODING && !this.#traced.isStale) return;
     this.#codedRuns = this.#traced.runs;
-    this.#kernel.takeStepsBy(codedOr(this.#traced, this.#walked), this.#walked);
+    this.#kernel.takeStepsBy(compileOrInterpret(this.#traced, this.#walked), this.#walked);
   }
 }
 
 /** Code of what is known of the recipes. What is too much for one function is walked, which is slower and does the same. */
-export const codedOr = (traced: TracedActions, walked: () => void): (() => void) => {
+export const compileOrInterpret = (traced: TracedActions, walked: () => void): (() => void) => {
   try {
     return stepsFrom(traced);
   } catch (error) {

@@ -3,54 +3,54 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
 import type { Checkpoint } from "../../../search/checkpoint.ts";
-import type { Promised } from "../../../search/liveness/question.ts";
+import type { LivenessTable } from "../../../search/liveness/question.ts";
 import type { GraphBuilder } from "../../../search/liveness/state-graph.ts";
-import type { Coverage, Finding, LabelOf, Search } from "../../../search/search.ts";
+import type { Finding, Search, SearchCoverage, StepLabeler } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Listener } from "../kernel/listener.ts";
 import { PACE, type Pace } from "../kernel/pace.ts";
 import { constantMappings } from "../memo/refinement/constant-mappings.ts";
 import { RefinedStep, refinedBySteps } from "../memo/refinement/refined-by-steps.ts";
 import { forget } from "../state/accessors/array-faces.ts";
-import { type Crew, CrewLost, CrewStuck, MOST_CREWS } from "../threads/crew.ts";
-import { Together } from "../threads/together.ts";
-import { Beginning, type Tell } from "./beginning.ts";
-import { blame } from "./blame.ts";
-import { checkpointOf, goneOnFrom, type Heard } from "./checkpoint-of.ts";
-import { cutBy, takenBy } from "./counted.ts";
-import { coverageOf } from "./coverage.ts";
+import { MAX_POOLS, WorkerLost, type WorkerPool, WorkerStuck } from "../threads/crew.ts";
+import { ParallelSearch } from "../threads/together.ts";
+import { InitialStates, type ViolationHandler } from "./beginning.ts";
+import { explainError } from "./blame.ts";
+import { createCheckpoint, type Discoveries, loadCheckpoint } from "./checkpoint-of.ts";
+import { countActions, countCuts } from "./counted.ts";
+import { computeCoverage } from "./coverage.ts";
 import { Findings } from "./findings.ts";
-import { areFoundAgain } from "./found-again.ts";
-import { graphOf } from "./graph-of.ts";
-import { type Halted, haltedAt } from "./halted.ts";
-import { listening } from "./listening.ts";
-import { type Mark, markOf, restore } from "./mark.ts";
-import { promisedBy } from "./promised-by.ts";
-import { Runs } from "./runs.ts";
-import { differing, sourcesOf } from "./sources.ts";
-import { type Stepper, type StepperOf, usualStepper } from "./stepper.ts";
+import { reproducesFirstStates } from "./found-again.ts";
+import { buildStateGraph } from "./graph-of.ts";
+import { type FailureSite, locateFailure } from "./halted.ts";
+import { createListener } from "./listening.ts";
+import { createSavepoint, restoreSavepoint, type Savepoint } from "./mark.ts";
+import { buildLivenessTables } from "./promised-by.ts";
+import { TraceReader } from "./runs.ts";
+import { findDifferingPart, hashModelParts } from "./sources.ts";
+import { createStepper, type Stepper, type StepperFactory } from "./stepper.ts";
 
 class CompiledSearch implements Search {
   readonly engine = "compiled";
   readonly #declared: Model;
   #model!: Model;
   readonly #pace: Pace;
-  readonly #stepperOf: StepperOf;
+  readonly #stepperOf: StepperFactory;
   #stepper!: Stepper;
   #kernel!: Kernel;
   #refined!: readonly RefinedStep[];
-  #runs!: Runs;
+  #runs!: TraceReader;
   readonly #findings: Findings;
   readonly #witnessed = new Map<string, number>();
-  readonly #beginning: Beginning;
-  #crew: Crew | undefined;
-  #together: Together | undefined;
+  readonly #beginning: InitialStates;
+  #crew: WorkerPool | undefined;
+  #together: ParallelSearch | undefined;
   /** How many crews had a thread that did not come back; and up to where the search then goes on alone. */
   #crewsStuck = 0;
   #aloneUntil = 0;
   #sampled: readonly string[] = [];
   /** Where the slice at hand began. */
-  #mark: Mark | undefined;
+  #mark: Savepoint | undefined;
   failure: Search["failure"];
   /** The depth being expanded, 0 while there are only initial states, and where it ends. */
   #level = 0;
@@ -58,13 +58,13 @@ class CompiledSearch implements Search {
   #levelSize = 0;
   growth: number | undefined;
 
-  constructor(model: Model, pace: Pace, crew: Crew | undefined, stepperOf = usualStepper) {
+  constructor(model: Model, pace: Pace, crew: WorkerPool | undefined, stepperOf = createStepper) {
     this.#stepperOf = stepperOf;
     this.#declared = model;
     this.#pace = pace;
     this.#crew = crew;
-    this.#findings = new Findings((...found) => this.#runs.to(...found));
-    this.#beginning = new Beginning(model, this.#found);
+    this.#findings = new Findings((...found) => this.#runs.traceTo(...found));
+    this.#beginning = new InitialStates(model, this.#found);
     this.#begin();
   }
 
@@ -75,13 +75,13 @@ class CompiledSearch implements Search {
     this.#stepper = this.#stepperOf(model, this.#pace, listener, this.#crew !== undefined);
     const { layout, kernel, symmetry } = this.#stepper;
     this.#kernel = kernel;
-    this.#runs = new Runs(kernel, layout, symmetry);
+    this.#runs = new TraceReader(kernel, layout, symmetry);
     this.#refined = RefinedStep.among(model.steps);
-    const restore = () => this.#stepper.listenTo(listener);
-    this.#together = this.#crew && new Together(this.#stepper, this.#crew, restore);
+    const restore = () => this.#stepper.setListener(listener);
+    this.#together = this.#crew && new ParallelSearch(this.#stepper, this.#crew, restore);
   }
 
-  resume(): void {
+  recover(): void {
     forget();
     const from = this.#kernel;
     this.#sampled = this.sampled;
@@ -89,42 +89,48 @@ class CompiledSearch implements Search {
     this.#begin();
     if (this.#mark === undefined) return;
     this.#place(this.#mark);
-    restore(this.#kernel, from, this.#mark);
+    restoreSavepoint(this.#kernel, from, this.#mark);
   }
 
   /** What each thread was about is not known: this one does it again, and then goes on with others. */
   #renewCrew(): void {
     if (this.#crew === undefined) return;
     void this.#crew.end();
-    this.#aloneUntil = this.#together?.until ?? 0;
-    this.#crew = ++this.#crewsStuck < MOST_CREWS ? this.#crew.again() : undefined;
+    this.#aloneUntil = this.#together?.windowEnd ?? 0;
+    this.#crew = ++this.#crewsStuck < MAX_POOLS ? this.#crew.createReplacement() : undefined;
   }
 
-  #place({ place, initialCut }: Mark): void {
-    [this.#level, this.#levelEnd, this.#beginning.dealt] = place;
+  #place({ place, initialCut }: Savepoint): void {
+    [this.#level, this.#levelEnd, this.#beginning.processed] = place;
     this.#beginning.cut.splice(0, Number.POSITIVE_INFINITY, ...initialCut);
     this.#kernel.window?.sees(Uint8Array.from(this.#areWitnessed, Number));
   }
 
   checkpoint(): Checkpoint | undefined {
     this.#noteMark();
-    return checkpointOf(this.#stepper, this.#mark!, { ...this.#heard, sampled: this.sampled });
+    return createCheckpoint(this.#stepper, this.#mark!, { ...this.#heard, sampled: this.sampled });
   }
 
-  get #heard(): Heard {
+  get #heard(): Discoveries {
     return { findings: this.#findings, witnessed: this.#witnessed };
   }
 
-  differenceFrom(checkpoint: Checkpoint): string | undefined {
-    const part = differing(checkpoint.of, sourcesOf(this.#model, this.#stepper.layout));
+  findDifference(checkpoint: Checkpoint): string | undefined {
+    const part = findDifferingPart(
+      checkpoint.of,
+      hashModelParts(this.#model, this.#stepper.layout),
+    );
     if (part !== undefined) return part;
-    return areFoundAgain(checkpoint, new CompiledSearch(this.#declared, this.#pace, undefined))
+    return reproducesFirstStates(
+      checkpoint,
+      new CompiledSearch(this.#declared, this.#pace, undefined),
+    )
       ? undefined
       : "what its actions do";
   }
 
-  goOnFrom(checkpoint: Checkpoint): void {
-    const { mark, sampled } = goneOnFrom(checkpoint, this.#stepper, this.#heard);
+  restoreCheckpoint(checkpoint: Checkpoint): void {
+    const { mark, sampled } = loadCheckpoint(checkpoint, this.#stepper, this.#heard);
     this.#sampled = sampled;
     this.#place(mark);
     this.#noteMark();
@@ -135,50 +141,50 @@ class CompiledSearch implements Search {
     limits: { readonly states: number; readonly bytes: number },
   ): ReturnType<Search["advance"]> {
     const began = performance.now();
-    const end = began + Math.min(milliseconds, this.#together?.patience ?? milliseconds);
+    const end = began + Math.min(milliseconds, this.#together?.maxSliceMs ?? milliseconds);
     this.#noteMark();
     try {
-      this.#stepper.mostBytes = limits.bytes;
+      this.#stepper.maxBytes = limits.bytes;
       this.#kernel.store(limits.states);
-      if (this.#beginning.dealt < this.#model.initials.length)
-        this.#beginning.go(this.#stepper, this.#refined);
+      if (this.#beginning.processed < this.#model.initials.length)
+        this.#beginning.addAll(this.#stepper, this.#refined);
       do {
         if (this.#isWindowOpen(end, limits)) continue;
         if (this.#kernel.isFull) return "states";
         if (this.#kernel.head === this.#levelEnd && !this.#nextDepth()) {
           this.#noteMark();
-          return this.#findings.areNew ? "violated" : "exhausted";
+          return this.#findings.hasNew ? "violated" : "exhausted";
         }
         if (this.#bytesGrown > limits.bytes) return "memory";
         this.#stepper.expand(this.#levelEnd);
       } while (performance.now() < end);
-      if (!this.#findings.areNew && this.#kernel.head >= this.#aloneUntil)
-        this.#together?.attend(
+      if (!this.#findings.hasNew && this.#kernel.head >= this.#aloneUntil)
+        this.#together?.update(
           performance.now() - began,
           limits.bytes - this.bytes,
           this.#areWitnessed,
         );
       return "more";
     } catch (error) {
-      if (error instanceof CrewStuck) return "broken";
+      if (error instanceof WorkerStuck) return "broken";
       forget();
-      throw error instanceof CrewLost ? error : this.#blamed(error);
+      throw error instanceof WorkerLost ? error : this.#blamed(error);
     }
   }
 
   /** Of a state that is half expanded only a part is counted. */
   #noteMark(): void {
     if (this.#kernel.isHalfExpanded && this.#mark !== undefined) return;
-    const { dealt, cut } = this.#beginning;
-    this.#mark = markOf(this.#kernel, [this.#level, this.#levelEnd, dealt], cut);
+    const { processed: dealt, cut } = this.#beginning;
+    this.#mark = createSavepoint(this.#kernel, [this.#level, this.#levelEnd, dealt], cut);
   }
 
   readonly costs = () => this.#stepper.costs;
   readonly width = () => this.#stepper.width;
   readonly batched = () => this.#stepper.batching.expanded;
 
-  goOn(): void {
-    this.#findings.goOn();
+  continueAfterViolation(): void {
+    this.#findings.acknowledge();
   }
 
   get #areWitnessed(): boolean[] {
@@ -193,35 +199,35 @@ class CompiledSearch implements Search {
     const windows = this.#together?.windows;
     if (windows === undefined) return false;
     if (!windows.isOpen) {
-      windows.settleMishaps();
+      windows.checkErrors();
       const bytes = () => limits.bytes - this.bytes + this.#kernel.bytes();
       const room = { states: limits.states, bytes };
-      if (this.#findings.areNew || !windows.open(this.#levelEnd, this.#areWitnessed, room))
+      if (this.#findings.hasNew || !windows.open(this.#levelEnd, this.#areWitnessed, room))
         return false;
     }
-    windows.go(until);
+    windows.advance(until);
     return true;
   }
 
-  stuck({ message }: Error): SpecError {
+  explainTimeout({ message }: Error): SpecError {
     forget();
-    return new SpecError(`${this.#halted().place} ${message}`);
+    return new SpecError(`${this.#halted().name} ${message}`);
   }
 
   #blamed(error: unknown): SpecError {
-    const { place, state } = this.#halted();
-    return blame(error, this.#model, place, state(), this.#level > 0);
+    const { name: place, state } = this.#halted();
+    return explainError(error, this.#model, place, state(), this.#level > 0);
   }
 
-  #halted(): Halted {
-    const halted = haltedAt(this.#model, this.#kernel, this.#runs, this.#level > 0);
+  #halted(): FailureSite {
+    const halted = locateFailure(this.#model, this.#kernel, this.#runs, this.#level > 0);
     this.failure = halted;
     return halted;
   }
 
   /** False when nothing is left to expand, or when a violation was found at the depth just finished. */
   #nextDepth(): boolean {
-    if (this.#kernel.head === this.#kernel.count || this.#findings.areNew) return false;
+    if (this.#kernel.head === this.#kernel.count || this.#findings.hasNew) return false;
     this.#level++;
     const { head, count } = this.#kernel;
     this.growth = this.#levelSize > 0 ? (count - head) / this.#levelSize : undefined;
@@ -230,7 +236,7 @@ class CompiledSearch implements Search {
     return true;
   }
 
-  readonly #found: Tell = (kind, property, place, state, ordinal, last) => {
+  readonly #found: ViolationHandler = (kind, property, place, state, ordinal, last) => {
     const expanded = this.#level === 0 ? -1 : this.#kernel.head;
     this.#findings.add({
       kind,
@@ -243,7 +249,7 @@ class CompiledSearch implements Search {
   };
 
   #listener(): Listener {
-    return listening(this.#model, {
+    return createListener(this.#model, {
       ...this.#heard,
       found: this.#found,
       kernel: () => this.#kernel,
@@ -256,7 +262,7 @@ class CompiledSearch implements Search {
   }
   get generated(): number {
     const { taken, allowCut } = this.#kernel;
-    return [...taken, ...allowCut].reduce((sum, n) => sum + n, this.#beginning.dealt);
+    return [...taken, ...allowCut].reduce((sum, n) => sum + n, this.#beginning.processed);
   }
   get depth(): number {
     return this.#level + (this.#kernel.count > this.#levelEnd ? 1 : 0);
@@ -276,10 +282,10 @@ class CompiledSearch implements Search {
     );
   }
   get cut(): Readonly<Record<string, number>> {
-    return cutBy(this.#model, this.#kernel, this.#beginning.cut);
+    return countCuts(this.#model, this.#kernel, this.#beginning.cut);
   }
   get taken(): Readonly<Record<string, number>> {
-    return takenBy(this.#model, this.#kernel);
+    return countActions(this.#model, this.#kernel);
   }
   get findings(): readonly Finding[] {
     const stands = new Set(
@@ -290,7 +296,7 @@ class CompiledSearch implements Search {
       .map((found) => (stands.has(found.property) ? { ...found, kind: "refinement" } : found));
   }
   get witnessed(): ReadonlyMap<string, { readonly depth: number; run(): PlainState[] }> {
-    return this.#runs.toEach(this.#witnessed);
+    return this.#runs.tracesTo(this.#witnessed);
   }
   get perRepresentative(): number | undefined {
     return this.#stepper.symmetry?.microseconds;
@@ -306,20 +312,23 @@ class CompiledSearch implements Search {
       ? { threads: 1, alone: { why: "stuck" } }
       : used;
   }
-  coverage(): Coverage {
+  coverage(): SearchCoverage {
     const mappingsNeverChanged = constantMappings(this.#refined, this.#kernel, this.#stepper.view);
-    return { ...coverageOf(this.#model, this.#stepper.layout, this.#kernel), mappingsNeverChanged };
+    return {
+      ...computeCoverage(this.#model, this.#stepper.layout, this.#kernel),
+      mappingsNeverChanged,
+    };
   }
-  graph(labelOf: LabelOf): Generator<GraphBuilder, GraphBuilder> {
-    return graphOf(this.#stepper, labelOf);
+  buildGraph(labelOf: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
+    return buildStateGraph(this.#stepper, labelOf);
   }
-  promised(): readonly Promised[] {
-    return promisedBy(this.#kernel, this.#stepper.view, this.#model.liveness, (state) =>
-      this.#runs.at(state),
+  evaluateLiveness(): readonly LivenessTable[] {
+    return buildLivenessTables(this.#kernel, this.#stepper.view, this.#model.liveness, (state) =>
+      this.#runs.stateAt(state),
     );
   }
   stateAt(index: number): PlainState {
-    return this.#runs.at(index);
+    return this.#runs.stateAt(index);
   }
   async end(): Promise<void> {
     await this.#crew?.end();
@@ -330,9 +339,9 @@ class CompiledSearch implements Search {
 }
 
 /** A search by this thread, and by a crew if there is one. */
-export const compiledSearch = (
+export const createCompiledSearch = (
   model: Model,
   pace = PACE,
-  crew?: Crew,
-  stepperOf?: StepperOf,
+  crew?: WorkerPool,
+  stepperOf?: StepperFactory,
 ): Search => new CompiledSearch(model, pace, crew, stepperOf);

@@ -3,17 +3,17 @@ import { lossyNetworksOf } from "../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 
-type Counts = Readonly<Record<string, number>>;
+type CountsByName = Readonly<Record<string, number>>;
 
-export const takenBy = ({ actions }: Model, { taken }: Kernel): Counts =>
+export const countActions = ({ actions }: Model, { taken }: Kernel): CountsByName =>
   Object.fromEntries(actions.map(({ name, index }) => [name, taken[index]]));
 
 /** How often each bound has cut the search, initial states included. */
-export const cutBy = (
+export const countCuts = (
   { within, allow, variables }: Model,
   { withinCut, allowCut }: Kernel,
   initialCut: readonly number[],
-): Counts =>
+): CountsByName =>
   Object.fromEntries([
     ...within.map(({ name }, i) => [name, withinCut[i] + initialCut[i]]),
     ...allow.map(({ name }, i) => [name, allowCut[i]]),

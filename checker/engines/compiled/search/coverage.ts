@@ -3,12 +3,12 @@
 import type { Model } from "../../../model/definition/model.ts";
 import { isScalar, type ScalarSchema } from "../../../model/definition/schema.ts";
 import { nameOf } from "../../../model/semantics/show.ts";
-import type { Coverage } from "../../../search/search.ts";
+import type { SearchCoverage } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, Place } from "../state/encoding/layout.ts";
 import { fieldsOf, masksOf } from "../state/encoding/masks.ts";
 
-interface Leaf {
+interface StateField {
   /** `rm[rm1].state`. */
   readonly path: string;
   /** `rm[].state`. */
@@ -16,16 +16,16 @@ interface Leaf {
   readonly place: Place;
 }
 
-const leavesOf = (place: Place, path: string, pattern: string): Leaf[] => {
+const listFields = (place: Place, path: string, pattern: string): StateField[] => {
   if (place.kind === "record") {
     const below = (base: string, name: string) => (base === "" ? name : `${base}.${name}`);
     return place.fields.flatMap((field, i) =>
-      leavesOf(field, below(path, place.names[i]), below(pattern, place.names[i])),
+      listFields(field, below(path, place.names[i]), below(pattern, place.names[i])),
     );
   }
   if (place.kind === "map") {
     return place.items.flatMap((item, i) =>
-      leavesOf(item, `${path}[${nameOf(place.keys, place.keys.values[i])}]`, `${pattern}[]`),
+      listFields(item, `${path}[${nameOf(place.keys, place.keys.values[i])}]`, `${pattern}[]`),
     );
   }
   if (place.kind === "array" && place.schema.kind === "map") {
@@ -40,32 +40,36 @@ const leavesOf = (place: Place, path: string, pattern: string): Leaf[] => {
 };
 
 /** Stored states are read so many at a time: they may be compressed. */
-const STATES_AT_A_TIME = 4_096;
+const STATES_PER_BLOCK = 4_096;
 
 /** From both ends in turn: a value that the first states lack is most often in the last ones. */
-function* runsOf(kernel: Kernel): Iterable<Int32Array> {
-  const runs = Math.ceil(kernel.count / STATES_AT_A_TIME);
+function* readBlocks(kernel: Kernel): Iterable<Int32Array> {
+  const runs = Math.ceil(kernel.count / STATES_PER_BLOCK);
   for (let i = 0; i < runs; i++) {
-    const from = STATES_AT_A_TIME * (i % 2 === 0 ? i >> 1 : runs - 1 - (i >> 1));
-    yield kernel.arena(from, Math.min(kernel.count, from + STATES_AT_A_TIME));
+    const from = STATES_PER_BLOCK * (i % 2 === 0 ? i >> 1 : runs - 1 - (i >> 1));
+    yield kernel.arena(from, Math.min(kernel.count, from + STATES_PER_BLOCK));
   }
 }
 
 /** The bits in which a word of some of these states differs from the given one. */
-const differences = (run: Int32Array, word: number, words: number, given: number): number => {
+const findChangedBits = (run: Int32Array, word: number, words: number, given: number): number => {
   let bits = 0;
   for (let at = word; at < run.length; at += words) bits |= run[at] ^ given;
   return bits;
 };
 
-const neverChanged = (leaves: readonly Leaf[], kernel: Kernel, words: number): string[] => {
+const findUnchangedFields = (
+  leaves: readonly StateField[],
+  kernel: Kernel,
+  words: number,
+): string[] => {
   const first = kernel.arena(0, 1).slice();
   const changed = new Int32Array(words);
   let open = leaves.map(({ path, place }) => ({ path, masks: masksOf(place) }));
-  for (const run of runsOf(kernel)) {
+  for (const run of readBlocks(kernel)) {
     // Most variables change early, and their words need not be looked at again.
     for (const word of new Set(open.flatMap(({ masks }) => masks.map(({ word }) => word))))
-      changed[word] |= differences(run, word, words, first[word]);
+      changed[word] |= findChangedBits(run, word, words, first[word]);
     open = open.filter(({ masks }) =>
       masks.every(({ word, mask }) => (changed[word] & mask) === 0),
     );
@@ -75,21 +79,25 @@ const neverChanged = (leaves: readonly Leaf[], kernel: Kernel, words: number): s
 };
 
 /** An enumeration, which is worth saying of that some value was never held. */
-const enumerationOf = (place: Place): ScalarSchema | undefined =>
+const asEnumeration = (place: Place): ScalarSchema | undefined =>
   place.kind === "value" && isScalar(place.schema) && place.schema.kind === "oneOf"
     ? place.schema
     : undefined;
 
-const valuesNeverSeen = (leaves: readonly Leaf[], kernel: Kernel, words: number): string[] => {
+const findUnseenValues = (
+  leaves: readonly StateField[],
+  kernel: Kernel,
+  words: number,
+): string[] => {
   const seen = new Map<string, { schema: ScalarSchema; ranks: Uint8Array }>();
   let open = leaves.flatMap(({ pattern, place }) => {
-    const schema = enumerationOf(place);
+    const schema = asEnumeration(place);
     if (!schema) return [];
     if (!seen.has(pattern))
       seen.set(pattern, { schema, ranks: new Uint8Array(schema.values.length) });
     return [{ ...fieldsOf(place)[0], ranks: seen.get(pattern)!.ranks }];
   });
-  for (const run of runsOf(kernel)) {
+  for (const run of readBlocks(kernel)) {
     for (const { word, shift, width, ranks } of open) {
       const mask = ~(-1 << width);
       if (width === 0) ranks[0] = 1;
@@ -106,23 +114,23 @@ const valuesNeverSeen = (leaves: readonly Leaf[], kernel: Kernel, words: number)
   );
 };
 
-const guardsAlwaysTrue = (model: Model, kernel: Kernel): string[] => {
+const findAlwaysTrueGuards = (model: Model, kernel: Kernel): string[] => {
   const conditions = model.actions.flatMap(({ name, conditions }) =>
     conditions.map((c) => (c.name === undefined ? name : `${name}.${c.name}`)),
   );
   return conditions.filter((_, i) => kernel.evaluated[i] === 1 && kernel.falsified[i] === 0);
 };
 
-export const coverageOf = (
+export const computeCoverage = (
   model: Model,
   layout: Layout,
   kernel: Kernel,
-): Omit<Coverage, "mappingsNeverChanged"> => {
-  const leaves = leavesOf(layout.root, "", "");
+): Omit<SearchCoverage, "mappingsNeverChanged"> => {
+  const leaves = listFields(layout.root, "", "");
   return {
-    guardsAlwaysTrue: guardsAlwaysTrue(model, kernel),
-    variablesNeverChanged: neverChanged(leaves, kernel, layout.words),
-    valuesNeverSeen: valuesNeverSeen(leaves, kernel, layout.words),
+    guardsAlwaysTrue: findAlwaysTrueGuards(model, kernel),
+    variablesNeverChanged: findUnchangedFields(leaves, kernel, layout.words),
+    valuesNeverSeen: findUnseenValues(leaves, kernel, layout.words),
     premisesNeverHeld: model.invariants
       .filter(({ premise }, i) => premise && kernel.premisesHeld[i] === 0)
       .map(({ name }) => name),

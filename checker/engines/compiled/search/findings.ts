@@ -4,7 +4,7 @@ import type { PropertyKind } from "../../../result.ts";
 import type { Finding } from "../../../search/search.ts";
 
 /** Where a violation was found: a run to a stored state, and one more state when the last step led beyond it. */
-export interface Found {
+export interface RecordedViolation {
   readonly kind: PropertyKind;
   readonly property: string;
   /** States on the run. */
@@ -17,12 +17,12 @@ export interface Found {
 
 export interface SavedFindings {
   readonly told: number;
-  readonly found: readonly (Omit<Found, "last"> & {
+  readonly found: readonly (Omit<RecordedViolation, "last"> & {
     readonly last?: readonly number[] | undefined;
   })[];
 }
 
-export const deadlockIn = (state: number, depth: number): Found => ({
+export const createDeadlock = (state: number, depth: number): RecordedViolation => ({
   kind: "deadlock",
   property: DEADLOCK,
   depth,
@@ -32,13 +32,13 @@ export const deadlockIn = (state: number, depth: number): Found => ({
 });
 
 /** The run to a stored state, and one more if there is one: a step that violates this property. */
-type RunTo = (
+type TraceBuilder = (
   state: number,
   last: Int32Array | undefined,
   violated: string | undefined,
 ) => PlainState[];
 
-const precedes = (one: Found, other: Found): boolean => {
+const precedes = (one: RecordedViolation, other: RecordedViolation): boolean => {
   if (one.depth !== other.depth) return one.depth < other.depth;
   for (let i = 0; i < one.order.length; i++)
     if (one.order[i] !== other.order[i]) return one.order[i] < other.order[i];
@@ -47,26 +47,26 @@ const precedes = (one: Found, other: Found): boolean => {
 
 /** The least violation of each property. A state's new successors are asked after all its steps, so a later one may be less. */
 export class Findings {
-  readonly #least = new Map<string, Found>();
+  readonly #least = new Map<string, RecordedViolation>();
   /** How many properties were violated when it was told to go on. */
   #told = 0;
-  readonly #run: RunTo;
+  readonly #run: TraceBuilder;
 
-  constructor(run: RunTo) {
+  constructor(run: TraceBuilder) {
     this.#run = run;
   }
 
   /** Whether a property is violated that was not when the search was told to go on. */
-  get areNew(): boolean {
+  get hasNew(): boolean {
     return this.#least.size > this.#told;
   }
 
-  goOn(): void {
+  acknowledge(): void {
     this.#told = this.#least.size;
   }
 
   /** Those that were found before this state was expanded, as JSON can hold them. */
-  saved(head: number): SavedFindings {
+  save(head: number): SavedFindings {
     const found = [...this.#least.values()].filter(({ order }) => order[0] < head);
     return {
       told: this.#told,
@@ -81,7 +81,7 @@ export class Findings {
     this.#told = Math.min(told, this.#least.size);
   }
 
-  add(found: Found): void {
+  add(found: RecordedViolation): void {
     const known = this.#least.get(found.property);
     if (!known || precedes(found, known)) this.#least.set(found.property, found);
   }

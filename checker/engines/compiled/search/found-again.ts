@@ -1,16 +1,19 @@
 import type { Checkpoint } from "../../../search/checkpoint.ts";
 import type { Search } from "../../../search/search.ts";
 
-const EXPANDED = 256;
+const STATES_TO_REPRODUCE = 256;
 const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
 
 /**
  * Whether a search that has not begun finds the first states of a checkpoint in their order: a helper of the spec may have changed,
  * whose text is not seen.
  */
-export const areFoundAgain = ({ states, rows }: Checkpoint, search: Search): boolean => {
+export const reproducesFirstStates = ({ states, rows }: Checkpoint, search: Search): boolean => {
   try {
-    while (search.states - search.queue < EXPANDED && search.advance(0, UNLIMITED) === "more");
+    while (
+      search.states - search.queue < STATES_TO_REPRODUCE &&
+      search.advance(0, UNLIMITED) === "more"
+    );
   } catch {
     return false;
   }

@@ -2,7 +2,7 @@
 
 import type { Arguments } from "../../../model/definition/model.ts";
 import { GraphBuilder } from "../../../search/liveness/state-graph.ts";
-import type { LabelOf } from "../../../search/search.ts";
+import type { StepLabeler } from "../../../search/search.ts";
 import type { Batches } from "../kernel/batch-source.ts";
 import { uncounted } from "../kernel/counts.ts";
 import { MOST_SUCCESSORS } from "../kernel/wasm/plan.ts";
@@ -11,39 +11,39 @@ import type { Stepper } from "./stepper.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
-const newState = (): Error =>
+const createNewStateError = (): Error =>
   new Error("internal error: a search that is through has found a new state.");
 
 /** The graph of all states of a search that is through. What the kernel has counted stays as it is. */
-export function* graphOf(
+export function* buildStateGraph(
   stepper: Stepper,
-  labelOf: LabelOf,
+  labelOf: StepLabeler,
 ): Generator<GraphBuilder, GraphBuilder> {
   const { kernel } = stepper;
   const { count } = kernel;
   const initial: number[] = [];
   for (let state = 0; state < count && kernel.parentOf(state) < 0; state++) initial.push(state);
   const builder = new GraphBuilder(initial);
-  const rows = new Rows(stepper, labelOf, builder);
+  const rows = new EdgeCollector(stepper, labelOf, builder);
   for (let from = 0; from < count; from += STATES_BETWEEN_PAUSES) {
     // A limit may end the check at any pause, so the counts must be right there.
     uncounted(kernel, () => rows.add(from, Math.min(count, from + STATES_BETWEEN_PAUSES)));
     yield builder;
   }
-  if (kernel.count !== count) throw newState();
+  if (kernel.count !== count) throw createNewStateError();
   return builder;
 }
 
-class Rows {
+class EdgeCollector {
   readonly #stepper: Stepper;
-  readonly #labelOf: LabelOf;
+  readonly #labelOf: StepLabeler;
   readonly #builder: GraphBuilder;
   readonly #targets = new Int32Array(MOST_SUCCESSORS);
   /** The labels of these steps, by tag: to find one takes longer than to take the step. */
   #steps: readonly SharedStep[] = [];
   #labels: number[] = [];
 
-  constructor(stepper: Stepper, labelOf: LabelOf, builder: GraphBuilder) {
+  constructor(stepper: Stepper, labelOf: StepLabeler, builder: GraphBuilder) {
     this.#stepper = stepper;
     this.#labelOf = labelOf;
     this.#builder = builder;
@@ -56,9 +56,9 @@ class Rows {
       if (batches !== undefined) state += this.#addBatch(batches, state, to);
       if (state === to) return;
       kernel.steps(state, (target, action, args) =>
-        this.#builder.step(target, this.#labelOf(action, args as Arguments)),
+        this.#builder.addEdge(target, this.#labelOf(action, args as Arguments)),
       );
-      this.#builder.end();
+      this.#builder.endState();
     }
   }
 
@@ -70,10 +70,10 @@ class Rows {
     this.#stepper.kernel.placesOf(successors, returned, this.#targets);
     for (let parent = 0, i = 0; parent < expanded; parent++) {
       for (; i < returned && parents[i] === parent; i++) {
-        if (this.#targets[i] < 0) throw newState();
-        this.#builder.step(this.#targets[i], this.#labels[tags[i]] ?? this.#newLabel(tags[i]));
+        if (this.#targets[i] < 0) throw createNewStateError();
+        this.#builder.addEdge(this.#targets[i], this.#labels[tags[i]] ?? this.#newLabel(tags[i]));
       }
-      this.#builder.end();
+      this.#builder.endState();
     }
     return expanded;
   }

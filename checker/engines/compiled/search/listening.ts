@@ -2,11 +2,11 @@
 import type { Model } from "../../../model/definition/model.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Listener } from "../kernel/listener.ts";
-import type { Tell } from "./beginning.ts";
-import { deadlockIn, type Findings } from "./findings.ts";
+import type { ViolationHandler } from "./beginning.ts";
+import { createDeadlock, type Findings } from "./findings.ts";
 
-interface Hearing {
-  readonly found: Tell;
+interface ListenerContext {
+  readonly found: ViolationHandler;
   readonly findings: Findings;
   /** By witness, the first state that is one. */
   readonly witnessed: Map<string, number>;
@@ -14,9 +14,9 @@ interface Hearing {
   readonly level: () => number;
 }
 
-export const listening = (
+export const createListener = (
   { invariants, steps, witnesses }: Model,
-  { found, findings, witnessed, kernel, level }: Hearing,
+  { found, findings, witnessed, kernel, level }: ListenerContext,
 ): Listener => ({
   invariantViolated: (i, state, ordinal) =>
     found("invariant", invariants[i].name, i, state, ordinal, undefined),
@@ -24,7 +24,7 @@ export const listening = (
     found("invariant", invariants[i].name, i, parent, ordinal, kernel().words()),
   stepViolated: (i, parent, ordinal) =>
     found("step", steps[i].name, invariants.length + i, parent, ordinal, kernel().words()),
-  deadlocked: (state) => findings.add(deadlockIn(state, level())),
+  deadlocked: (state) => findings.add(createDeadlock(state, level())),
   // A kernel that goes on from where another was has seen none.
   witnessed: (i, state) => {
     if (!witnessed.has(witnesses[i].name)) witnessed.set(witnesses[i].name, state);

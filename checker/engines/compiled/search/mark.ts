@@ -1,7 +1,7 @@
 // How far a search was at some time, and a new kernel that goes on from there: what ended the old one may have left it half changed.
 import type { Kernel } from "../kernel/kernel.ts";
 
-const COUNTED = [
+const SAVED_COUNTERS = [
   "taken",
   "withinCut",
   "allowCut",
@@ -10,7 +10,7 @@ const COUNTED = [
   "premisesHeld",
 ] as const;
 
-export interface Mark {
+export interface Savepoint {
   readonly count: number;
   readonly head: number;
   readonly counted: readonly (readonly number[])[];
@@ -19,30 +19,30 @@ export interface Mark {
   readonly initialCut: readonly number[];
 }
 
-export const markOf = (
+export const createSavepoint = (
   kernel: Kernel,
-  place: Mark["place"],
+  place: Savepoint["place"],
   initialCut: readonly number[],
-): Mark => ({
+): Savepoint => ({
   count: kernel.count,
   head: kernel.head,
-  counted: COUNTED.map((name) => Array.from(kernel[name])),
+  counted: SAVED_COUNTERS.map((name) => Array.from(kernel[name])),
   place,
   initialCut: [...initialCut],
 });
 
 /** Stores the states that the old kernel had stored by then, and goes on with the next one to be expanded. */
-export const restore = (
+export const restoreSavepoint = (
   kernel: Kernel,
   old: Pick<Kernel, "load" | "parentOf">,
-  mark: Mark,
+  mark: Savepoint,
 ): void => {
   kernel.adopt(old, mark.count, mark.head);
-  recount(kernel, mark);
+  restoreCounters(kernel, mark);
 };
 
-export const recount = (kernel: Kernel, { counted }: Mark): void => {
-  COUNTED.forEach((name, i) => {
+export const restoreCounters = (kernel: Kernel, { counted }: Savepoint): void => {
+  SAVED_COUNTERS.forEach((name, i) => {
     kernel[name].set(counted[i]);
   });
 };

@@ -2,9 +2,9 @@
 import type { Model } from "../../../model/definition/model.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { fingerprintOf } from "../state/fingerprint.ts";
-import { hashOfText } from "../symmetry/hash-of-text.ts";
+import { hashText } from "../symmetry/hash-of-text.ts";
 
-const CALLED: Readonly<Record<string, string>> = {
+const PART_NAMES: Readonly<Record<string, string>> = {
   asked: "the list of properties and bounds",
   words: "the layout of a state",
   bits: "the layout of a state",
@@ -13,9 +13,9 @@ const CALLED: Readonly<Record<string, string>> = {
   deadlock: "the check for deadlocks",
 };
 
-type Named = readonly { readonly name: string; readonly holds?: unknown }[];
+type NamedPredicates = readonly { readonly name: string; readonly holds?: unknown }[];
 
-export const sourcesOf = (model: Model, layout: Layout): Readonly<Record<string, string>> => {
+export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<string, string>> => {
   const { actions, invariants, steps, witnesses, within, allow, liveness } = model;
   const parts = Object.entries(JSON.parse(fingerprintOf(model, layout)) as Record<string, unknown>);
   const predicates = Object.entries({
@@ -24,9 +24,12 @@ export const sourcesOf = (model: Model, layout: Layout): Readonly<Record<string,
     witness: witnesses,
     bound: [...within, ...allow],
     "liveness property": liveness,
-  } as Readonly<Record<string, Named>>);
+  } as Readonly<Record<string, NamedPredicates>>);
   const texts = [
-    ...parts.map(([name, value]) => [CALLED[name] ?? `the list of ${name}`, JSON.stringify(value)]),
+    ...parts.map(([name, value]) => [
+      PART_NAMES[name] ?? `the list of ${name}`,
+      JSON.stringify(value),
+    ]),
     ...actions.map(({ name, conditions, effect }) => [
       `the action ${name}`,
       [...conditions.map(({ holds }) => holds), effect].map(String).join("\n"),
@@ -37,12 +40,12 @@ export const sourcesOf = (model: Model, layout: Layout): Readonly<Record<string,
   ];
   const sources: Record<string, string> = {};
   for (const [name, text] of texts)
-    sources[name] = `${sources[name] ?? ""}${hashOfText(text).toString(36)} `;
+    sources[name] = `${sources[name] ?? ""}${hashText(text).toString(36)} `;
   return sources;
 };
 
 /** The first part that differs. */
-export const differing = (
+export const findDifferingPart = (
   one: Readonly<Record<string, string>>,
   other: Readonly<Record<string, string>>,
 ): string | undefined =>

@@ -1,7 +1,7 @@
 // What expands states in one thread: the kernel, what is remembered of the recipes, and what holds both against the reference.
 import { hasLiveness } from "../../../model/definition/liveness-names.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { Differential, type Recorded } from "../cross-check/differential.ts";
+import { DifferentialCheck, type RecordedStep } from "../cross-check/differential.ts";
 import { type Kernel, kernelOf } from "../kernel/kernel.ts";
 import type { Listener } from "../kernel/listener.ts";
 import {
@@ -17,26 +17,26 @@ import { TracedActions } from "../memo/traced-actions.ts";
 import { facesOf } from "../state/accessors/faces.ts";
 import { type Layout, layoutOf } from "../state/encoding/layout.ts";
 import { current } from "../state/encoding/words.ts";
-import { Symmetry } from "../symmetry/symmetry.ts";
-import { Coding } from "./coding.ts";
+import { SymmetryReduction } from "../symmetry/symmetry.ts";
+import { CompileScheduler } from "./coding.ts";
 
 export class Stepper {
   readonly model: Model;
   readonly layout: Layout;
-  readonly symmetry: Symmetry | undefined;
+  readonly symmetry: SymmetryReduction | undefined;
   readonly kernel: Kernel;
   readonly view: Readonly<Record<string, unknown>>;
-  readonly #differential: Differential;
+  readonly #differential: DifferentialCheck;
   readonly #traced: TracedActions;
   readonly batching: Batching;
   /** What the whole search may take. */
-  mostBytes = Number.POSITIVE_INFINITY;
-  readonly #coding: Coding;
+  maxBytes = Number.POSITIVE_INFINITY;
+  readonly #coding: CompileScheduler;
   readonly #pace: Pace;
-  readonly #recorded: Recorded[] = [];
+  readonly #recorded: RecordedStep[] = [];
   #compared = 0;
   /** Milliseconds that went into comparing what is new, as each thread has to before it is fast. */
-  warmUp = 0;
+  warmUpMs = 0;
   #isWarmingUp = false;
   /** States expanded here, and how many were when some were last compared. */
   #expanded = 0;
@@ -46,21 +46,33 @@ export class Stepper {
     this.model = model;
     this.#pace = pace;
     this.layout = layoutOf(model.variables);
-    this.symmetry = Symmetry.of(model, this.layout);
+    this.symmetry = SymmetryReduction.create(model, this.layout);
     const isIndexed = hasLiveness(model);
     const { siftedFrom, isCompressed = false } = pace;
-    const table = { isIndexed, canonical: this.symmetry?.put, isShared, isCompressed, siftedFrom };
-    this.kernel = kernelOf(model, this.layout, this.#heard(listener), table, this.symmetry?.alike);
+    const table = {
+      isIndexed,
+      canonical: this.symmetry?.canonicalize,
+      isShared,
+      isCompressed,
+      siftedFrom,
+    };
+    this.kernel = kernelOf(
+      model,
+      this.layout,
+      this.#heard(listener),
+      table,
+      this.symmetry?.equivariance,
+    );
     this.view = facesOf(this.layout.root, current).view;
-    this.#differential = new Differential(model, this.layout, this.symmetry);
+    this.#differential = new DifferentialCheck(model, this.layout, this.symmetry);
     this.#traced = new TracedActions(
       model,
       this.layout,
       this.kernel,
       (...step) => this.#warmingUp(() => this.#differential.compareLearned(...step)),
-      this.symmetry?.alike,
+      this.symmetry?.equivariance,
     );
-    this.#coding = new Coding(this.kernel, this.#traced, pace.codedFirst);
+    this.#coding = new CompileScheduler(this.kernel, this.#traced, pace.codedFirst);
     const batchedFrom =
       (this.symmetry === undefined ? pace.batchedFrom : undefined) ?? Number.POSITIVE_INFINITY;
     this.batching = new Batching(
@@ -70,22 +82,22 @@ export class Stepper {
   }
 
   #attend(): void {
-    this.batching.attend(this.#expanded, this.mostBytes);
-    this.#coding.attend(this.#expanded, this.batching.isOn);
+    this.batching.attend(this.#expanded, this.maxBytes);
+    this.#coding.compileIfDue(this.#expanded, this.batching.isOn);
   }
 
   #heard(listener: Listener): Listener {
     const record: Listener["record"] = (action, args) =>
       void this.#recorded.push({
         action,
-        args: args as Recorded["args"],
+        args: args as RecordedStep["args"],
         words: this.kernel.words(),
       });
     return { ...listener, record };
   }
 
   /** From now on another is told. */
-  listenTo(listener: Listener): void {
+  setListener(listener: Listener): void {
     this.kernel.window?.listenTo(this.#heard(listener));
   }
 
@@ -101,7 +113,7 @@ export class Stepper {
   }
 
   /** Expands states in a window: their candidates lie from `at` on, before `end`. Gives the place behind them, or -1. */
-  survey(from: number, to: number, at: number, end: number): number {
+  expandChunk(from: number, to: number, at: number, end: number): number {
     const window = this.kernel.window!;
     let next = at;
     for (let state = from; state < to && next >= 0; ) {
@@ -120,7 +132,7 @@ export class Stepper {
   }
 
   /** Takes all steps from a state that is expanded already, to know its like; a number that tells what they were. */
-  rehearse(state: number): number {
+  probe(state: number): number {
     const window = this.kernel.window!;
     this.#attend();
     let tried = 0;
@@ -137,12 +149,12 @@ export class Stepper {
   get sampled(): readonly string[] {
     if (this.symmetry === undefined) return [];
     const { actions, spec } = this.model;
-    if (this.symmetry.alike === undefined)
+    if (this.symmetry.equivariance === undefined)
       return [...actions.map(({ name }) => name), ...spec.properties];
     const untraced = this.model.actions
       .filter((_, action) => this.#traced.ways[action] === undefined)
       .map(({ name }) => name);
-    return [...new Set([...untraced, ...this.symmetry.alike.sampled])];
+    return [...new Set([...untraced, ...this.symmetry.equivariance.sampled])];
   }
 
   /** What each action took, and each property and bound. */
@@ -179,7 +191,7 @@ export class Stepper {
 
   /** With ids exchanged. */
   get #comparedExchanged(): number {
-    return this.symmetry === undefined ? 0 : effort(this.symmetry.compared);
+    return this.symmetry === undefined ? 0 : toStepCount(this.symmetry.compared);
   }
 
   #compare(state: number, expand: () => void): void {
@@ -189,7 +201,7 @@ export class Stepper {
     const comparing = () => {
       expand();
       const choices = this.#differential.compare(parent, this.#recorded);
-      this.#compared += effort({ states: 1, steps: this.#recorded.length, choices });
+      this.#compared += toStepCount({ states: 1, steps: this.#recorded.length, choices });
     };
     if (this.#isTrusted) comparing();
     else this.#warmingUp(comparing);
@@ -204,15 +216,15 @@ export class Stepper {
       run();
     } finally {
       this.#isWarmingUp = false;
-      this.warmUp += performance.now() - began;
+      this.warmUpMs += performance.now() - began;
     }
   }
 }
 
 /** What was compared, in steps. */
-const effort = ({ states, steps, choices }: Symmetry["compared"]): number =>
+const toStepCount = ({ states, steps, choices }: SymmetryReduction["compared"]): number =>
   states + steps + Math.floor(choices / CHOICES_PER_STEP);
 
 /** Partial order reduction brings a stepper of its own. */
-export type StepperOf = (...given: ConstructorParameters<typeof Stepper>) => Stepper;
-export const usualStepper: StepperOf = (...given) => new Stepper(...given);
+export type StepperFactory = (...given: ConstructorParameters<typeof Stepper>) => Stepper;
+export const createStepper: StepperFactory = (...given) => new Stepper(...given);

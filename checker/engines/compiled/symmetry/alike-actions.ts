@@ -8,31 +8,35 @@ import type { Root } from "../memo/roots.ts";
 import type { SharedStep } from "../memo/shared-step.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import { Untraceable } from "../state/tracer.ts";
-import type { Answer, Question, Read } from "./arrangements.ts";
-import { changesOf, type SlotsChange, swappedChange, textOfChanges } from "./changes.ts";
-import { type Recalled, Recollection } from "./recalled.ts";
+import type { StateRead, SymmetryAnswer, SymmetryQuery } from "./arrangements.ts";
+import { changesToKey, listSlotChanges, type SlotsChange, swapChange } from "./changes.ts";
+import { AnswerCache, type CachedAnswer } from "./recalled.ts";
 import type { SwappedSteps } from "./swapped-steps.ts";
 import type { Swap, Swaps } from "./swaps.ts";
 
 /** A recipe with its arguments, and what it put into slots or took out. */
-interface Deed {
+interface ActionSubject {
   readonly root: Root;
   readonly changes: readonly SlotsChange[];
 }
 
-interface Known {
+interface InstanceCache {
   readonly root: Root;
-  readonly leaves: Recollection<Leaf>;
+  readonly leaves: AnswerCache<Leaf>;
 }
 
-const OTHERWISE: Answer = { isAlike: false, reads: [] };
-const ofState = ({ word, mask }: Pick<Read, "word" | "mask">): Read => ({ part: 0, word, mask });
+const MISMATCH: SymmetryAnswer = { matches: false, reads: [] };
+const toStateRead = ({ word, mask }: Pick<StateRead, "word" | "mask">): StateRead => ({
+  part: 0,
+  word,
+  mask,
+});
 
-export class AlikeActions {
+export class ActionEquivariance {
   readonly #model: Model;
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
-  readonly #known = new Map<Step, Known>();
+  readonly #known = new Map<Step, InstanceCache>();
 
   constructor(model: Model, swaps: Swaps, steps: SwappedSteps) {
     this.#model = model;
@@ -40,51 +44,55 @@ export class AlikeActions {
     this.#steps = steps;
   }
 
-  about(
+  buildQuery(
     given: Root,
     recipes: Recipes,
-  ): { readonly leaf: Leaf; readonly name: string; readonly question: Question<Deed> } {
-    const step = this.#steps.of(given.step);
+  ): {
+    readonly leaf: Leaf;
+    readonly name: string;
+    readonly question: SymmetryQuery<ActionSubject>;
+  } {
+    const step = this.#steps.intern(given.step);
     const { root } = this.#known.get(step) ?? this.#meet(step, given);
     const action = this.#model.actions[root.action];
-    const leaf = this.#leafOf(root, recipes).said;
+    const leaf = this.#leafOf(root, recipes).value;
     const before = CURRENT.slice(0, this.#swaps.words);
     if (leaf.isEnabled) recipes.put(leaf, root.action);
     const expected = { words: CURRENT.slice(0, this.#swaps.words), mask: this.#written(leaf) };
     CURRENT.set(before);
-    const question: Question<Deed> = {
+    const question: SymmetryQuery<ActionSubject> = {
       at: [0, undefined],
       expected,
-      subject: { root, changes: changesOf(leaf, this.#swaps.words) },
-      swapped: (deed, swap) => this.#swapped(deed, swap),
+      subject: { root, changes: listSlotChanges(leaf, this.#swaps.words) },
+      swapSubject: (deed, swap) => this.#swapped(deed, swap),
       isSame: (one, other) =>
-        one.root === other.root && textOfChanges(one.changes) === textOfChanges(other.changes),
-      ask: (deed, [, after], [, written]) => this.#ask(deed, recipes, leaf, after, written),
-      asymmetric: (said, deed) => stepAsymmetric(this.#model, action, deed.root.step.args, said),
+        one.root === other.root && changesToKey(one.changes) === changesToKey(other.changes),
+      evaluate: (deed, [, after], [, written]) => this.#ask(deed, recipes, leaf, after, written),
+      createError: (said, deed) => stepAsymmetric(this.#model, action, deed.root.step.args, said),
     };
     return { leaf, name: action.name, question };
   }
 
-  #meet(step: Step, root: Root): Known {
+  #meet(step: Step, root: Root): InstanceCache {
     const known = {
       root,
-      leaves: new Recollection<Leaf>(`${this.#model.spec.name}.${step.name}`, ofState),
+      leaves: new AnswerCache<Leaf>(`${this.#model.spec.name}.${step.name}`, toStateRead),
     };
     this.#known.set(step, known);
     return known;
   }
 
-  #leafOf(root: Root, recipes: Recipes): Recalled<Leaf> {
-    return this.#known.get(this.#steps.of(root.step))!.leaves.of(() => {
+  #leafOf(root: Root, recipes: Recipes): CachedAnswer<Leaf> {
+    return this.#known.get(this.#steps.intern(root.step))!.leaves.get(() => {
       const { leaf, reads } = recipes.tried(root);
       return { result: leaf, reads };
     });
   }
 
-  #swapped({ root, changes }: Deed, swap: Swap): Deed {
-    const step = this.#steps.swapped(this.#steps.of(root.step), swap);
+  #swapped({ root, changes }: ActionSubject, swap: Swap): ActionSubject {
+    const step = this.#steps.swap(this.#steps.intern(root.step), swap);
     const known = this.#known.get(step) ?? this.#meet(step, this.#rootOf(step as SharedStep, root));
-    return { root: known.root, changes: changes.map((change) => swappedChange(change, swap)) };
+    return { root: known.root, changes: changes.map((change) => swapChange(change, swap)) };
   }
 
   /** The recipe of another's action, with these arguments. */
@@ -96,17 +104,23 @@ export class AlikeActions {
     return { action, step, drawn: message, present: [], tree: new DecisionTree() };
   }
 
-  #ask(deed: Deed, recipes: Recipes, first: Leaf, after: Int32Array, written: Int32Array): Answer {
+  #ask(
+    deed: ActionSubject,
+    recipes: Recipes,
+    first: Leaf,
+    after: Int32Array,
+    written: Int32Array,
+  ): SymmetryAnswer {
     try {
-      const { said: leaf, reads } = this.#leafOf(deed.root, recipes);
-      if (leaf.isEnabled !== first.isEnabled) return OTHERWISE;
-      if (!leaf.isEnabled) return { isAlike: true, reads };
+      const { value: leaf, reads } = this.#leafOf(deed.root, recipes);
+      if (leaf.isEnabled !== first.isEnabled) return MISMATCH;
+      if (!leaf.isEnabled) return { matches: true, reads };
       recipes.put(leaf, deed.root.action);
       const isAlike = after.every((word, i) => word === CURRENT[i]);
-      return { isAlike, reads: [...reads, ...this.#unlike(deed, leaf, written)] };
+      return { matches: isAlike, reads: [...reads, ...this.#unlike(deed, leaf, written)] };
     } catch (error) {
       if (error instanceof Untraceable || error instanceof SpecError) throw error;
-      return OTHERWISE;
+      return MISMATCH;
     }
   }
 
@@ -114,7 +128,7 @@ export class AlikeActions {
   #written({ writes }: Leaf): Int32Array {
     const masks = new Int32Array(this.#swaps.words);
     for (const { word, mask } of writes) masks[word] |= mask;
-    this.#swaps.makeWhole(masks);
+    this.#swaps.widenMask(masks);
     return masks;
   }
 
@@ -122,18 +136,18 @@ export class AlikeActions {
    * Both lead to the same state from the one at hand. From every other that the recipe takes for the same they do, too, when both
    * assign the same values as a whole, and put and take the same members; else that depends on what was there.
    */
-  #unlike(deed: Deed, leaf: Leaf, written: Int32Array): readonly Read[] {
+  #unlike(deed: ActionSubject, leaf: Leaf, written: Int32Array): readonly StateRead[] {
     const own = this.#written(leaf);
-    const reads: Read[] = [];
+    const reads: StateRead[] = [];
     for (const { word, mask } of leaf.writes)
-      if ((own[word] & ~mask) !== 0) reads.push(ofState({ word, mask: own[word] }));
+      if ((own[word] & ~mask) !== 0) reads.push(toStateRead({ word, mask: own[word] }));
     for (let word = 0; word < written.length; word++)
       if (own[word] !== written[word])
-        reads.push(ofState({ word, mask: own[word] | written[word] }));
-    if (textOfChanges(changesOf(leaf, written.length)) === textOfChanges(deed.changes))
+        reads.push(toStateRead({ word, mask: own[word] | written[word] }));
+    if (changesToKey(listSlotChanges(leaf, written.length)) === changesToKey(deed.changes))
       return reads;
-    for (const { bits } of [...deed.changes, ...changesOf(leaf, written.length)])
-      bits.forEach((mask, word) => void (mask !== 0 && reads.push(ofState({ word, mask }))));
+    for (const { bits } of [...deed.changes, ...listSlotChanges(leaf, written.length)])
+      bits.forEach((mask, word) => void (mask !== 0 && reads.push(toStateRead({ word, mask }))));
     return reads;
   }
 }

@@ -11,92 +11,97 @@ import {
 } from "../memo/equivariance.ts";
 import { MOST_WORDS, WORDS } from "../state/encoding/words.ts";
 import type { Bits } from "../state/tracer.ts";
-import { AlikeActions } from "./alike-actions.ts";
-import { type Answer, Arrangements, type Question, type Read } from "./arrangements.ts";
-import { type Recalled, Recollection } from "./recalled.ts";
+import { ActionEquivariance } from "./alike-actions.ts";
+import {
+  ArrangementSearch,
+  type StateRead,
+  type SymmetryAnswer,
+  type SymmetryQuery,
+} from "./arrangements.ts";
+import { AnswerCache, type CachedAnswer } from "./recalled.ts";
 import { SwappedSteps } from "./swapped-steps.ts";
 import type { Swaps } from "./swaps.ts";
-import type { WordsMirror } from "./words-mirror.ts";
+import type { PackedRefinementSymmetry } from "./words-mirror.ts";
 
-const ofOneState =
+const createReadMapper =
   (at: number) =>
-  ({ word, mask }: Bits): Read => ({ part: 0, word: word - at, mask });
-const ofTwoStates = ({ word, mask }: Bits): Read =>
+  ({ word, mask }: Bits): StateRead => ({ part: 0, word: word - at, mask });
+const toStepRead = ({ word, mask }: Bits): StateRead =>
   word < MOST_WORDS ? { part: 1, word, mask } : { part: 0, word: word - MOST_WORDS, mask };
 
-const bitsOf = (masks: Int32Array, at: number): Bits[] =>
+const readMaskedBits = (masks: Int32Array, at: number): Bits[] =>
   [...masks].flatMap((mask, i) =>
     mask === 0 ? [] : [{ word: at + i, mask, value: WORDS[at + i] & mask }],
   );
 
-const same = <S>(subject: S): S => subject;
+const identity = <S>(subject: S): S => subject;
 const isSame = (one: unknown, other: unknown): boolean => one === other;
 
 /** What is said of a state with ids swapped; that it cannot be said there is another answer. */
-const answer = <T>(ask: () => Recalled<T>, expected: T): Answer => {
+const compareAnswer = <T>(ask: () => CachedAnswer<T>, expected: T): SymmetryAnswer => {
   try {
-    const { said, reads } = ask();
-    return { isAlike: said === expected, reads };
+    const { value: said, reads } = ask();
+    return { matches: said === expected, reads };
   } catch (error) {
     if (error instanceof SpecError) throw error;
-    return { isAlike: false, reads: [] };
+    return { matches: false, reads: [] };
   }
 };
 
-export class AllAlike implements Equivariance {
+export class EquivarianceCheck implements Equivariance {
   readonly #spec: string;
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
-  readonly #actions: AlikeActions;
-  readonly #mirrors: readonly WordsMirror[];
+  readonly #actions: ActionEquivariance;
+  readonly #mirrors: readonly PackedRefinementSymmetry[];
   /** What was not held against every order of the ids, since there are too many. */
   readonly sampled = new Set<string>();
 
-  constructor(model: Model, swaps: Swaps, mirrors: readonly WordsMirror[]) {
+  constructor(model: Model, swaps: Swaps, mirrors: readonly PackedRefinementSymmetry[]) {
     this.#spec = model.spec.name;
     this.#swaps = swaps;
     this.#mirrors = mirrors;
     this.#steps = new SwappedSteps(model);
-    this.#actions = new AlikeActions(model, swaps, this.#steps);
+    this.#actions = new ActionEquivariance(model, swaps, this.#steps);
   }
 
-  #hold<S>(name: string, question: Question<S>): readonly Bits[] {
-    return this.#dependences(name, new Arrangements(this.#swaps, question));
+  #hold<S>(name: string, question: SymmetryQuery<S>): readonly Bits[] {
+    return this.#dependences(name, new ArrangementSearch(this.#swaps, question));
   }
 
-  #dependences<S>(name: string, arrangements: Arrangements<S>): readonly Bits[] {
-    const reads = arrangements.dependences();
+  #dependences<S>(name: string, arrangements: ArrangementSearch<S>): readonly Bits[] {
+    const reads = arrangements.findDependencies();
     if (!arrangements.isExact) this.sampled.add(name.replace(`${this.#spec}: `, ""));
     return reads;
   }
 
   ofState(name: string, ask: () => Asked): () => Asked {
-    const known = new Recollection<boolean>(name, ofOneState(0));
+    const known = new AnswerCache<boolean>(name, createReadMapper(0));
     return () => {
-      const { said: result } = known.of(ask);
+      const { value: result } = known.get(ask);
       const reads = this.#hold(name, {
         at: [0],
         subject: undefined,
-        swapped: same,
+        swapSubject: identity,
         isSame,
-        ask: () => answer(() => known.of(ask), result),
-        asymmetric: (ids) => saysElse(name, ids),
+        evaluate: () => compareAnswer(() => known.get(ask), result),
+        createError: (ids) => saysElse(name, ids),
       });
       return { result, reads };
     };
   }
 
   ofStep(name: string, ask: (step: Step) => AskedOfStep): (step: Step) => AskedOfStep {
-    const common = new Recollection<boolean>(name, ofTwoStates);
-    const bySteps = new Map<Step, Recollection<boolean>>();
+    const common = new AnswerCache<boolean>(name, toStepRead);
+    const bySteps = new Map<Step, AnswerCache<boolean>>();
     let isStepAsked = false;
-    const said = (step: Step): Recalled<boolean> => {
+    const said = (step: Step): CachedAnswer<boolean> => {
       let known = common;
       if (isStepAsked) {
-        known = bySteps.get(step) ?? new Recollection(name, ofTwoStates);
+        known = bySteps.get(step) ?? new AnswerCache(name, toStepRead);
         bySteps.set(step, known);
       }
-      return known.of(() => {
+      return known.get(() => {
         const asked = ask(step);
         isStepAsked ||= asked.isStepAsked;
         return asked;
@@ -105,23 +110,23 @@ export class AllAlike implements Equivariance {
     /** Undefined when it turns out that it matters which step that is: all must then be asked again. */
     const held = (step: Step): Asked | undefined => {
       const wasAsked = isStepAsked;
-      const { said: result } = said(step);
+      const { value: result } = said(step);
       const reads = this.#hold<Step>(name, {
         at: [MOST_WORDS, 0],
         subject: step,
-        swapped: wasAsked ? (of, swap) => this.#steps.swapped(of, swap) : same,
+        swapSubject: wasAsked ? (of, swap) => this.#steps.swap(of, swap) : identity,
         isSame,
-        ask: (of) => {
-          if (of === anyStep) return { isAlike: said(of).said === result, reads: said(of).reads };
-          const found = answer(() => said(of), result);
-          return isStepAsked === wasAsked ? found : { isAlike: true, reads: [] };
+        evaluate: (of) => {
+          if (of === anyStep) return { matches: said(of).value === result, reads: said(of).reads };
+          const found = compareAnswer(() => said(of), result);
+          return isStepAsked === wasAsked ? found : { matches: true, reads: [] };
         },
-        asymmetric: (ids) => saysElse(name, ids),
+        createError: (ids) => saysElse(name, ids),
       });
       return isStepAsked === wasAsked ? { result, reads } : undefined;
     };
     return (given) => {
-      const step = given === anyStep ? given : this.#steps.of(given);
+      const step = given === anyStep ? given : this.#steps.intern(given);
       return { ...(held(step) ?? held(step)!), isStepAsked };
     };
   }
@@ -132,29 +137,31 @@ export class AllAlike implements Equivariance {
     ask: () => Asked<number>,
     tell: (asked: Asked<number>) => void,
   ): () => Asked<number> {
-    const known = new Recollection<number>(name, ofOneState(at));
+    const known = new AnswerCache<number>(name, createReadMapper(at));
     const title = `${this.#spec}: the mapping of ${name}`;
     const mirror = this.#mirrors.find((one) => one.name === name)!;
     return () => {
-      const { said: result } = known.of(ask);
-      const question: Question<number> = {
+      const { value: result } = known.get(ask);
+      const question: SymmetryQuery<number> = {
         at: [at],
         subject: result,
-        swapped: (image, { permutation }) => mirror.exchanged(image, permutation),
+        swapSubject: (image, { permutation }) => mirror.permute(image, permutation),
         isSame,
-        ask: (image) => answer(() => known.of(ask), image),
-        asymmetric: (ids) => saysElse(title, ids),
+        evaluate: (image) => compareAnswer(() => known.get(ask), image),
+        createError: (ids) => saysElse(title, ids),
       };
-      const arrangements = new Arrangements(this.#swaps, question);
+      const arrangements = new ArrangementSearch(this.#swaps, question);
       const reads = this.#dependences(name, arrangements);
-      arrangements.each(([mask], image) => tell({ result: image, reads: bitsOf(mask, at) }));
-      mirror.hold(result);
+      arrangements.each(([mask], image) =>
+        tell({ result: image, reads: readMaskedBits(mask, at) }),
+      );
+      mirror.checkOrbit(result);
       return { result, reads };
     };
   }
 
   readonly ofAction: Equivariance["ofAction"] = (root, recipes) => {
-    const { leaf, question, name } = this.#actions.about(root, recipes);
+    const { leaf, question, name } = this.#actions.buildQuery(root, recipes);
     return { leaf, reads: this.#hold(name, question) };
   };
 }

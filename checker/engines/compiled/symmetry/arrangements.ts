@@ -5,50 +5,50 @@ import type { Bits } from "../state/tracer.ts";
 import type { Swap, Swaps } from "./swaps.ts";
 
 /** Bits of a state that an answer depends on; `part` says of which one where there are two. */
-export interface Read {
+export interface StateRead {
   readonly part: number;
   readonly word: number;
   readonly mask: number;
 }
 
-export interface Answer {
+export interface SymmetryAnswer {
   /** Whether it is the first answer, with ids swapped as they are in the states. */
-  readonly isAlike: boolean;
+  readonly matches: boolean;
   /** In the order in which they were read. */
-  readonly reads: readonly Read[];
+  readonly reads: readonly StateRead[];
 }
 
 /** What is asked of one state, or of two: first as they are, and then with ids swapped. */
-export interface Question<S> {
+export interface SymmetryQuery<S> {
   /** Where the words of each state lie among all, and stand when it is asked; undefined of one that it is only compared with. */
   readonly at: readonly (number | undefined)[];
   /** The words of a state that it is compared with, and which of them count. */
   readonly expected?: { readonly words: Int32Array; readonly mask: Int32Array };
   /** What else it is asked about, such as the arguments of a step. */
   readonly subject: S;
-  swapped(subject: S, swap: Swap): S;
+  swapSubject(subject: S, swap: Swap): S;
   isSame(one: S, other: S): boolean;
-  ask(subject: S, states: readonly Int32Array[], masks: readonly Int32Array[]): Answer;
+  evaluate(subject: S, states: readonly Int32Array[], masks: readonly Int32Array[]): SymmetryAnswer;
   /** What to throw when the answer is another one, given the last subject that it was the same for. */
-  asymmetric(said: string, subject: S): Error;
+  createError(said: string, subject: S): Error;
 }
 
 /** Beyond this many arrangements the others are left out. */
-const MOST_ARRANGEMENTS = 20_000;
+const MAX_ARRANGEMENTS = 20_000;
 
-interface Level<S> {
+interface Arrangement<S> {
   readonly states: Int32Array[];
   readonly masks: Int32Array[];
   subject: S;
   /** What the answer was found to depend on here. */
-  reads: readonly Read[];
+  reads: readonly StateRead[];
 }
 
 /** One question, asked of every arrangement of the ids. */
-export class Arrangements<S> {
+export class ArrangementSearch<S> {
   readonly #swaps: Swaps;
-  readonly #question: Question<S>;
-  readonly #levels: Level<S>[];
+  readonly #question: SymmetryQuery<S>;
+  readonly #levels: Arrangement<S>[];
   readonly #stack: Swap[] = [];
   readonly #labels: number[] = [];
   readonly #found: Bits[] = [];
@@ -57,7 +57,7 @@ export class Arrangements<S> {
   /** Whether all arrangements were tried. */
   isExact = true;
 
-  constructor(swaps: Swaps, question: Question<S>) {
+  constructor(swaps: Swaps, question: SymmetryQuery<S>) {
     this.#swaps = swaps;
     this.#question = question;
     const { at, expected, subject } = question;
@@ -74,7 +74,7 @@ export class Arrangements<S> {
    * What the answer depends on: it is the same, whatever the arrangement, for all states that have these bits in common. They come
    * in an order in which each follows from the values of those before.
    */
-  dependences(): readonly Bits[] {
+  findDependencies(): readonly Bits[] {
     try {
       this.#isNew();
       while (this.#labelled() && this.#tryFrom(0)) this.#tried = 0;
@@ -95,7 +95,7 @@ export class Arrangements<S> {
     }
   }
 
-  #load({ states }: Level<S>): void {
+  #load({ states }: Arrangement<S>): void {
     this.#question.at.forEach((at, part) => {
       if (at !== undefined) WORDS.set(states[part], at);
     });
@@ -107,7 +107,7 @@ export class Arrangements<S> {
     for (let id = 0; id < domainOf.length; id++) {
       this.#labels[id] = id;
       for (let other = domainOf.indexOf(domainOf[id]); other < id; other++) {
-        if (this.#labels[other] !== other || !this.#changesNothing(this.#swaps.of(other, id)))
+        if (this.#labels[other] !== other || !this.#changesNothing(this.#swaps.get(other, id)))
           continue;
         this.#labels[id] = other;
         break;
@@ -130,7 +130,7 @@ export class Arrangements<S> {
   }
 
   /** The state with ids swapped, at that place among the levels. */
-  #swapped({ states, masks, subject }: Level<S>, swap: Swap, at: number): Level<S> {
+  #swapped({ states, masks, subject }: Arrangement<S>, swap: Swap, at: number): Arrangement<S> {
     const level = (this.#levels[at] ??= {
       states: states.map(() => new Int32Array(this.#swaps.words)),
       masks: masks.map(() => new Int32Array(this.#swaps.words)),
@@ -141,7 +141,7 @@ export class Arrangements<S> {
       swap.state(states[part], level.states[part]);
       swap.mask(masks[part], level.masks[part]);
     }
-    level.subject = this.#question.swapped(subject, swap);
+    level.subject = this.#question.swapSubject(subject, swap);
     return level;
   }
 
@@ -157,12 +157,12 @@ export class Arrangements<S> {
   }
 
   #trySwapped(one: number, other: number): boolean {
-    if (this.#tried++ >= MOST_ARRANGEMENTS) {
+    if (this.#tried++ >= MAX_ARRANGEMENTS) {
       this.isExact = false;
       return false;
     }
     const labels = this.#labels;
-    const swap = this.#swaps.of(one, other);
+    const swap = this.#swaps.get(one, other);
     this.#swapped(this.#levels[this.#stack.length], swap, this.#stack.length + 1);
     this.#stack.push(swap);
     [labels[one], labels[other]] = [labels[other], labels[one]];
@@ -176,7 +176,7 @@ export class Arrangements<S> {
   #isSettled(id: number): boolean {
     const { domainOf } = this.#swaps;
     for (let one = id; one + 1 < domainOf.length; one++)
-      if (domainOf[one + 1] === domainOf[one] && !this.#isUntouched(this.#swaps.of(one, one + 1)))
+      if (domainOf[one + 1] === domainOf[one] && !this.#isUntouched(this.#swaps.get(one, one + 1)))
         return false;
     return true;
   }
@@ -188,10 +188,10 @@ export class Arrangements<S> {
     let holdIds = 0;
     for (const { word, mask } of level.reads) {
       if ((mask & swap.moved[word]) !== 0) return false;
-      holdIds |= mask & this.#swaps.holdIds[word];
+      holdIds |= mask & this.#swaps.idBits[word];
     }
     if (holdIds === 0)
-      return this.#question.isSame(this.#question.swapped(level.subject, swap), level.subject);
+      return this.#question.isSame(this.#question.swapSubject(level.subject, swap), level.subject);
     const swapped = this.#swapped(level, swap, at + 1);
     if (!this.#question.isSame(swapped.subject, level.subject)) return false;
     // As a whole: in a sorted set a member that was not read may take the place of one that was.
@@ -202,10 +202,10 @@ export class Arrangements<S> {
     );
   }
 
-  #wholeReads({ states, reads }: Level<S>): readonly Int32Array[] {
+  #wholeReads({ states, reads }: Arrangement<S>): readonly Int32Array[] {
     const masks = states.map(() => new Int32Array(this.#swaps.words));
     for (const { part, word, mask } of reads) masks[part][word] |= mask;
-    for (const mask of masks) this.#swaps.makeWhole(mask);
+    for (const mask of masks) this.#swaps.widenMask(mask);
     return masks;
   }
 
@@ -217,7 +217,7 @@ export class Arrangements<S> {
       this.#visit(level.masks, level.subject);
       return false;
     }
-    const { isAlike, reads } = this.#ask(level);
+    const { matches: isAlike, reads } = this.#ask(level);
     if (!isAlike) throw this.#asymmetric();
     level.reads = [...reads, ...this.#compared(level)];
     let isNew = false;
@@ -227,16 +227,16 @@ export class Arrangements<S> {
   }
 
   /** The bits that count of a state that is only compared with. */
-  #compared({ masks }: Level<S>): readonly Read[] {
+  #compared({ masks }: Arrangement<S>): readonly StateRead[] {
     const part = this.#question.at.indexOf(undefined);
     return part < 0
       ? []
       : [...masks[part]].flatMap((mask, word) => (mask === 0 ? [] : [{ part, word, mask }]));
   }
 
-  #ask(level: Level<S>): Answer {
+  #ask(level: Arrangement<S>): SymmetryAnswer {
     this.#load(level);
-    return this.#question.ask(level.subject, level.states, level.masks);
+    return this.#question.evaluate(level.subject, level.states, level.masks);
   }
 
   /** Adds bits that were read of the arrangement at hand, as bits of the states as they are. */
@@ -244,7 +244,7 @@ export class Arrangements<S> {
     const [{ states, masks }] = this.#levels;
     let bits = new Int32Array(this.#swaps.words);
     bits[word] = mask;
-    this.#swaps.makeWhole(bits);
+    this.#swaps.widenMask(bits);
     for (let i = this.#stack.length - 1; i >= 0; i--) {
       const before = new Int32Array(this.#swaps.words);
       this.#stack[i].mask(bits, before);
@@ -267,7 +267,7 @@ export class Arrangements<S> {
 
   /** The first of the swaps that led here after which the answer was another one. */
   #asymmetric(): Error {
-    const at = this.#stack.findIndex((_, i) => !this.#ask(this.#levels[i + 1]).isAlike);
-    return this.#question.asymmetric(this.#stack[at].said, this.#levels[at].subject);
+    const at = this.#stack.findIndex((_, i) => !this.#ask(this.#levels[i + 1]).matches);
+    return this.#question.createError(this.#stack[at].description, this.#levels[at].subject);
   }
 }

@@ -1,9 +1,9 @@
 // One state for all that differ in nothing but which of their symmetric ids is which.
 
 import type { Layout } from "../state/encoding/layout.ts";
-import { Colouring } from "./colouring.ts";
+import { Coloring } from "./colouring.ts";
 import { Facts } from "./facts.ts";
-import { type IdPlace, moveAll } from "./places.ts";
+import { type LeafGroup, permuteLeaves } from "./places.ts";
 import type { SymmetricIds } from "./values.ts";
 
 /**
@@ -13,42 +13,42 @@ import type { SymmetricIds } from "./values.ts";
  * Junttila and Kaski, "Engineering an efficient canonical labeling tool", ALENEX 2007, tell of both), unless exchanging them
  * changes nothing. Each way ends with ids in an order, by which they are renamed; the least words win.
  */
-export class CanonicalWords {
+export class GeneralCanonicalizer {
   readonly #symmetric: SymmetricIds;
-  readonly #places: readonly IdPlace[];
+  readonly #places: readonly LeafGroup[];
   readonly #words: number;
   readonly #facts = new Facts();
-  readonly #start: Colouring;
+  readonly #start: Coloring;
   readonly #images: Int32Array;
   readonly #moved: Int32Array;
   readonly #least: Int32Array;
   #isFirst = true;
 
-  constructor({ words }: Layout, places: readonly IdPlace[], symmetric: SymmetricIds) {
+  constructor({ words }: Layout, places: readonly LeafGroup[], symmetric: SymmetricIds) {
     this.#symmetric = symmetric;
     this.#places = places;
     this.#words = words;
-    this.#start = Colouring.byDomain(symmetric.domainOf);
+    this.#start = Coloring.byDomain(symmetric.domainOf);
     this.#images = new Int32Array(symmetric.count);
     this.#moved = new Int32Array(words);
     this.#least = new Int32Array(words);
   }
 
   /** Changes the words of a state in place. */
-  put(W: Int32Array): void {
+  canonicalize(W: Int32Array): void {
     this.#facts.clear();
     for (const { hash, leaves } of this.#places)
-      for (const { leaf, keys } of leaves) leaf.tell(W, this.#facts, hash, keys);
+      for (const { leaf, keys } of leaves) leaf.addFacts(W, this.#facts, hash, keys);
     this.#isFirst = true;
-    this.#tryAll(W, this.#start.refined(this.#facts));
+    this.#tryAll(W, this.#start.refine(this.#facts));
     for (let word = 0; word < this.#words; word++) W[word] = this.#least[word];
   }
 
   /** Which cell comes first must not depend on what ids are called, or another state of the orbit would be led elsewhere. */
-  #tryAll(W: Int32Array, colouring: Colouring): void {
+  #tryAll(W: Int32Array, colouring: Coloring): void {
     const tie = colouring.cells().find((cell) => cell.length > 1 && !this.#isExchangeable(W, cell));
     if (tie === undefined) this.#keepLeast(W, colouring);
-    else for (const id of tie) this.#tryAll(W, colouring.individualised(id).refined(this.#facts));
+    else for (const id of tie) this.#tryAll(W, colouring.individualize(id).refine(this.#facts));
   }
 
   /** Whether exchanging any two ids of the cell leaves the state as it is. */
@@ -67,7 +67,7 @@ export class CanonicalWords {
   }
 
   /** The first id goes to the first place of its domain, and so on: the numbers of a domain's ids stand together. */
-  #keepLeast(W: Int32Array, colouring: Colouring): void {
+  #keepLeast(W: Int32Array, colouring: Coloring): void {
     let place = 0;
     for (const cell of colouring.cells()) for (const id of cell) this.#images[id] = place++;
     this.#move(W);
@@ -82,6 +82,6 @@ export class CanonicalWords {
   }
 
   #move(W: Int32Array): void {
-    moveAll(this.#places, this.#symmetric, W, this.#images, this.#moved);
+    permuteLeaves(this.#places, this.#symmetric, W, this.#images, this.#moved);
   }
 }

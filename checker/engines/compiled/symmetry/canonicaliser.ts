@@ -1,74 +1,76 @@
 import type { ScalarSchema } from "../../../model/definition/schema.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { CanonicalWords } from "./canonical-words.ts";
-import { columnsOf } from "./columns.ts";
-import { canonicaliserBy, type Parts } from "./columns-source.ts";
-import { exchangesOf } from "./exchanges.ts";
-import { type IdPlace, placesOf } from "./places.ts";
+import { GeneralCanonicalizer } from "./canonical-words.ts";
+import { findColumns } from "./columns.ts";
+import { compileCanonicalizer, type SortingPlan } from "./columns-source.ts";
+import { planAllPermutations } from "./exchanges.ts";
+import { groupLeaves, type LeafGroup } from "./places.ts";
 import { SymmetricIds } from "./values.ts";
 
 /** Puts the representative in a state's place: the same for all states of an orbit, and one of them. */
-export type Canonicaliser = (words: Int32Array) => void;
+export type Canonicalizer = (words: Int32Array) => void;
 
 /** Beyond so many ids or words the code would be long, and beyond so many exchanges slow as well. */
-const MOST_IDS = 12;
-export const MOST_WORDS = 128;
-const MOST_EXCHANGES = 24;
+const MAX_SORTED_IDS = 12;
+export const MAX_PLANNED_WORDS = 128;
+const MAX_PERMUTATIONS = 24;
 
 /** One made for these states where that is quick, and else the one that takes all. */
-export const canonicaliserOf = (
+export const createCanonicalizer = (
   layout: Layout,
   domains: readonly ScalarSchema[],
-): Canonicaliser => {
+): Canonicalizer => {
   const symmetric = new SymmetricIds(domains);
-  const places = placesOf(layout, symmetric);
-  const parts = partsOf(layout, places, symmetric);
-  return parts === undefined ? thorough(layout, places, symmetric) : canonicaliserBy(parts);
+  const places = groupLeaves(layout, symmetric);
+  const parts = planSorting(layout, places, symmetric);
+  return parts === undefined
+    ? bindGeneralCanonicalizer(layout, places, symmetric)
+    : compileCanonicalizer(parts);
 };
 
 /** The one that takes all. */
-export const thoroughCanonicaliserOf = (
+export const createGeneralCanonicalizer = (
   layout: Layout,
   domains: readonly ScalarSchema[],
-): Canonicaliser => {
+): Canonicalizer => {
   const symmetric = new SymmetricIds(domains);
-  return thorough(layout, placesOf(layout, symmetric), symmetric);
+  return bindGeneralCanonicalizer(layout, groupLeaves(layout, symmetric), symmetric);
 };
 
-const thorough = (
+const bindGeneralCanonicalizer = (
   layout: Layout,
-  places: readonly IdPlace[],
+  places: readonly LeafGroup[],
   symmetric: SymmetricIds,
-): Canonicaliser => {
-  const canonical = new CanonicalWords(layout, places, symmetric);
-  return (words) => canonical.put(words);
+): Canonicalizer => {
+  const canonical = new GeneralCanonicalizer(layout, places, symmetric);
+  return (words) => canonical.canonicalize(words);
 };
 
 /** Columns are sorted of the largest domain that allows it; all orders of the other ids must be few. */
-const partsOf = (
+const planSorting = (
   { words }: Layout,
-  places: readonly IdPlace[],
+  places: readonly LeafGroup[],
   symmetric: SymmetricIds,
-): Parts | undefined => {
-  if (words > MOST_WORDS) return undefined;
+): SortingPlan | undefined => {
+  if (words > MAX_PLANNED_WORDS) return undefined;
   const sortable = symmetric.domains
-    .filter(({ values }) => values.length <= MOST_IDS)
+    .filter(({ values }) => values.length <= MAX_SORTED_IDS)
     .toSorted((one, other) => other.values.length - one.values.length)
-    .map((domain) => ({ domain, ...columnsOf(places, symmetric, domain, true) }))
-    .find(({ isAll }) => isAll);
+    .map((domain) => ({ domain, ...findColumns(places, symmetric, domain, true) }))
+    .find(({ isSortable: isAll }) => isAll);
   const others = symmetric.domains.filter((domain) => domain !== sortable?.domain);
-  if (others.reduce((ways, { values }) => ways * factorial(values.length), 1) > MOST_EXCHANGES)
+  if (others.reduce((ways, { values }) => ways * factorial(values.length), 1) > MAX_PERMUTATIONS)
     return undefined;
   const told = others.map((domain, i) => ({
     name: `e${i}_`,
     first: symmetric.first(domain)!,
-    bits: columnsOf(places, symmetric, domain, false).bits,
+    bits: findColumns(places, symmetric, domain, false).bits,
   }));
   return {
     words,
     sorted: sortable?.bits ?? [],
-    exchanges: exchangesOf(places, symmetric, others),
-    told,
+    permutations: planAllPermutations(places, symmetric, others),
+    pruning: told,
   };
 };
 

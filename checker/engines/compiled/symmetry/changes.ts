@@ -16,11 +16,11 @@ export interface SlotsChange {
   readonly bits: Int32Array;
 }
 
-const NOTHING: readonly SlotsChange[] = [];
+const NO_CHANGES: readonly SlotsChange[] = [];
 
-export const changesOf = ({ operations }: Leaf, words: number): readonly SlotsChange[] =>
+export const listSlotChanges = ({ operations }: Leaf, words: number): readonly SlotsChange[] =>
   operations.length === 0
-    ? NOTHING
+    ? NO_CHANGES
     : operations.map(({ place: { schema }, verb, value, losesNewest, writes }) => {
         const bits = new Int32Array(words);
         for (const { word, mask } of writes) bits[word] |= mask;
@@ -33,14 +33,14 @@ export const changesOf = ({ operations }: Leaf, words: number): readonly SlotsCh
         };
       });
 
-export const swappedChange = (change: SlotsChange, { permutation, mask }: Swap): SlotsChange => {
+export const swapChange = (change: SlotsChange, { permutation, mask }: Swap): SlotsChange => {
   const bits = new Int32Array(change.bits.length);
   mask(change.bits, bits);
   return { ...change, value: permutedValue(change.schema, change.value, permutation), bits };
 };
 
 /** In any order, unless the newest is lost where there is no room. */
-export const textOfChanges = (changes: readonly SlotsChange[]): string => {
+export const changesToKey = (changes: readonly SlotsChange[]): string => {
   if (changes.length === 0) return "";
   const texts = changes.map(
     ({ verb, schema, value, bits }) => `${verb} ${bits} ${exchangedTextOf(schema, value, NOBODY)}`,

@@ -1,7 +1,7 @@
 import type { Facts } from "./facts.ts";
 
 /** Ids in cells: those of one colour cannot be told apart. A colour is the number of ids in the cells before, so that colours are in order. */
-export class Colouring {
+export class Coloring {
   readonly #colours: Int32Array;
 
   private constructor(colours: Int32Array) {
@@ -9,29 +9,29 @@ export class Colouring {
   }
 
   /** The ids of each domain in a cell; those of a domain stand together. */
-  static byDomain(domainOf: Int32Array): Colouring {
-    return new Colouring(domainOf.map((domain) => domainOf.indexOf(domain)));
+  static byDomain(domainOf: Int32Array): Coloring {
+    return new Coloring(domainOf.map((domain) => domainOf.indexOf(domain)));
   }
 
   /** Tells ids apart by facts, until these tell no more. */
-  refined(facts: Facts): Colouring {
+  refine(facts: Facts): Coloring {
     let colours = this.#colours;
     const hashes = new Int32Array(colours.length);
-    for (let count = cellCount(colours); count < colours.length; ) {
-      facts.recolour(colours, hashes);
-      const finer = ranked(colours, hashes);
-      const now = cellCount(finer);
+    for (let count = countCells(colours); count < colours.length; ) {
+      facts.recolor(colours, hashes);
+      const finer = splitCells(colours, hashes);
+      const now = countCells(finer);
       if (now === count) break;
       count = now;
       colours = finer;
     }
-    return new Colouring(colours);
+    return new Coloring(colours);
   }
 
   /** One id before the others of its cell. */
-  individualised(chosen: number): Colouring {
+  individualize(chosen: number): Coloring {
     const colour = this.#colours[chosen];
-    return new Colouring(
+    return new Coloring(
       this.#colours.map((own, id) => (own === colour && id !== chosen ? own + 1 : own)),
     );
   }
@@ -46,10 +46,10 @@ export class Colouring {
   }
 }
 
-const cellCount = (colours: Int32Array): number => new Set(colours).size;
+const countCells = (colours: Int32Array): number => new Set(colours).size;
 
 /** Colours in the order of the former ones, and of the hashes where those are the same. */
-const ranked = (colours: Int32Array, hashes: Int32Array): Int32Array =>
+const splitCells = (colours: Int32Array, hashes: Int32Array): Int32Array =>
   colours.map((colour, id) => {
     let before = colour;
     for (let other = 0; other < colours.length; other++)

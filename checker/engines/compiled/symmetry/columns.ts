@@ -1,20 +1,20 @@
 // The bits of a state that are about one id alone, in the same order for all ids of a domain: its column.
 
 import type { ScalarSchema } from "../../../model/definition/schema.ts";
-import { BitsLeaf, bitsOf } from "./leaves.ts";
-import type { IdPlace } from "./places.ts";
+import { BitsLeaf, listLeafBits } from "./leaves.ts";
+import type { LeafGroup } from "./places.ts";
 import type { SymmetricIds } from "./values.ts";
 
 export interface Columns {
   /** By id of the domain: the numbers of its bits. */
   readonly bits: readonly (readonly number[])[];
   /** Whether the state says nothing of its ids but what stands in their columns: then to sort these is to exchange them. */
-  readonly isAll: boolean;
+  readonly isSortable: boolean;
 }
 
 /** The columns of a domain; `isAmid` tells whether what they hold may also depend on ids of other domains. */
-export const columnsOf = (
-  places: readonly IdPlace[],
+export const findColumns = (
+  places: readonly LeafGroup[],
   symmetric: SymmetricIds,
   domain: ScalarSchema,
   isAmid: boolean,
@@ -40,7 +40,7 @@ export const columnsOf = (
           if (keys.includes(owner)) bits[owner - first].push(leaf.firstBit + rank);
           else if (owner === first) {
             for (let i = 0; i < bits.length; i++) {
-              const images = exchanged(symmetric, first, first + i);
+              const images = createTransposition(symmetric, first, first + i);
               bits[i].push(leaf.firstBit + leaf.values.image(value, images).ranks[0]);
             }
           }
@@ -49,16 +49,16 @@ export const columnsOf = (
         if (leaf.values.holdsAny(domain)) isAll = false;
         const owner = ownerOf(keys, []);
         const isIts = isAmid ? !leaf.values.holdsAny(domain) : !leaf.values.mentionsAny;
-        if (owner !== undefined && isIts) bits[owner - first].push(...bitsOf(leaf));
+        if (owner !== undefined && isIts) bits[owner - first].push(...listLeafBits(leaf));
       }
     }
   }
   // In the order of the first id's bits, so that those which lie side by side are read as one.
   const order = bits[0].map((_, i) => i).sort((one, other) => bits[0][one] - bits[0][other]);
-  return { bits: bits.map((own) => order.map((i) => own[i])), isAll };
+  return { bits: bits.map((own) => order.map((i) => own[i])), isSortable: isAll };
 };
 
-const exchanged = (symmetric: SymmetricIds, one: number, other: number): Int32Array => {
+const createTransposition = (symmetric: SymmetricIds, one: number, other: number): Int32Array => {
   const images = Int32Array.from(symmetric.domainOf, (_, id) => id);
   [images[one], images[other]] = [other, one];
   return images;

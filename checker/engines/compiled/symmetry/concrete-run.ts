@@ -5,16 +5,16 @@ import { systemOf } from "../../../model/semantics/system-of.ts";
 import { asymmetric } from "../../../model/symmetry/asymmetric.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import type { Canonicaliser } from "./canonicaliser.ts";
+import type { Canonicalizer } from "./canonicaliser.ts";
 
 /**
  * A run of the spec itself along these representatives: of the states of the next orbit the first that a step leads to; the
  * last step, given a step property, one that violates it. Throws a SpecError where there is none.
  */
-export const concreteRun = (
+export const findConcreteTrace = (
   model: Model,
   layout: Layout,
-  canonical: Canonicaliser,
+  canonical: Canonicalizer,
   representatives: readonly Int32Array[],
   violated?: string,
 ): PlainState[] => {

@@ -1,15 +1,15 @@
 // The text of what exchanges ids in a state's words.
 import type { Field } from "../state/encoding/allocator.ts";
-import type { Exchange } from "./exchanges.ts";
-import { bitsOf, bitsOfField } from "./leaves.ts";
-import { shiftsOf, union } from "./shifts-source.ts";
+import type { PermutationPlan } from "./exchanges.ts";
+import { listFieldBits, listLeafBits } from "./leaves.ts";
+import { emitUnion, groupShifts } from "./shifts-source.ts";
 
-const numberIn = ({ word, shift, width }: Field): string =>
+const emitFieldRead = ({ word, shift, width }: Field): string =>
   `(W[${word}] >>> ${shift}) & ${2 ** width - 1}`;
 
 /** Writes into `M` the words in `W` with ids exchanged. */
-export const exchangeSource = (
-  { bits, renamed, moved }: Exchange,
+export const emitPermutation = (
+  { bits, renamed, moved }: PermutationPlan,
   words: number,
   nth: number,
 ): string => {
@@ -17,21 +17,23 @@ export const exchangeSource = (
   const kept = new Array<number>(words).fill(-1);
   const arriving = [
     ...going.map(([, to]) => to),
-    ...renamed.flatMap(({ to }) => bitsOfField(to)),
-    ...moved.flatMap(({ to }) => bitsOf(to)),
+    ...renamed.flatMap(({ to }) => listFieldBits(to)),
+    ...moved.flatMap(({ to }) => listLeafBits(to)),
   ];
   for (const bit of arriving) kept[bit >>> 5] &= ~(1 << (bit & 31));
-  const shifts = shiftsOf(going);
+  const shifts = groupShifts(going);
   const lines = kept.map((mask, word) => {
     const own = mask === -1 ? `W[${word}]` : `(W[${word}] & ${mask})`;
     const coming = shifts.filter(({ to }) => to === word);
-    return `M[${word}] = ${own}${coming.length === 0 ? "" : ` | ${union(coming, (from) => `W[${from}]`)}`};`;
+    return `M[${word}] = ${own}${coming.length === 0 ? "" : ` | ${emitUnion(coming, (from) => `W[${from}]`)}`};`;
   });
   const renames = renamed.flatMap(({ from, to, where }, i) => {
     if (from.width === 0) return [];
     const isThere =
-      where === undefined ? "" : `if ((${numberIn(where.length)}) >= ${where.atLeast}) `;
-    return [`${isThere}M[${to.word}] |= RANKS[${nth}][${i}][${numberIn(from)}] << ${to.shift};`];
+      where === undefined ? "" : `if ((${emitFieldRead(where.length)}) >= ${where.atLeast}) `;
+    return [
+      `${isThere}M[${to.word}] |= RANKS[${nth}][${i}][${emitFieldRead(from)}] << ${to.shift};`,
+    ];
   });
   const moves = moved.map(
     (_, i) => `MOVED[${nth}][${i}].from.move(W, MOVED[${nth}][${i}].to, M, IMAGES[${nth}]);`,
@@ -40,8 +42,8 @@ export const exchangeSource = (
 };
 
 /** What the texts of these exchanges refer to. */
-export const exchangeBindings = (
-  exchanges: readonly Exchange[],
+export const collectBindings = (
+  exchanges: readonly PermutationPlan[],
 ): readonly [ranks: unknown, moved: unknown, images: unknown] => [
   exchanges.map(({ renamed }) => renamed.map(({ ranks }) => Int32Array.from(ranks))),
   exchanges.map(({ moved }) => moved),

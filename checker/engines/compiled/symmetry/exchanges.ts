@@ -5,18 +5,18 @@ import { orders } from "../../../model/symmetry/permutation.ts";
 import type { Field } from "../state/encoding/allocator.ts";
 import {
   BitsLeaf,
-  bitsOf,
-  bitsOfField,
-  type Leaf,
   ListLeaf,
+  listFieldBits,
+  listLeafBits,
   SlotsLeaf,
+  type StateLeaf,
   ValueLeaf,
 } from "./leaves.ts";
-import type { IdPlace } from "./places.ts";
+import type { LeafGroup } from "./places.ts";
 import type { SymmetricIds } from "./values.ts";
 
 /** A value with ids in it: its bits, and what each rank becomes. */
-export interface Renamed {
+export interface RenamedField {
   readonly from: Field;
   readonly to: Field;
   readonly ranks: readonly number[];
@@ -24,28 +24,31 @@ export interface Renamed {
   readonly where?: { readonly length: Field; readonly atLeast: number };
 }
 
-export interface Exchange {
+export interface PermutationPlan {
   /** Where each id goes, by number. */
   readonly images: Int32Array;
   /** Where bits go. */
   readonly bits: ReadonlyMap<number, number>;
-  readonly renamed: readonly Renamed[];
+  readonly renamed: readonly RenamedField[];
   /** What cannot be told by bits, and is moved as a whole. */
-  readonly moved: readonly { readonly from: Leaf; readonly to: Leaf }[];
+  readonly moved: readonly { readonly from: StateLeaf; readonly to: StateLeaf }[];
 }
 
 /** Beyond so many ranks a table is large. */
-const MOST_RANKED = 4_096;
+const MAX_RANK_TABLE_SIZE = 4_096;
 
 /** Every permutation of these domains' ids, the one that changes nothing first. */
-export const exchangesOf = (
-  places: readonly IdPlace[],
+export const planAllPermutations = (
+  places: readonly LeafGroup[],
   symmetric: SymmetricIds,
   domains: readonly ScalarSchema[],
-): readonly Exchange[] =>
-  permutations(symmetric, domains).map((images) => exchangeBy(places, symmetric, images));
+): readonly PermutationPlan[] =>
+  listPermutations(symmetric, domains).map((images) => planPermutation(places, symmetric, images));
 
-const permutations = (symmetric: SymmetricIds, domains: readonly ScalarSchema[]): Int32Array[] =>
+const listPermutations = (
+  symmetric: SymmetricIds,
+  domains: readonly ScalarSchema[],
+): Int32Array[] =>
   domains.reduce(
     (ways, domain) => {
       const first = symmetric.first(domain)!;
@@ -59,14 +62,14 @@ const permutations = (symmetric: SymmetricIds, domains: readonly ScalarSchema[])
   );
 
 /** By number, where each id goes. */
-export const exchangeBy = (
-  places: readonly IdPlace[],
+export const planPermutation = (
+  places: readonly LeafGroup[],
   symmetric: SymmetricIds,
   images: Int32Array,
-): Exchange => {
+): PermutationPlan => {
   const bits = new Map<number, number>();
-  const renamed: Renamed[] = [];
-  const moved: { from: Leaf; to: Leaf }[] = [];
+  const renamed: RenamedField[] = [];
+  const moved: { from: StateLeaf; to: StateLeaf }[] = [];
   const go = (from: readonly number[], to: readonly number[]) => {
     from.forEach((bit, i) => {
       bits.set(bit, to[i]);
@@ -74,33 +77,35 @@ export const exchangeBy = (
   };
   for (const { leaves } of places) {
     for (const { leaf, keys } of leaves) {
-      const to = leaves[symmetric.placeOf(keys, images)].leaf;
+      const to = leaves[symmetric.leafIndex(keys, images)].leaf;
       if (leaf instanceof BitsLeaf)
         go(
-          bitsOf(leaf),
+          listLeafBits(leaf),
           leaf
             .all()
             .map((value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0]),
         );
-      else if (!leaf.values.mentionsAny) go(bitsOf(leaf), bitsOf(to));
-      else if (isRanked(leaf)) {
-        renamed.push(...renamedBy(leaf, to as typeof leaf, images));
+      else if (!leaf.values.mentionsAny) go(listLeafBits(leaf), listLeafBits(to));
+      else if (fitsRankTable(leaf)) {
+        renamed.push(...planRenamedFields(leaf, to as typeof leaf, images));
         if (leaf instanceof ListLeaf)
-          go(bitsOfField(leaf.length), bitsOfField((to as ListLeaf).length));
+          go(listFieldBits(leaf.length), listFieldBits((to as ListLeaf).length));
       } else moved.push({ from: leaf, to });
     }
   }
   return { images, bits, renamed, moved };
 };
 
-const isRanked = (leaf: Leaf): leaf is ValueLeaf | ListLeaf =>
-  !(leaf instanceof SlotsLeaf) && leaf.values.size !== undefined && leaf.values.size <= MOST_RANKED;
+const fitsRankTable = (leaf: StateLeaf): leaf is ValueLeaf | ListLeaf =>
+  !(leaf instanceof SlotsLeaf) &&
+  leaf.values.size !== undefined &&
+  leaf.values.size <= MAX_RANK_TABLE_SIZE;
 
-const renamedBy = (
+const planRenamedFields = (
   leaf: ValueLeaf | ListLeaf,
   to: ValueLeaf | ListLeaf,
   images: Int32Array,
-): Renamed[] => {
+): RenamedField[] => {
   const { values } = leaf;
   const ranks = values.all(values.size!).map((value) => values.image(value, images).ranks[0]);
   if (leaf instanceof ValueLeaf)

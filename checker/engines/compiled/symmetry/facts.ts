@@ -1,4 +1,4 @@
-import { mixed } from "./hash-of-text.ts";
+import { mixHash } from "./hash-of-text.ts";
 import type { IdValue } from "./values.ts";
 
 /** What a state says, each fact about some ids: all of it that depends on ids, and nothing else. */
@@ -19,9 +19,14 @@ export class Facts {
   }
 
   /** At a place to which these ids lead stands a value. */
-  add(place: number, keys: readonly number[], { shape, ids, roles }: IdValue, nth: number): void {
+  addValue(
+    place: number,
+    keys: readonly number[],
+    { shape, ids, roles }: IdValue,
+    nth: number,
+  ): void {
     if (keys.length + ids.length === 0) return;
-    this.#begin(mixed(mixed(place, shape), nth), keys);
+    this.#begin(mixHash(mixHash(place, shape), nth), keys);
     for (let i = 0; i < ids.length; i++) {
       this.#ids.push(ids[i]);
       this.#roles.push(keys.length + roles[i]);
@@ -29,8 +34,8 @@ export class Facts {
   }
 
   /** At a place to which these ids lead stands a number. */
-  say(place: number, keys: readonly number[], number: number): void {
-    if (keys.length > 0) this.#begin(mixed(~place, number), keys);
+  addNumber(place: number, keys: readonly number[], number: number): void {
+    if (keys.length > 0) this.#begin(mixHash(~place, number), keys);
   }
 
   #begin(hash: number, keys: readonly number[]): void {
@@ -43,22 +48,22 @@ export class Facts {
   }
 
   /** Gives each id the colour that it has by all facts about it, given the colours of all ids. */
-  recolour(colours: Int32Array, into: Int32Array): void {
+  recolor(colours: Int32Array, into: Int32Array): void {
     into.set(colours);
     for (let fact = 0; fact < this.#hashes.length; fact++) {
       const [from, to] = [this.#starts[fact], this.#starts[fact + 1] ?? this.#ids.length];
       let hash = this.#hashes[fact];
       // Sums, since ids of one role are in no order.
       for (let i = from; i < to; i++)
-        hash = (hash + mixed(this.#roles[i] + 1, colours[this.#ids[i]])) | 0;
+        hash = (hash + mixHash(this.#roles[i] + 1, colours[this.#ids[i]])) | 0;
       for (let i = from; i < to; i++) {
         const id = this.#ids[i];
-        let mine = mixed(hash, this.#roles[i]);
+        let mine = mixHash(hash, this.#roles[i]);
         // That the same id stands twice is worth telling.
         for (let j = from; j < to; j++)
-          if (j !== i && this.#ids[j] === id) mine = (mine + mixed(this.#roles[j] + 1, hash)) | 0;
+          if (j !== i && this.#ids[j] === id) mine = (mine + mixHash(this.#roles[j] + 1, hash)) | 0;
         // A sum: facts are in no order.
-        into[id] = (into[id] + mixed(mine, 0x9e3779b9)) | 0;
+        into[id] = (into[id] + mixHash(mine, 0x9e3779b9)) | 0;
       }
     }
   }

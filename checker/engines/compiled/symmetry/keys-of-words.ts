@@ -3,15 +3,15 @@ import { NOBODY, type Permutation } from "../../../model/symmetry/permutation.ts
 import type { KeyOf } from "../../../model/symmetry/symmetry-check.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import type { Exchanger } from "./exchanger.ts";
+import type { Permuter } from "./exchanger.ts";
 
 /**
  * States with ids exchanged, told apart by their words. So what exchanging does to words is held against what it does to plain
  * values, too.
  */
-export const keysOfWords = (
+export const createPackedKeyer = (
   { root, words }: Layout,
-  exchangerOf: (permutation: Permutation) => Exchanger,
+  exchangerOf: (permutation: Permutation) => Permuter,
 ): KeyOf => {
   const known = new WeakMap<PlainState, Int32Array>();
   const exchanged = new Int32Array(words);

@@ -5,33 +5,33 @@ import type { Facts } from "./facts.ts";
 import type { IdValue, IdValues } from "./values.ts";
 
 /** Where values stand; `keys` are the ids that lead there, by number. */
-export interface Leaf {
+export interface StateLeaf {
   readonly values: IdValues;
   /** Adds what it says. */
-  tell(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void;
+  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void;
   /** Writes what it holds, with ids exchanged, into another leaf of the same kind, whose bits are zeros. */
-  move(W: Int32Array, to: Leaf, into: Int32Array, images: Int32Array): void;
+  move(W: Int32Array, to: StateLeaf, into: Int32Array, images: Int32Array): void;
 }
 
 /** All bits of a leaf, by number; leaves of one place have theirs in the same order. */
-export const bitsOf = (leaf: Leaf): number[] => {
+export const listLeafBits = (leaf: StateLeaf): number[] => {
   if (leaf instanceof BitsLeaf) return leaf.all().map((_, rank) => leaf.firstBit + rank);
-  if (leaf instanceof ValueLeaf) return leaf.fields.flatMap(bitsOfField);
-  if (leaf instanceof ListLeaf) return [leaf.length, ...leaf.items.flat()].flatMap(bitsOfField);
-  return (leaf as SlotsLeaf).slots.flat().flatMap(bitsOfField);
+  if (leaf instanceof ValueLeaf) return leaf.fields.flatMap(listFieldBits);
+  if (leaf instanceof ListLeaf) return [leaf.length, ...leaf.items.flat()].flatMap(listFieldBits);
+  return (leaf as SlotsLeaf).slots.flat().flatMap(listFieldBits);
 };
 
-export const bitsOfField = ({ word, shift, width }: Field): number[] =>
+export const listFieldBits = ({ word, shift, width }: Field): number[] =>
   Array.from({ length: width }, (_, i) => word * 32 + shift + i);
 
-const ranksAt = (W: Int32Array, fields: readonly Field[]): number[] =>
+const readRanks = (W: Int32Array, fields: readonly Field[]): number[] =>
   fields.map((field) => readField(W, field));
-const write = (into: Int32Array, fields: readonly Field[], { ranks }: IdValue): void => {
+const writeRanks = (into: Int32Array, fields: readonly Field[], { ranks }: IdValue): void => {
   for (let i = 0; i < fields.length; i++) writeField(into, fields[i], ranks[i]);
 };
 
 /** One value. */
-export class ValueLeaf implements Leaf {
+export class ValueLeaf implements StateLeaf {
   readonly fields: readonly Field[];
   readonly values: IdValues;
 
@@ -40,16 +40,20 @@ export class ValueLeaf implements Leaf {
     this.values = values;
   }
 
-  tell(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
-    facts.add(place, keys, this.values.of(ranksAt(W, this.fields)), 0);
+  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
+    facts.addValue(place, keys, this.values.get(readRanks(W, this.fields)), 0);
   }
   move(W: Int32Array, to: ValueLeaf, into: Int32Array, images: Int32Array): void {
-    write(into, to.fields, this.values.image(this.values.of(ranksAt(W, this.fields)), images));
+    writeRanks(
+      into,
+      to.fields,
+      this.values.image(this.values.get(readRanks(W, this.fields)), images),
+    );
   }
 }
 
 /** A list or a queue: so many values in an order, and zeros behind. */
-export class ListLeaf implements Leaf {
+export class ListLeaf implements StateLeaf {
   readonly length: Field;
   readonly items: readonly (readonly Field[])[];
   readonly values: IdValues;
@@ -60,26 +64,26 @@ export class ListLeaf implements Leaf {
     this.values = values;
   }
 
-  tell(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
+  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
     const length = readField(W, this.length);
     for (let i = 0; i < length; i++)
-      facts.add(place, keys, this.values.of(ranksAt(W, this.items[i])), i);
-    facts.say(place, keys, length);
+      facts.addValue(place, keys, this.values.get(readRanks(W, this.items[i])), i);
+    facts.addNumber(place, keys, length);
   }
   move(W: Int32Array, to: ListLeaf, into: Int32Array, images: Int32Array): void {
     const length = readField(W, this.length);
     writeField(into, to.length, length);
     for (let i = 0; i < length; i++)
-      write(
+      writeRanks(
         into,
         to.items[i],
-        this.values.image(this.values.of(ranksAt(W, this.items[i])), images),
+        this.values.image(this.values.get(readRanks(W, this.items[i])), images),
       );
   }
 }
 
 /** A set with a bit for each possible member. */
-export class BitsLeaf implements Leaf {
+export class BitsLeaf implements StateLeaf {
   readonly firstBit: number;
   readonly #size: number;
   readonly values: IdValues;
@@ -96,8 +100,8 @@ export class BitsLeaf implements Leaf {
     return this.values.all(this.#size);
   }
 
-  tell(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
-    this.#each(W, (value) => facts.add(place, keys, value, 0));
+  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
+    this.#each(W, (value) => facts.addValue(place, keys, value, 0));
   }
   move(W: Int32Array, to: BitsLeaf, into: Int32Array, images: Int32Array): void {
     this.#each(W, (value) => {
@@ -117,13 +121,13 @@ export class BitsLeaf implements Leaf {
       rank += 31 - Math.clz32(rest & -rest);
       if (rank >= this.#size) return;
       this.#rank[0] = rank++;
-      visit(this.values.of(this.#rank));
+      visit(this.values.get(this.#rank));
     }
   }
 }
 
 /** A set or a bag as an ascending list of its members. */
-export class SlotsLeaf implements Leaf {
+export class SlotsLeaf implements StateLeaf {
   readonly slots: readonly (readonly Field[])[];
   readonly #counted: boolean;
   readonly values: IdValues;
@@ -138,8 +142,8 @@ export class SlotsLeaf implements Leaf {
     this.values = values;
   }
 
-  tell(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
-    for (const [value, copies] of this.#members(W)) facts.add(place, keys, value, copies);
+  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
+    for (const [value, copies] of this.#members(W)) facts.addValue(place, keys, value, copies);
   }
   move(W: Int32Array, to: SlotsLeaf, into: Int32Array, images: Int32Array): void {
     if (this.values.isNarrow) {
@@ -166,7 +170,7 @@ export class SlotsLeaf implements Leaf {
     for (; count < slots.length; count++) {
       const marked = readField(W, slots[count][0]);
       if (marked === 0) break;
-      const rank = this.values.rankOf(marked - 1, images);
+      const rank = this.values.imageRank(marked - 1, images);
       const times = this.#counted ? readField(W, slots[count][1]) : 0;
       let at = count;
       for (; at > 0 && ranks[at - 1] > rank; at--) {
@@ -186,11 +190,11 @@ export class SlotsLeaf implements Leaf {
   #members(W: Int32Array): (readonly [IdValue, number])[] {
     const members: (readonly [IdValue, number])[] = [];
     for (const fields of this.slots) {
-      const row = ranksAt(W, fields);
+      const row = readRanks(W, fields);
       if (row[0] === 0) break;
       const copies = this.#counted ? row.pop()! : 0;
       row[0]--;
-      members.push([this.values.of(row), copies]);
+      members.push([this.values.get(row), copies]);
     }
     return members;
   }

@@ -3,30 +3,30 @@
 import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/definition/schema.ts";
 import type { Codec } from "../state/encoding/codec.ts";
 import type { Layout, Place, QueuesPlace } from "../state/encoding/layout.ts";
-import { hashOfText } from "./hash-of-text.ts";
-import { BitsLeaf, type Leaf, ListLeaf, SlotsLeaf, ValueLeaf } from "./leaves.ts";
+import { hashText } from "./hash-of-text.ts";
+import { BitsLeaf, ListLeaf, SlotsLeaf, type StateLeaf, ValueLeaf } from "./leaves.ts";
 import { IdValues, type SymmetricIds } from "./values.ts";
 
 /** A place: one leaf for each choice of the ids that lead to it, the last of them changing fastest. */
-export interface IdPlace {
+export interface LeafGroup {
   readonly hash: number;
-  readonly leaves: readonly { readonly leaf: Leaf; readonly keys: readonly number[] }[];
+  readonly leaves: readonly { readonly leaf: StateLeaf; readonly keys: readonly number[] }[];
 }
 
-interface Found {
+interface NamedGroup {
   readonly path: string;
-  readonly leaves: readonly { readonly leaf: Leaf; readonly keys: readonly number[] }[];
+  readonly leaves: readonly { readonly leaf: StateLeaf; readonly keys: readonly number[] }[];
 }
 
 /** All places of a layout. */
-export const placesOf = (layout: Layout, symmetric: SymmetricIds): IdPlace[] =>
-  new Places(symmetric)
+export const groupLeaves = (layout: Layout, symmetric: SymmetricIds): LeafGroup[] =>
+  new LeafCollector(symmetric)
     .of(layout.root, "")
-    .map(({ path, leaves }) => ({ hash: hashOfText(path), leaves }));
+    .map(({ path, leaves }) => ({ hash: hashText(path), leaves }));
 
 /** Writes a state with its ids exchanged. */
-export const moveAll = (
-  places: readonly IdPlace[],
+export const permuteLeaves = (
+  places: readonly LeafGroup[],
   symmetric: SymmetricIds,
   W: Int32Array,
   images: Int32Array,
@@ -35,44 +35,46 @@ export const moveAll = (
   into.fill(0);
   for (const { leaves } of places) {
     for (const { leaf, keys } of leaves)
-      leaf.move(W, leaves[symmetric.placeOf(keys, images)].leaf, into, images);
+      leaf.move(W, leaves[symmetric.leafIndex(keys, images)].leaf, into, images);
   }
 };
 
-class Places {
+class LeafCollector {
   readonly #symmetric: SymmetricIds;
 
   constructor(symmetric: SymmetricIds) {
     this.#symmetric = symmetric;
   }
 
-  of(place: Place, path: string): Found[] {
+  of(place: Place, path: string): NamedGroup[] {
     switch (place.kind) {
       case "record":
         return place.fields.flatMap((field, i) => this.of(field, `${path}.${place.names[i]}`));
       case "map":
         return this.#byKey(place.keys, path, (i, inside) => this.of(place.items[i], inside));
       case "value":
-        return [leafAt(path, new ValueLeaf(place.fields, this.#values(place.schema, place.codec)))];
+        return [
+          createGroup(path, new ValueLeaf(place.fields, this.#values(place.schema, place.codec))),
+        ];
       case "array": {
         const { schema, codec, length, items } = place;
         if (schema.kind === "list")
-          return [leafAt(path, new ListLeaf(length!, items, this.#values(schema.of, codec)))];
+          return [createGroup(path, new ListLeaf(length!, items, this.#values(schema.of, codec)))];
         const values = this.#values(schema.values, codec);
         return this.#byKey(schema.keys, path, (i, inside) => [
-          leafAt(inside, new ValueLeaf(items[i], values)),
+          createGroup(inside, new ValueLeaf(items[i], values)),
         ]);
       }
       case "bits":
         return [
-          leafAt(
+          createGroup(
             path,
             new BitsLeaf(place.firstBit, place.size, this.#members(place.schema, place.codec)),
           ),
         ];
       case "slots":
         return [
-          leafAt(
+          createGroup(
             path,
             new SlotsLeaf(place.slots, place.counted, this.#members(place.schema, place.codec)),
           ),
@@ -82,19 +84,23 @@ class Places {
     }
   }
 
-  #queues({ schema, queued, queues }: QueuesPlace, path: string): Found[] {
+  #queues({ schema, queued, queues }: QueuesPlace, path: string): NamedGroup[] {
     const between = schema.between!;
     const values = this.#values(queued.schema, queued.codec);
     return this.#byKey(between, path, (sender, inside) =>
       this.#byKey(between, inside, (receiver, within) => {
         const { length, items } = queues[sender * between.values.length + receiver];
-        return [leafAt(within, new ListLeaf(length, items, values))];
+        return [createGroup(within, new ListLeaf(length, items, values))];
       }),
     );
   }
 
   /** What lies under each key: together, where the keys are symmetric. */
-  #byKey(keys: ScalarSchema, path: string, under: (i: number, path: string) => Found[]): Found[] {
+  #byKey(
+    keys: ScalarSchema,
+    path: string,
+    under: (i: number, path: string) => NamedGroup[],
+  ): NamedGroup[] {
     const first = this.#symmetric.first(keys);
     if (first === undefined) return keys.values.flatMap((_, i) => under(i, `${path}[${i}]`));
     const all = keys.values.map((_, i) => under(i, `${path}[#]`));
@@ -106,8 +112,8 @@ class Places {
     }));
   }
 
-  #members(schema: Parameters<typeof memberOf>[0], codec: Codec): IdValues {
-    return this.#values(memberOf(schema), codec);
+  #members(schema: Parameters<typeof getMemberSchema>[0], codec: Codec): IdValues {
+    return this.#values(getMemberSchema(schema), codec);
   }
 
   #values(schema: Schema, codec: Codec): IdValues {
@@ -115,7 +121,11 @@ class Places {
   }
 }
 
-const leafAt = (path: string, leaf: Leaf): Found => ({ path, leaves: [{ leaf, keys: [] }] });
-const messageOf = ({ shapes }: NetworkSchema): Schema => ({ kind: "variants", shapes });
-const memberOf = (schema: { readonly kind: "set"; readonly of: Schema } | NetworkSchema): Schema =>
-  schema.kind === "set" ? schema.of : messageOf(schema);
+const createGroup = (path: string, leaf: StateLeaf): NamedGroup => ({
+  path,
+  leaves: [{ leaf, keys: [] }],
+});
+const getMessageSchema = ({ shapes }: NetworkSchema): Schema => ({ kind: "variants", shapes });
+const getMemberSchema = (
+  schema: { readonly kind: "set"; readonly of: Schema } | NetworkSchema,
+): Schema => (schema.kind === "set" ? schema.of : getMessageSchema(schema));

@@ -10,7 +10,7 @@ export interface Shift {
 }
 
 /** Where bits go, as shifts. */
-export const shiftsOf = (moves: Iterable<readonly [from: number, to: number]>): Shift[] => {
+export const groupShifts = (moves: Iterable<readonly [from: number, to: number]>): Shift[] => {
   const shifts = new Map<string, Shift>();
   for (const [from, to] of moves) {
     const shift = { from: from >>> 5, to: to >>> 5, distance: (to & 31) - (from & 31) };
@@ -20,11 +20,13 @@ export const shiftsOf = (moves: Iterable<readonly [from: number, to: number]>): 
   return [...shifts.values()];
 };
 
-export const shifted = (source: string, { mask, distance }: Shift): string => {
+export const emitShift = (source: string, { mask, distance }: Shift): string => {
   const bits = mask === -1 ? source : `${source} & ${mask}`;
   if (distance === 0) return `(${bits})`;
   return distance > 0 ? `(${bits}) << ${distance}` : `(${bits}) >>> ${-distance}`;
 };
 
-export const union = (shifts: readonly Shift[], source: (from: number) => string): string =>
-  shifts.length === 0 ? "0" : shifts.map((shift) => shifted(source(shift.from), shift)).join(" | ");
+export const emitUnion = (shifts: readonly Shift[], source: (from: number) => string): string =>
+  shifts.length === 0
+    ? "0"
+    : shifts.map((shift) => emitShift(source(shift.from), shift)).join(" | ");

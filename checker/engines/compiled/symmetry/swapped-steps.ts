@@ -19,7 +19,7 @@ export class SwappedSteps {
   }
 
   /** The one object for this step. */
-  of(step: Step): Step {
+  intern(step: Step): Step {
     const known = this.#known.get(step);
     if (known) return known;
     const text = this.#text(step);
@@ -40,7 +40,7 @@ export class SwappedSteps {
     ].join("|");
   }
 
-  swapped(step: Step, swap: Swap): Step {
+  swap(step: Step, swap: Swap): Step {
     const known = this.#swapped.get(step) ?? new Map<Swap, Step>();
     this.#swapped.set(step, known);
     const before = known.get(swap);
@@ -50,7 +50,7 @@ export class SwappedSteps {
       step.args as Arguments,
       swap.permutation,
     );
-    const image = this.of(new SharedStep(step.name, args));
+    const image = this.intern(new SharedStep(step.name, args));
     known.set(swap, image);
     return image;
   }

@@ -3,19 +3,19 @@ import type { ScalarSchema } from "../../../model/definition/schema.ts";
 import { exchangesOf } from "../../../model/symmetry/exchange.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { type Exchanger, exchangerBy } from "./exchanger.ts";
-import { BitsLeaf, bitsOf } from "./leaves.ts";
-import { type IdPlace, placesOf } from "./places.ts";
+import { createPermuter, type Permuter } from "./exchanger.ts";
+import { BitsLeaf, listLeafBits } from "./leaves.ts";
+import { groupLeaves, type LeafGroup } from "./places.ts";
 import { SymmetricIds } from "./values.ts";
 
 export interface Swap {
   readonly permutation: Permutation;
   /** Which ids, for messages. */
-  readonly said: string;
+  readonly description: string;
   /** Writes the words of a state with the ids swapped. */
-  readonly state: Exchanger;
+  readonly state: Permuter;
   /** The same for a mask of such words, which must be whole. */
-  readonly mask: Exchanger;
+  readonly mask: Permuter;
   /** The bits that go elsewhere. */
   readonly moved: Int32Array;
 }
@@ -25,10 +25,10 @@ export class Swaps {
   readonly domainOf: Int32Array;
   readonly words: number;
   /** The bits of values that hold ids. */
-  readonly holdIds: Int32Array;
-  readonly #places: readonly IdPlace[];
+  readonly idBits: Int32Array;
+  readonly #places: readonly LeafGroup[];
   readonly #symmetric: SymmetricIds;
-  readonly #exchangerOf: (permutation: Permutation) => Exchanger;
+  readonly #exchangerOf: (permutation: Permutation) => Permuter;
   readonly #permutations = new Map<
     number,
     { readonly permutation: Permutation; readonly said: string }
@@ -43,23 +43,23 @@ export class Swaps {
   constructor(
     layout: Layout,
     domains: readonly ScalarSchema[],
-    exchangerOf: (permutation: Permutation) => Exchanger,
+    exchangerOf: (permutation: Permutation) => Permuter,
   ) {
     this.words = layout.words;
-    this.holdIds = new Int32Array(layout.words);
+    this.idBits = new Int32Array(layout.words);
     this.#symmetric = new SymmetricIds(domains);
     this.domainOf = this.#symmetric.domainOf;
-    this.#places = placesOf(layout, this.#symmetric);
+    this.#places = groupLeaves(layout, this.#symmetric);
     this.#exchangerOf = exchangerOf;
     for (const { permutation, said } of exchangesOf(domains)) {
-      const moved = [...this.#symmetric.imagesBy(permutation)].flatMap((image, id) =>
+      const moved = [...this.#symmetric.toImages(permutation)].flatMap((image, id) =>
         image === id ? [] : [id],
       );
       this.#permutations.set(this.#key(moved[0], moved[1]), { permutation, said });
     }
     for (const { leaves } of this.#places) {
       for (const { leaf } of leaves)
-        if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny) this.#join(bitsOf(leaf));
+        if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny) this.#join(listLeafBits(leaf));
     }
   }
 
@@ -67,7 +67,7 @@ export class Swaps {
     const masks = new Map<number, number>();
     for (const bit of bits) masks.set(bit >>> 5, (masks.get(bit >>> 5) ?? 0) | (1 << (bit & 31)));
     const all = [...masks].map(([word, mask]) => ({ word, mask }));
-    for (const { word, mask } of all) this.holdIds[word] |= mask;
+    for (const { word, mask } of all) this.idBits[word] |= mask;
     for (const bit of bits) this.#together.set(bit, all);
   }
 
@@ -76,7 +76,7 @@ export class Swaps {
   }
 
   /** Of two ids of one domain, the lower one first. */
-  of(one: number, other: number): Swap {
+  get(one: number, other: number): Swap {
     const key = this.#key(one, other);
     const known = this.#known.get(key);
     if (known) return known;
@@ -92,11 +92,11 @@ export class Swaps {
   }
 
   #bitsMovedBy(permutation: Permutation): Pick<Swap, "mask" | "moved"> {
-    const images = this.#symmetric.imagesBy(permutation);
+    const images = this.#symmetric.toImages(permutation);
     const bits = new Map<number, number>();
     for (const { leaves } of this.#places) {
       for (const { leaf, keys } of leaves) {
-        const to = leaves[this.#symmetric.placeOf(keys, images)].leaf;
+        const to = leaves[this.#symmetric.leafIndex(keys, images)].leaf;
         const there =
           leaf instanceof BitsLeaf
             ? leaf
@@ -104,17 +104,17 @@ export class Swaps {
                 .map(
                   (value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0],
                 )
-            : bitsOf(to);
-        bitsOf(leaf).forEach((bit, i) => void bits.set(bit, there[i]));
+            : listLeafBits(to);
+        listLeafBits(leaf).forEach((bit, i) => void bits.set(bit, there[i]));
       }
     }
     const moved = new Int32Array(this.words);
     for (const [from, to] of bits) if (from !== to) moved[from >>> 5] |= 1 << (from & 31);
-    return { mask: exchangerBy({ images, bits, renamed: [], moved: [] }, this.words), moved };
+    return { mask: createPermuter({ images, bits, renamed: [], moved: [] }, this.words), moved };
   }
 
   /** Adds to a mask the other bits of each value that holds ids and of which it has some. */
-  makeWhole(mask: Int32Array): void {
+  widenMask(mask: Int32Array): void {
     if (this.#together.size === 0) return;
     for (let word = 0; word < mask.length; word++) {
       for (let rest = mask[word]; rest !== 0; rest &= rest - 1) {

@@ -6,7 +6,7 @@ import { isScalar, type ScalarSchema, type Schema } from "../../../model/definit
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
 import { permutedValue } from "../../../model/symmetry/permuted-value.ts";
 import type { Codec } from "../state/encoding/codec.ts";
-import { hashOfText } from "./hash-of-text.ts";
+import { hashText } from "./hash-of-text.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: values are typed where specs are written.
 type Loose = any;
@@ -36,7 +36,7 @@ export class SymmetricIds {
     return this.#first.get(domain);
   }
   /** The place among all choices of ids, the last of them changing fastest, of the one that these ids become. */
-  placeOf(keys: readonly number[], images: Int32Array): number {
+  leafIndex(keys: readonly number[], images: Int32Array): number {
     let place = 0;
     for (let i = 0; i < keys.length; i++) {
       const domain = this.domains[this.domainOf[keys[i]]];
@@ -45,7 +45,7 @@ export class SymmetricIds {
     return place;
   }
   /** Where each id goes, by number. */
-  imagesBy(permutation: Permutation): Int32Array {
+  toImages(permutation: Permutation): Int32Array {
     return Int32Array.from(
       this.domains.flatMap((domain) => {
         const first = this.#first.get(domain)!;
@@ -54,7 +54,7 @@ export class SymmetricIds {
     );
   }
   /** Where each id goes, by number, as a permutation of each domain. */
-  permutation(images: Int32Array): Permutation {
+  toPermutation(images: Int32Array): Permutation {
     return new Map(
       this.domains.map((domain) => {
         const first = this.#first.get(domain)!;
@@ -105,24 +105,24 @@ export class IdValues {
 
   /** The first of them, by rank. */
   all(size: number): readonly IdValue[] {
-    return Array.from({ length: size }, (_, rank) => this.of([rank]));
+    return Array.from({ length: size }, (_, rank) => this.get([rank]));
   }
 
-  of(ranks: readonly number[]): IdValue {
+  get(ranks: readonly number[]): IdValue {
     const key = this.isNarrow ? ranks[0] : ranks.join();
     return this.#known.get(key) ?? this.#meet(key, ranks);
   }
 
   /** Of narrow values: the rank of one with its ids exchanged. */
-  rankOf(rank: number, images: Int32Array): number {
+  imageRank(rank: number, images: Int32Array): number {
     return this.image(this.#known.get(rank) ?? this.#meet(rank, [rank]), images).ranks[0];
   }
 
   #meet(key: string | number, ranks: readonly number[]): IdValue {
     const found: FoundIds = { ids: [], roles: [] };
-    const text = shapeOf(this.#schema, this.#codec.join(ranks, 0), this.#symmetric, found);
+    const text = formatShape(this.#schema, this.#codec.join(ranks, 0), this.#symmetric, found);
     const [ids, roles] = [Int32Array.from(found.ids), Int32Array.from(found.roles)];
-    const value = { ranks: [...ranks], shape: hashOfText(text), ids, roles, images: new Map() };
+    const value = { ranks: [...ranks], shape: hashText(text), ids, roles, images: new Map() };
     this.#known.set(key, value);
     return value;
   }
@@ -140,12 +140,12 @@ export class IdValues {
     const changed = permutedValue(
       this.#schema,
       this.#codec.join(value.ranks, 0),
-      this.#symmetric.permutation(images),
+      this.#symmetric.toPermutation(images),
     );
     const ranks: number[] = [];
     if (!this.#codec.split(changed, ranks, 0))
       throw new Error("internal error: a value with its ids exchanged is none.");
-    const image = this.of(ranks);
+    const image = this.get(ranks);
     // Beyond this many ids keys are no longer exact.
     if (this.#symmetric.count ** value.ids.length < Number.MAX_SAFE_INTEGER)
       value.images.set(key, image);
@@ -159,38 +159,38 @@ interface FoundIds {
 }
 
 /** The value as a text without its ids, which are put into the lists. */
-const shapeOf = (
+const formatShape = (
   schema: Schema,
   value: Loose,
   symmetric: SymmetricIds,
   found: FoundIds,
 ): string => {
-  if (isScalar(schema)) return shapeOfScalar(schema, value, symmetric, found);
+  if (isScalar(schema)) return formatScalarShape(schema, value, symmetric, found);
   switch (schema.kind) {
     case "tuple":
-      return `(${schema.items.map((item, i) => shapeOf(item, value[i], symmetric, found)).join()})`;
+      return `(${schema.items.map((item, i) => formatShape(item, value[i], symmetric, found)).join()})`;
     case "list":
-      return `[${Array.from(value, (element) => shapeOf(schema.of, element, symmetric, found)).join()}]`;
+      return `[${Array.from(value, (element) => formatShape(schema.of, element, symmetric, found)).join()}]`;
     case "record":
-      return shapeOfFields(schema.fields, value, symmetric, found);
+      return formatFieldsShape(schema.fields, value, symmetric, found);
     case "variants":
-      return value.type + shapeOfFields(schema.shapes[value.type], value, symmetric, found);
+      return value.type + formatFieldsShape(schema.shapes[value.type], value, symmetric, found);
     default:
       throw new Error(`internal error: a ${schema.kind} is no value.`);
   }
 };
 
-const shapeOfFields = (
+const formatFieldsShape = (
   fields: Readonly<Record<string, Schema>>,
   value: Loose,
   symmetric: SymmetricIds,
   found: FoundIds,
 ): string =>
   `{${Object.keys(fields)
-    .map((name) => shapeOf(fields[name], value[name], symmetric, found))
+    .map((name) => formatShape(fields[name], value[name], symmetric, found))
     .join()}}`;
 
-const shapeOfScalar = (
+const formatScalarShape = (
   schema: ScalarSchema,
   value: Loose,
   symmetric: SymmetricIds,
@@ -203,9 +203,11 @@ const shapeOfScalar = (
     return "#";
   }
   if (schema.of === undefined || value === null) return String(positionOf(schema, value));
-  if (schema.kind === "optional") return shapeOf(schema.of, value, symmetric, found);
+  if (schema.kind === "optional") return formatShape(schema.of, value, symmetric, found);
   const role = found.ids.length;
-  const text = Array.from(value, (member) => shapeOf(schema.of!, member, symmetric, found)).join();
+  const text = Array.from(value, (member) =>
+    formatShape(schema.of!, member, symmetric, found),
+  ).join();
   found.roles.fill(role, role);
   return `<${text}>`;
 };

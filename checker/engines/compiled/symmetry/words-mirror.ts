@@ -8,26 +8,26 @@ import { PlainMirror } from "../../../model/symmetry/plain-mirror.ts";
 import type { Abstraction } from "../memo/refinement/abstraction.ts";
 import { RefinedStep } from "../memo/refinement/refined-by-steps.ts";
 import { decode } from "../state/encoding/decode.ts";
-import { type Exchanger, exchangersOf } from "./exchanger.ts";
+import { createPermuterCache, type Permuter } from "./exchanger.ts";
 
 /**
  * A refined spec as the search sees it, in words: what its steps are is known, or will be asked. What is amiss is worded by the
  * reference engine, which is asked the same.
  */
-export class WordsMirror implements Mirror {
+export class PackedRefinementSymmetry implements Mirror {
   readonly name: string;
   readonly #abstraction: Abstraction;
   readonly #shared: Shared;
   readonly #exchanges: readonly Exchange[];
-  readonly #exchangerOf: (permutation: Permutation) => Exchanger;
+  readonly #exchangerOf: (permutation: Permutation) => Permuter;
   readonly #exchanged: Int32Array;
   readonly #held = new Set<number>();
   readonly #known = new Map<Permutation, Map<number, number>>();
   readonly #worded: () => PlainMirror;
 
-  static all(model: Model): readonly WordsMirror[] {
+  static all(model: Model): readonly PackedRefinementSymmetry[] {
     return RefinedStep.among(model.steps).map(
-      ({ abstraction }) => new WordsMirror(model, abstraction),
+      ({ abstraction }) => new PackedRefinementSymmetry(model, abstraction),
     );
   }
 
@@ -40,7 +40,7 @@ export class WordsMirror implements Mirror {
     this.#exchanges = neighboursOf(model.symmetric)
       .map(({ permutation, said }) => ({ permutation: this.#shared.there(permutation), said }))
       .filter(({ permutation }) => permutation.size > 0);
-    this.#exchangerOf = exchangersOf(layout, this.#shared.domains);
+    this.#exchangerOf = createPermuterCache(layout, this.#shared.domains);
     this.#exchanged = new Int32Array(layout.words);
     this.#worded = () => new PlainMirror(model, refinement);
   }
@@ -54,11 +54,11 @@ export class WordsMirror implements Mirror {
   }
 
   state(state: PlainState): void {
-    this.hold(this.#imageOf(state));
+    this.checkOrbit(this.#imageOf(state));
   }
 
   /** Throws a SpecError when the other spec does not treat ids alike in the image, whichever is which there. */
-  hold(image: number): void {
+  checkOrbit(image: number): void {
     const next = [image];
     for (let one = next.pop(); one !== undefined; one = next.pop()) {
       if (this.#held.has(one)) continue;
@@ -115,7 +115,7 @@ export class WordsMirror implements Mirror {
   }
 
   /** The image with ids exchanged, given a permutation of the other spec's. */
-  exchanged(image: number, permutation: Permutation): number {
+  permute(image: number, permutation: Permutation): number {
     return this.#exchange(image, this.#shared.there(permutation));
   }
 

@@ -2,11 +2,11 @@
 import type { Candidates } from "../kernel/window-kernel.ts";
 
 /** What all threads do at a time. */
-export const DUTIES = ["survey", "try", "claim", "settle", "fill", "end"] as const;
-export type Duty = (typeof DUTIES)[number];
+export const PHASES = ["survey", "try", "claim", "settle", "fill", "end"] as const;
+export type Phase = (typeof PHASES)[number];
 
 /** Places in `control`. */
-export const AT = {
+export const CONTROL = {
   /** Counts the duties that were given out. */
   turn: 0,
   duty: 1,
@@ -44,13 +44,13 @@ export const AT = {
 export const CHUNK = { begin: 0, end: 1, base: 2, window: 3, numbers: 4 } as const;
 
 /** States of a window that all threads expand, to be compared. */
-export const TRIED = 3;
+export const PROBES_PER_WINDOW = 3;
 
 /** What the board is made for. */
-export interface Extent {
+export interface BlockDimensions {
   readonly threads: number;
   readonly statesPerChunk: number;
-  readonly mostChunks: number;
+  readonly maxChunks: number;
   /** Of a state. */
   readonly words: number;
   /** Candidates that each thread has room for. */
@@ -61,8 +61,8 @@ export interface Extent {
   readonly witnesses: number;
 }
 
-export interface Board {
-  readonly extent: Extent;
+export interface ControlBlock {
+  readonly dimensions: BlockDimensions;
   readonly control: Int32Array;
   readonly chunks: Int32Array;
   /** By chunk, what the kernel counts. */
@@ -71,42 +71,42 @@ export interface Board {
   readonly flags: Uint8Array;
   readonly witnessed: Uint8Array;
   /** By thread, what came of the states that all expand. */
-  readonly tried: Int32Array;
+  readonly probes: Int32Array;
   readonly candidates: Candidates;
 }
 
-const integers = (length: number) => new Int32Array(new SharedArrayBuffer(length * 4));
-const bytes = (length: number) => new Uint8Array(new SharedArrayBuffer(length));
+const allocateInts = (length: number) => new Int32Array(new SharedArrayBuffer(length * 4));
+const allocateBytes = (length: number) => new Uint8Array(new SharedArrayBuffer(length));
 
-export const boardOf = (extent: Extent): Board => {
-  const { threads, mostChunks, words, counts, flags, witnesses } = extent;
+export const createControlBlock = (extent: BlockDimensions): ControlBlock => {
+  const { threads, maxChunks: mostChunks, words, counts, flags, witnesses } = extent;
   const candidates = threads * extent.candidates;
-  const control = integers(Object.keys(AT).length);
+  const control = allocateInts(Object.keys(CONTROL).length);
   // What the search has met before the first window is stored.
-  control[AT.window] = control[AT.since] = 1;
+  control[CONTROL.window] = control[CONTROL.since] = 1;
   return {
-    extent,
+    dimensions: extent,
     control,
-    chunks: integers(mostChunks * CHUNK.numbers),
+    chunks: allocateInts(mostChunks * CHUNK.numbers),
     counts: new Float64Array(new SharedArrayBuffer(mostChunks * counts * 8)),
-    flags: bytes(threads * flags),
-    witnessed: bytes(witnesses),
-    tried: integers(threads * TRIED),
+    flags: allocateBytes(threads * flags),
+    witnessed: allocateBytes(witnesses),
+    probes: allocateInts(threads * PROBES_PER_WINDOW),
     candidates: {
-      words: integers(candidates * words),
-      hashes: integers(candidates),
-      parents: integers(candidates),
+      words: allocateInts(candidates * words),
+      hashes: allocateInts(candidates),
+      parents: allocateInts(candidates),
       // One thread may win more than another.
-      won: integers(2 * candidates),
-      slots: integers(2 * candidates),
-      wonBefore: integers((mostChunks + 1) * threads),
+      won: allocateInts(2 * candidates),
+      slots: allocateInts(2 * candidates),
+      wonBefore: allocateInts((mostChunks + 1) * threads),
     },
   };
 };
 
 /** How many of a chunk's candidates are new states. */
-export const wonIn = (
-  { extent: { threads }, candidates: { wonBefore } }: Board,
+export const countNewStates = (
+  { dimensions: { threads }, candidates: { wonBefore } }: ControlBlock,
   chunk: number,
 ): number => {
   let won = 0;
@@ -115,12 +115,18 @@ export const wonIn = (
   return won;
 };
 
-export const bytesOf = ({ threads, mostChunks, words, candidates, counts }: Extent): number =>
+export const controlBlockBytes = ({
+  threads,
+  maxChunks: mostChunks,
+  words,
+  candidates,
+  counts,
+}: BlockDimensions): number =>
   threads * candidates * (words + 6) * 4 +
   mostChunks * (counts * 8 + (threads + CHUNK.numbers) * 4);
 
-const MOST_CANDIDATE_BYTES = 32 * 2 ** 20;
+const MAX_CANDIDATE_BYTES = 32 * 2 ** 20;
 
 /** Room for candidates: so many at most, or fewer where a state is wide. */
-export const candidatesFor = (words: number, most: number): number =>
-  Math.min(most, Math.floor(MOST_CANDIDATE_BYTES / ((words + 6) * 4)));
+export const candidateCapacity = (words: number, most: number): number =>
+  Math.min(most, Math.floor(MAX_CANDIDATE_BYTES / ((words + 6) * 4)));

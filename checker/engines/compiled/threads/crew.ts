@@ -1,121 +1,121 @@
 // The other threads of a search, as it sees them. What they are made of is for others to say.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Memory } from "../kernel/window-kernel.ts";
-import type { Board, Duty } from "./board.ts";
+import type { ControlBlock, Phase } from "./board.ts";
 
 /** What went wrong where a thread expanded states, up to this one. */
-export interface Mishap {
+export interface ExpansionError {
   readonly state: number;
   readonly error: unknown;
 }
 
 /** What a thread says of the model that it has built, or why it could not. */
-export type Built = { readonly fingerprint: string } | { readonly failed: string };
+export type BuildResult = { readonly fingerprint: string } | { readonly failed: string };
 
 /** What a thread needs to take part. */
-export interface Invitation {
-  readonly board: Board;
+export interface JoinRequest {
+  readonly block: ControlBlock;
   readonly memory: Memory;
   /** What all threads make of these states must be the same. */
-  readonly rehearsed: readonly number[];
+  readonly probeStates: readonly number[];
   /** States before this one are expanded, and may be again for practice. */
   readonly expanded: number;
-  readonly practice: Practice;
+  readonly warmUp: WarmUpBudget;
 }
 
 /** Milliseconds that a thread practises: at least so many, and at most so many while it is mostly warming up. */
-export interface Practice {
-  readonly least: number;
-  readonly most: number;
+export interface WarmUpBudget {
+  readonly minMs: number;
+  readonly maxMs: number;
 }
 
 /** A thread has ended before the search did. */
-export class CrewLost extends SpecError {}
+export class WorkerLost extends SpecError {}
 
 /** A thread has not come back from what it was asked to do. What it met the search will meet, too, and tell of. */
-export class CrewStuck extends SpecError {}
+export class WorkerStuck extends SpecError {}
 
 /** A search has so many crews one after another, at most. */
-export const MOST_CREWS = 3;
+export const MAX_POOLS = 3;
 
-export interface Crew {
+export interface WorkerPool {
   /** Threads beside the search's own. */
-  readonly others: number;
+  readonly workerCount: number;
   /** When to begin, and how large a share is. */
-  readonly pace: CrewPace;
+  readonly tuning: PoolTuning;
   /** Has the threads made. Nothing is waited for. */
   start(): void;
   /** What each has built, once all have; undefined before. Throws when one has ended. */
-  built(): readonly Built[] | undefined;
+  pollBuilds(): readonly BuildResult[] | undefined;
   /** Hands over what is shared. They practise, and wait for their first duty then. */
-  join(invitation: Invitation): void;
+  join(invitation: JoinRequest): void;
   /** What they made of the states that were rehearsed, once all have; throws likewise. */
-  rehearsed(): readonly (readonly number[])[] | undefined;
+  pollProbes(): readonly (readonly number[])[] | undefined;
   /** The state table was replaced: tells them before their next duty. */
-  renew(memory: Memory): void;
-  give(duty: Duty): void;
+  sendMemory(memory: Memory): void;
+  startPhase(duty: Phase): void;
   /** Whether all are through, waited for until that time; throws when one has ended. */
-  areThrough(until: number): boolean;
+  waitForPhase(until: number): boolean;
   /** What went wrong since it was asked last. */
-  mishaps(): readonly Mishap[];
+  takeErrors(): readonly ExpansionError[];
   /** Of a search up to symmetry: what they checked on samples only. */
   sampled(): readonly string[];
   end(): Promise<void>;
   /** Others in their place, not yet begun. */
-  again(): Crew;
+  createReplacement(): WorkerPool;
 }
 
-export interface CrewPace {
+export interface PoolTuning {
   /** The threads are made no sooner than so many states wait to be expanded and so many milliseconds were spent on more than warming up. */
-  readonly fromQueue: number;
-  readonly fromMilliseconds: number;
+  readonly minQueue: number;
+  readonly minSteadyMs: number;
   /** With so many waiting they are made at once: many more states follow, and the threads learn the spec while the search does. */
   readonly longQueue: number;
   /** The same for a shorter queue that still grows after so many milliseconds: such a search mostly takes several times as long. */
   readonly growingQueue: number;
-  readonly growingMilliseconds: number;
+  readonly growingMs: number;
   /**
    * Milliseconds that the search loses by having them made, and for each that it took itself to warm up: until they are fast as
    * well, they compete with it for memory and for whoever optimises code.
    */
-  readonly cost: number;
-  readonly costOfWarmUp: number;
+  readonly startCostMs: number;
+  readonly warmUpCostFactor: number;
   /** Milliseconds more where the spec is TypeScript, which each of them has to be taught first. */
-  readonly costOfLoader: number;
+  readonly loaderCostMs: number;
   /**
    * The cost must not be more than it is worth: so much of what the states to come would take one thread, and so much of the time
    * spent, so that a search that ends right after is not slower by more than that.
    */
-  readonly worthOfComing: number;
-  readonly worthOfSpent: number;
+  readonly shareOfRemaining: number;
+  readonly shareOfElapsed: number;
   /** States left at a depth that are worth a window. */
-  readonly leastWindow: number;
+  readonly minWindow: number;
   readonly statesPerChunk: number;
   /** States of the first window, or fewer where they would take too long. */
   readonly firstWindow: number;
   /** Windows take between so many milliseconds: much longer than threads need to find together, and not so long that progress seems to stall. */
-  readonly shortWindow: number;
-  readonly longWindow: number;
-  readonly practiceMilliseconds: number;
+  readonly minWindowMs: number;
+  readonly maxWindowMs: number;
+  readonly minWarmUpMs: number;
   /** At most so many candidates of each thread wait to be stored; fewer where states are wide. */
-  readonly mostCandidates: number;
+  readonly maxCandidates: number;
 }
-export const CREW_PACE: CrewPace = {
-  fromQueue: 8_192,
-  fromMilliseconds: 2_000,
+export const DEFAULT_POOL_TUNING: PoolTuning = {
+  minQueue: 8_192,
+  minSteadyMs: 2_000,
   longQueue: 300_000,
   growingQueue: 100_000,
-  growingMilliseconds: 1_000,
-  cost: 200,
-  costOfWarmUp: 2,
-  costOfLoader: 450,
-  worthOfComing: 0.3,
-  worthOfSpent: 0.1,
-  leastWindow: 2_048,
+  growingMs: 1_000,
+  startCostMs: 200,
+  warmUpCostFactor: 2,
+  loaderCostMs: 450,
+  shareOfRemaining: 0.3,
+  shareOfElapsed: 0.1,
+  minWindow: 2_048,
   statesPerChunk: 256,
   firstWindow: 8_192,
-  shortWindow: 150,
-  longWindow: 400,
-  practiceMilliseconds: 100,
-  mostCandidates: 2 ** 19,
+  minWindowMs: 150,
+  maxWindowMs: 400,
+  minWarmUpMs: 100,
+  maxCandidates: 2 ** 19,
 };

@@ -3,32 +3,33 @@
 // were expanded. (So it was whenever any of the catalogue's larger instances was asked, but for one moment with 2 % less.)
 
 /** The queue grows when so many more wait, for each state expanded since the search was a fifth smaller. */
-const GROWS = 0.1;
-const SMALLER = 0.8;
+const MIN_GROWTH = 0.1;
+const LOOKBACK_RATIO = 0.8;
 
-interface Moment {
+interface QueueSample {
   readonly expanded: number;
   readonly waiting: number;
 }
 
-export class Outlook {
-  #now: Moment = { expanded: 0, waiting: 0 };
+export class QueueForecast {
+  #now: QueueSample = { expanded: 0, waiting: 0 };
   /** Two earlier moments, a fifth apart at least. */
   #before = [this.#now, this.#now] as const;
 
-  note(expanded: number, waiting: number): void {
+  record(expanded: number, waiting: number): void {
     this.#now = { expanded, waiting };
-    if (expanded * SMALLER > this.#before[1].expanded) this.#before = [this.#before[1], this.#now];
+    if (expanded * LOOKBACK_RATIO > this.#before[1].expanded)
+      this.#before = [this.#before[1], this.#now];
   }
 
-  get grows(): boolean {
+  get isGrowing(): boolean {
     const [before] = this.#before;
-    return this.#now.waiting - before.waiting > GROWS * (this.#now.expanded - before.expanded);
+    return this.#now.waiting - before.waiting > MIN_GROWTH * (this.#now.expanded - before.expanded);
   }
 
   /** States still to be expanded: so many, and probably more. */
-  get toCome(): number {
+  get remaining(): number {
     const { expanded, waiting } = this.#now;
-    return waiting + (this.grows ? expanded : 0);
+    return waiting + (this.isGrowing ? expanded : 0);
   }
 }

@@ -4,60 +4,64 @@ import { clearCounts, countsOf } from "../kernel/counts.ts";
 import type { WindowKernel } from "../kernel/window-kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { REGIONS } from "../state/store/table-source.ts";
-import { AT, type Board, CHUNK, type Duty, TRIED } from "./board.ts";
-import { rehearsed } from "./rehearsal.ts";
-import { Ring } from "./ring.ts";
-import { Stride } from "./stride.ts";
-import type { Watch } from "./watch.ts";
+import { CHUNK, CONTROL, type ControlBlock, type Phase, PROBES_PER_WINDOW } from "./board.ts";
+import { probeStates } from "./rehearsal.ts";
+import { CandidateRing } from "./ring.ts";
+import { BatchSizer } from "./stride.ts";
+import type { EventMonitor } from "./watch.ts";
 
 /** The regions of the index that are a thread's, as bits. */
-const regionsOf = (thread: number, threads: number): number => {
+const assignRegions = (thread: number, threads: number): number => {
   let regions = 0;
   for (let region = 0; region < REGIONS; region++)
     if (Math.floor((region * threads) / REGIONS) === thread) regions |= 1 << region;
   return regions;
 };
 
-export class Part {
+export class PhaseRunner {
   readonly #stepper: Stepper;
   readonly #window: WindowKernel;
-  readonly #board: Board;
+  readonly #board: ControlBlock;
   readonly #thread: number;
-  readonly #watch: Watch;
-  readonly #ring: Ring;
-  readonly #stride = new Stride();
+  readonly #watch: EventMonitor;
+  readonly #ring: CandidateRing;
+  readonly #stride = new BatchSizer();
   /** The chunks that it has taken and not begun. */
   #chunk = 0;
   #runEnd = 0;
 
-  constructor(stepper: Stepper, board: Board, thread: number, watch: Watch) {
+  constructor(stepper: Stepper, board: ControlBlock, thread: number, watch: EventMonitor) {
     this.#stepper = stepper;
     this.#window = stepper.kernel.window!;
     this.#board = board;
     this.#thread = thread;
     this.#watch = watch;
-    const { threads, candidates } = board.extent;
-    this.#ring = new Ring(thread * candidates, candidates);
-    this.#window.shares(board.candidates, { thread, threads, regions: regionsOf(thread, threads) });
+    const { threads, candidates } = board.dimensions;
+    this.#ring = new CandidateRing(thread * candidates, candidates);
+    this.#window.shares(board.candidates, {
+      thread,
+      threads,
+      regions: assignRegions(thread, threads),
+    });
   }
 
   /** Does its share of what all do. A survey pauses at that time, and gives false: `resume` goes on with it. */
-  do(duty: Duty, until = Number.POSITIVE_INFINITY): boolean {
+  start(duty: Phase, until = Number.POSITIVE_INFINITY): boolean {
     this.#chunk = this.#runEnd = 0;
     this.#ring.clear();
     return this.resume(duty, until);
   }
 
-  resume(duty: Duty, until: number): boolean {
+  resume(duty: Phase, until: number): boolean {
     const { control, witnessed } = this.#board;
-    this.#window.stand(control[AT.storedEarly], control[AT.from]);
-    this.#stepper.listenTo(this.#watch.listener);
+    this.#window.stand(control[CONTROL.storedEarly], control[CONTROL.from]);
+    this.#stepper.setListener(this.#watch.listener);
     // A witness that this thread saw in a chunk that was undone is looked for again.
     this.#window.sees(witnessed);
     if (duty === "survey" && !this.#survey(until)) return false;
     if (duty === "try") this.#try();
     else if (duty === "claim") this.#claim();
-    else if (duty === "fill") this.#window.fill(control[AT.formerRegion] * REGIONS);
+    else if (duty === "fill") this.#window.fill(control[CONTROL.formerRegion] * REGIONS);
     else if (duty === "settle") this.#settle();
     this.#noteFlags();
     return true;
@@ -65,45 +69,49 @@ export class Part {
 
   /** Takes chunk after chunk, until none is left or one before it has turned out unusual. */
   #taken(): number {
-    const { control, extent } = this.#board;
+    const { control, dimensions: extent } = this.#board;
     if (this.#chunk === this.#runEnd) {
       // Neighbours have successors in common, which a thread's filter drops. Runs get shorter, so that all threads end together.
-      const left = control[AT.kept] - Atomics.load(control, AT.cursor);
+      const left = control[CONTROL.kept] - Atomics.load(control, CONTROL.cursor);
       const run = Math.max(
         1,
         Math.min(this.#stride.next(), Math.floor(left / (2 * extent.threads))),
       );
-      this.#chunk = Atomics.add(control, AT.cursor, run);
+      this.#chunk = Atomics.add(control, CONTROL.cursor, run);
       this.#runEnd = this.#chunk + run;
     }
     const chunk = this.#chunk++;
-    return chunk < control[AT.kept] && chunk < Atomics.load(control, AT.unusual) ? chunk : -1;
+    return chunk < control[CONTROL.kept] && chunk < Atomics.load(control, CONTROL.unusual)
+      ? chunk
+      : -1;
   }
 
   /** What goes wrong in a chunk is to go wrong again before the search, alone, is past the chunk's last state. */
   #lastOf(chunk: number): number {
-    const { control, extent } = this.#board;
-    return Math.min(control[AT.from] + (chunk + 1) * extent.statesPerChunk, control[AT.to]) - 1;
+    const { control, dimensions: extent } = this.#board;
+    return (
+      Math.min(control[CONTROL.from] + (chunk + 1) * extent.statesPerChunk, control[CONTROL.to]) - 1
+    );
   }
 
   #unusual(chunk: number): void {
     const { control } = this.#board;
     for (
-      let least = Atomics.load(control, AT.unusual);
+      let least = Atomics.load(control, CONTROL.unusual);
       chunk < least;
-      least = Atomics.load(control, AT.unusual)
+      least = Atomics.load(control, CONTROL.unusual)
     )
-      Atomics.compareExchange(control, AT.unusual, least, chunk);
+      Atomics.compareExchange(control, CONTROL.unusual, least, chunk);
   }
 
   /** Whether it is through before that time. */
   #survey(until: number): boolean {
     const { control } = this.#board;
-    this.#window.remembers(control[AT.window], control[AT.since]);
+    this.#window.remembers(control[CONTROL.window], control[CONTROL.since]);
     do {
       // The first thread stores between its runs, not within them: storing pushes the memos and the filter out of the cache.
       const mayStore =
-        this.#thread === 0 && this.#chunk === this.#runEnd && control[AT.mostEarly] > 0;
+        this.#thread === 0 && this.#chunk === this.#runEnd && control[CONTROL.mostEarly] > 0;
       if (mayStore && this.#storedNext()) continue;
       const chunk = this.#taken();
       if (chunk < 0 || !this.#surveyed(chunk)) return true;
@@ -113,16 +121,16 @@ export class Part {
 
   /** False if the chunk is unusual. */
   #surveyed(chunk: number): boolean {
-    const { control, chunks, extent } = this.#board;
-    const from = control[AT.from] + chunk * extent.statesPerChunk;
+    const { control, chunks, dimensions: extent } = this.#board;
+    const from = control[CONTROL.from] + chunk * extent.statesPerChunk;
     const last = this.#lastOf(chunk);
-    const [begin, limit] = this.#ring.free(Atomics.load(control, AT.early));
+    const [begin, limit] = this.#ring.findFreeRange(Atomics.load(control, CONTROL.early));
     const began = performance.now();
     let end = -1;
-    const isUnusual = this.#watch.during(() => {
-      end = this.#stepper.survey(from, last + 1, begin, limit);
+    const isUnusual = this.#watch.detect(() => {
+      end = this.#stepper.expandChunk(from, last + 1, begin, limit);
     }, last);
-    this.#stride.note(performance.now() - began);
+    this.#stride.record(performance.now() - began);
     this.#moveCounts(chunk);
     if (isUnusual || end < 0) {
       this.#unusual(chunk);
@@ -131,57 +139,58 @@ export class Part {
     this.#ring.hold(chunk, begin, end);
     chunks[chunk * CHUNK.numbers + CHUNK.end] = end;
     chunks[chunk * CHUNK.numbers + CHUNK.begin] = begin;
-    Atomics.store(chunks, chunk * CHUNK.numbers + CHUNK.window, control[AT.window]);
+    Atomics.store(chunks, chunk * CHUNK.numbers + CHUNK.window, control[CONTROL.window]);
     return true;
   }
 
   /** Stores the next chunk if it is surveyed, and the other threads still have some to take. Otherwise they can help to store. */
   #storedNext(): boolean {
     const { control, chunks } = this.#board;
-    const chunk = control[AT.early];
+    const chunk = control[CONTROL.early];
     const row = chunk * CHUNK.numbers;
-    if (Atomics.load(control, AT.cursor) >= Atomics.load(control, AT.unusual)) return false;
-    if (Atomics.load(chunks, row + CHUNK.window) !== control[AT.window]) return false;
+    if (Atomics.load(control, CONTROL.cursor) >= Atomics.load(control, CONTROL.unusual))
+      return false;
+    if (Atomics.load(chunks, row + CHUNK.window) !== control[CONTROL.window]) return false;
     let fits = false;
-    const isUnusual = this.#watch.during(() => {
+    const isUnusual = this.#watch.detect(() => {
       fits = this.#window.store(
         chunks[row + CHUNK.begin],
         chunks[row + CHUNK.end],
-        control[AT.mostEarly],
+        control[CONTROL.mostEarly],
       );
     }, this.#lastOf(chunk));
     if (isUnusual) {
-      this.#window.unstore(control[AT.storedEarly]);
+      this.#window.unstore(control[CONTROL.storedEarly]);
       this.#unusual(chunk);
     }
     if (isUnusual || !fits) {
-      control[AT.mostEarly] = 0;
+      control[CONTROL.mostEarly] = 0;
       return false;
     }
-    Atomics.add(control, AT.early, 1);
-    control[AT.storedEarly] = this.#stepper.kernel.count;
+    Atomics.add(control, CONTROL.early, 1);
+    control[CONTROL.storedEarly] = this.#stepper.kernel.count;
     return true;
   }
 
   #try(): void {
-    const { control, tried } = this.#board;
-    const from = control[AT.from];
+    const { control, probes: tried } = this.#board;
+    const from = control[CONTROL.from];
     const to = Math.min(
-      control[AT.to],
-      from + control[AT.kept] * this.#board.extent.statesPerChunk,
+      control[CONTROL.to],
+      from + control[CONTROL.kept] * this.#board.dimensions.statesPerChunk,
     );
     const states = Array.from(
-      { length: TRIED },
-      (_, i) => from + Math.floor(((to - 1 - from) * i) / (TRIED - 1)),
+      { length: PROBES_PER_WINDOW },
+      (_, i) => from + Math.floor(((to - 1 - from) * i) / (PROBES_PER_WINDOW - 1)),
     );
-    tried.set(rehearsed(this.#stepper, this.#watch, states), this.#thread * TRIED);
+    tried.set(probeStates(this.#stepper, this.#watch, states), this.#thread * PROBES_PER_WINDOW);
     clearCounts(this.#stepper.kernel);
   }
 
   /** What the kernel has counted is the chunk's, and counted no more. */
   #moveCounts(chunk: number): void {
     const { kernel } = this.#stepper;
-    let at = chunk * this.#board.extent.counts;
+    let at = chunk * this.#board.dimensions.counts;
     for (const counted of countsOf(kernel)) {
       this.#board.counts.set(counted, at);
       at += counted.length;
@@ -192,12 +201,12 @@ export class Part {
   #claim(): void {
     const { control, chunks } = this.#board;
     let isCrowded = false;
-    for (let chunk = control[AT.early]; chunk < control[AT.kept]; chunk++) {
+    for (let chunk = control[CONTROL.early]; chunk < control[CONTROL.kept]; chunk++) {
       const row = chunk * CHUNK.numbers;
       if (!this.#window.claim(chunk, chunks[row + CHUNK.begin], chunks[row + CHUNK.end]))
         isCrowded = true;
     }
-    if (isCrowded) Atomics.add(control, AT.crowded, 1);
+    if (isCrowded) Atomics.add(control, CONTROL.crowded, 1);
   }
 
   #settle(): void {
@@ -209,7 +218,7 @@ export class Part {
         chunks[row + CHUNK.end],
         chunks[row + CHUNK.base],
       ];
-      const isUnusual = this.#watch.during(
+      const isUnusual = this.#watch.detect(
         () => this.#window.settle(chunk, begin, end, base),
         this.#lastOf(chunk),
       );
@@ -222,7 +231,7 @@ export class Part {
 
   #noteFlags(): void {
     const { falsified, evaluated, premisesHeld } = this.#stepper.kernel;
-    let at = this.#thread * this.#board.extent.flags;
+    let at = this.#thread * this.#board.dimensions.flags;
     for (const flags of [falsified, evaluated, premisesHeld]) {
       this.#board.flags.set(flags, at);
       at += flags.length;

@@ -1,22 +1,26 @@
 import type { Stepper } from "../search/stepper.ts";
-import type { Practice } from "./crew.ts";
-import type { Watch } from "./watch.ts";
+import type { WarmUpBudget } from "./crew.ts";
+import type { EventMonitor } from "./watch.ts";
 
 /** What became of a state that was expanded for practice; something unusual is a number of its own. */
-const UNUSUAL = -1;
+const EVENT_DIGEST = -1;
 
 /** Expands states of the search, of which it has told already: a number for each that says what came of it. */
-export const rehearsed = (stepper: Stepper, watch: Watch, states: readonly number[]): number[] => {
-  stepper.listenTo(watch.listener);
-  const mishaps = watch.mishaps.length;
+export const probeStates = (
+  stepper: Stepper,
+  watch: EventMonitor,
+  states: readonly number[],
+): number[] => {
+  stepper.setListener(watch.listener);
+  const mishaps = watch.errors.length;
   const numbers = states.map((state) => {
-    let number = UNUSUAL;
-    const isUnusual = watch.during(() => {
-      number = stepper.rehearse(state);
+    let number = EVENT_DIGEST;
+    const isUnusual = watch.detect(() => {
+      number = stepper.probe(state);
     }, state);
-    return isUnusual ? UNUSUAL : number;
+    return isUnusual ? EVENT_DIGEST : number;
   });
-  watch.mishaps.length = mishaps;
+  watch.errors.length = mishaps;
   return numbers;
 };
 
@@ -28,14 +32,14 @@ const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
  * Expands some of the first states, evenly spread: it learns what recipes do, makes code of that, and good code of that. What goes
  * wrong is kept, since it went well when the search expanded the state.
  */
-export const practise = (
+export const warmUpStepper = (
   stepper: Stepper,
-  watch: Watch,
+  watch: EventMonitor,
   states: number,
-  { least, most }: Practice,
+  { minMs: least, maxMs: most }: WarmUpBudget,
 ): void => {
   const began = performance.now();
-  stepper.listenTo(watch.listener);
+  stepper.setListener(watch.listener);
   let milliseconds = 0;
   let isWarmingUp = true;
   for (
@@ -43,13 +47,13 @@ export const practise = (
     tried < states && milliseconds < (isWarmingUp ? most : least);
     tried += STATES_BETWEEN_CLOCKS
   ) {
-    const { warmUp } = stepper;
+    const { warmUpMs: warmUp } = stepper;
     for (let i = tried; i < Math.min(tried + STATES_BETWEEN_CLOCKS, states); i++) {
       const state = Math.floor(((i * GOLDEN_RATIO) % 1) * states);
-      watch.during(() => stepper.rehearse(state), state);
+      watch.detect(() => stepper.probe(state), state);
     }
     const spent = performance.now() - began;
-    isWarmingUp = stepper.warmUp - warmUp > (spent - milliseconds) / 2;
+    isWarmingUp = stepper.warmUpMs - warmUp > (spent - milliseconds) / 2;
     milliseconds = spent;
   }
 };

@@ -2,7 +2,7 @@
  * A thread's room for candidates, used as a ring: the room of a chunk is free again once the chunk is stored. So a window can be
  * long although the room is small.
  */
-export class Ring {
+export class CandidateRing {
   readonly #start: number;
   readonly #end: number;
   /** The chunks that are not stored yet, the oldest first. */
@@ -18,7 +18,7 @@ export class Ring {
   }
 
   /** The longest free stretch that follows the newest chunk or begins the ring, given that all chunks before `stored` are stored. */
-  free(stored: number): readonly [begin: number, end: number] {
+  findFreeRange(stored: number): readonly [begin: number, end: number] {
     while (this.#held.length > 0 && this.#held[0].chunk < stored) this.#held.shift();
     if (this.#held.length === 0) return [this.#start, this.#end];
     const [oldest, next] = [this.#held[0].begin, this.#held.at(-1)!.end];

@@ -7,17 +7,17 @@ import type { Memory } from "../kernel/window-kernel.ts";
 import { refinedBySteps } from "../memo/refinement/refined-by-steps.ts";
 import { Stepper } from "../search/stepper.ts";
 import { fingerprintOf } from "../state/fingerprint.ts";
-import { AT } from "./board.ts";
-import type { Invitation, Mishap } from "./crew.ts";
-import { Part } from "./part.ts";
-import { practise, rehearsed } from "./rehearsal.ts";
-import { awaitDuty, report } from "./signals.ts";
-import { Watch } from "./watch.ts";
+import { CONTROL } from "./board.ts";
+import type { ExpansionError, JoinRequest } from "./crew.ts";
+import { PhaseRunner } from "./part.ts";
+import { probeStates, warmUpStepper } from "./rehearsal.ts";
+import { reportPhaseDone, waitForNextPhase } from "./signals.ts";
+import { EventMonitor } from "./watch.ts";
 
-export class Member {
+export class SearchWorker {
   readonly #stepper: Stepper;
-  readonly #watch = new Watch();
-  #part: Part | undefined;
+  readonly #watch = new EventMonitor();
+  #part: PhaseRunner | undefined;
 
   constructor(model: Model, pace: Pace) {
     this.#stepper = new Stepper(refinedBySteps(model), pace, DEAF, true);
@@ -29,17 +29,17 @@ export class Member {
 
   /** Practises, and says what came of the states that all rehearse. */
   join(
-    { board, memory, rehearsed: states, expanded, practice }: Invitation,
+    { block: board, memory, probeStates: states, expanded, warmUp: practice }: JoinRequest,
     thread: number,
   ): number[] {
     const { kernel } = this.#stepper;
     this.adopt(memory);
     kernel.window!.stand(expanded, 0);
     kernel.window!.sees(board.witnessed);
-    const numbers = rehearsed(this.#stepper, this.#watch, states);
-    practise(this.#stepper, this.#watch, expanded, practice);
+    const numbers = probeStates(this.#stepper, this.#watch, states);
+    warmUpStepper(this.#stepper, this.#watch, expanded, practice);
     clearCounts(kernel);
-    this.#part = new Part(this.#stepper, board, thread, this.#watch);
+    this.#part = new PhaseRunner(this.#stepper, board, thread, this.#watch);
     return numbers;
   }
 
@@ -52,25 +52,29 @@ export class Member {
     this.#stepper.kernel.window!.adopt(memory);
   }
 
-  do(duty: Parameters<Part["do"]>[0]): readonly Mishap[] {
-    this.#part!.do(duty);
-    return this.#watch.mishaps.splice(0);
+  runPhase(duty: Parameters<PhaseRunner["start"]>[0]): readonly ExpansionError[] {
+    this.#part!.start(duty);
+    return this.#watch.errors.splice(0);
   }
 }
 
 /** How a thread hears of what cannot lie on the board, and tells of it. */
-export interface Line {
+export interface WorkerChannel {
   /** Waits for the next state table. */
-  memory(): Memory;
-  tell(mishap: Mishap): void;
-  tellSampled(names: readonly string[]): void;
+  receiveMemory(): Memory;
+  sendError(mishap: ExpansionError): void;
+  sendSampled(names: readonly string[]): void;
   /** Does duties, and throws when that does not come to an end. They are begun within `shift` milliseconds. */
-  patiently<T>(duties: () => T): T;
-  readonly shift: number;
+  withWatchdog<T>(duties: () => T): T;
+  readonly sliceMs: number;
 }
 
 /** Does duty after duty, until there is none any more. */
-export const serve = (member: Member, { board }: Invitation, line: Line): void => {
+export const runWorkerLoop = (
+  member: SearchWorker,
+  { block: board }: JoinRequest,
+  line: WorkerChannel,
+): void => {
   const { control } = board;
   let known = 0;
   let sampled = 0;
@@ -78,20 +82,20 @@ export const serve = (member: Member, { board }: Invitation, line: Line): void =
   /** Whether there will be more. */
   const serveUntil = (until: number): boolean => {
     do {
-      const duty = awaitDuty(board, turn, until);
+      const duty = waitForNextPhase(board, turn, until);
       if (duty === undefined) break;
       if (duty === "end") return false;
       turn++;
-      for (; known < control[AT.memory]; known++) member.adopt(line.memory());
-      for (const mishap of member.do(duty)) line.tell(mishap);
+      for (; known < control[CONTROL.memory]; known++) member.adopt(line.receiveMemory());
+      for (const mishap of member.runPhase(duty)) line.sendError(mishap);
       const { sampled: names } = member;
-      if (names.length > sampled) line.tellSampled(names);
+      if (names.length > sampled) line.sendSampled(names);
       sampled = names.length;
-      report(board);
+      reportPhaseDone(board);
     } while (performance.now() < until);
     return true;
   };
   // Node starts a thread to watch the time, and waits for its end. That is too slow to do for each duty.
-  do awaitDuty(board, turn);
-  while (line.patiently(() => serveUntil(performance.now() + line.shift)));
+  do waitForNextPhase(board, turn);
+  while (line.withWatchdog(() => serveUntil(performance.now() + line.sliceMs)));
 };

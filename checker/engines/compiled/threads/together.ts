@@ -3,75 +3,80 @@ import type { Alone } from "../../../result.ts";
 import { uncounted } from "../kernel/counts.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { fingerprintOf } from "../state/fingerprint.ts";
-import { anotherModel } from "./another-model.ts";
-import { boardOf, bytesOf, candidatesFor, type Extent } from "./board.ts";
-import type { Crew } from "./crew.ts";
-import { Lately } from "./lately.ts";
-import { Outlook } from "./outlook.ts";
-import { rehearsed } from "./rehearsal.ts";
-import { Watch } from "./watch.ts";
-import { Windows } from "./windows.ts";
+import { createModelMismatchError } from "./another-model.ts";
+import {
+  type BlockDimensions,
+  candidateCapacity,
+  controlBlockBytes,
+  createControlBlock,
+} from "./board.ts";
+import type { WorkerPool } from "./crew.ts";
+import { ThroughputMeter } from "./lately.ts";
+import { QueueForecast } from "./outlook.ts";
+import { probeStates } from "./rehearsal.ts";
+import { EventMonitor } from "./watch.ts";
+import { WindowScheduler } from "./windows.ts";
 
 /** States that all threads expand before they search together: what comes of it must be the same. */
-const REHEARSED = 64;
-const MOST_CHUNKS = 2_048;
-const SHORT_SLICE = 10;
+const INITIAL_PROBES = 64;
+const MAX_CHUNKS = 2_048;
+const POLL_SLICE_MS = 10;
 
-type Stage = "unmade" | "made" | "joined" | "together" | "alone";
+type PoolStage = "unmade" | "made" | "joined" | "together" | "alone";
 
-export class Together {
+export class ParallelSearch {
   readonly #stepper: Stepper;
-  readonly #crew: Crew;
-  readonly #watch = new Watch();
+  readonly #crew: WorkerPool;
+  readonly #watch = new EventMonitor();
   readonly #restore: () => void;
-  #stage: Stage = "unmade";
+  #stage: PoolStage = "unmade";
   #alone: Alone = { why: "short" };
-  readonly #lately = new Lately();
-  readonly #outlook = new Outlook();
+  readonly #lately = new ThroughputMeter();
+  readonly #outlook = new QueueForecast();
   #tried: readonly number[] = [];
-  #extent: Extent | undefined;
-  #joining: Windows | undefined;
-  #windows: Windows | undefined;
+  #extent: BlockDimensions | undefined;
+  #joining: WindowScheduler | undefined;
+  #windows: WindowScheduler | undefined;
 
-  constructor(stepper: Stepper, crew: Crew, restore: () => void) {
+  constructor(stepper: Stepper, crew: WorkerPool, restore: () => void) {
     this.#stepper = stepper;
     this.#crew = crew;
     this.#restore = restore;
   }
 
   /** Once all are there. */
-  get windows(): Windows | undefined {
+  get windows(): WindowScheduler | undefined {
     return this.#windows;
   }
 
   /** The end of the last window: states before it may be half dealt with. */
-  get until(): number {
-    return this.#windows?.until ?? 0;
+  get windowEnd(): number {
+    return this.#windows?.windowEnd ?? 0;
   }
 
   /** How long a slice may be: who is waited for is looked for often. */
-  get patience(): number {
+  get maxSliceMs(): number {
     return this.#stage === "made" || this.#stage === "joined"
-      ? SHORT_SLICE
+      ? POLL_SLICE_MS
       : Number.POSITIVE_INFINITY;
   }
 
   /** How many threads have searched, and why not more. */
   get used(): { readonly threads: number; readonly alone?: Alone } {
     return this.#windows !== undefined && this.#windows.opened > 0
-      ? { threads: this.#crew.others + 1 }
+      ? { threads: this.#crew.workerCount + 1 }
       : { threads: 1, alone: this.#alone };
   }
 
   get bytes(): number {
-    return this.#extent === undefined ? 0 : bytesOf(this.#extent);
+    return this.#extent === undefined ? 0 : controlBlockBytes(this.#extent);
   }
 
   /** Between slices, the last of which took so many milliseconds. Throws when one of the threads has ended, or is another's. */
-  attend(milliseconds: number, bytesLeft: number, witnessed: readonly boolean[]): void {
+  update(milliseconds: number, bytesLeft: number, witnessed: readonly boolean[]): void {
     const { head, count, isHalfExpanded } = this.#stepper.kernel;
-    this.#lately.note(milliseconds, this.#stepper.warmUp, head);
-    this.#outlook.note(head, count - head);
+    this.#lately.record(milliseconds, this.#stepper.warmUpMs, head);
+    this.#outlook.record(head, count - head);
     if (this.#stage === "unmade" && this.#isWorthIt(count - head)) {
       this.#crew.start();
       this.#stage = "made";
@@ -82,37 +87,48 @@ export class Together {
   }
 
   #isWorthIt(waiting: number): boolean {
-    const { longQueue, growingQueue, growingMilliseconds, fromQueue, fromMilliseconds } =
-      this.#crew.pace;
-    const { cost, costOfWarmUp, worthOfComing, worthOfSpent } = this.#crew.pace;
-    const { spent, fast, rate } = this.#lately;
+    const {
+      longQueue,
+      growingQueue,
+      growingMs: growingMilliseconds,
+      minQueue: fromQueue,
+      minSteadyMs: fromMilliseconds,
+    } = this.#crew.tuning;
+    const {
+      startCostMs: cost,
+      warmUpCostFactor: costOfWarmUp,
+      shareOfRemaining: worthOfComing,
+      shareOfElapsed: worthOfSpent,
+    } = this.#crew.tuning;
+    const { elapsedMs: spent, fast, rate } = this.#lately;
     if (waiting >= longQueue) return true;
-    if (waiting >= growingQueue && spent >= growingMilliseconds && this.#outlook.grows) return true;
+    if (waiting >= growingQueue && spent >= growingMilliseconds && this.#outlook.isGrowing)
+      return true;
     if (waiting < fromQueue || fast < fromMilliseconds) return false;
     const worth =
-      worthOfComing * (rate > 0 ? this.#outlook.toCome / rate : 0) + worthOfSpent * spent;
-    return cost + costOfWarmUp * this.#stepper.warmUp <= worth;
+      worthOfComing * (rate > 0 ? this.#outlook.remaining / rate : 0) + worthOfSpent * spent;
+    return cost + costOfWarmUp * this.#stepper.warmUpMs <= worth;
   }
 
   #join(bytesLeft: number, witnessed: readonly boolean[]): void {
-    const built = this.#crew.built();
+    const built = this.#crew.pollBuilds();
     if (built === undefined) return;
     const { model, layout, kernel } = this.#stepper;
     const fingerprint = fingerprintOf(model, layout);
     for (const one of built) {
       if ("failed" in one) return this.#stayAlone({ why: "unbuilt", message: one.failed });
-      if (one.fingerprint !== fingerprint) throw anotherModel(model);
+      if (one.fingerprint !== fingerprint) throw createModelMismatchError(model);
     }
     const extent = this.#extentOf();
-    if (bytesOf(extent) > bytesLeft) return this.#stayAlone({ why: "memory" });
+    if (controlBlockBytes(extent) > bytesLeft) return this.#stayAlone({ why: "memory" });
     this.#extent = extent;
     const { head } = kernel;
-    const many = Math.min(REHEARSED, head);
+    const many = Math.min(INITIAL_PROBES, head);
     const states = Array.from({ length: many }, (_, i) => Math.floor((i * head) / many));
-    this.#tried = this.#aside(() => rehearsed(this.#stepper, this.#watch, states));
-    const board = boardOf(extent);
+    this.#tried = this.#aside(() => probeStates(this.#stepper, this.#watch, states));
+    const board = createControlBlock(extent);
     board.witnessed.set(witnessed.map(Number));
-    this.#joining = new Windows(
+    this.#joining = new WindowScheduler(
       this.#stepper,
       this.#crew,
       board,
@@ -120,23 +136,23 @@ export class Together {
       this.#restore,
       this.#lately.rate,
     );
-    const { practiceMilliseconds: least } = this.#crew.pace;
-    const practice = { least, most: least + this.#stepper.warmUp };
+    const { minWarmUpMs: least } = this.#crew.tuning;
+    const practice = { least, most: least + this.#stepper.warmUpMs };
     this.#crew.join({
-      board,
+      block: board,
       memory: this.#joining.memory,
-      rehearsed: states,
+      probeStates: states,
       expanded: head,
-      practice,
+      warmUp: practice,
     });
     this.#stage = "joined";
   }
 
   #begin(): void {
-    const tried = this.#crew.rehearsed();
+    const tried = this.#crew.pollProbes();
     if (tried === undefined) return;
     if (tried.some((one) => one.join() !== this.#tried.join()))
-      throw anotherModel(this.#stepper.model);
+      throw createModelMismatchError(this.#stepper.model);
     this.#windows = this.#joining;
     this.#stage = "together";
   }
@@ -146,15 +162,15 @@ export class Together {
     this.#stage = "alone";
   }
 
-  #extentOf(): Extent {
+  #extentOf(): BlockDimensions {
     const { model, layout, kernel } = this.#stepper;
     const { falsified, evaluated, premisesHeld, taken, withinCut, allowCut } = kernel;
     return {
-      threads: this.#crew.others + 1,
-      statesPerChunk: this.#crew.pace.statesPerChunk,
-      mostChunks: MOST_CHUNKS,
+      threads: this.#crew.workerCount + 1,
+      statesPerChunk: this.#crew.tuning.statesPerChunk,
+      maxChunks: MAX_CHUNKS,
       words: layout.words,
-      candidates: candidatesFor(layout.words, this.#crew.pace.mostCandidates),
+      candidates: candidateCapacity(layout.words, this.#crew.tuning.maxCandidates),
       counts: taken.length + withinCut.length + allowCut.length,
       flags: falsified.length + evaluated.length + premisesHeld.length,
       witnesses: model.witnesses.length,

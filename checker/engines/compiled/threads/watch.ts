@@ -1,13 +1,13 @@
 import type { Listener } from "../kernel/listener.ts";
 import { forget } from "../state/accessors/array-faces.ts";
-import type { Mishap } from "./crew.ts";
+import type { ExpansionError } from "./crew.ts";
 
 /** Hears of what is unusual in a window, and keeps no more than that: the search itself will come to it again, alone. */
-export class Watch {
-  isUnusual = false;
-  readonly mishaps: Mishap[] = [];
+export class EventMonitor {
+  hasEvent = false;
+  readonly errors: ExpansionError[] = [];
   readonly #note = (): void => {
-    this.isUnusual = true;
+    this.hasEvent = true;
   };
   readonly listener: Listener = {
     invariantViolated: this.#note,
@@ -19,15 +19,15 @@ export class Watch {
   };
 
   /** Whether something unusual happens meanwhile. An error is unusual, and is kept with the state that it is met by. */
-  during(run: () => void, by: number): boolean {
-    this.isUnusual = false;
+  detect(run: () => void, by: number): boolean {
+    this.hasEvent = false;
     try {
       run();
     } catch (error) {
       forget();
-      this.isUnusual = true;
-      this.mishaps.push({ state: by, error });
+      this.hasEvent = true;
+      this.errors.push({ state: by, error });
     }
-    return this.isUnusual;
+    return this.hasEvent;
   }
 }

@@ -9,29 +9,36 @@ import type { Memory, WindowKernel } from "../kernel/window-kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { grownCapacity } from "../state/store/arena-source.ts";
 import { REGIONS } from "../state/store/table-source.ts";
-import { anotherModel } from "./another-model.ts";
-import { AT, type Board, CHUNK, type Duty, TRIED, wonIn } from "./board.ts";
-import type { Crew, Mishap } from "./crew.ts";
-import { Part } from "./part.ts";
-import type { Watch } from "./watch.ts";
+import { createModelMismatchError } from "./another-model.ts";
+import {
+  CHUNK,
+  CONTROL,
+  type ControlBlock,
+  countNewStates,
+  type Phase,
+  PROBES_PER_WINDOW,
+} from "./board.ts";
+import type { ExpansionError, WorkerPool } from "./crew.ts";
+import { PhaseRunner } from "./part.ts";
+import type { EventMonitor } from "./watch.ts";
 
 /** What a search allows a window: so many states, and as many bytes for their table and images as there are and may come. */
-export interface Room {
+export interface WindowLimits {
   readonly states: number;
   /** They get fewer during a window, as memos grow. */
   bytes(): number;
 }
 
-const isSame = (one: Memory, other: Memory) =>
+const isSameMemory = (one: Memory, other: Memory) =>
   one.arena === other.arena && one.parents === other.parents && one.table === other.table;
 
-export class Windows {
+export class WindowScheduler {
   readonly #stepper: Stepper;
   readonly #window: WindowKernel;
-  readonly #crew: Crew;
-  readonly #board: Board;
-  readonly #watch: Watch;
-  readonly #part: Part;
+  readonly #crew: WorkerPool;
+  readonly #board: ControlBlock;
+  readonly #watch: EventMonitor;
+  readonly #part: PhaseRunner;
   readonly #restore: () => void;
   #memory: Memory;
   /** A chunk for each thread. */
@@ -41,15 +48,15 @@ export class Windows {
   /** Before this state the search goes on alone. */
   #aloneUntil = 0;
   #running: Generator<void, void> | undefined;
-  readonly #mishaps: Mishap[] = [];
+  readonly #mishaps: ExpansionError[] = [];
   opened = 0;
 
   /** `restore` has the search hear of its own steps again; one thread expands so many states in a millisecond. */
   constructor(
     stepper: Stepper,
-    crew: Crew,
-    board: Board,
-    watch: Watch,
+    crew: WorkerPool,
+    board: ControlBlock,
+    watch: EventMonitor,
     restore: () => void,
     perMillisecond: number,
   ) {
@@ -59,14 +66,14 @@ export class Windows {
     this.#board = board;
     this.#watch = watch;
     this.#restore = restore;
-    this.#part = new Part(stepper, board, 0, watch);
+    this.#part = new PhaseRunner(stepper, board, 0, watch);
     this.#memory = this.memory;
-    this.#least = crew.pace.statesPerChunk * board.extent.threads;
+    this.#least = crew.tuning.statesPerChunk * board.dimensions.threads;
     this.#states = Math.max(
       this.#least,
       Math.min(
-        crew.pace.firstWindow,
-        Math.floor(perMillisecond * crew.pace.longWindow * board.extent.threads),
+        crew.tuning.firstWindow,
+        Math.floor(perMillisecond * crew.tuning.maxWindowMs * board.dimensions.threads),
       ),
     );
   }
@@ -76,8 +83,8 @@ export class Windows {
     return this.#window.memory;
   }
 
-  get until(): number {
-    return this.#board.control[AT.to];
+  get windowEnd(): number {
+    return this.#board.control[CONTROL.to];
   }
 
   get isOpen(): boolean {
@@ -85,12 +92,12 @@ export class Windows {
   }
 
   /** Opens a window on the states at hand, if one is worth it. */
-  open(end: number, witnessed: readonly boolean[], room: Room): boolean {
+  open(end: number, witnessed: readonly boolean[], room: WindowLimits): boolean {
     const { head, isHalfExpanded } = this.#stepper.kernel;
     if (isHalfExpanded || head < this.#aloneUntil) return false;
-    this.settleMishaps();
-    if (end - head < this.#crew.pace.leastWindow) return false;
-    const { mostChunks, statesPerChunk } = this.#board.extent;
+    this.checkErrors();
+    if (end - head < this.#crew.tuning.minWindow) return false;
+    const { maxChunks: mostChunks, statesPerChunk } = this.#board.dimensions;
     const states = Math.min(this.#states, mostChunks * statesPerChunk, end - head);
     this.#board.witnessed.set(witnessed.map(Number));
     this.opened++;
@@ -99,56 +106,56 @@ export class Windows {
   }
 
   /** Goes on with the window that is open. */
-  go(until: number): void {
+  advance(until: number): void {
     this.#until = until;
     if (this.#running?.next().done) this.#running = undefined;
   }
 
   /** What went wrong in a window must go wrong again, or it hangs on something other than the state. */
-  settleMishaps(): void {
+  checkErrors(): void {
     const { head } = this.#stepper.kernel;
-    this.#mishaps.push(...this.#watch.mishaps.splice(0), ...this.#crew.mishaps());
+    this.#mishaps.push(...this.#watch.errors.splice(0), ...this.#crew.takeErrors());
     const passed = this.#mishaps.find(({ state }) => state < head);
     if (passed) throw passed.error;
   }
 
-  *#go(from: number, to: number, room: Room): Generator<void, void> {
-    const { control, extent } = this.#board;
+  *#go(from: number, to: number, room: WindowLimits): Generator<void, void> {
+    const { control, dimensions: extent } = this.#board;
     const { kernel } = this.#stepper;
     const began = performance.now();
     const stored = kernel.count;
     const chunks = Math.ceil((to - from) / extent.statesPerChunk);
     Object.assign(control, {
-      [AT.from]: from,
-      [AT.to]: to,
-      [AT.chunks]: chunks,
-      [AT.stored]: stored,
+      [CONTROL.from]: from,
+      [CONTROL.to]: to,
+      [CONTROL.chunks]: chunks,
+      [CONTROL.stored]: stored,
     });
     Object.assign(control, {
-      [AT.early]: 0,
-      [AT.storedEarly]: stored,
-      [AT.mostEarly]: this.#mostEarly(room),
+      [CONTROL.early]: 0,
+      [CONTROL.storedEarly]: stored,
+      [CONTROL.mostEarly]: this.#mostEarly(room),
     });
-    control[AT.unusual] = chunks;
-    control[AT.window]++;
+    control[CONTROL.unusual] = chunks;
+    control[CONTROL.window]++;
     yield* this.#all("survey", chunks);
-    yield* this.#try(control[AT.unusual]);
-    yield* this.#claim(Math.min(chunks, control[AT.unusual]), room);
+    yield* this.#try(control[CONTROL.unusual]);
+    yield* this.#claim(Math.min(chunks, control[CONTROL.unusual]), room);
     const settled = this.#keep(room);
     yield* this.#all("settle", settled);
-    this.#commit(this.#clear(Math.min(settled, control[AT.unusual]), settled), from, to);
+    this.#commit(this.#clear(Math.min(settled, control[CONTROL.unusual]), settled), from, to);
     this.#resize(performance.now() - began, kernel.head - from, to - from);
     // Now, so that the next window can store early.
     Object.assign(control, {
-      [AT.from]: kernel.head,
-      [AT.stored]: kernel.count,
-      [AT.storedEarly]: kernel.count,
+      [CONTROL.from]: kernel.head,
+      [CONTROL.stored]: kernel.count,
+      [CONTROL.storedEarly]: kernel.count,
     });
     yield* this.#grow(kernel.count, room);
   }
 
   /** How many states there may be through chunks that are stored early. The arena may grow once for them; the index does not. */
-  #mostEarly(room: Room): number {
+  #mostEarly(room: WindowLimits): number {
     const capacity = this.#window.memory.parents.length;
     const fitting = [grownCapacity(capacity), capacity].find(
       (states) => this.#bytesFor(states) <= room.bytes(),
@@ -160,84 +167,85 @@ export class Windows {
   *#try(kept: number): Generator<void, void> {
     if (kept === 0) return;
     yield* this.#all("try", kept);
-    const { tried } = this.#board;
-    for (let i = TRIED; i < tried.length; i++) {
-      if (tried[i] !== tried[i % TRIED]) throw anotherModel(this.#stepper.model);
+    const { probes: tried } = this.#board;
+    for (let i = PROBES_PER_WINDOW; i < tried.length; i++) {
+      if (tried[i] !== tried[i % PROBES_PER_WINDOW])
+        throw createModelMismatchError(this.#stepper.model);
     }
   }
 
   /** Has all threads do something about the first chunks, and does its own share. */
-  *#all(duty: Duty, kept: number): Generator<void, void> {
+  *#all(duty: Phase, kept: number): Generator<void, void> {
     const { control } = this.#board;
-    control[AT.kept] = kept;
-    control[AT.cursor] = control[AT.early];
+    control[CONTROL.kept] = kept;
+    control[CONTROL.cursor] = control[CONTROL.early];
     this.#renew();
-    this.#crew.give(duty);
+    this.#crew.startPhase(duty);
     for (let isThrough = this.#own(duty, "do"); !isThrough; isThrough = this.#own(duty, "resume"))
       yield;
-    while (!this.#crew.areThrough(this.#until)) yield;
+    while (!this.#crew.waitForPhase(this.#until)) yield;
   }
 
   /** Whether its share is done. The search may be asked, or ended, before the window is through: what it tells is as it was before. */
-  #own(duty: Duty, how: "do" | "resume"): boolean {
+  #own(duty: Phase, how: "do" | "resume"): boolean {
     const { control } = this.#board;
     const { kernel } = this.#stepper;
     const isThrough = uncounted(kernel, () => {
       if (duty === "survey") clearCounts(kernel);
       return this.#part[how](duty, this.#until);
     });
-    this.#window.stand(control[AT.stored], control[AT.from]);
+    this.#window.stand(control[CONTROL.stored], control[CONTROL.from]);
     this.#restore();
     return isThrough;
   }
 
   #renew(): void {
     const { memory } = this;
-    if (isSame(memory, this.#memory)) return;
+    if (isSameMemory(memory, this.#memory)) return;
     this.#memory = memory;
-    this.#crew.renew(memory);
+    this.#crew.sendMemory(memory);
   }
 
   /** Has the candidates put into the index. Few of them may be new: it is made larger for all only when there was no room. */
-  *#claim(surveyed: number, room: Room): Generator<void, void> {
-    const { control, chunks, extent } = this.#board;
-    const [early, stored] = [control[AT.early], control[AT.storedEarly]];
+  *#claim(surveyed: number, room: WindowLimits): Generator<void, void> {
+    const { control, chunks, dimensions: extent } = this.#board;
+    const [early, stored] = [control[CONTROL.early], control[CONTROL.storedEarly]];
     this.#board.candidates.wonBefore.fill(0, early * extent.threads, (early + 1) * extent.threads);
     let candidates = 0;
     for (let row = early * CHUNK.numbers; row < surveyed * CHUNK.numbers; row += CHUNK.numbers)
       candidates += chunks[row + CHUNK.end] - chunks[row + CHUNK.begin];
     for (const expected of [stored, stored + candidates]) {
       const kept = (yield* this.#grow(expected, room)) ? surveyed : early;
-      control[AT.crowded] = 0;
+      control[CONTROL.crowded] = 0;
       yield* this.#all("claim", kept);
-      if (control[AT.crowded] === 0) return;
+      if (control[CONTROL.crowded] === 0) return;
       this.#clear(early, kept);
     }
-    control[AT.kept] = early;
+    control[CONTROL.kept] = early;
   }
 
   /** Makes the index large enough for so many states; false if that would take more room than there is. */
-  *#grow(states: number, room: Room): Generator<void, boolean> {
+  *#grow(states: number, room: WindowLimits): Generator<void, boolean> {
     const former = this.#window.memory.table;
     while (
       this.#window.needsTable(states) &&
       this.#stepper.kernel.bytes(states) + this.#window.tableGrowth() <= room.bytes()
     )
       this.#window.widerTable();
-    this.#board.control[AT.formerRegion] = former.length / REGIONS;
+    this.#board.control[CONTROL.formerRegion] = former.length / REGIONS;
     if (former !== this.#window.memory.table) yield* this.#all("fill", 0);
     return !this.#window.needsTable(states);
   }
 
   /** Says where the new states of each chunk are stored. How many chunks fit. */
-  #keep(room: Room): number {
+  #keep(room: WindowLimits): number {
     const { control, chunks } = this.#board;
-    const claimed = control[AT.kept];
-    let base = control[AT.storedEarly];
-    let fits = control[AT.early];
+    const claimed = control[CONTROL.kept];
+    let base = control[CONTROL.storedEarly];
+    let fits = control[CONTROL.early];
     for (; fits < claimed; fits++) {
       chunks[fits * CHUNK.numbers + CHUNK.base] = base;
-      const next = base + wonIn(this.#board, fits);
+      const next = base + countNewStates(this.#board, fits);
       if (next > room.states || this.#bytesFor(next) > room.bytes()) break;
       base = next;
     }
@@ -262,12 +270,12 @@ export class Windows {
 
   /** The first chunks have become part of the search. */
   #commit(kept: number, from: number, to: number): void {
-    const { control, chunks, counts, extent } = this.#board;
+    const { control, chunks, counts, dimensions: extent } = this.#board;
     const { kernel } = this.#stepper;
     const stored =
-      kept > control[AT.early]
-        ? chunks[(kept - 1) * CHUNK.numbers + CHUNK.base] + wonIn(this.#board, kept - 1)
-        : control[AT.storedEarly];
+      kept > control[CONTROL.early]
+        ? chunks[(kept - 1) * CHUNK.numbers + CHUNK.base] + countNewStates(this.#board, kept - 1)
+        : control[CONTROL.storedEarly];
     for (let chunk = 0; chunk < kept; chunk++) {
       let at = chunk * extent.counts;
       for (const counted of countsOf(kernel))
@@ -277,20 +285,20 @@ export class Windows {
     const head = Math.min(to, from + kept * extent.statesPerChunk);
     this.#window.stand(stored, head);
     this.#window.sees(this.#board.witnessed);
-    if (kept < control[AT.chunks]) this.#forget();
+    if (kept < control[CONTROL.chunks]) this.#forget();
     this.#aloneUntil =
-      kept < control[AT.chunks] ? Math.min(to, head + extent.statesPerChunk) : head;
+      kept < control[CONTROL.chunks] ? Math.min(to, head + extent.statesPerChunk) : head;
   }
 
   /** What was met in chunks that were undone is not stored. */
   #forget(): void {
     const { control } = this.#board;
-    control[AT.since] = control[AT.window] + 1;
-    this.#window.remembers(control[AT.since], control[AT.since]);
+    control[CONTROL.since] = control[CONTROL.window] + 1;
+    this.#window.remembers(control[CONTROL.since], control[CONTROL.since]);
   }
 
   #noteFlags(): void {
-    const { flags, extent } = this.#board;
+    const { flags, dimensions: extent } = this.#board;
     const { falsified, evaluated, premisesHeld } = this.#stepper.kernel;
     for (let thread = 0; thread < extent.threads; thread++) {
       let at = thread * extent.flags;
@@ -302,8 +310,8 @@ export class Windows {
   #resize(milliseconds: number, dealtWith: number, states: number): void {
     if (dealtWith < states) this.#states = Math.max(this.#least, dealtWith);
     else if (states < this.#states) return;
-    else if (milliseconds < this.#crew.pace.shortWindow) this.#states *= 2;
-    else if (milliseconds > this.#crew.pace.longWindow)
+    else if (milliseconds < this.#crew.tuning.minWindowMs) this.#states *= 2;
+    else if (milliseconds > this.#crew.tuning.maxWindowMs)
       this.#states = Math.max(this.#least, this.#states >>> 1);
   }
 }

@@ -33,7 +33,7 @@ test("a protocol", () => agree(withoutLiveness(commit(isLarge ? 6 : 2))));
 
 test("a worker that does a job again finds the same successors", () => {
   const model = modelOf(commit(2), []);
-  const initial = { words: new Expander(model).begin().words, ids: Float64Array.of(0) };
+  const initial = { words: new Expander(model).initialStates().words, ids: Float64Array.of(0) };
   for (const pace of [PACES["never compared"], BATCHED.batched]) {
     const expander = new Expander(model, pace);
     const { words } = expander.expand(initial, []);

@@ -4,20 +4,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClusterSearch } from "../../../../checker/engines/cluster/cluster-search.ts";
 import type { Database } from "../../../../checker/engines/cluster/database.ts";
-import { doJob } from "../../../../checker/engines/cluster/do-job.ts";
+import { runJob } from "../../../../checker/engines/cluster/do-job.ts";
 import { Expander } from "../../../../checker/engines/cluster/expander.ts";
-import type { Answer, Job } from "../../../../checker/engines/cluster/jobs.ts";
-import { Store } from "../../../../checker/engines/cluster/store.ts";
-import { compiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import type { Job, JobResult } from "../../../../checker/engines/cluster/jobs.ts";
+import { ParquetStore } from "../../../../checker/engines/cluster/store.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
 import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
-import { type Ending, runSearch } from "../../../../checker/search/run-search.ts";
-import type { Searched } from "../../../../checker/search/search.ts";
+import { runSearch, type SearchOutcome } from "../../../../checker/search/run-search.ts";
+import type { SearchSummary } from "../../../../checker/search/search.ts";
 import { BATCHED, PACES } from "../compiled/summary.ts";
 
-const told = (model: Model, search: Searched, ending: Ending) => {
+const told = (model: Model, search: SearchSummary, ending: SearchOutcome) => {
   const keys = (run: readonly PlainState[] = []) =>
     run.map((state) => keyOf(model.variables, state));
   if (typeof ending === "object")
@@ -36,7 +36,7 @@ const told = (model: Model, search: Searched, ending: Ending) => {
 };
 
 export const byOneThread = async (model: Model, options: CheckOptions = {}) => {
-  const search = compiledSearch(model);
+  const search = createCompiledSearch(model);
   return told(model, search, (await runSearch(search, options)).ending);
 };
 
@@ -53,7 +53,7 @@ export const byCluster = async (
   // A name that SQL, patterns and partitions would each misread.
   const folder = mkdtempSync(join(tmpdir(), "w0=quorate's [store]-"));
   const own = new Expander(model);
-  const store = new Store(database, folder, own.stepper.layout.words);
+  const store = new ParquetStore(database, folder, own.stepper.layout.words);
   const workers: (Expander | undefined)[] = [];
   let turn = 0;
   const attempt = async (job: Job) => {
@@ -62,12 +62,12 @@ export const byCluster = async (
       model,
       worker === 0 ? BATCHED.batched : PACES["never compared"],
     );
-    const answer = await doJob(job, store, workers[worker]);
+    const answer = await runJob(job, store, workers[worker]);
     if ("report" in answer && answer.report.failure) workers[worker] = undefined;
     return JSON.parse(JSON.stringify(answer));
   };
   const dispatch = async <J extends Job>(jobs: readonly J[]) => {
-    const answers: Answer<J>[] = [];
+    const answers: JobResult<J>[] = [];
     for (const job of [...jobs].reverse()) {
       beforeJob?.(job, folder);
       // Some answers are lost.

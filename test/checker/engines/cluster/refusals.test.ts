@@ -2,7 +2,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import { peer } from "../../../../checker/engines/cluster/peers.ts";
+import { importPeer } from "../../../../checker/engines/cluster/peers.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import {
@@ -59,7 +59,7 @@ test("liveness, with the flags that check the rest", async () => {
 
 test("a package that is missing", async () => {
   const missing = Object.assign(new Error("Cannot find package"), { code: "ERR_MODULE_NOT_FOUND" });
-  await expect(peer("bullmq", () => Promise.reject(missing))).rejects.toThrow(
+  await expect(importPeer("bullmq", () => Promise.reject(missing))).rejects.toThrow(
     /^bullmq is not installed.* npm install bullmq/,
   );
 });

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { inspect } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { connectTo, redactRedisError } from "../../../../checker/engines/cluster/redis.ts";
+import { connectToRedis, redactRedisError } from "../../../../checker/engines/cluster/redis.ts";
 import { parseRedisAddress } from "../../../../checker/engines/cluster/redis-address.ts";
 
 /** Connects to a server that handles the first bytes in this way. Returns those bytes and the error. */
@@ -22,9 +22,10 @@ const connectToMock = async (
   }).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
-  const error = await connectTo(address((server.address() as AddressInfo).port), () => {}).catch(
-    (thrown) => thrown,
-  );
+  const error = await connectToRedis(
+    address((server.address() as AddressInfo).port),
+    () => {},
+  ).catch((thrown) => thrown);
   return { received, error: inspect(error) };
 };
 

@@ -1,6 +1,6 @@
 // Searches run in slices, of which other searches may come in between: all models of a thread share the words of the state at hand.
 import { describe, expect, test } from "vitest";
-import { compiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
 import { paxos } from "../../../../specs/consensus/paxos.ts";
@@ -19,7 +19,7 @@ const LIMITS = { states: 60, bytes: Number.POSITIVE_INFINITY };
 const interleaved = (instances: readonly Instance<AnySpec>[], pace: keyof typeof PACES) => {
   const running = instances.map((one) => {
     const model = modelOf(one);
-    return { model, search: compiledSearch(model, PACES[pace]), came: "more" };
+    return { model, search: createCompiledSearch(model, PACES[pace]), came: "more" };
   });
   for (let round = 0; running.some(({ came }) => came === "more"); round++) {
     for (const one of running) {
@@ -55,7 +55,7 @@ describe("interleaved", () => {
 test("a search does not depend on how long its slices are", () => {
   const model = modelOf(networks[4] as Instance<AnySpec>);
   const told = [0, 1, 1_000].map((slice) => {
-    const search = compiledSearch(model);
+    const search = createCompiledSearch(model);
     return summaryOf(model, search, ended(search, UNLIMITED, slice));
   });
   expect(told[1]).toEqual(told[0]);
@@ -68,7 +68,7 @@ describe("limits", () => {
   );
 
   test.for([1, 2, 17, 300, 1_025])("at most %i states are stored", (states) => {
-    const search = compiledSearch(model);
+    const search = createCompiledSearch(model);
     expect(ended(search, { ...UNLIMITED, states })).toBe("states");
     expect(search.states).toBe(states);
     expect([...search.stored()]).toHaveLength(states);
@@ -80,7 +80,7 @@ describe("limits", () => {
   });
 
   test("as many states as there are is no limit", () => {
-    const search = compiledSearch(model);
+    const search = createCompiledSearch(model);
     expect(ended(search, { ...UNLIMITED, states: 3_921 })).toBe("exhausted");
     expect([search.states, search.generated, search.depth, search.queue]).toEqual([
       3_921, 22_995, 17, 0,
@@ -88,7 +88,7 @@ describe("limits", () => {
   });
 
   test.for([1, 40_000, 100_000, 200_000])("no more than %i bytes are allocated", (bytes) => {
-    const search = compiledSearch(model);
+    const search = createCompiledSearch(model);
     expect(ended(search, { ...UNLIMITED, bytes })).toBe("memory");
     expect(search.states).toBeLessThan(3_921);
     // What there is at first is allocated before anything can be said of it.
@@ -96,7 +96,7 @@ describe("limits", () => {
   });
 
   test("a search goes on where it was stopped", () => {
-    const search = compiledSearch(model);
+    const search = createCompiledSearch(model);
     for (const states of [1, 2, 3, 50, 51, 1_000])
       expect(ended(search, { ...UNLIMITED, states })).toBe("states");
     for (const bytes of [40_000, 100_000, 200_000])

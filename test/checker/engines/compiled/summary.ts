@@ -1,7 +1,7 @@
 // All that a search tells, as data: what the two engines must tell alike.
 
 import type { Pace } from "../../../../checker/engines/compiled/kernel/pace.ts";
-import { compiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
 import { referenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { hashOf } from "../../../../checker/model/semantics/hash-of.ts";
@@ -89,6 +89,6 @@ export const byReference = (model: Model, limits = UNLIMITED) => {
   return summaryOf(model, search, ended(search, limits));
 };
 export const byCompiled = (model: Model, pace: Pace | undefined, limits = UNLIMITED) => {
-  const search = compiledSearch(model, pace);
+  const search = createCompiledSearch(model, pace);
   return summaryOf(model, search, ended(search, limits));
 };

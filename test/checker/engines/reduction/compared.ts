@@ -1,5 +1,5 @@
-import { compiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
-import { reducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 import { ended, PACES, UNLIMITED } from "../compiled/summary.ts";
@@ -8,7 +8,7 @@ import { ended, PACES, UNLIMITED } from "../compiled/summary.ts";
 const kept = (search: Search, states: number) => {
   const limits = { ...UNLIMITED, states };
   let came = ended(search, limits);
-  for (; came === "violated"; came = ended(search, limits)) search.goOn();
+  for (; came === "violated"; came = ended(search, limits)) search.continueAfterViolation();
   if (came !== "exhausted") return came.split(":")[0];
   const { valuesNeverSeen, variablesNeverChanged, mappingsNeverChanged } = search.coverage();
   const never = (counts: Search["cut"]) => Object.keys(counts).filter((name) => counts[name] === 0);
@@ -27,9 +27,9 @@ const kept = (search: Search, states: number) => {
 
 /** Both searches of a model; undefined if there is no proof, or the full search is too large. */
 export const compared = (model: Model, states: number, mostRuns?: number) => {
-  const { search, reduction } = reducedSearch(model, {}, mostRuns);
+  const { search, reduction } = createReducedSearch(model, {}, mostRuns);
   if (reduction().unused !== undefined) return undefined;
-  const whole = compiledSearch(model, PACES["never compared"]);
+  const whole = createCompiledSearch(model, PACES["never compared"]);
   const full = kept(whole, states);
   if (full === "states") return undefined;
   return {

@@ -1,7 +1,7 @@
 // What the reduction saves, and for each of its conditions a spec whose mistake would be missed without it.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import { reducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
+import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
 import type { Loose } from "../../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { jsonLine } from "../../../../checker/report/json-line.ts";
@@ -131,7 +131,7 @@ test("liveness is decided by a full search", async () => {
 
 test("a proof that is cut short is not used, and says what is too broad", () => {
   const model = modelOf(counters({ invariants: { sum: (s: State) => s.a + s.b + s.c < 9 } }));
-  expect(reducedSearch(model, {}, 30).reduction().unused).toBe(
+  expect(createReducedSearch(model, {}, 30).reduction().unused).toBe(
     "the proof needs more than 30 cases, the most for sum",
   );
 });
@@ -222,7 +222,7 @@ test("few cases that each read very much use up the proof's budget, too", () => 
     init: { a: 0, b: 0, c: 0, wide: [] },
     invariants: { few: (s: Loose) => s.a + s.wide.size < 9 },
   };
-  expect(reducedSearch(modelOf(counters(parts)), {}, 100).reduction().unused).toContain(
+  expect(createReducedSearch(modelOf(counters(parts)), {}, 100).reduction().unused).toContain(
     "the most for few",
   );
 });

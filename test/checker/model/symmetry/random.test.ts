@@ -5,15 +5,15 @@ import { decode } from "../../../../checker/engines/compiled/state/encoding/deco
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { layoutOf } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import {
-  canonicaliserOf,
-  thoroughCanonicaliserOf,
+  createCanonicalizer,
+  createGeneralCanonicalizer,
 } from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
 import {
-  type Exchanger,
-  exchangerBy,
+  createPermuter,
+  type Permuter,
 } from "../../../../checker/engines/compiled/symmetry/exchanger.ts";
-import { exchangeBy } from "../../../../checker/engines/compiled/symmetry/exchanges.ts";
-import { placesOf } from "../../../../checker/engines/compiled/symmetry/places.ts";
+import { planPermutation } from "../../../../checker/engines/compiled/symmetry/exchanges.ts";
+import { groupLeaves } from "../../../../checker/engines/compiled/symmetry/places.ts";
 import { SymmetricIds } from "../../../../checker/engines/compiled/symmetry/values.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
@@ -47,17 +47,17 @@ const statesOf = (model: Model): readonly PlainState[] | undefined => {
 const exchanger = ({ variables, symmetric }: Model) => {
   const layout = layoutOf(variables);
   const ids = new SymmetricIds(symmetric);
-  const places = placesOf(layout, ids);
+  const places = groupLeaves(layout, ids);
   const wordsOf = (state: PlainState): Int32Array => {
     const words = new Int32Array(layout.words);
     encode(layout.root, state, words, layout.words, "plain");
     return words;
   };
-  const exchangers = new Map<Permutation, Exchanger>();
+  const exchangers = new Map<Permutation, Permuter>();
   const exchangerOf = (permutation: Permutation) => {
     const made =
       exchangers.get(permutation) ??
-      exchangerBy(exchangeBy(places, ids, ids.imagesBy(permutation)), layout.words);
+      createPermuter(planPermutation(places, ids, ids.toImages(permutation)), layout.words);
     exchangers.set(permutation, made);
     return made;
   };
@@ -93,7 +93,7 @@ const orbitsOf = (model: Model, states: readonly PlainState[]): number => {
 const representativesOf = (
   model: Model,
   states: readonly PlainState[],
-  made: typeof canonicaliserOf,
+  made: typeof createCanonicalizer,
 ): number => {
   const { variables, symmetric } = model;
   const layout = layoutOf(variables);
@@ -123,7 +123,7 @@ test("random specs: as many states as the full graph has orbits, by either engin
       const states = statesOf(model);
       fc.pre(states !== undefined);
       const orbits = orbitsOf(model, states);
-      for (const made of [canonicaliserOf, thoroughCanonicaliserOf])
+      for (const made of [createCanonicalizer, createGeneralCanonicalizer])
         expect(representativesOf(model, states, made)).toBe(orbits);
       const options = { symmetry: true, properties: [] };
       const whole = await check(one, { properties: [] });

@@ -6,8 +6,8 @@ import { decode } from "../../../../checker/engines/compiled/state/encoding/deco
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { layoutOf } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import {
-  canonicaliserOf,
-  thoroughCanonicaliserOf,
+  createCanonicalizer,
+  createGeneralCanonicalizer,
 } from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
@@ -138,7 +138,7 @@ describe("a representative", () => {
             permuted(model.variables, state, permutation),
           );
           const keys = new Set(orbit.map((member) => keyOf(model.variables, member)));
-          for (const canonical of [canonicaliserOf, thoroughCanonicaliserOf].map((made) =>
+          for (const canonical of [createCanonicalizer, createGeneralCanonicalizer].map((made) =>
             made(layout, model.symmetric),
           )) {
             const representatives = orbit.map((member) => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import { compiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
 import { modelOf } from "../../../../checker/model/definition/model-of.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
 import { four } from "../../../../specs/commit/two-phase-commit.instances.ts";
@@ -31,15 +31,15 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const inPieces = (one: Instance<AnySpec>, threads: number) => {
   const model = modelOf(one);
   const begun = () =>
-    compiledSearch(model, undefined, threads > 1 ? new OneThread(model, threads) : undefined);
+    createCompiledSearch(model, undefined, threads > 1 ? new OneThread(model, threads) : undefined);
   let pieces = 0;
   for (;;) {
     const search = begun();
     const kept = new CheckpointFolder(folder, "pieces");
     const checkpoint = kept.read();
     if (checkpoint !== undefined) {
-      expect(search.differenceFrom!(checkpoint)).toBeUndefined();
-      search.goOnFrom!(checkpoint);
+      expect(search.findDifference!(checkpoint)).toBeUndefined();
+      search.restoreCheckpoint!(checkpoint);
     }
     let came = "more";
     const { states } = search;
@@ -66,7 +66,7 @@ describe("a search that goes on from checkpoints tells what one in one piece doe
     // Two threads go the same way, and are slower to set up.
     test.for(isLarge ? [1, 2] : [1])(`${name}, by %i`, (threads) => {
       const model = modelOf(one);
-      const search = compiledSearch(model);
+      const search = createCompiledSearch(model);
       const whole = summaryOf(model, search, ended(search));
       const { pieces, told } = inPieces(one, threads);
       expect(told).toEqual(whole);

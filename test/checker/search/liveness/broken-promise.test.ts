@@ -1,9 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { brokenPromise } from "../../../../checker/search/liveness/broken-promise.ts";
-import type { Fairness, Kind } from "../../../../checker/search/liveness/fairness.ts";
+import { findLasso } from "../../../../checker/search/liveness/broken-promise.ts";
+import type {
+  FairnessConstraints,
+  FairnessKind,
+} from "../../../../checker/search/liveness/fairness.ts";
 import type { Lasso } from "../../../../checker/search/liveness/lasso.ts";
-import type { Promised } from "../../../../checker/search/liveness/question.ts";
+import type { LivenessTable } from "../../../../checker/search/liveness/question.ts";
 import { GraphBuilder, type StateGraph } from "../../../../checker/search/liveness/state-graph.ts";
 import { edgesOf, isBroken } from "./brute-force.ts";
 
@@ -18,10 +21,10 @@ const graphOf = (
 ): StateGraph => {
   const builder = new GraphBuilder(initial);
   for (let state = 0; state < states; state++) {
-    for (const [from, to, label] of steps) if (from === state) builder.step(to, label);
-    builder.end();
+    for (const [from, to, label] of steps) if (from === state) builder.addEdge(to, label);
+    builder.endState();
   }
-  return builder.graph();
+  return builder.build();
 };
 
 const arbitraryCase = fc.integer({ min: 1, max: 5 }).chain((states) => {
@@ -37,7 +40,10 @@ const arbitraryCase = fc.integer({ min: 1, max: 5 }).chain((states) => {
       )
       .map(([initial, steps]) => graphOf(states, initial, steps)),
     fairness: fc.record({
-      kinds: fc.array(fc.constantFrom<Kind[]>("weak", "strong"), { minLength: 2, maxLength: 2 }),
+      kinds: fc.array(fc.constantFrom<FairnessKind[]>("weak", "strong"), {
+        minLength: 2,
+        maxLength: 2,
+      }),
       constraintsOf: fc.array(fc.subarray([0, 1]), { minLength: LABELS, maxLength: LABELS }),
     }),
     promised: fc.record({ kind: fc.constantFrom(...KINDS), raised: bits, met: bits }),
@@ -47,8 +53,8 @@ const arbitraryCase = fc.integer({ min: 1, max: 5 }).chain((states) => {
 /** Whether the lasso is a run of the graph, is fair, and breaks the promise, told by definition. */
 const isWitness = (
   graph: StateGraph,
-  fairness: Fairness,
-  { kind, raised, met }: Promised,
+  fairness: FairnessConstraints,
+  { kind, raised, met }: LivenessTable,
   { stem, cycle }: Lasso,
 ): boolean => {
   const edges = edgesOf(graph);
@@ -92,7 +98,7 @@ describe("against every run of small graphs", () => {
     const seen = { broken: 0, kept: 0 };
     fc.assert(
       fc.property(arbitraryCase, ({ graph, fairness, promised }) => {
-        const lasso = brokenPromise(graph, fairness, promised);
+        const lasso = findLasso(graph, fairness, promised);
         const expected = isBroken(graph, fairness, promised);
         seen[expected ? "broken" : "kept"]++;
         expect(lasso !== undefined).toBe(expected);
@@ -104,8 +110,8 @@ describe("against every run of small graphs", () => {
   });
 });
 
-const NONE: Fairness = { kinds: [], constraintsOf: [[], [], []] };
-const fair = (...kinds: Kind[]): Fairness => ({
+const NONE: FairnessConstraints = { kinds: [], constraintsOf: [[], [], []] };
+const fair = (...kinds: FairnessKind[]): FairnessConstraints => ({
   kinds,
   constraintsOf: [0, 1, 2].map((label) => (label < kinds.length ? [label] : [])),
 });
@@ -115,12 +121,12 @@ const states = (count: number, ...marked: number[]) =>
 describe("traps", () => {
   test("staying for ever is a run, unless fairness forbids it", () => {
     const graph = graphOf(2, [0], [[0, 1, 0]]);
-    const promised: Promised = { kind: "eventually", raised: states(2), met: states(2, 1) };
-    expect(brokenPromise(graph, NONE, promised)).toEqual({
+    const promised: LivenessTable = { kind: "eventually", raised: states(2), met: states(2, 1) };
+    expect(findLasso(graph, NONE, promised)).toEqual({
       stem: [0],
       cycle: { states: [0], labels: [] },
     });
-    expect(brokenPromise(graph, fair("weak"), promised)).toBeUndefined();
+    expect(findLasso(graph, fair("weak"), promised)).toBeUndefined();
   });
 
   test("a cycle back to a state that was known long before is seen", () => {
@@ -134,12 +140,12 @@ describe("traps", () => {
         [2, 3, 1],
       ],
     );
-    const promised: Promised = { kind: "eventually", raised: states(4), met: states(4, 3) };
-    expect(brokenPromise(graph, fair("weak", "weak"), promised)).toEqual({
+    const promised: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 3) };
+    expect(findLasso(graph, fair("weak", "weak"), promised)).toEqual({
       stem: [0],
       cycle: { states: [0, 1, 2], labels: [0, 0, 0] },
     });
-    expect(brokenPromise(graph, fair("weak", "strong"), promised)).toBeUndefined();
+    expect(findLasso(graph, fair("weak", "strong"), promised)).toBeUndefined();
   });
 
   test("two ways into one state, of which one alone has met the promise", () => {
@@ -153,8 +159,8 @@ describe("traps", () => {
         [2, 3, 0],
       ],
     );
-    const promised: Promised = { kind: "eventually", raised: states(4), met: states(4, 1) };
-    expect(brokenPromise(graph, fair("weak"), promised)).toEqual({
+    const promised: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 1) };
+    expect(findLasso(graph, fair("weak"), promised)).toEqual({
       stem: [0, 2, 3],
       cycle: { states: [3], labels: [] },
     });
@@ -170,12 +176,12 @@ describe("traps", () => {
         [0, 2, 0],
       ],
     );
-    const promised: Promised = { kind: "eventually", raised: states(3), met: states(3, 2) };
-    expect(brokenPromise(graph, fair("weak", "weak"), promised)).toEqual({
+    const promised: LivenessTable = { kind: "eventually", raised: states(3), met: states(3, 2) };
+    expect(findLasso(graph, fair("weak", "weak"), promised)).toEqual({
       stem: [0],
       cycle: { states: [0, 1], labels: [1, 1] },
     });
-    expect(brokenPromise(graph, fair("strong", "weak"), promised)).toBeUndefined();
+    expect(findLasso(graph, fair("strong", "weak"), promised)).toBeUndefined();
   });
 
   test("always at last, but not for ever", () => {
@@ -189,10 +195,10 @@ describe("traps", () => {
     );
     const met = states(2, 1);
     expect(
-      brokenPromise(graph, fair("weak"), { kind: "infinitelyOften", raised: states(2), met }),
+      findLasso(graph, fair("weak"), { kind: "infinitelyOften", raised: states(2), met }),
     ).toBeUndefined();
     expect(
-      brokenPromise(graph, fair("weak"), { kind: "eventuallyAlways", raised: states(2), met }),
+      findLasso(graph, fair("weak"), { kind: "eventuallyAlways", raised: states(2), met }),
     ).toEqual({
       stem: [0],
       cycle: { states: [0, 1], labels: [0, 0] },
@@ -204,22 +210,22 @@ describe("traps", () => {
     const way = Array.from({ length: most }, (_, state) => state);
     const builder = new GraphBuilder([0]);
     for (const state of way) {
-      builder.step((state + 1) % most, 0);
-      builder.end();
+      builder.addEdge((state + 1) % most, 0);
+      builder.endState();
     }
-    const promised: Promised = {
+    const promised: LivenessTable = {
       kind: "eventuallyAlways",
       raised: states(most),
       met: new Uint8Array(most).fill(1),
     };
     promised.met[most - 1] = 0;
-    const round = brokenPromise(builder.graph(), fair("weak"), promised)!;
+    const round = findLasso(builder.build(), fair("weak"), promised)!;
     expect([round.stem, round.cycle.states.length]).toEqual([[0], most]);
-    const last: Promised = {
+    const last: LivenessTable = {
       kind: "leadsTo",
       raised: promised.met.map((met) => 1 - met),
       met: states(most),
     };
-    expect(brokenPromise(builder.graph(), NONE, last)?.stem).toEqual(way);
+    expect(findLasso(builder.build(), NONE, last)?.stem).toEqual(way);
   });
 });

@@ -1,6 +1,6 @@
 // Liveness by definition, on graphs so small that everything can be tried.
-import type { Fairness } from "../../../../checker/search/liveness/fairness.ts";
-import type { Promised } from "../../../../checker/search/liveness/question.ts";
+import type { FairnessConstraints } from "../../../../checker/search/liveness/fairness.ts";
+import type { LivenessTable } from "../../../../checker/search/liveness/question.ts";
 import type { StateGraph } from "../../../../checker/search/liveness/state-graph.ts";
 
 interface Edge {
@@ -22,7 +22,11 @@ export const edgesOf = ({ states, offsets, targets, labels }: StateGraph): Edge[
  * Whether some fair run breaks the promise. A run comes at last to visit some states and to take some steps again and again,
  * and no others: every set of steps is tried, and every single state in which a run may stay.
  */
-export const isBroken = (graph: StateGraph, fairness: Fairness, promised: Promised): boolean => {
+export const isBroken = (
+  graph: StateGraph,
+  fairness: FairnessConstraints,
+  promised: LivenessTable,
+): boolean => {
   const edges = edgesOf(graph);
   for (let subset = 1; subset < 1 << edges.length; subset++) {
     const taken = edges.filter((_, i) => subset & (1 << i));
@@ -38,8 +42,8 @@ export const isBroken = (graph: StateGraph, fairness: Fairness, promised: Promis
 const breaks = (
   { initial }: StateGraph,
   edges: readonly Edge[],
-  fairness: Fairness,
-  { kind, raised, met }: Promised,
+  fairness: FairnessConstraints,
+  { kind, raised, met }: LivenessTable,
   states: readonly number[],
   taken: readonly Edge[],
 ): boolean => {
@@ -57,7 +61,7 @@ const breaks = (
 
 const isFair = (
   edges: readonly Edge[],
-  { kinds, constraintsOf }: Fairness,
+  { kinds, constraintsOf }: FairnessConstraints,
   states: readonly number[],
   taken: readonly Edge[],
 ): boolean =>

@@ -2,11 +2,11 @@
 
 import type { SpecStamp } from "../../../../loader/digest/spec-stamp.ts";
 import type { Whereabouts } from "../../../../loader/whereabouts.ts";
-import type { Invitation } from "../crew.ts";
-import type { SentMemory } from "./sent-memory.ts";
+import type { JoinRequest } from "../crew.ts";
+import type { SerializedMemory } from "./sent-memory.ts";
 
 /** What a worker is to build. */
-export interface Task {
+export interface WorkerTask {
   readonly where: Whereabouts;
   readonly properties: readonly string[] | undefined;
   readonly symmetry: boolean | undefined;
@@ -17,7 +17,7 @@ export interface Task {
 }
 
 /** An error's class is lost on its way: whether it is the spec's is said beside it. */
-export interface Told {
+export interface SerializedError {
   readonly message: string;
   readonly isOfSpec: boolean;
 }
@@ -28,12 +28,12 @@ export type FromWorker =
   | { readonly kind: "rehearsed"; readonly numbers: readonly number[] }
   | { readonly kind: "sampled"; readonly names: readonly string[] }
   | { readonly kind: "stuck" }
-  | { readonly kind: "mishap"; readonly state: number; readonly error: Told };
+  | { readonly kind: "mishap"; readonly state: number; readonly error: SerializedError };
 
 export type ToWorker =
   | {
       readonly kind: "join";
-      readonly invitation: Omit<Invitation, "memory">;
-      readonly memory: SentMemory;
+      readonly invitation: Omit<JoinRequest, "memory">;
+      readonly memory: SerializedMemory;
     }
-  | { readonly kind: "memory"; readonly memory: SentMemory };
+  | { readonly kind: "memory"; readonly memory: SerializedMemory };

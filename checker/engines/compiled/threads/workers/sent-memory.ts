@@ -2,30 +2,30 @@
 // cut short, without an error. Its buffer arrives whole.
 import type { Memory } from "../../kernel/window-kernel.ts";
 
-interface Span {
+interface BufferSpan {
   readonly buffer: ArrayBufferLike;
   readonly byteOffset: number;
   readonly length: number;
 }
 
-export type SentMemory = Readonly<Record<keyof Memory, Span>>;
+export type SerializedMemory = Readonly<Record<keyof Memory, BufferSpan>>;
 
-const spanOf = ({ buffer, byteOffset, length }: Int32Array): Span => ({
+const toSpan = ({ buffer, byteOffset, length }: Int32Array): BufferSpan => ({
   buffer,
   byteOffset,
   length,
 });
-const integersIn = ({ buffer, byteOffset, length }: Span): Int32Array =>
+const fromSpan = ({ buffer, byteOffset, length }: BufferSpan): Int32Array =>
   new Int32Array(buffer, byteOffset, length);
 
-export const toSend = ({ arena, parents, table }: Memory): SentMemory => ({
-  arena: spanOf(arena),
-  parents: spanOf(parents),
-  table: spanOf(table),
+export const serializeMemory = ({ arena, parents, table }: Memory): SerializedMemory => ({
+  arena: toSpan(arena),
+  parents: toSpan(parents),
+  table: toSpan(table),
 });
 
-export const received = ({ arena, parents, table }: SentMemory): Memory => ({
-  arena: integersIn(arena),
-  parents: integersIn(parents),
-  table: integersIn(table),
+export const deserializeMemory = ({ arena, parents, table }: SerializedMemory): Memory => ({
+  arena: fromSpan(arena),
+  parents: fromSpan(parents),
+  table: fromSpan(table),
 });

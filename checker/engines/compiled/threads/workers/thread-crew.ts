@@ -8,63 +8,63 @@ import {
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { needsLoader } from "../../../../loader/import-module.ts";
 import { startWorker } from "../../../../loader/start-worker.ts";
-import { PATIENCE } from "../../../../search/patience.ts";
+import { WATCHDOG_MS } from "../../../../search/patience.ts";
 import type { Memory } from "../../kernel/window-kernel.ts";
-import { AT, type Board, type Duty } from "../board.ts";
+import { CONTROL, type ControlBlock, type Phase } from "../board.ts";
 import {
-  type Built,
-  CREW_PACE,
-  type Crew,
-  CrewLost,
-  type CrewPace,
-  CrewStuck,
-  type Invitation,
-  type Mishap,
+  type BuildResult,
+  DEFAULT_POOL_TUNING,
+  type ExpansionError,
+  type JoinRequest,
+  type PoolTuning,
+  WorkerLost,
+  type WorkerPool,
+  WorkerStuck,
 } from "../crew.ts";
-import { areThrough, give } from "../signals.ts";
-import type { FromWorker, Task, ToWorker } from "./messages.ts";
-import { toSend } from "./sent-memory.ts";
+import { announcePhase, waitForWorkers } from "../signals.ts";
+import type { FromWorker, ToWorker, WorkerTask } from "./messages.ts";
+import { serializeMemory } from "./sent-memory.ts";
 
-interface Member {
+interface WorkerHandle {
   readonly worker: Worker;
   readonly port: MessagePort;
-  built?: Built;
+  built?: BuildResult;
   numbers?: readonly number[];
 }
 
-export class ThreadCrew implements Crew {
-  readonly others: number;
-  readonly pace: CrewPace;
-  readonly #task: Omit<Task, "thread">;
-  readonly #givenPace: CrewPace;
-  #members: readonly Member[] = [];
-  #board: Board | undefined;
-  readonly #mishaps: Mishap[] = [];
+export class ThreadPool implements WorkerPool {
+  readonly workerCount: number;
+  readonly tuning: PoolTuning;
+  readonly #task: Omit<WorkerTask, "thread">;
+  readonly #givenPace: PoolTuning;
+  #members: readonly WorkerHandle[] = [];
+  #board: ControlBlock | undefined;
+  readonly #mishaps: ExpansionError[] = [];
   readonly #sampled = new Set<string>();
-  #lost: CrewLost | CrewStuck | undefined;
+  #lost: WorkerLost | WorkerStuck | undefined;
   #isEnding = false;
 
   constructor(
     others: number,
-    task: Omit<Task, "thread" | "patience">,
-    pace = CREW_PACE,
-    patience = PATIENCE,
+    task: Omit<WorkerTask, "thread" | "patience">,
+    pace = DEFAULT_POOL_TUNING,
+    patience = WATCHDOG_MS,
   ) {
-    this.others = others;
+    this.workerCount = others;
     this.#givenPace = pace;
     this.#task = { ...task, patience };
-    this.pace = needsLoader(task.where.module)
-      ? { ...pace, cost: pace.cost + pace.costOfLoader }
+    this.tuning = needsLoader(task.where.module)
+      ? { ...pace, startCostMs: pace.startCostMs + pace.loaderCostMs }
       : pace;
   }
 
   start(): void {
-    this.#members = Array.from({ length: this.others }, (_, i) => this.#member(i + 1));
+    this.#members = Array.from({ length: this.workerCount }, (_, i) => this.#member(i + 1));
   }
 
-  #member(thread: number): Member {
+  #member(thread: number): WorkerHandle {
     const { port1, port2 } = new MessageChannel();
-    const task: Task = { ...this.#task, thread };
+    const task: WorkerTask = { ...this.#task, thread };
     const worker = startWorker(new URL("./worker.ts", import.meta.url), {
       workerData: { task, port: port2 },
       transferList: [port2],
@@ -78,7 +78,7 @@ export class ThreadCrew implements Crew {
 
   #lose(how: string): void {
     if (!this.#isEnding)
-      this.#lost ??= new CrewLost(
+      this.#lost ??= new WorkerLost(
         `a worker ${how}. Nothing is decided; search again, or with one worker.`,
       );
   }
@@ -95,12 +95,12 @@ export class ThreadCrew implements Crew {
     }
   }
 
-  #heard(member: Member, said: FromWorker): void {
+  #heard(member: WorkerHandle, said: FromWorker): void {
     if (said.kind === "built") member.built = { fingerprint: said.fingerprint };
     else if (said.kind === "unbuilt") member.built = { failed: said.message };
     else if (said.kind === "rehearsed") member.numbers = said.numbers;
     else if (said.kind === "sampled") for (const name of said.names) this.#sampled.add(name);
-    else if (said.kind === "stuck") this.#lost = new CrewStuck("a worker has not come back");
+    else if (said.kind === "stuck") this.#lost = new WorkerStuck("a worker has not come back");
     else {
       const { message, isOfSpec } = said.error;
       this.#mishaps.push({
@@ -114,46 +114,46 @@ export class ThreadCrew implements Crew {
     for (const { port } of this.#members) port.postMessage(message);
   }
 
-  built(): readonly Built[] | undefined {
+  pollBuilds(): readonly BuildResult[] | undefined {
     this.#hear();
     const built = this.#members.map((member) => member.built);
-    const failed = built.filter((one) => one !== undefined && "failed" in one) as Built[];
+    const failed = built.filter((one) => one !== undefined && "failed" in one) as BuildResult[];
     if (failed.length > 0) return failed;
     this.#mustBeThere();
     return built.every((one) => one !== undefined) ? built : undefined;
   }
 
-  join({ memory, ...invitation }: Invitation): void {
-    this.#board = invitation.board;
-    this.#say({ kind: "join", invitation, memory: toSend(memory) });
+  join({ memory, ...invitation }: JoinRequest): void {
+    this.#board = invitation.block;
+    this.#say({ kind: "join", invitation, memory: serializeMemory(memory) });
   }
 
-  rehearsed(): readonly (readonly number[])[] | undefined {
+  pollProbes(): readonly (readonly number[])[] | undefined {
     this.#mustBeThere();
     this.#hear();
     const numbers = this.#members.map((member) => member.numbers);
     return numbers.every((one) => one !== undefined) ? numbers : undefined;
   }
 
-  renew(memory: Memory): void {
-    this.#say({ kind: "memory", memory: toSend(memory) });
-    this.#board!.control[AT.memory]++;
+  sendMemory(memory: Memory): void {
+    this.#say({ kind: "memory", memory: serializeMemory(memory) });
+    this.#board!.control[CONTROL.memory]++;
   }
 
-  give(duty: Duty): void {
+  startPhase(duty: Phase): void {
     this.#mustBeThere();
-    give(this.#board!, duty);
+    announcePhase(this.#board!, duty);
   }
 
-  areThrough(until: number): boolean {
+  waitForPhase(until: number): boolean {
     this.#mustBeThere();
-    if (areThrough(this.#board!, until)) return true;
+    if (waitForWorkers(this.#board!, until)) return true;
     this.#hear();
     this.#mustBeThere();
     return false;
   }
 
-  mishaps(): readonly Mishap[] {
+  takeErrors(): readonly ExpansionError[] {
     this.#hear();
     return this.#mishaps.splice(0);
   }
@@ -167,8 +167,8 @@ export class ThreadCrew implements Crew {
     if (this.#lost) throw this.#lost;
   }
 
-  again(): ThreadCrew {
-    return new ThreadCrew(this.others, this.#task, this.#givenPace, this.#task.patience);
+  createReplacement(): ThreadPool {
+    return new ThreadPool(this.workerCount, this.#task, this.#givenPace, this.#task.patience);
   }
 
   async end(): Promise<void> {

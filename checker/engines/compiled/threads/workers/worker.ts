@@ -4,74 +4,80 @@ import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { compareWithStamp } from "../../../../loader/digest/spec-stamp.ts";
 import { instanceAt } from "../../../../loader/whereabouts.ts";
 import { modelOf } from "../../../../model/definition/model-of.ts";
-import { NeverCameBack, patiently, Suspended } from "../../../../search/patience.ts";
+import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/patience.ts";
 import { PACE } from "../../kernel/pace.ts";
 import type { Memory } from "../../kernel/window-kernel.ts";
-import type { Invitation, Mishap } from "../crew.ts";
-import { Member, serve } from "../serve.ts";
-import type { FromWorker, Task, Told, ToWorker } from "./messages.ts";
-import { received } from "./sent-memory.ts";
+import type { ExpansionError, JoinRequest } from "../crew.ts";
+import { runWorkerLoop, SearchWorker } from "../serve.ts";
+import type { FromWorker, SerializedError, ToWorker, WorkerTask } from "./messages.ts";
+import { deserializeMemory } from "./sent-memory.ts";
 
-const { task, port } = workerData as { readonly task: Task; readonly port: MessagePort };
-const say = (message: FromWorker) => port.postMessage(message);
-const textOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
+const { task, port } = workerData as { readonly task: WorkerTask; readonly port: MessagePort };
+const send = (message: FromWorker) => port.postMessage(message);
+const getMessage = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
-const build = async ({ where, properties, symmetry, stamp }: Task): Promise<Member | undefined> => {
+const build = async ({
+  where,
+  properties,
+  symmetry,
+  stamp,
+}: WorkerTask): Promise<SearchWorker | undefined> => {
   try {
     const model = modelOf(await instanceAt(where), properties, symmetry);
     const difference = compareWithStamp(model, stamp);
     if (difference !== undefined)
       throw new Error(`a worker imported the spec again, and ${difference}`);
-    return new Member(model, PACE);
+    return new SearchWorker(model, PACE);
   } catch (error) {
-    say({ kind: "unbuilt", message: textOf(error) });
+    send({ kind: "unbuilt", message: getMessage(error) });
     return undefined;
   }
 };
 
 /** What was sent before a duty was given out is there, or on its way. */
-const nextMemory = (): Memory => {
+const waitForMemory = (): Memory => {
   for (;;) {
     const heard = receiveMessageOnPort(port)?.message as ToWorker | undefined;
-    if (heard?.kind === "memory") return received(heard.memory);
+    if (heard?.kind === "memory") return deserializeMemory(heard.memory);
   }
 };
 
-const told = (error: unknown): Told => ({
-  message: textOf(error),
+const serializeError = (error: unknown): SerializedError => ({
+  message: getMessage(error),
   isOfSpec: error instanceof SpecError,
 });
-const tell = ({ state, error }: Mishap) => say({ kind: "mishap", state, error: told(error) });
+const sendError = ({ state, error }: ExpansionError) =>
+  send({ kind: "mishap", state, error: serializeError(error) });
 
-const takePart = (member: Member, invitation: Invitation): void => {
+const joinSearch = (member: SearchWorker, invitation: JoinRequest): void => {
   try {
-    say({
+    send({
       kind: "rehearsed",
-      numbers: patiently(() => member.join(invitation, task.thread), task.patience),
+      numbers: runWithWatchdog(() => member.join(invitation, task.thread), task.patience),
     });
-    const tellSampled = (names: readonly string[]) => say({ kind: "sampled", names });
-    serve(member, invitation, {
-      memory: nextMemory,
-      tell,
-      tellSampled,
-      patiently: (duties) => patiently(duties, task.patience),
-      shift: task.patience / 100,
+    const tellSampled = (names: readonly string[]) => send({ kind: "sampled", names });
+    runWorkerLoop(member, invitation, {
+      receiveMemory: waitForMemory,
+      sendError,
+      sendSampled: tellSampled,
+      withWatchdog: (duties) => runWithWatchdog(duties, task.patience),
+      sliceMs: task.patience / 100,
     });
   } catch (error) {
-    if (!(error instanceof NeverCameBack || error instanceof Suspended)) throw error;
-    say({ kind: "stuck" });
+    if (!(error instanceof WatchdogTimeout || error instanceof Suspended)) throw error;
+    send({ kind: "stuck" });
   }
 };
 
 // The module may await a check of its own, which comes to no end in a worker: this thread is to stay all the same.
-const staying = setInterval(() => {}, 2 ** 30);
+const keepAlive = setInterval(() => {}, 2 ** 30);
 const member = await build(task);
-clearInterval(staying);
+clearInterval(keepAlive);
 if (member !== undefined) {
   port.once("message", (heard: ToWorker) => {
     if (heard.kind === "join")
-      takePart(member, { ...heard.invitation, memory: received(heard.memory) });
+      joinSearch(member, { ...heard.invitation, memory: deserializeMemory(heard.memory) });
     port.close();
   });
-  say({ kind: "built", fingerprint: member.fingerprint });
+  send({ kind: "built", fingerprint: member.fingerprint });
 }

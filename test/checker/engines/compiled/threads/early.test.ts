@@ -1,7 +1,7 @@
 // Chunks that the first thread stores while a window is surveyed: the states and their order are those of a search alone.
 import { describe, expect, test } from "vitest";
 import { PACE, type Pace } from "../../../../../checker/engines/compiled/kernel/pace.ts";
-import { compiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
@@ -56,7 +56,7 @@ const WINDOWS = {
 const TRUSTING = { ...PACE, comparedSteps: 0, comparedStates: 50 };
 
 const searched = (model: Model, pace: Pace, crew?: OneThread, limits = UNLIMITED) => {
-  const search = compiledSearch(model, pace, crew);
+  const search = createCompiledSearch(model, pace, crew);
   return {
     ...summaryOf(model, search, ended(search, limits, 0)),
     order: [...search.stored()].map(textOf),

@@ -1,8 +1,8 @@
 // Where windows meet limits, and what goes wrong in them: told as a search alone tells it.
 import { describe, expect, test } from "vitest";
-import { compiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
-import type { CrewPace } from "../../../../../checker/engines/compiled/threads/crew.ts";
+import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/crew.ts";
 import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
 import { ended, PACES, summaryOf, UNLIMITED } from "../summary.ts";
@@ -46,7 +46,7 @@ const grid = (constants: Grid) => {
 const textOf = (counts: readonly number[]) => counts.join("");
 
 type Limits = typeof UNLIMITED;
-type Way = readonly [how: keyof typeof PACES, pace: Partial<CrewPace>];
+type Way = readonly [how: keyof typeof PACES, pace: Partial<PoolTuning>];
 
 const searched = (
   model: ReturnType<typeof modelOf>,
@@ -59,7 +59,7 @@ const searched = (
     threads > 1
       ? new OneThread(model, threads, { ...AT_ONCE, ...pace }, PACES[how], share)
       : undefined;
-  const search = compiledSearch(model, PACES[how], crew);
+  const search = createCompiledSearch(model, PACES[how], crew);
   const came = ended(search, limits, 0);
   const found = search.findings.map(({ property, depth, run }) => [property, depth, run().at(-1)]);
   return { search, told: { ...summaryOf(model, search, came), found } };
@@ -80,10 +80,7 @@ const agree = (constants: Grid, way: Way, limits = UNLIMITED) => {
 
 describe("a limit on states beyond what the arena has room for, within one window", () => {
   const seven = { counters: 7, most: 4 };
-  const way: Way = [
-    "as it is",
-    { statesPerChunk: 16, firstWindow: 4_096, mostCandidates: 100_000 },
-  ];
+  const way: Way = ["as it is", { statesPerChunk: 16, firstWindow: 4_096, maxCandidates: 100_000 }];
   const limits = { ...UNLIMITED, states: 1_300 };
 
   test("the states are the same, and those stored last are asked about", () => {
@@ -127,10 +124,7 @@ describe("windows in which far more is new than was stored before", () => {
     },
     terminal: () => true,
   });
-  const way: Way = [
-    "as it is",
-    { statesPerChunk: 64, firstWindow: 4_096, mostCandidates: 300_000 },
-  ];
+  const way: Way = ["as it is", { statesPerChunk: 64, firstWindow: 4_096, maxCandidates: 300_000 }];
   const model = modelOf(instance(() => fan, {}));
 
   test("find an index that becomes too full on the way, and are dealt with all the same", () => {
@@ -195,7 +189,7 @@ describe("an index that becomes larger while threads search, and of which each f
       [2, 0.7],
     ]) {
       const crew = new OneThread(model, threads, pace, undefined, share);
-      const search = compiledSearch(model, undefined, crew);
+      const search = createCompiledSearch(model, undefined, crew);
       expect(ended(search, UNLIMITED, 0)).toBe("exhausted");
       const taken = crew.table.filter((value, i) => i % slot === slot - 1 && value !== 0).length;
       expect([search.states, taken]).toEqual([5 ** 7, 5 ** 7]);
@@ -268,7 +262,7 @@ describe("a thread that takes other steps, found out by a state that is the last
         AT_ONCE,
         pace,
       );
-      const search = compiledSearch(
+      const search = createCompiledSearch(
         modelOf(instance(() => rows({ most, odd: -1 }), {})),
         pace,
         crew,

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import { Lately } from "../../../../../checker/engines/compiled/threads/lately.ts";
+import { ThroughputMeter } from "../../../../../checker/engines/compiled/threads/lately.ts";
 
 type Slice = readonly [milliseconds: number, warmUp: number, expanded: number];
 
 /** What is noted of each slice, and what is said after it. */
 const said = (slices: readonly Slice[]) => {
-  const lately = new Lately();
+  const lately = new ThroughputMeter();
   return slices.map((slice) => {
-    lately.note(...slice);
-    return [lately.spent, lately.fast, lately.rate];
+    lately.record(...slice);
+    return [lately.elapsedMs, lately.fast, lately.rate];
   });
 };
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Outlook } from "../../../../../checker/engines/compiled/threads/outlook.ts";
+import { QueueForecast } from "../../../../../checker/engines/compiled/threads/outlook.ts";
 
 type Moment = readonly [expanded: number, waiting: number, toCome: number];
 
@@ -32,10 +32,10 @@ test.each<readonly [string, readonly Moment[]]>([
     ],
   ],
 ])("%s", (_, moments) => {
-  const outlook = new Outlook();
+  const outlook = new QueueForecast();
   const told = moments.map(([expanded, waiting]) => {
-    outlook.note(expanded, waiting);
-    return [expanded, waiting, outlook.toCome];
+    outlook.record(expanded, waiting);
+    return [expanded, waiting, outlook.remaining];
   });
   expect(told).toEqual(moments);
 });

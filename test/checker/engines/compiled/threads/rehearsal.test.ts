@@ -1,8 +1,8 @@
 // A thread that practises: for how long, on which states, and what becomes of errors.
 import { afterEach, expect, test, vi } from "vitest";
 import type { Stepper } from "../../../../../checker/engines/compiled/search/stepper.ts";
-import { practise } from "../../../../../checker/engines/compiled/threads/rehearsal.ts";
-import { Watch } from "../../../../../checker/engines/compiled/threads/watch.ts";
+import { warmUpStepper } from "../../../../../checker/engines/compiled/threads/rehearsal.ts";
+import { EventMonitor } from "../../../../../checker/engines/compiled/threads/watch.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -33,13 +33,13 @@ test.each([
   ["not at all", { warmUp: 0 }, 10_000, 0, 0, 0],
 ])("%s", (_, given, states, least, most, expected) => {
   const { stepper, rehearsed } = stepping(given);
-  practise(stepper, new Watch(), states, { least, most });
+  warmUpStepper(stepper, new EventMonitor(), states, { minMs: least, maxMs: most });
   expect(rehearsed).toHaveLength(expected);
 });
 
 test("the states are spread over all, however few they are", () => {
   const { stepper, rehearsed } = stepping({ warmUp: 0 });
-  practise(stepper, new Watch(), 64_000, { least: 64, most: 64 });
+  warmUpStepper(stepper, new EventMonitor(), 64_000, { minMs: 64, maxMs: 64 });
   const inTenths = Array.from(
     { length: 10 },
     (_, tenth) => rehearsed.filter((state) => Math.floor(state / 6_400) === tenth).length,
@@ -51,7 +51,7 @@ test("the states are spread over all, however few they are", () => {
 
 test("what goes wrong is kept, with the state: the search had expanded it without an error", () => {
   const { stepper } = stepping({ failsAt: 0 });
-  const watch = new Watch();
-  practise(stepper, watch, 10_000, { least: 64, most: 64 });
-  expect(watch.mishaps).toEqual([{ state: 0, error: new Error("another value") }]);
+  const watch = new EventMonitor();
+  warmUpStepper(stepper, watch, 10_000, { minMs: 64, maxMs: 64 });
+  expect(watch.errors).toEqual([{ state: 0, error: new Error("another value") }]);
 });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Ring } from "../../../../../checker/engines/compiled/threads/ring.ts";
+import { CandidateRing } from "../../../../../checker/engines/compiled/threads/ring.ts";
 
 const [START, SIZE] = [40, 40];
 
@@ -11,13 +11,13 @@ test("what is free is in the ring, is held by no chunk that waits, and is at lea
   });
   fc.assert(
     fc.property(chunks, (all) => {
-      const ring = new Ring(START, SIZE);
+      const ring = new CandidateRing(START, SIZE);
       const held: (readonly [number, number])[] = [];
       let stored = 0;
       for (const [chunk, next] of all.entries()) {
         stored = Math.min(chunk, stored + next.stored);
         const waiting = held.slice(stored).filter(([from, to]) => to > from);
-        const [begin, end] = ring.free(stored);
+        const [begin, end] = ring.findFreeRange(stored);
         expect([begin >= START, end <= START + SIZE]).toEqual([true, true]);
         expect(waiting.filter(([from, to]) => from < end && begin < to)).toEqual([]);
         const hasWrapped = waiting.length > 0 && waiting.at(-1)![1] <= waiting[0][0];

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { Stride } from "../../../../../checker/engines/compiled/threads/stride.ts";
+import { BatchSizer } from "../../../../../checker/engines/compiled/threads/stride.ts";
 
 /** The lengths of runs in which a chunk takes so many milliseconds. */
 const runsAt = (...speeds: number[]) => {
-  const stride = new Stride();
+  const stride = new BatchSizer();
   return speeds.map((milliseconds) => {
     const chunks = stride.next();
-    for (let i = 0; i < chunks; i++) stride.note(milliseconds);
+    for (let i = 0; i < chunks; i++) stride.record(milliseconds);
     return chunks;
   });
 };
@@ -26,7 +26,7 @@ test("a thread that has become slow takes few at once", () => {
 });
 
 test("the length stays while nothing is surveyed", () => {
-  const stride = new Stride();
-  stride.note(1);
+  const stride = new BatchSizer();
+  stride.record(1);
   expect([stride.next(), stride.next()]).toEqual([2, 2]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { compiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../specs/language/index.ts";
@@ -16,10 +16,10 @@ test.for([
   ([longQueue, threads]) => {
     const crew = new OneThread(model, 2, {
       ...AT_ONCE,
-      fromMilliseconds: Number.POSITIVE_INFINITY,
+      minSteadyMs: Number.POSITIVE_INFINITY,
       longQueue,
     });
-    const search = compiledSearch(model, undefined, crew);
+    const search = createCompiledSearch(model, undefined, crew);
     expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual([
       "exhausted",
       288,
@@ -41,7 +41,7 @@ test.for([
       growingQueue,
       growingMilliseconds,
     };
-    const search = compiledSearch(model, undefined, new OneThread(model, 2, pace));
+    const search = createCompiledSearch(model, undefined, new OneThread(model, 2, pace));
     expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual([
       "exhausted",
       288,

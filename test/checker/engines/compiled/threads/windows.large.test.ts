@@ -1,8 +1,8 @@
 // A search in windows tells what a search alone tells, down to each run: whatever happens in them, and in however many parts.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { compiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
-import type { CrewPace } from "../../../../../checker/engines/compiled/threads/crew.ts";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
+import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/crew.ts";
 import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../../specs/language/index.ts";
@@ -25,10 +25,10 @@ const modules = await Promise.all(catalogue.map(({ load }) => load()));
 const instances = modules.flatMap((exported) => Object.values(exported).filter(isInstance));
 
 /** How windows fall: as a rule; a state to a chunk; in one chunk that has no room for more than a few candidates; stored early. */
-const WAYS: readonly (readonly [threads: number, pace: CrewPace, share?: number])[] = [
+const WAYS: readonly (readonly [threads: number, pace: PoolTuning, share?: number])[] = [
   [2, AT_ONCE],
   [3, { ...AT_ONCE, statesPerChunk: 1 }],
-  [4, { ...AT_ONCE, statesPerChunk: 40, firstWindow: 40, mostCandidates: 9 }],
+  [4, { ...AT_ONCE, statesPerChunk: 40, firstWindow: 40, maxCandidates: 9 }],
   [2, { ...AT_ONCE, statesPerChunk: 2 }, 0.6],
 ];
 
@@ -41,7 +41,7 @@ const together = (
   how?: keyof typeof PACES,
 ) => {
   const ofSearch = PACES[how ?? "as it is"];
-  const search = compiledSearch(
+  const search = createCompiledSearch(
     model,
     ofSearch,
     new OneThread(model, threads, pace, ofSearch, share),
@@ -119,7 +119,7 @@ describe("limits", () => {
   });
   test.for([300_000, 400_000, 600_000, 2_000_000])("%i bytes: none more is allocated", (bytes) => {
     const model = modelOf(two);
-    const search = compiledSearch(model, undefined, new OneThread(model, 2));
+    const search = createCompiledSearch(model, undefined, new OneThread(model, 2));
     const came = ended(search, { ...UNLIMITED, bytes }, 0);
     if (came === "memory") expect(search.states).toBeLessThan(1_568);
     else expect([came, search.states]).toEqual(["exhausted", 1_568]);

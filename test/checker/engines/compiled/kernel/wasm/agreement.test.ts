@@ -5,7 +5,7 @@ import type { Pace } from "../../../../../../checker/engines/compiled/kernel/pac
 import { Memo } from "../../../../../../checker/engines/compiled/kernel/wasm/memo.ts";
 import { ANSWER, ROWS } from "../../../../../../checker/engines/compiled/kernel/wasm/plan.ts";
 import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/wasm/step-records.ts";
-import { compiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { hashOfWords } from "../../../../../../checker/engines/compiled/state/encoding/hash-of-words.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
@@ -95,7 +95,7 @@ describe.for(Object.entries(GRIDS))("%s", ([, model]) => {
     [1, "batched by trees"],
   ] as const)("comes out as by the reference engine, with %i threads, %s", ([threads, how]) => {
     const crew = threads > 1 ? new OneThread(model, threads, AT_ONCE, BATCHED[how]) : undefined;
-    const search = compiledSearch(model, BATCHED[how], crew);
+    const search = createCompiledSearch(model, BATCHED[how], crew);
     expect(summaryOf(model, search, ended(search, UNLIMITED, 0))).toEqual(byReference(model));
     if (threads === 1) expect(search.batched!()).toBeGreaterThan(50);
   });
@@ -113,7 +113,7 @@ test.for(networks.map((one) => [one.target, one] as const))(
 
 test("a search notices when WebAssembly leaves out a step", () => {
   vi.spyOn(StepRecords.prototype, "prepend").mockImplementation((_placed, _leaf, rest) => rest);
-  expect(ended(compiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(
+  expect(ended(createCompiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(
     /mistake of the checker/,
   );
 });
@@ -122,7 +122,10 @@ test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table
   const keep = vi.spyOn(Memo.prototype, "keep");
   const top = 150;
   ended(
-    compiledSearch(grid({ [kind]: { low: (s: Point) => s.x <= top } }, {}, top), BATCHED.batched),
+    createCompiledSearch(
+      grid({ [kind]: { low: (s: Point) => s.x <= top } }, {}, top),
+      BATCHED.batched,
+    ),
   );
   const memos = keep.mock.contexts.filter((_, call) => keep.mock.calls[call][1] === ANSWER.holds);
   const most = Math.max(...memos.map((memo) => memos.filter((other) => other === memo).length));
@@ -132,7 +135,7 @@ test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table
 });
 
 const searched = (model: Model, pace: Pace, limits = UNLIMITED) => {
-  const search = compiledSearch(model, pace);
+  const search = createCompiledSearch(model, pace);
   const came = ended(search, limits);
   const { states, generated, cut, taken } = search;
   const rows = search.checkpoint!()?.rows(0, states) ?? new Int32Array();
@@ -202,7 +205,7 @@ describe("rows", () => {
       const keep = vi.spyOn(Memo.prototype, "keep").mockClear();
       const model = grid({ steps: { grows: (s: Point, t: Point) => t.x >= s.x } }, {}, 40);
       keep.mockImplementation(() => {});
-      ended(compiledSearch(model, pace));
+      ended(createCompiledSearch(model, pace));
       const calls = keep.mock.calls.filter(([, answer]) => answer === ANSWER.holds).length;
       keep.mockRestore();
       return calls;
@@ -222,7 +225,7 @@ test("WebAssembly begins once enough states are stored, though fewer are expande
   const model = grid({}, {}, 100);
   const pace = { ...UNCOMPARED, batchedFrom: 1_030 };
   const limits = { ...UNLIMITED, states: 1_065 };
-  const search = compiledSearch(model, pace);
+  const search = createCompiledSearch(model, pace);
   const came = ended(search, limits);
   expect(search.states - search.queue).toBeLessThan(1_030);
   expect(search.batched!()).toBeGreaterThan(0);
@@ -230,7 +233,7 @@ test("WebAssembly begins once enough states are stored, though fewer are expande
 });
 
 test("WebAssembly goes on at once after a table has grown", () => {
-  const search = compiledSearch(
+  const search = createCompiledSearch(
     modelOf(instance(twoPhaseCommit, { resourceManagers: 6 }), ["consistent"]),
     BATCHED.batched,
   );

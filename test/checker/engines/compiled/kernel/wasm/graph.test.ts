@@ -1,7 +1,7 @@
 // The graph that liveness is decided on is the same, step for step, whether WebAssembly or the reference engine makes it.
 import { describe, expect, test, vi } from "vitest";
 import { Expander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
-import { compiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { referenceSearch } from "../../../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
@@ -15,15 +15,16 @@ import { AT_ONCE, OneThread } from "../../threads/one-thread.ts";
 
 /** A step is labelled with its whole text, so none can be taken for another. */
 const graphBy = (model: Model, search: Search, atPause = () => {}) => {
-  while (ended(search, UNLIMITED, 0) === "violated" && search.queue > 0) search.goOn();
+  while (ended(search, UNLIMITED, 0) === "violated" && search.queue > 0)
+    search.continueAfterViolation();
   const batched = search.batched?.() ?? 0;
   const texts: string[] = [];
-  const building = search.graph(
+  const building = search.buildGraph(
     (action, args) => texts.push(stepText(model, model.actions[action], args)) - 1,
   );
   let step = building.next();
   for (; !step.done; step = building.next()) atPause();
-  const { initial, offsets, targets, labels } = step.value.graph();
+  const { initial, offsets, targets, labels } = step.value.build();
   return {
     graph: {
       initial,
@@ -74,9 +75,13 @@ describe.for(Object.entries(WALKS))("%s", ([, model]) => {
   test("by one thread, by two, and from compressed states", () => {
     const expected = graphBy(model, referenceSearch(model)).graph;
     for (const search of [
-      compiledSearch(model, BATCHED.batched),
-      compiledSearch(model, { ...BATCHED.batched, isCompressed: true }),
-      compiledSearch(model, BATCHED.batched, new OneThread(model, 2, AT_ONCE, BATCHED.batched)),
+      createCompiledSearch(model, BATCHED.batched),
+      createCompiledSearch(model, { ...BATCHED.batched, isCompressed: true }),
+      createCompiledSearch(
+        model,
+        BATCHED.batched,
+        new OneThread(model, 2, AT_ONCE, BATCHED.batched),
+      ),
     ]) {
       const { graph, shareBatched } = graphBy(model, search);
       expect(graph).toEqual(expected);
@@ -105,7 +110,7 @@ test("steps keep their labels when the memos are made anew, and give them other 
   );
   const again = vi.spyOn(Expander.prototype, "expandAgain");
   const regroup = () => (again.mock.contexts[0] as Expander).regroup();
-  const { graph } = graphBy(model, compiledSearch(model, BATCHED.batched), regroup);
+  const { graph } = graphBy(model, createCompiledSearch(model, BATCHED.batched), regroup);
   expect(graph).toEqual(graphBy(model, referenceSearch(model)).graph);
 });
 
@@ -115,7 +120,7 @@ const live = (await catalogued(isLarge ? 20_000 : 120))
   .filter(({ liveness }) => liveness.length > 0);
 
 test.for(live.map((model) => [model.target, model] as const))("%s", ([, model]) => {
-  expect(graphBy(model, compiledSearch(model, BATCHED.batched)).graph).toEqual(
+  expect(graphBy(model, createCompiledSearch(model, BATCHED.batched)).graph).toEqual(
     graphBy(model, referenceSearch(model)).graph,
   );
 });

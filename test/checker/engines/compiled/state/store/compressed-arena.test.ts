@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
-import { compiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import {
   packed,
   unpack,
@@ -37,7 +37,7 @@ const five = instance(twoPhaseCommit, { resourceManagers: 5 });
 
 test("a compressed search stores the same states with the same parents, in less memory", () => {
   const [plain, compressed] = [false, true].map((isCompressed) => {
-    const search = compiledSearch(modelOf(five), { ...UNCOMPARED, isCompressed });
+    const search = createCompiledSearch(modelOf(five), { ...UNCOMPARED, isCompressed });
     const came = ended(search);
     return {
       bytes: search.bytes,

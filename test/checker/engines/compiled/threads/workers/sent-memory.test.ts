@@ -5,8 +5,8 @@ import {
   sharedIntegers,
 } from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
 import {
-  received,
-  toSend,
+  deserializeMemory,
+  serializeMemory,
 } from "../../../../../../checker/engines/compiled/threads/workers/sent-memory.ts";
 
 // Pages that are not written take no memory.
@@ -17,8 +17,8 @@ test("arrays of 4 GiB and more arrive whole, and are shared", () => {
     table: growingIntegers(2 ** 30),
   };
   const { port1, port2 } = new MessageChannel();
-  port1.postMessage(toSend(memory));
-  const arrived = received(receiveMessageOnPort(port2)!.message);
+  port1.postMessage(serializeMemory(memory));
+  const arrived = deserializeMemory(receiveMessageOnPort(port2)!.message);
   port1.close();
   for (const name of ["arena", "parents", "table"] as const) {
     const { length } = memory[name];

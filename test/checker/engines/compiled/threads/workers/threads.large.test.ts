@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
-import { compiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
-import type { CrewPace } from "../../../../../../checker/engines/compiled/threads/crew.ts";
-import { ThreadCrew } from "../../../../../../checker/engines/compiled/threads/workers/thread-crew.ts";
+import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
+import type { PoolTuning } from "../../../../../../checker/engines/compiled/threads/crew.ts";
+import { ThreadPool } from "../../../../../../checker/engines/compiled/threads/workers/thread-crew.ts";
 import { whereaboutsOf } from "../../../../../../checker/loader/whereabouts.ts";
 import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
 import type { Search } from "../../../../../../checker/search/search.ts";
@@ -23,24 +23,24 @@ import { type AnySpec, type Instance, instance } from "../../../../../../specs/l
 import { byCompiled, summaryOf, UNLIMITED } from "../../summary.ts";
 import * as grids from "./grids.ts";
 
-const EARLY: CrewPace = {
-  fromQueue: 0,
-  fromMilliseconds: 0,
+const EARLY: PoolTuning = {
+  minQueue: 0,
+  minSteadyMs: 0,
   longQueue: Number.POSITIVE_INFINITY,
   growingQueue: Number.POSITIVE_INFINITY,
-  growingMilliseconds: 0,
-  cost: 0,
-  costOfWarmUp: 0,
-  costOfLoader: 0,
-  worthOfComing: 1,
-  worthOfSpent: 1,
-  leastWindow: 2,
+  growingMs: 0,
+  startCostMs: 0,
+  warmUpCostFactor: 0,
+  loaderCostMs: 0,
+  shareOfRemaining: 1,
+  shareOfElapsed: 1,
+  minWindow: 2,
   statesPerChunk: 4,
   firstWindow: 64,
-  shortWindow: 12,
-  longWindow: Number.POSITIVE_INFINITY,
-  practiceMilliseconds: 1,
-  mostCandidates: 10_000,
+  minWindowMs: 12,
+  maxWindowMs: Number.POSITIVE_INFINITY,
+  minWarmUpMs: 1,
+  maxCandidates: 10_000,
 };
 
 const pause = () => new Promise((resolve) => setTimeout(resolve, 2));
@@ -53,7 +53,7 @@ const crewOf = (
   threads: number,
   { properties, patience, pace = EARLY }: Options,
 ) =>
-  new ThreadCrew(
+  new ThreadPool(
     threads - 1,
     { where: whereaboutsOf(one)!, properties, symmetry: undefined },
     pace,
@@ -61,9 +61,9 @@ const crewOf = (
   );
 
 /** Tells when it is waited for, and who takes its place. */
-class Awaited extends ThreadCrew {
+class Awaited extends ThreadPool {
   #isAsked = () => true;
-  readonly #again: () => ThreadCrew;
+  readonly #again: () => ThreadPool;
 
   constructor(one: Instance<AnySpec>, patience: number, replaced: (crew: Awaited) => void) {
     super(
@@ -78,16 +78,16 @@ class Awaited extends ThreadCrew {
       return crew;
     };
   }
-  override again(): ThreadCrew {
+  override createReplacement(): ThreadPool {
     return this.#again();
   }
   override start(): void {
     super.start();
-    this.#isAsked = () => this.built() !== undefined;
+    this.#isAsked = () => this.pollBuilds() !== undefined;
   }
-  override join(...args: Parameters<ThreadCrew["join"]>): void {
+  override join(...args: Parameters<ThreadPool["join"]>): void {
     super.join(...args);
-    this.#isAsked = () => this.rehearsed() !== undefined;
+    this.#isAsked = () => this.pollProbes() !== undefined;
   }
   get isReady(): boolean {
     try {
@@ -102,7 +102,7 @@ class Awaited extends ThreadCrew {
 const advanced = (search: Search, milliseconds: number, limits: typeof UNLIMITED) => {
   const came = search.advance(milliseconds, limits);
   if (came !== "broken") return came;
-  search.resume();
+  search.recover();
   return "more";
 };
 
@@ -111,13 +111,14 @@ const searched = async (one: Instance<AnySpec>, threads: number, options: Option
   const { limits = UNLIMITED, properties } = options;
   const model = modelOf(one, properties);
   const crew = crewOf(one, threads, options);
-  const search = compiledSearch(model, undefined, crew);
+  const search = createCompiledSearch(model, undefined, crew);
   let came = "more";
   try {
     came = search.advance(0, limits);
-    await until(() => crew.built() !== undefined);
+    await until(() => crew.pollBuilds() !== undefined);
     if (came === "more") came = search.advance(0, limits);
-    if (search.threads?.alone?.why !== "unbuilt") await until(() => crew.rehearsed() !== undefined);
+    if (search.threads?.alone?.why !== "unbuilt")
+      await until(() => crew.pollProbes() !== undefined);
     while (came === "more") {
       came = advanced(search, 1, limits);
       await pause();
@@ -133,7 +134,7 @@ interface Options {
   readonly limits?: typeof UNLIMITED;
   readonly properties?: readonly string[];
   readonly patience?: number;
-  readonly pace?: CrewPace;
+  readonly pace?: PoolTuning;
 }
 
 const agree = async (one: Instance<AnySpec>, threads: number, options: Options = {}) => {
@@ -156,8 +157,8 @@ describe("what is told", () => {
         pace: {
           ...EARLY,
           firstWindow: 4_096,
-          shortWindow: Number.POSITIVE_INFINITY,
-          mostCandidates,
+          minWindowMs: Number.POSITIVE_INFINITY,
+          maxCandidates: mostCandidates,
         },
       }),
   );
@@ -195,7 +196,7 @@ describe("threads that fail", () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-first-"));
     process.env.FIRST_WORKER = join(folder, "worker");
     const crews: Awaited[] = [new Awaited(grids.holdingOnce, 5_000, (crew) => crews.push(crew))];
-    const search = compiledSearch(modelOf(grids.holdingOnce), undefined, crews[0]);
+    const search = createCompiledSearch(modelOf(grids.holdingOnce), undefined, crews[0]);
     try {
       let came = "more";
       while (came === "more") {
