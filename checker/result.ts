@@ -7,7 +7,7 @@ import type { Verdict } from "../specs/language/index.ts";
  * allowed has no room for them; the reference engine has no use for any; or the model cannot be built again, for want of an
  * address, because its constants hold what no thread can be given, or for another reason. Or one of them was stuck.
  */
-export type Alone =
+export type SingleThreadReason =
   | {
       readonly why:
         | "short"
@@ -75,7 +75,7 @@ export interface Because {
 }
 
 /** Fairness of an action that would rule a run out. */
-export interface Fair {
+export interface FairnessSuggestion {
   readonly action: string;
   readonly fairness: "weak" | "strong";
   readonly by?: readonly string[];
@@ -106,21 +106,21 @@ export interface Why {
   /** For liveness made by `forEach`: the values for which it is violated. */
   readonly choice?: readonly Json[];
   /** For liveness: each of these alone would rule out every such run. */
-  readonly sufficient?: readonly Fair[];
+  readonly sufficient?: readonly FairnessSuggestion[];
   /** For liveness, if none of them alone is enough: all of these together are. */
-  readonly together?: readonly Fair[];
+  readonly together?: readonly FairnessSuggestion[];
   /** For a deadlock: what the environment can still do. */
   readonly environment?: readonly {
     readonly action: string;
     readonly args: { readonly [name: string]: Json };
   }[];
   /** For a deadlock: why each action of the protocol is impossible. */
-  readonly refused?: readonly Refused[];
+  readonly refused?: readonly DisabledAction[];
   /** If something could not be evaluated: the error. */
   readonly error?: string;
 }
 
-export interface Refused {
+export interface DisabledAction {
   readonly action: string;
   /** The named condition that is false. */
   readonly condition?: string;
@@ -169,7 +169,7 @@ export interface Strength {
 export type Stop = "states" | "memory" | "time" | "interrupted";
 
 /** What came of partial order reduction. */
-export interface Reduction {
+export interface ReductionReport {
   /** Enabled steps that were not taken. If there are any, counts are those of the reduced search, and runs need not be the shortest. */
   readonly skipped: number;
   /** Why the search was a full one. */
@@ -208,9 +208,13 @@ export interface Result {
     readonly microseconds?: number;
     readonly sampled?: readonly string[];
   };
-  readonly partialOrder?: Reduction;
+  readonly partialOrder?: ReductionReport;
   /** If several threads were asked for: how many searched, including this one, and why not more. */
-  readonly workers?: { readonly asked: number; readonly used: number; readonly alone?: Alone };
+  readonly workers?: {
+    readonly asked: number;
+    readonly used: number;
+    readonly alone?: SingleThreadReason;
+  };
   /** With the profile: the bytes of a packed state, and of each variable by itself. */
   readonly width?: { readonly bytes: number; readonly variables: Readonly<Record<string, number>> };
   /** If it was asked for: what took longest, and why. Only of the first thread. */

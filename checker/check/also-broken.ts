@@ -1,5 +1,5 @@
 import type { AnySpec, Mutant } from "../../specs/language/index.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { CheckOptions, Verdict } from "../result.ts";
 import { check } from "./check.ts";
@@ -52,7 +52,7 @@ export const alsoBroken = async (
 /** Without the witnesses that the instance declares out of its reach, and the deadlock that it allows. */
 const othersOf = (mutant: Mutant<AnySpec>): readonly string[] => {
   const { outOfReach = [], deadlockAllowed } = mutant.options;
-  const { invariants, steps, witnesses, refinements, liveness } = modelOf(
+  const { invariants, steps, witnesses, refinements, liveness } = buildModel(
     mutant,
     [...mutant.spec.properties].filter((name) => isChecked(mutant, name)),
     // What cannot be decided up to symmetry has a name as well.

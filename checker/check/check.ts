@@ -2,7 +2,7 @@ import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { isWorker } from "../engines/compiled/threads/workers/is-worker.ts";
 import type { Model } from "../model/definition/model.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import type { CheckOptions, ClusterOptions, Result } from "../result.ts";
 import type { Checkpointer } from "../search/checkpoint/kept-search.ts";
 import { WATCHDOG_MS } from "../search/patience.ts";
@@ -36,7 +36,7 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
   let engine: Engine;
   try {
     validateOptions(options);
-    model = modelOf(instance, options.properties, options.symmetry);
+    model = buildModel(instance, options.properties, options.symmetry);
     refuseHash(model, options);
     if (options.cluster !== undefined)
       return await decidedByCluster(model, options.cluster, options);

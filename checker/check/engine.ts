@@ -1,15 +1,15 @@
 import { PACE, type Pace } from "../engines/compiled/kernel/pace.ts";
 import type { WorkerPool } from "../engines/compiled/threads/crew.ts";
-import { referenceSearch } from "../engines/reference/reference-search.ts";
+import { createReferenceSearch } from "../engines/reference/reference-search.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { Alone, CheckOptions, Reduction } from "../result.ts";
+import type { CheckOptions, ReductionReport, SingleThreadReason } from "../result.ts";
 import type { Search } from "../search/search.ts";
 
 /** A search, and why it is by one thread though more were asked for, where that is known from the start. */
 export interface Engine {
   readonly search: Search;
-  readonly alone?: Alone;
-  reduction?(): Reduction;
+  readonly alone?: SingleThreadReason;
+  reduction?(): ReductionReport;
   /** What it took to prove the reduction sound, or to give that up, in the units of the limits. */
   readonly ofProof?: { readonly seconds: number; readonly memory: number };
 }
@@ -26,7 +26,7 @@ export const searchBy = async (
   isCompressed = false,
   pace: Partial<Pace> = {},
 ): Promise<Search> => {
-  if (engine === "reference") return referenceSearch(model);
+  if (engine === "reference") return createReferenceSearch(model);
   const { createCompiledSearch: compiledSearch } = await import(
     "../engines/compiled/search/compiled-search.ts"
   );
@@ -56,8 +56,10 @@ const crewFor = async (
   model: Model,
   { properties, symmetry }: CheckOptions,
   workers: number,
-): Promise<WorkerPool | Alone> => {
-  const { canBeSent, whereaboutsOf } = await import("../loader/whereabouts.ts");
+): Promise<WorkerPool | SingleThreadReason> => {
+  const { isCloneable: canBeSent, createLocator: whereaboutsOf } = await import(
+    "../loader/whereabouts.ts"
+  );
   const where = whereaboutsOf(model.instance);
   if (where === undefined) return { why: "unaddressed" };
   if (!canBeSent(where)) return { why: "uncloneable" };

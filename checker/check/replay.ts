@@ -1,7 +1,7 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import type { Model } from "../model/definition/model.ts";
-import { modelOf } from "../model/definition/model-of.ts";
-import { Judge } from "../model/semantics/judge.ts";
+import { buildModel } from "../model/definition/model-of.ts";
+import { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { Trace } from "../result.ts";
 import { confirmEnd } from "../trace/confirm-end.ts";
 import { malformed } from "../trace/malformed.ts";
@@ -23,12 +23,12 @@ export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult 
     if (wrong !== undefined) throw new Differs(wrong.message, wrong.step);
     belongs(trace, instance);
     // A run is one of the spec itself, whichever states its search took for one.
-    const model = modelOf(
+    const model = buildModel(
       instance,
       trace.property === undefined ? undefined : [trace.property],
       false,
     );
-    const judge = new Judge(model);
+    const judge = new PropertyEvaluator(model);
     const run = replaySteps(model, judge, trace);
     const error = confirmEnd(model, judge, run, trace);
     const then =

@@ -1,7 +1,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 import type { Read } from "../../specs/language/type.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import type { Json, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";
 
@@ -70,4 +70,4 @@ export const walk = <D extends AnySpec>(
   instance: Instance<D>,
   options: { readonly initial?: number } = {},
 ): Walk<D> =>
-  new Walker(modelOf(instance, undefined, false), options.initial ?? 0) as unknown as Walk<D>;
+  new Walker(buildModel(instance, undefined, false), options.initial ?? 0) as unknown as Walk<D>;

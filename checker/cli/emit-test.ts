@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { findExportedInstances } from "../loader/exported-instances.ts";
 import { importModule } from "../loader/import-module.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import { type Imported, testFile } from "../report/formats/test-file.ts";
 import type { Trace } from "../result.ts";
 import { routeAlong } from "../trace/route.ts";
@@ -23,7 +23,7 @@ export const emittedTest = async (
     throw new SpecError(
       "--emit-test needs a run that breaks a property; this one ends without breaking any.",
     );
-  const initial = routeAlong(modelOf(instance, undefined, false), trace.steps.slice(0, 1)).from;
+  const initial = routeAlong(buildModel(instance, undefined, false), trace.steps.slice(0, 1)).from;
   const isExpected =
     "mutant" in instance || (instance.options.expect?.verdict ?? "verified") !== "verified";
   const chosen =

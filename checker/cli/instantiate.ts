@@ -1,7 +1,7 @@
 import { type AnySpec, instancesOf } from "../../specs/language/index.ts";
-import { nearest, suggestion } from "../../specs/language/nearest.ts";
+import { findNearestNames, suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { declaredOptions, sharedBounds } from "../model/definition/declared-options.ts";
+import { findSharedBounds, getDeclaredOptions } from "../model/definition/declared-options.ts";
 import { type AnyInstance, isSpec } from "./exports.ts";
 import { goesBy, type Place } from "./place.ts";
 
@@ -42,7 +42,7 @@ export const instantiated = (
     );
   }
   const options: AnyInstance["options"] =
-    like === undefined ? sharedBounds(ofSpec) : declaredOptions(like);
+    like === undefined ? findSharedBounds(ofSpec) : getDeclaredOptions(like);
   const { name: _itsOwn, expect: _ofItsConstants, ...bounds } = options;
   return instancesOf(like?.address?.module ?? exports.module)(
     specOf as (constants: object) => AnySpec,
@@ -153,11 +153,11 @@ const refuseMisspelt = (
     (name) => typeof name === "string" && !Object.hasOwn(constants, name),
   ) as string[];
   const misspelt = Object.keys(constants).find(
-    (name) => !read.has(name) && nearest(name, missed).length > 0,
+    (name) => !read.has(name) && findNearestNames(name, missed).length > 0,
   );
   if (misspelt === undefined) return;
   throw new SpecError(
-    `${text}#${name} does not use the constant "${misspelt}"; did you mean ${nearest(misspelt, missed).join(" or ")}?`,
+    `${text}#${name} does not use the constant "${misspelt}"; did you mean ${findNearestNames(misspelt, missed).join(" or ")}?`,
   );
 };
 

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import { actionText } from "../report/value-text.ts";
 import type { Trace } from "../result.ts";
 import { runOfItf } from "../trace/itf-run.ts";
@@ -47,7 +47,7 @@ export const openRun = async (
   const refusals: SpecError[] = [];
   for (const instance of instances) {
     try {
-      return { trace: runOfItf(itf, modelOf(instance, undefined, false), actionText), instance };
+      return { trace: runOfItf(itf, buildModel(instance, undefined, false), actionText), instance };
     } catch (error) {
       if (!(error instanceof SpecError)) throw error;
       refusals.push(error);

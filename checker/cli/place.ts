@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { match } from "ts-pattern";
-import { nearest } from "../../specs/language/nearest.ts";
+import { findNearestNames } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { CatalogueEntry, Places } from "./catalogue.ts";
 import { type AnyInstance, type Exports, exportsOf } from "./exports.ts";
@@ -127,7 +127,7 @@ const unknown = (
     .filter((file) => existsSync(resolve(cwd, file)));
   const close = [
     ...files,
-    ...nearest(
+    ...findNearestNames(
       protocol,
       entries.map((entry) => entry.protocol),
     ),

@@ -2,7 +2,7 @@
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
 import { startWorker } from "../loader/start-worker.ts";
-import { canBeSent, whereaboutsOf } from "../loader/whereabouts.ts";
+import { createLocator, isCloneable } from "../loader/whereabouts.ts";
 import type { Progress, Result } from "../result.ts";
 import type { AnyInstance } from "./exports.ts";
 import type { FromTargetWorker, Printed, SentOptions, ToTargetWorker } from "./target-messages.ts";
@@ -73,8 +73,8 @@ export const sideBySide = async (
     }
   };
   const canGo = (at: number) => {
-    const where = whereaboutsOf(instances[at]);
-    return where !== undefined && canBeSent(where);
+    const where = createLocator(instances[at]);
+    return where !== undefined && isCloneable(where);
   };
 
   const timer = setTimeout(begin, alone);
@@ -123,7 +123,7 @@ class TargetThread {
       this.#answer = resolve;
       this.#say({
         kind: "check",
-        where: whereaboutsOf(this.#job.instances[at])!,
+        where: createLocator(this.#job.instances[at])!,
         options: this.#job.options,
       });
     });

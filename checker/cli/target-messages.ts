@@ -1,13 +1,13 @@
 // What a command that checks many targets and its threads say to each other.
 
-import type { Whereabouts } from "../loader/whereabouts.ts";
+import type { InstanceLocator } from "../loader/whereabouts.ts";
 import type { CheckOptions, Progress, Result } from "../result.ts";
 
 /** Options that can be handed over. */
 export type SentOptions = Omit<CheckOptions, "signal" | "onProgress">;
 
 export type ToTargetWorker =
-  | { readonly kind: "check"; readonly where: Whereabouts; readonly options: SentOptions }
+  | { readonly kind: "check"; readonly where: InstanceLocator; readonly options: SentOptions }
   | { readonly kind: "abort" };
 
 /** What a spec has printed meanwhile, and where to. */

@@ -1,7 +1,7 @@
 // A thread that checks whole targets, one after another, each by itself.
 import { parentPort } from "node:worker_threads";
 import { check } from "../check/check.ts";
-import { instanceAt, type Whereabouts } from "../loader/whereabouts.ts";
+import { type InstanceLocator, loadInstance } from "../loader/whereabouts.ts";
 import type { FromTargetWorker, Printed, SentOptions, ToTargetWorker } from "./target-messages.ts";
 
 const say = (message: FromTargetWorker) => parentPort!.postMessage(message);
@@ -16,8 +16,8 @@ for (const to of ["stdout", "stderr"] as const) {
   }) as typeof process.stdout.write;
 }
 
-const take = async (where: Whereabouts, options: SentOptions): Promise<FromTargetWorker> => {
-  const instance = await instanceAt(where).catch(() => undefined);
+const take = async (where: InstanceLocator, options: SentOptions): Promise<FromTargetWorker> => {
+  const instance = await loadInstance(where).catch(() => undefined);
   if (instance === undefined) return { kind: "unfound" };
   // What the module printed when it was imported was seen when the command imported it.
   printed = [];

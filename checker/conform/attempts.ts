@@ -1,7 +1,7 @@
 // Why a state that the spec may be in does not lead to what was observed.
-import type { Condition } from "../model/definition/model.ts";
+import type { GuardCondition } from "../model/definition/model.ts";
 import { argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
-import { argumentsOf, enabled, refusal } from "../model/semantics/step.ts";
+import { argumentsOf, enabled, findFailedCondition } from "../model/semantics/step.ts";
 import type { Attempt, Candidate, NamedStep, Refusal } from "./divergence.ts";
 import type { Wanted } from "./hinted.ts";
 import type { Observed } from "./paths.ts";
@@ -73,7 +73,7 @@ const refused = (states: SpecStates, at: SpecState, wanted: Wanted): Attempt["ou
   const offered = states.offered(at, wanted);
   if (offered.length === 0) return { kind: "no-arguments" };
   const refusals = offered.flatMap((args): Refusal[] => {
-    const condition = refusal(states.model, wanted.action, at.state, args);
+    const condition = findFailedCondition(states.model, wanted.action, at.state, args);
     return condition === undefined
       ? []
       : [{ args: argumentsToJson(wanted.action, args), ...saying(condition) }];
@@ -81,7 +81,7 @@ const refused = (states: SpecStates, at: SpecState, wanted: Wanted): Attempt["ou
   return { kind: "refused", refusals: refusals.slice(0, MOST_REFUSALS) };
 };
 
-const saying = ({ name, holds }: Condition): Pick<Refusal, "condition" | "text"> => {
+const saying = ({ name, holds }: GuardCondition): Pick<Refusal, "condition" | "text"> => {
   const text = String(holds).replace(/\s+/g, " ");
   const short = text.length > LONGEST ? `${text.slice(0, LONGEST - 3)}...` : text;
   return name === undefined ? { text: short } : { condition: name, text: short };

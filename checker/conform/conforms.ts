@@ -1,6 +1,6 @@
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
-import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { ConformOptions, ConformResult, Inconclusive } from "./conform-result.ts";
 import { coverageOf, SAMPLES } from "./coverage.ts";
@@ -12,7 +12,7 @@ import { Tracker } from "./tracker.ts";
 const SLICE = 50;
 type Ending = "exhausted" | "diverged" | "states" | "time" | "interrupted";
 
-const OPTIONS = membersOf<ConformOptions>({
+const OPTIONS = listMembers<ConformOptions>({
   states: true,
   seconds: true,
   candidates: true,
@@ -62,7 +62,7 @@ export const conforms = async <D extends AnySpec, State, T extends Happened>(
 };
 
 const validate = (options: ConformOptions): void => {
-  refuseUnknown("the options of conforms", options, OPTIONS);
+  rejectUnknownMembers("the options of conforms", options, OPTIONS);
   for (const name of ["states", "seconds", "samples"] as const) {
     const limit = options[name];
     if (limit !== undefined && !(limit >= 0))

@@ -4,7 +4,7 @@
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { keyOf } from "../model/semantics/key-of.ts";
+import { getStateKey } from "../model/semantics/key-of.ts";
 import type { ConformSystem } from "./implementation.ts";
 import type { RunReport } from "./matcher.ts";
 import type { Observed } from "./paths.ts";
@@ -71,7 +71,7 @@ export const guidedTour = <State, T extends Happened>(
 
 const coverageOf = ({ states, edges }: StateGraph, tracker: Tracker) => {
   const indices = new Map(
-    states.map((state, index) => [keyOf(tracker.model.variables, state), index]),
+    states.map((state, index) => [getStateKey(tracker.model.variables, state), index]),
   );
   const left = new Set(edges.map(({ from, action, to }) => `${from} ${action} ${to}`));
   const never = new Set(edges.map(({ action }) => action));

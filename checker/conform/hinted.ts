@@ -1,13 +1,13 @@
 // What a mapping or a log says that the spec may have done, made ready to be looked for.
 
 import { unobserved } from "../../specs/language/mapping.ts";
-import { refuseUnknown } from "../../specs/language/members.ts";
+import { rejectUnknownMembers } from "../../specs/language/members.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import type { Loose, Model, ModelAction } from "../model/definition/model.ts";
-import { showAny } from "../model/semantics/show.ts";
-import { sourceSchema } from "../model/semantics/step-text.ts";
+import type { Model, ModelAction, Untyped } from "../model/definition/model.ts";
+import { formatUnknown } from "../model/semantics/show.ts";
+import { getParameterSchema } from "../model/semantics/step-text.ts";
 import { type Part, partsOf } from "./part.ts";
 import { NOTHING_SEEN, type Seen, seenOf } from "./seen.ts";
 
@@ -76,24 +76,24 @@ export class Hinting {
     return [[], ...this.model.actions.map((action) => [this.remembered(action, NOTHING_SEEN)])];
   }
 
-  private way(hint: Loose, place: string): readonly Wanted[] {
+  private way(hint: Untyped, place: string): readonly Wanted[] {
     if (hint === "stutter") return [];
     requireSync(hint, place);
     if (typeof hint === "object" && hint !== null && Array.isArray(hint.inOrder)) {
-      refuseUnknown(`${place}: a hint`, hint, ["inOrder"]);
+      rejectUnknownMembers(`${place}: a hint`, hint, ["inOrder"]);
       return hint.inOrder.map((step: unknown) => this.step(step, place));
     }
     return [this.step(hint, place)];
   }
 
-  private step(hint: Loose, place: string): Wanted {
+  private step(hint: Untyped, place: string): Wanted {
     if (typeof hint === "string") return this.any(hint, place);
     if (typeof hint !== "object" || hint === null || typeof hint.action !== "string") {
       throw new SpecError(
-        `${place} gives the hint ${showAny(hint)}. Give an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.`,
+        `${place} gives the hint ${formatUnknown(hint)}. Give an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.`,
       );
     }
-    refuseUnknown(`${place}: a hint`, hint, ["action", "args"]);
+    rejectUnknownMembers(`${place}: a hint`, hint, ["action", "args"]);
     const [action, parameters] = this.known(hint.action, place);
     if (hint.args === undefined) return this.remembered(action, NOTHING_SEEN);
     return this.remembered(action, seenOf(parameters, hint.args, `${place}: ${action.name}`));
@@ -122,4 +122,6 @@ export class Hinting {
 }
 
 const parametersOf = ({ parameters }: ModelAction): Part =>
-  partsOf(Object.fromEntries(parameters.map(({ name, source }) => [name, sourceSchema(source)])));
+  partsOf(
+    Object.fromEntries(parameters.map(({ name, source }) => [name, getParameterSchema(source)])),
+  );

@@ -3,7 +3,7 @@
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import { showAny } from "../model/semantics/show.ts";
+import { formatUnknown } from "../model/semantics/show.ts";
 import type { Observed } from "./paths.ts";
 import type { Sight } from "./sight.ts";
 import type { Look } from "./tracker.ts";
@@ -118,7 +118,7 @@ export class Implementation<State, T extends Happened> {
     const key = requireSync(this.system.key(state), "the system's key");
     if (typeof key !== "string")
       throw new SpecError(
-        `the system's key of a state is ${showAny(key)}. Give a text: the same for states that are the same.`,
+        `the system's key of a state is ${formatUnknown(key)}. Give a text: the same for states that are the same.`,
       );
     const known = this.indices.get(key);
     if (known !== undefined) {

@@ -1,6 +1,6 @@
 import type { AnySpec, Glimpse, Instance, Observation } from "../../specs/language/index.ts";
 import type { HiddenSteps } from "../../specs/language/mapping.ts";
-import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Read } from "../../specs/language/type.ts";
 import type { Coverage } from "./conform-result.ts";
@@ -26,8 +26,8 @@ export interface FollowOptions {
 export interface MatcherOptions<D extends AnySpec> extends FollowOptions, HiddenSteps<D> {}
 
 const WINDOW = 50;
-const OBSERVATION = membersOf<Observation<AnySpec>>({ does: true, before: true, after: true });
-const OPTIONS = membersOf<MatcherOptions<AnySpec>>({
+const OBSERVATION = listMembers<Observation<AnySpec>>({ does: true, before: true, after: true });
+const OPTIONS = listMembers<MatcherOptions<AnySpec>>({
   candidates: true,
   window: true,
   eager: true,
@@ -42,7 +42,7 @@ export class Matcher<D extends AnySpec> {
 
   /** @throws SpecError if the spec or an option is wrong. */
   constructor(instance: Instance<D>, options: MatcherOptions<NoInfer<D>> = {}) {
-    refuseUnknown("the options of a matcher", options, OPTIONS);
+    rejectUnknownMembers("the options of a matcher", options, OPTIONS);
     const { window = WINDOW, hidden, ...limits } = options;
     this.tracker = new Tracker(instance, { ...limits, hidden });
     this.follower = new Follower(this.tracker, window);
@@ -59,7 +59,7 @@ export class Matcher<D extends AnySpec> {
     called: { readonly action: string; readonly args?: unknown } = UNNAMED,
   ): Outcome {
     const place = `step ${this.follower.steps + 1}`;
-    refuseUnknown(place, requireSync(observation, `the observer of ${place}`), OBSERVATION);
+    rejectUnknownMembers(place, requireSync(observation, `the observer of ${place}`), OBSERVATION);
     const { does, before, after } = observation;
     const seen = this.tracker.observation(
       this.tracker.hinted(does, place),

@@ -1,11 +1,11 @@
 // Values that were not observed: what was is changed a little, to see whether anybody notices.
-import { messageSchema } from "../model/definition/message-schema.ts";
-import type { Loose } from "../model/definition/model.ts";
+import { getMessageSchema } from "../model/definition/message-schema.ts";
+import type { Untyped } from "../model/definition/model.ts";
 import { isScalar, type Schema } from "../model/definition/schema.ts";
-import { keyOfValue } from "../model/semantics/key-of.ts";
+import { getValueKey } from "../model/semantics/key-of.ts";
 
 /** Another value of the schema, in the form in which a view gives it; undefined where there is none, or none is known. */
-export const otherValue = (schema: Schema, value: Loose, salt: number): unknown => {
+export const otherValue = (schema: Schema, value: Untyped, salt: number): unknown => {
   if (isScalar(schema)) return otherOf(schema.values, value, salt);
   switch (schema.kind) {
     case "tuple":
@@ -25,7 +25,7 @@ export const otherValue = (schema: Schema, value: Loose, salt: number): unknown 
     case "set":
       return otherMembers(schema.of, [...value], salt);
     case "network":
-      return otherMembers(messageSchema(schema), [...value], salt);
+      return otherMembers(getMessageSchema(schema), [...value], salt);
     case "map":
       return undefined;
   }
@@ -72,7 +72,7 @@ const oneChanged = (size: number, salt: number, changedAt: (i: number) => unknow
 const changedItem = (items: readonly unknown[], i: number, other: unknown): unknown =>
   other === undefined ? undefined : items.toSpliced(i, 1, other);
 
-const otherFields = (fields: Fields, value: Loose, salt: number): unknown => {
+const otherFields = (fields: Fields, value: Untyped, salt: number): unknown => {
   const names = Object.keys(fields);
   return oneChanged(names.length, salt, (i) => {
     const other = otherValue(fields[names[i]], value[names[i]], salt);
@@ -107,7 +107,7 @@ const otherMembers = (of: Schema, members: readonly unknown[], salt: number): un
   const more = someValue(of, salt);
   if (
     more !== undefined &&
-    !members.some((member) => keyOfValue(of, member) === keyOfValue(of, more))
+    !members.some((member) => getValueKey(of, member) === getValueKey(of, more))
   )
     return [...members, more];
   return members.length > 0 ? members.slice(0, -1) : undefined;

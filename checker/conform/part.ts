@@ -6,7 +6,7 @@ import {
   type Schema,
   type VariantsSchema,
 } from "../model/definition/schema.ts";
-import { nameOf } from "../model/semantics/show.ts";
+import { formatScalar } from "../model/semantics/show.ts";
 
 /** A part of a state: one that is compared as a whole, or one whose parts are looked at one by one. */
 export interface Part {
@@ -50,7 +50,7 @@ const partOf = (place: Place, schema: Schema): Part => {
       return ofRecord(place, schema, Object.entries(schema.fields));
     case "map": {
       const parts = schema.keys.values.map((key) => {
-        const name = nameOf(schema.keys, key);
+        const name = formatScalar(schema.keys, key);
         const at = isDense(schema.keys) ? (key as number) : String(key);
         const inside = {
           path: `${place.path}[${name}]`,

@@ -4,9 +4,9 @@ import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Nothing, Read } from "../../specs/language/type.ts";
-import type { Loose, Model } from "../model/definition/model.ts";
-import { modelOf } from "../model/definition/model-of.ts";
-import { fieldsOf } from "../model/semantics/conform.ts";
+import type { Model, Untyped } from "../model/definition/model.ts";
+import { buildModel } from "../model/definition/model-of.ts";
+import { getVariableSchemas } from "../model/semantics/conform.ts";
 import type { Difference, Fields, NamedStep } from "./divergence.ts";
 import { holds } from "./leaf-holds.ts";
 import { type Part, partsOf } from "./part.ts";
@@ -102,8 +102,8 @@ class Replay {
   constructor(tours: Tours<AnySpec>, driver: Driver<AnySpec>) {
     this.tours = tours;
     this.driver = driver;
-    this.model = modelOf(tours.instance, []);
-    this.parts = partsOf(fieldsOf(this.model.variables));
+    this.model = buildModel(tours.instance, []);
+    this.parts = partsOf(getVariableSchemas(this.model.variables));
     for (const { name } of this.model.actions) {
       if (Object.hasOwn(driver.actions, name)) continue;
       const known = Object.keys(driver.actions);
@@ -186,13 +186,13 @@ class Replay {
 
   private start(initial: number): Performed {
     return requireSync(
-      this.driver.start(this.tours.graph.states[initial] as Loose),
+      this.driver.start(this.tours.graph.states[initial] as Untyped),
       "the driver's start",
     );
   }
 
   private perform({ action, args }: GraphEdge): Performed {
-    const perform = (this.driver.actions as Loose)[action];
+    const perform = (this.driver.actions as Untyped)[action];
     return isRefusal(perform)
       ? perform
       : requireSync(perform(args), `the driver's action ${action}`);

@@ -1,17 +1,22 @@
 // What was observed, as the parts of a state that were given and what each was said to be.
 
 import { unobserved } from "../../specs/language/mapping.ts";
-import { refuseUnknown } from "../../specs/language/members.ts";
+import { rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import { messageSchema } from "../model/definition/message-schema.ts";
-import type { Loose } from "../model/definition/model.ts";
+import { getMessageSchema } from "../model/definition/message-schema.ts";
+import type { Untyped } from "../model/definition/model.ts";
 import type { NetworkSchema, Schema, SetSchema } from "../model/definition/schema.ts";
-import { plainBag, plainChannels, plainSent, plainSet } from "../model/semantics/collections.ts";
-import { fits } from "../model/semantics/fits.ts";
-import { keyOfValue } from "../model/semantics/key-of.ts";
-import { domainText, showAny } from "../model/semantics/show.ts";
-import { canonical } from "../model/semantics/values.ts";
+import {
+  createPlainBag,
+  createPlainChannels,
+  createPlainSent,
+  createPlainSet,
+} from "../model/semantics/collections.ts";
+import { matchesSchema } from "../model/semantics/fits.ts";
+import { getValueKey } from "../model/semantics/key-of.ts";
+import { formatSchema, formatUnknown } from "../model/semantics/show.ts";
+import { canonicalize } from "../model/semantics/values.ts";
 import type { Part } from "./part.ts";
 
 /** One part, and what was seen of it. */
@@ -20,7 +25,7 @@ export interface Leaf {
   /** All of it, or of a collection what it holds among others, what it does not hold, how many it holds. */
   readonly asked: "is" | "has" | "lacks" | "size";
   /** Canonical, where it is a value of the part's domain; of `has` and `lacks` the members. */
-  readonly value: Loose;
+  readonly value: Untyped;
   readonly key: string;
   /** Why no state of the spec can have this value. */
   readonly foreign?: string;
@@ -46,7 +51,7 @@ export const seenOf = (parts: Part, view: unknown, place: string): Seen => {
 };
 
 /** Adds what was seen of the part to the leaves, and gives its key. */
-const read = (part: Part, given: Loose, place: string, leaves: Leaf[]): string => {
+const read = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
   if (given === unobserved) return "_";
   if (given === undefined || typeof given === "symbol") throw missing(part, place);
   if (typeof given?.then === "function") requireSync(given, named(place, part.path));
@@ -68,17 +73,17 @@ const named = (place: string, path: string) => (path ? `${place}: ${path}` : pla
 const missing = ({ path }: Part, place: string) =>
   new SpecError(`${named(place, path)} is undefined. Give a value, or say that it is unobserved.`);
 
-const object = ({ path }: Part, given: unknown, place: string): Loose => {
+const object = ({ path }: Part, given: unknown, place: string): Untyped => {
   if (typeof given === "object" && given !== null) return given;
   throw new SpecError(
-    `${named(place, path)}: expected an object with the observed fields, got ${showAny(given)}.`,
+    `${named(place, path)}: expected an object with the observed fields, got ${formatUnknown(given)}.`,
   );
 };
 
 const readFields = (
   part: Part,
   parts: Part["parts"],
-  given: Loose,
+  given: Untyped,
   place: string,
   leaves: Leaf[],
   own: string[] = [],
@@ -94,12 +99,12 @@ const readFields = (
   }
   if (found < Object.keys(given).length - own.length) {
     const known = parts.map(([name]) => String(name));
-    refuseUnknown(named(place, part.path), given, known, own);
+    rejectUnknownMembers(named(place, part.path), given, known, own);
   }
   return key;
 };
 
-const readMap = (part: Part, given: Loose, place: string, leaves: Leaf[]): string => {
+const readMap = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
   if (typeof given !== "function")
     return readFields(part, part.parts, object(part, given, place), place, leaves);
   let key = "";
@@ -107,7 +112,7 @@ const readMap = (part: Part, given: Loose, place: string, leaves: Leaf[]): strin
   return key;
 };
 
-const readVariants = (part: Part, given: Loose, place: string, leaves: Leaf[]): string => {
+const readVariants = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
   const { type } = object(part, given, place);
   if (type === undefined) throw missing(part.parts[0][1], place);
   const tag = read(part.parts[0][1], type, place, leaves);
@@ -117,7 +122,7 @@ const readVariants = (part: Part, given: Loose, place: string, leaves: Leaf[]): 
     : `${tag}${readFields(part, fields, given, place, leaves, ["type"])};`;
 };
 
-const readWhole = (part: Part, given: Loose, place: string, leaves: Leaf[]): string => {
+const readWhole = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
   const add = (leaf: Omit<Leaf, "part">): string => {
     leaves.push({ part, ...leaf });
     return leaf.asked === "is" ? leaf.key : `${leaf.asked} ${leaf.key}`;
@@ -132,22 +137,22 @@ const readWhole = (part: Part, given: Loose, place: string, leaves: Leaf[]): str
     given !== null &&
     !Array.isArray(given)
   ) {
-    refuseUnknown(named(place, part.path), given, ["length"]);
+    rejectUnknownMembers(named(place, part.path), given, ["length"]);
     return add({ asked: "size", value: given.length, key: `${given.length},` });
   }
   return add(valueSeen(schema, given));
 };
 
-const valueSeen = (schema: Schema, given: Loose): Omit<Leaf, "part"> => {
-  if (!fits(schema, given)) return foreign("is", given, domainText(schema));
-  const value = canonical(schema, given);
-  return { asked: "is", value, key: keyOfValue(schema, value) };
+const valueSeen = (schema: Schema, given: Untyped): Omit<Leaf, "part"> => {
+  if (!matchesSchema(schema, given)) return foreign("is", given, formatSchema(schema));
+  const value = canonicalize(schema, given);
+  return { asked: "is", value, key: getValueKey(schema, value) };
 };
 
 const foreign = (asked: Leaf["asked"], value: unknown, allowed: string): Omit<Leaf, "part"> => ({
   asked,
   value,
-  key: `?${showAny(value)},`,
+  key: `?${formatUnknown(value)},`,
   foreign: `outside ${allowed}`,
 });
 
@@ -156,19 +161,23 @@ type Collected = SetSchema | NetworkSchema;
 const collectionSeen = (
   part: Part,
   schema: Collected,
-  given: Loose,
+  given: Untyped,
   place: string,
 ): Omit<Leaf, "part">[] => {
-  const isIterable = (value: Loose) =>
+  const isIterable = (value: Untyped) =>
     typeof value === "object" && value !== null && typeof value[Symbol.iterator] === "function";
   if (isIterable(given)) return [whole(part, schema, given)];
-  refuseUnknown(named(place, part.path), object(part, given, place), ["has", "lacks", "size"]);
+  rejectUnknownMembers(named(place, part.path), object(part, given, place), [
+    "has",
+    "lacks",
+    "size",
+  ]);
   const asked = (["has", "lacks", "size"] as const).filter((name) => given[name] !== undefined);
   return asked.map((name) => {
     if (name === "size") return { asked: name, value: given.size, key: `${given.size},` };
     if (!isIterable(given[name]))
       throw new SpecError(
-        `${named(place, part.path)}.${name}: expected a list, got ${showAny(given[name])}.`,
+        `${named(place, part.path)}.${name}: expected a list, got ${formatUnknown(given[name])}.`,
       );
     return members(schema, name, [...given[name]]);
   });
@@ -178,22 +187,22 @@ const whole = (part: Part, schema: Collected, given: Iterable<unknown>): Omit<Le
   const values = [...given];
   try {
     const value = collection(schema, values, part.path);
-    return { asked: "is", value, key: keyOfValue(schema, value) };
+    return { asked: "is", value, key: getValueKey(schema, value) };
   } catch (error) {
-    if (error instanceof SpecError) return foreign("is", values, domainText(schema));
+    if (error instanceof SpecError) return foreign("is", values, formatSchema(schema));
     throw error;
   }
 };
 
 const collection = (schema: Collected, values: Iterable<unknown>, path: string): unknown => {
-  if (schema.kind === "set") return plainSet(schema, values);
+  if (schema.kind === "set") return createPlainSet(schema, values);
   switch (schema.discipline) {
     case "sent":
-      return plainSent(schema, values, path);
+      return createPlainSent(schema, values, path);
     case "ordered":
-      return plainChannels(schema, values, path);
+      return createPlainChannels(schema, values, path);
     case "unordered":
-      return plainBag(
+      return createPlainBag(
         schema,
         Array.from(values, (message) => [message, 1] as const),
         path,
@@ -206,14 +215,15 @@ const members = (
   asked: "has" | "lacks",
   values: readonly unknown[],
 ): Omit<Leaf, "part"> => {
-  const of = schema.kind === "set" ? schema.of : messageSchema(schema);
-  if (!values.every((value) => fits(of, value))) return foreign(asked, values, domainText(of));
-  const value = values.map((member) => canonical(of, member));
+  const of = schema.kind === "set" ? schema.of : getMessageSchema(schema);
+  if (!values.every((value) => matchesSchema(of, value)))
+    return foreign(asked, values, formatSchema(of));
+  const value = values.map((member) => canonicalize(of, member));
   return {
     asked,
     value,
     key: `{${value
-      .map((member) => keyOfValue(of, member))
+      .map((member) => getValueKey(of, member))
       .sort()
       .join("")}}`,
   };

@@ -1,5 +1,5 @@
 // Whether anybody looks: each field that was observed is changed, once, and the spec should no longer be able to follow.
-import type { Loose } from "../model/definition/model.ts";
+import type { Untyped } from "../model/definition/model.ts";
 import { otherValue } from "./other-value.ts";
 import type { Observed } from "./paths.ts";
 import { type Leaf, leafOf, type Seen } from "./seen.ts";
@@ -62,7 +62,7 @@ const otherLeaf = (leaf: Leaf, salt: number): Leaf | undefined => {
     return (value as readonly unknown[]).length === 0
       ? undefined
       : { ...leaf, asked: asked === "has" ? "lacks" : "has" };
-  const other = otherValue(part.schema, value as Loose, salt);
+  const other = otherValue(part.schema, value as Untyped, salt);
   const changed = other === undefined ? undefined : leafOf(part, other);
   return changed?.foreign !== undefined || changed?.key === leaf.key ? undefined : changed;
 };

@@ -2,7 +2,7 @@ import type { Happened, Mapping } from "../../specs/language/mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Loose } from "../model/definition/model.ts";
+import type { Untyped } from "../model/definition/model.ts";
 import type { Observed } from "./paths.ts";
 import { type Look, NOTHING, type Tracker } from "./tracker.ts";
 
@@ -24,7 +24,7 @@ export class Sight<State, T extends Happened> {
   }
 
   step(step: T, before: State, after: State, seen: Look): Observed {
-    const actions = this.mapping.actions as Loose;
+    const actions = this.mapping.actions as Untyped;
     if (!Object.hasOwn(actions, step.action)) {
       throw new SpecError(
         `the mapping to ${this.tracker.model.target} has no action "${step.action}"; ${suggestion(step.action, Object.keys(actions), "actions")}`,

@@ -1,10 +1,10 @@
 // The spec's states that were ever looked at, each once, with the steps that were looked for from it.
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { build } from "../model/semantics/build.ts";
-import { decided } from "../model/semantics/decided.ts";
-import { keyOf } from "../model/semantics/key-of.ts";
+import { buildState } from "../model/semantics/build.ts";
+import { evaluatePredicate } from "../model/semantics/decided.ts";
+import { getStateKey } from "../model/semantics/key-of.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Wanted } from "./hinted.ts";
 import { holds } from "./leaf-holds.ts";
 
@@ -49,7 +49,7 @@ export class SpecStates {
   initial(): readonly SpecState[] {
     const { initials, variables, spec } = this.model;
     const states = initials.map((initial) =>
-      this.one(build(variables, initial, `${spec.name}: init`)),
+      this.one(buildState(variables, initial, `${spec.name}: init`)),
     );
     return [...new Set(states)];
   }
@@ -79,7 +79,7 @@ export class SpecStates {
     const { action } = wanted;
     return this.offered(before, wanted).flatMap((args) => {
       try {
-        return [this.one(applied(this.model, action, before.state, args))];
+        return [this.one(applyAction(this.model, action, before.state, args))];
       } catch {
         return [];
       }
@@ -91,7 +91,7 @@ export class SpecStates {
     if (at.broken) return at.broken;
     const { invariants, spec } = this.model;
     const says = ({ name, holds }: (typeof invariants)[number]) =>
-      decided(`${spec.name}: invariant ${name}`, () => holds(at.state), [at.state]);
+      evaluatePredicate(`${spec.name}: invariant ${name}`, () => holds(at.state), [at.state]);
     return (at.broken = invariants.filter((invariant) => !says(invariant)).map(({ name }) => name));
   }
 
@@ -113,14 +113,14 @@ export class SpecStates {
         action,
         args,
         from: before,
-        to: this.one(applied(this.model, action, before.state, args)),
+        to: this.one(applyAction(this.model, action, before.state, args)),
       });
     }
     return taken;
   }
 
   private one(state: PlainState): SpecState {
-    const key = keyOf(this.model.variables, state);
+    const key = getStateKey(this.model.variables, state);
     const known = this.known.get(key);
     if (known) return known;
     const met: SpecState = { index: this.met++, state, key, steps: undefined, broken: undefined };

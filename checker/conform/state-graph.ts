@@ -2,10 +2,10 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments } from "../model/definition/model.ts";
-import { modelOf } from "../model/definition/model-of.ts";
-import { Judge } from "../model/semantics/judge.ts";
+import { buildModel } from "../model/definition/model-of.ts";
+import { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
-import { systemOf } from "../model/semantics/system-of.ts";
+import { createTransitionSystem } from "../model/semantics/system-of.ts";
 import { VisitedStates } from "../search/reached.ts";
 
 export interface GraphEdge {
@@ -28,9 +28,9 @@ export interface StateGraph {
 
 /** @throws SpecError when there are more states than `most`. */
 export const stateGraph = (instance: Instance<AnySpec>, most: number): StateGraph => {
-  const model = modelOf(instance, []);
-  const system = systemOf(model);
-  const judge = new Judge(model);
+  const model = buildModel(instance, []);
+  const system = createTransitionSystem(model);
+  const judge = new PropertyEvaluator(model);
   const reached = new VisitedStates<PlainState>();
   const edges: GraphEdge[] = [];
   const out: GraphEdge[][] = [];
@@ -47,15 +47,16 @@ export const stateGraph = (instance: Instance<AnySpec>, most: number): StateGrap
     return reached.add(state, key, parent);
   };
 
-  for (const state of system.initial()) if (judge.outside(state) === undefined) indexOf(state, -1);
+  for (const state of system.initial())
+    if (judge.findFailedWithin(state) === undefined) indexOf(state, -1);
   const initial = reached.size;
   for (let from = 0; from < reached.size; from++) {
     out.push([]);
     const before = reached.at(from);
     for (const { action, args, state } of system.successors(before)) {
       if (
-        judge.refused(before, state, { name: action, args }) !== undefined ||
-        judge.outside(state) !== undefined
+        judge.findFailedAllow(before, state, { name: action, args }) !== undefined ||
+        judge.findFailedWithin(state) !== undefined
       )
         continue;
       const edge = { index: edges.length, from, to: indexOf(state, from), action, args };

@@ -1,8 +1,8 @@
 // Observations and the spec's steps as JSON, for whoever reads a divergence.
-import { messageSchema } from "../model/definition/message-schema.ts";
-import type { Arguments, Loose, ModelAction } from "../model/definition/model.ts";
+import { getMessageSchema } from "../model/definition/message-schema.ts";
+import type { Arguments, ModelAction, Untyped } from "../model/definition/model.ts";
 import { toJson } from "../model/semantics/json.ts";
-import { show, showAny } from "../model/semantics/show.ts";
+import { formatUnknown, formatValue } from "../model/semantics/show.ts";
 import { argumentsToJson } from "../model/semantics/state-json.ts";
 import type { Json } from "../result.ts";
 import type { Difference, Fields, NamedStep } from "./divergence.ts";
@@ -20,7 +20,7 @@ export const anyJson = (value: unknown): Json => {
   try {
     return JSON.parse(JSON.stringify(value) ?? "null");
   } catch {
-    return showAny(value);
+    return formatUnknown(value);
   }
 };
 
@@ -32,7 +32,7 @@ export const fieldsSeen = ({ leaves }: Seen): Fields => {
   return fields;
 };
 
-export const differences = (seen: Seen, whole: Loose): readonly Difference[] =>
+export const differences = (seen: Seen, whole: Untyped): readonly Difference[] =>
   unlike(seen, whole).map((leaf) => {
     const actual = actualOf(leaf, whole);
     return {
@@ -47,7 +47,7 @@ export const differences = (seen: Seen, whole: Loose): readonly Difference[] =>
 const observed = ({ part: { schema }, asked, value, foreign }: Leaf): Json => {
   if (foreign !== undefined || asked === "size") return anyJson(value);
   if (asked === "is") return toJson(schema, value);
-  const of = schema.kind === "set" ? schema.of : messageSchema(schema as Loose);
+  const of = schema.kind === "set" ? schema.of : getMessageSchema(schema as Untyped);
   return value.map((member: unknown) => toJson(of, member));
 };
 
@@ -55,7 +55,7 @@ const observed = ({ part: { schema }, asked, value, foreign }: Leaf): Json => {
 export const wantedText = ({ action: { name, parameters }, args: { leaves } }: Wanted): string => {
   if (leaves.length === 0) return `${name}(${parameters.length > 0 ? "any" : ""})`;
   const valueOf = ({ part, value, foreign }: Leaf) =>
-    foreign === undefined ? show(part.schema, value) : showAny(value);
+    foreign === undefined ? formatValue(part.schema, value) : formatUnknown(value);
   if (parameters.length === 1 && leaves[0].part.path === parameters[0].name)
     return `${name}(${valueOf(leaves[0])})`;
   return `${name}(${leaves.map((leaf) => `${leaf.part.path}=${valueOf(leaf)}`).join(", ")})`;

@@ -2,8 +2,8 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { modelOf } from "../model/definition/model-of.ts";
-import { fieldsOf } from "../model/semantics/conform.ts";
+import { buildModel } from "../model/definition/model-of.ts";
+import { getVariableSchemas } from "../model/semantics/conform.ts";
 import { type Hinted, Hinting, type Wanted } from "./hinted.ts";
 import { holds } from "./leaf-holds.ts";
 import { fieldsOfPart, type Part, partsOf } from "./part.ts";
@@ -66,8 +66,8 @@ export class Tracker {
   private made = 0;
 
   constructor(instance: Instance<AnySpec>, options: TrackerOptions = {}) {
-    this.model = modelOf(instance, invariantsOf(instance));
-    this.parts = partsOf(fieldsOf(this.model.variables));
+    this.model = buildModel(instance, invariantsOf(instance));
+    this.parts = partsOf(getVariableSchemas(this.model.variables));
     this.states = new SpecStates(this.model);
     this.hinting = new Hinting(this.model);
     this.freedom = this.freedomOf(options);

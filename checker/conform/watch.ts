@@ -1,13 +1,13 @@
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
-import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { coverageOf, SAMPLES } from "./coverage.ts";
 import { Follower, type Outcome } from "./follower.ts";
 import type { FollowOptions, RunReport } from "./matcher.ts";
 import { Sight } from "./sight.ts";
 import { Tracker } from "./tracker.ts";
 
-const OPTIONS = membersOf<FollowOptions>({ candidates: true, window: true, eager: true });
+const OPTIONS = listMembers<FollowOptions>({ candidates: true, window: true, eager: true });
 
 /** Compares one run of a system with the spec while it happens. */
 export interface Watch<State, T extends Happened> {
@@ -23,7 +23,7 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
   mapping: Mapping<NoInfer<D>, State, T>,
   options: FollowOptions = {},
 ): Watch<State, T> => {
-  refuseUnknown("the options of watch", options, OPTIONS);
+  rejectUnknownMembers("the options of watch", options, OPTIONS);
   const { window = 50, ...limits } = options;
   const tracker = new Tracker(instance, {
     ...limits,

@@ -1,5 +1,5 @@
 // The question that people ask: does what clients saw keep the promise of the store?
-import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import { Budget } from "./budget.ts";
@@ -42,7 +42,7 @@ type AnyOptions<State> = Omit<HistoryOptions, "model"> & {
   readonly model?: Model | CustomModel<State>;
 };
 
-const OPTIONS = membersOf<HistoryOptions>({
+const OPTIONS = listMembers<HistoryOptions>({
   model: true,
   consistency: true,
   initial: true,
@@ -70,7 +70,7 @@ export function checkHistory<State>(
   events: Iterable<HistoryEvent>,
   options: AnyOptions<State> = {},
 ): HistoryResult<string> {
-  refuseUnknown("the options of checkHistory", options, OPTIONS);
+  rejectUnknownMembers("the options of checkHistory", options, OPTIONS);
   const place = (number: number) => `event ${number}`;
   const collector = new Collector(place);
   let number = 0;

@@ -1,5 +1,5 @@
 // A model that the user defines.
-import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import { createMachine } from "./machines.ts";
@@ -30,7 +30,7 @@ export interface CustomModel<State> {
   isReadOnly?(call: ModelCall): boolean;
 }
 
-const MEMBERS = membersOf<CustomModel<unknown>>({
+const MEMBERS = listMembers<CustomModel<unknown>>({
   name: true,
   initial: true,
   step: true,
@@ -39,7 +39,7 @@ const MEMBERS = membersOf<CustomModel<unknown>>({
 });
 
 export const adaptCustomModel = <State>(model: CustomModel<State>): ObjectModel => {
-  refuseUnknown("the model of checkHistory", model, MEMBERS);
+  rejectUnknownMembers("the model of checkHistory", model, MEMBERS);
   if (typeof model.step !== "function" || !("initial" in model))
     throw new SpecError(
       "a model needs an initial state and a step function: { initial, step(state, call) }",

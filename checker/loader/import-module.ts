@@ -5,7 +5,7 @@ type Import = (url: string) => Promise<Module>;
 
 /** Imports a module by its URL. Only TypeScript needs a loader, and only a run that meets some pays for it. */
 export const importModule: Import = async (url) => {
-  const load: Import = needsLoader(url) ? await importTypeScript() : (known) => import(known);
+  const load: Import = needsLoader(url) ? await getTypeScriptImporter() : (known) => import(known);
   return load(url);
 };
 
@@ -13,23 +13,23 @@ export const importModule: Import = async (url) => {
 export const needsLoader = (url: string): boolean =>
   /\.[cm]?ts$/.test(url) && !import.meta.url.endsWith(".ts");
 
-let known: Promise<Import> | undefined;
+let typeScriptImporter: Promise<Import> | undefined;
 
 /**
  * Both of Node's loaders are taught TypeScript: which of them a file goes to hangs on its package's `"type"`, and one that
  * goes to `require` gives its exports as the default one.
  */
-const importTypeScript = (): Promise<Import> => {
-  known ??= (async () => {
+const getTypeScriptImporter = (): Promise<Import> => {
+  typeScriptImporter ??= (async () => {
     const [commonJs, modules] = await Promise.all([import("tsx/cjs/api"), import("tsx/esm/api")]);
     commonJs.register();
     modules.register();
-    return async (url) => exportsOf(await import(url));
+    return async (url) => unwrapCommonJs(await import(url));
   })();
-  return known;
+  return typeScriptImporter;
 };
 
-const exportsOf = (module: Module): Module => {
+const unwrapCommonJs = (module: Module): Module => {
   const names = Object.keys(module).filter((name) => name !== "module.exports");
   const isWrapped =
     names.length === 1 &&

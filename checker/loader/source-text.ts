@@ -9,9 +9,9 @@ export interface SourceText {
 }
 
 /** The sources that a module is made of, itself first, then those it imports by relative paths; never an exception. */
-export const sourcesOf = (module: string, most = 40): SourceText[] => {
+export const readModuleSources = (module: string, most = 40): SourceText[] => {
   const found: SourceText[] = [];
-  const waiting = [pathOf(module)];
+  const waiting = [toFilePath(module)];
   const seen = new Set(waiting);
   for (
     let path = waiting.shift();
@@ -21,7 +21,7 @@ export const sourcesOf = (module: string, most = 40): SourceText[] => {
     const source = readSource(path);
     if (source === undefined) continue;
     found.push(source);
-    for (const imported of importsOf(source.text, path)) {
+    for (const imported of findRelativeImports(source.text, path)) {
       if (!seen.has(imported)) waiting.push(imported);
       seen.add(imported);
     }
@@ -29,7 +29,7 @@ export const sourcesOf = (module: string, most = 40): SourceText[] => {
   return found;
 };
 
-const pathOf = (module: string): string => {
+const toFilePath = (module: string): string => {
   try {
     return module.startsWith("file:")
       ? fileURLToPath(module.replace(/[?#].*$/, ""))
@@ -54,13 +54,13 @@ const readSource = (path: string): SourceText | undefined => {
 };
 
 /** As they stand beside the module that runs: a source names its neighbours `.ts`, whatever they are built to. */
-const importsOf = (text: string, importer: string): string[] =>
+const findRelativeImports = (text: string, importer: string): string[] =>
   [...text.matchAll(/\bfrom\s+["'](\.{1,2}\/[^"']+)["']/g)]
     .map(([, specifier]) => resolve(dirname(importer), specifier))
-    .flatMap((path) => spellingsOf(path).find(isFile) ?? [])
+    .flatMap((path) => listCandidatePaths(path).find(isFile) ?? [])
     .filter((path) => !/[/\\]specs[/\\]language[/\\]/.test(path));
 
-const spellingsOf = (path: string): string[] => [
+const listCandidatePaths = (path: string): string[] => [
   path,
   path.replace(/\.ts$/, ".js"),
   path.replace(/\.([cm]?)js$/, ".$1ts"),

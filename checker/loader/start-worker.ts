@@ -8,13 +8,13 @@ export const startWorker = (source: URL, workerOptions: WorkerOptions): Worker =
   const options = { ...workerOptions, argv: process.argv.slice(2) };
   if (!import.meta.url.endsWith(".ts"))
     return new Worker(new URL(source.href.replace(/\.ts$/, ".js")), options);
-  return new Worker(loaded(source.href), { ...options, eval: true, execArgv: [] });
+  return new Worker(createBootstrapSource(source.href), { ...options, eval: true, execArgv: [] });
 };
 
 /** A thread has loaders of its own: they are taught TypeScript before it is asked for any. */
-const loaded = (entry: string): string => `
+const createBootstrapSource = (entry: string): string => `
   const load = async () => {
-    const [commonJs, modules] = await Promise.all([import(${apiOf("./cjs/api")}), import(${apiOf("./esm/api")})]);
+    const [commonJs, modules] = await Promise.all([import(${formatTsxSpecifier("./cjs/api")}), import(${formatTsxSpecifier("./esm/api")})]);
     commonJs.register();
     modules.register();
     await import(${JSON.stringify(entry)});
@@ -22,7 +22,7 @@ const loaded = (entry: string): string => `
   load().catch((error) => setImmediate(() => { throw error; }));`;
 
 /** A part of the loader, as a module: who asks as `require` does is given another. */
-const apiOf = (part: string): string => {
+const formatTsxSpecifier = (part: string): string => {
   const packageFile = createRequire(import.meta.url).resolve("tsx/package.json");
   const { exports } = JSON.parse(readFileSync(packageFile, "utf8"));
   return JSON.stringify(new URL(exports[part].import.default, pathToFileURL(packageFile)).href);

@@ -5,13 +5,13 @@ import {
   instancesOf,
   type Mutant,
 } from "../../specs/language/index.ts";
-import { declaredOptions, sharedBounds } from "../model/definition/declared-options.ts";
+import { findSharedBounds, getDeclaredOptions } from "../model/definition/declared-options.ts";
 import { listInstances } from "./exported-instances.ts";
 import { importModule, type Module } from "./import-module.ts";
 
 type AnyInstance = Instance<AnySpec> & Partial<Pick<Mutant<AnySpec>, "mutant">>;
 
-export interface Whereabouts {
+export interface InstanceLocator {
   readonly module: string;
   readonly target: string;
   readonly mutant: string | undefined;
@@ -22,38 +22,38 @@ export interface Whereabouts {
 }
 
 /** What is said or recorded of an instance bounds nothing. */
-const UNBOUNDING = ["name", "default", "expect"];
+const METADATA_OPTIONS = ["name", "default", "expect"];
 
-const boundsOf = ({ options }: AnyInstance): [string, unknown][] =>
+const listSearchOptions = ({ options }: AnyInstance): [string, unknown][] =>
   Object.entries(options)
-    .filter(([name, value]) => value !== undefined && !UNBOUNDING.includes(name))
+    .filter(([name, value]) => value !== undefined && !METADATA_OPTIONS.includes(name))
     .sort(([one], [other]) => (one < other ? -1 : 1));
 
-const isPlain = (value: unknown): boolean => {
+const isFunctionFree = (value: unknown): boolean => {
   if (typeof value === "function") return false;
-  return typeof value !== "object" || value === null || Object.values(value).every(isPlain);
+  return typeof value !== "object" || value === null || Object.values(value).every(isFunctionFree);
 };
 
 /** Undefined of an instance without an address. */
-export const whereaboutsOf = (instance: AnyInstance): Whereabouts | undefined => {
+export const createLocator = (instance: AnyInstance): InstanceLocator | undefined => {
   const { address, target, mutant, constants } = instance;
   if (address === undefined) return undefined;
-  const bounds = boundsOf(instance);
-  const declared = declaredOptions(instance);
+  const bounds = listSearchOptions(instance);
+  const declared = getDeclaredOptions(instance);
   return {
     module: address.module,
     target,
     mutant,
     constants,
     bounds: Object.fromEntries(
-      bounds.filter(([name, value]) => name in declared && isPlain(value)),
+      bounds.filter(([name, value]) => name in declared && isFunctionFree(value)),
     ),
-    boundsText: asText(bounds),
+    boundsText: toComparableText(bounds),
   };
 };
 
 /** Whether another thread can be given this: constants may hold functions. */
-export const canBeSent = (where: Whereabouts): boolean => {
+export const isCloneable = (where: InstanceLocator): boolean => {
   try {
     structuredClone(where);
     return true;
@@ -63,9 +63,9 @@ export const canBeSent = (where: Whereabouts): boolean => {
 };
 
 /** The instance as its module makes it now; throws where it makes none. */
-export const instanceAt = async (where: Whereabouts): Promise<AnyInstance> => {
+export const loadInstance = async (where: InstanceLocator): Promise<AnyInstance> => {
   const module = await importModule(where.module);
-  const found = exported(where, module) ?? remade(where, module);
+  const found = findExported(where, module) ?? rebuildFromSpec(where, module);
   if (found !== undefined) return found;
   throw new Error(
     `its module exports no ${where.target} with these constants${where.mutant === undefined ? "" : ` and the mistake "${where.mutant}"`}`,
@@ -73,24 +73,24 @@ export const instanceAt = async (where: Whereabouts): Promise<AnyInstance> => {
 };
 
 /** Of what differs the texts differ, but for functions that enclose different values. */
-const asText = (value: unknown) =>
+const toComparableText = (value: unknown) =>
   JSON.stringify(value ?? null, (_, part) => (typeof part === "function" ? String(part) : part));
 
 /** Where several are alike, who knows which was meant? */
-const exported = (where: Whereabouts, module: Module): AnyInstance | undefined => {
+const findExported = (where: InstanceLocator, module: Module): AnyInstance | undefined => {
   const alike = listInstances(module).filter(
     (instance: AnyInstance) =>
       instance.target === where.target &&
       instance.mutant === where.mutant &&
-      asText(instance.constants) === asText(where.constants) &&
-      asText(boundsOf(instance)) === where.boundsText,
+      toComparableText(instance.constants) === toComparableText(where.constants) &&
+      toComparableText(listSearchOptions(instance)) === where.boundsText,
   );
   return new Set(alike).size === 1 ? alike[0] : undefined;
 };
 
 /** An instance that was made of an exported spec, with constants of its own and bounds that can be written down or made of them. */
-const remade = (
-  { module: at, target, mutant, constants, bounds, boundsText }: Whereabouts,
+const rebuildFromSpec = (
+  { module: at, target, mutant, constants, bounds, boundsText }: InstanceLocator,
   module: Module,
 ) => {
   if (mutant !== undefined) return undefined;
@@ -98,7 +98,7 @@ const remade = (
     target.slice(0, target.indexOf("/")),
     target.slice(target.indexOf("/") + 1),
   ];
-  const shared = sharedBounds(
+  const shared = findSharedBounds(
     listInstances(module).filter((instance) => instance.spec.name === spec),
   );
   for (const specOf of Object.values(module)) {
@@ -111,7 +111,7 @@ const remade = (
         .map((options) =>
           instancesOf(at)(() => made as AnySpec, constants as object, { ...options, name }),
         )
-        .find((instance) => asText(boundsOf(instance)) === boundsText);
+        .find((instance) => toComparableText(listSearchOptions(instance)) === boundsText);
     } catch {
       // Not a spec function, or not one of these constants.
     }

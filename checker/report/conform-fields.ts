@@ -1,5 +1,5 @@
 import type { Fields } from "../conform/divergence.ts";
-import { isScalar, type Schema, schemaOf } from "../model/definition/schema.ts";
+import { asSchema, isScalar, type Schema } from "../model/definition/schema.ts";
 import type { Json } from "../result.ts";
 import type { ConformSurroundings } from "./conform-surroundings.ts";
 import { sharedBy, valueText } from "./value-text.ts";
@@ -38,7 +38,7 @@ export const partText = (spec: Spec, path: string, value: Json): string =>
 const schemaAt = (spec: Spec, path: string): Schema | undefined => {
   if (spec === undefined) return undefined;
   const [variable = "", ...names] = path.replace(/ (has|lacks|size)$/, "").match(/[^.[\]]+/g) ?? [];
-  let schema: Schema | undefined = spec.state[variable] && schemaOf(spec.state[variable]);
+  let schema: Schema | undefined = spec.state[variable] && asSchema(spec.state[variable]);
   for (const name of names) {
     if (schema === undefined || isScalar(schema)) return undefined;
     if (schema.kind === "record" || schema.kind === "ghost") schema = schema.fields[name];

@@ -1,4 +1,4 @@
-import { sourcesOf } from "../loader/source-text.ts";
+import { readModuleSources } from "../loader/source-text.ts";
 import { restored } from "./source-slice.ts";
 
 /** A condition as its author wrote it, since what runs has been through a compiler. */
@@ -9,7 +9,7 @@ export const originalIn = (module: string | undefined): Original => {
   if (module === undefined) return () => undefined;
   let texts: readonly string[] | undefined;
   return (condition) => {
-    texts ??= sourcesOf(module).map(({ text }) => text);
+    texts ??= readModuleSources(module).map(({ text }) => text);
     for (const text of texts) {
       const found = restored(condition, text);
       if (found !== undefined) return found;

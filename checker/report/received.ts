@@ -1,6 +1,6 @@
 // What a step received of a network that keeps what was sent: no change of the state tells it.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import type { Trace } from "../result.ts";
 import { type Message, Story } from "./page/happened.ts";
 import { isSameJson, processesOf, shapesOf } from "./page/shape.ts";
@@ -37,7 +37,7 @@ export const receivedIn =
 
 const messagesOf = (trace: Trace, instance: Instance<AnySpec>): readonly Message[] => {
   try {
-    const model = modelOf(instance, undefined, false);
+    const model = buildModel(instance, undefined, false);
     if (
       !model.variables.some(
         ({ schema }) => schema.kind === "network" && schema.discipline === "sent",

@@ -1,6 +1,6 @@
 // A run as a sequence diagram in the language of Mermaid, which GitHub and many editors draw.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import type { Trace } from "../result.ts";
 import { type Message, Story } from "./page/happened.ts";
 import { processesOf, shapesOf } from "./page/shape.ts";
@@ -12,7 +12,7 @@ export const MOST_CHARACTERS = 50_000;
 
 /** A message is drawn where it is received or lost, and one that never is where it was sent. */
 export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): string => {
-  const model = modelOf(
+  const model = buildModel(
     instance,
     trace.property === undefined ? undefined : [trace.property],
     false,

@@ -1,6 +1,6 @@
 import { relative } from "node:path";
-import { type SourceText, sourcesOf } from "../loader/source-text.ts";
-import type { Loose } from "../model/definition/model.ts";
+import { readModuleSources, type SourceText } from "../loader/source-text.ts";
+import type { Untyped } from "../model/definition/model.ts";
 import { entryAt, entryText, restored } from "./source-slice.ts";
 import {
   callAround,
@@ -40,7 +40,7 @@ export const sourceFinder = (
   if (module === undefined) return () => undefined;
   let sources: SourceText[] | undefined;
   return (property) => {
-    sources ??= sortedFor(spec.name, sourcesOf(module));
+    sources ??= sortedFor(spec.name, readModuleSources(module));
     const entries = sources.flatMap((source) => findEntries(source, spec, property, sections));
     const running = sections
       .map((section) => Reflect.get(spec, section)?.[property])
@@ -130,7 +130,7 @@ const INLINE_FUNCTION = /^[^:(]+:\s*(\([^)]*\)|[\w$]+)\s*(:[^=]+)?=>/;
  * An entry outside the spec's own call may be inherited, or may be another spec's. The function that runs decides where it can.
  * If several in one file remain, none is chosen: no quote is better than a wrong one.
  */
-const chooseInherited = (entries: readonly Entry[], running: Loose): Entry | undefined => {
+const chooseInherited = (entries: readonly Entry[], running: Untyped): Entry | undefined => {
   const code = running?.conclusion ?? running?.mapping ?? running?.effect ?? running;
   const matching =
     code === undefined

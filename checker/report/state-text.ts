@@ -1,5 +1,5 @@
 import type { Fields } from "../../specs/language/type.ts";
-import { type Schema, schemaOf } from "../model/definition/schema.ts";
+import { asSchema, type Schema } from "../model/definition/schema.ts";
 import type { Json } from "../result.ts";
 import { isObject, sharedBy, valueText } from "./value-text.ts";
 
@@ -13,7 +13,7 @@ export const stateText = (state: JsonState, fields: Fields | undefined): string[
 
 /** The type of a variable, where the spec is at hand. */
 export const schemaIn = (fields: Fields | undefined, variable: string): Schema | undefined =>
-  fields?.[variable] === undefined ? undefined : schemaOf(fields[variable]);
+  fields?.[variable] === undefined ? undefined : asSchema(fields[variable]);
 
 const variableText = (path: string, value: Json, schema: Schema | undefined): string[] => {
   if (schema?.kind === "map" && isObject(value)) {

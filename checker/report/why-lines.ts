@@ -1,7 +1,7 @@
 import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Schema } from "../model/definition/schema.ts";
-import type { AbstractFair, Because, Part, Refused, Trace, Why } from "../result.ts";
+import type { AbstractFair, Because, DisabledAction, Part, Trace, Why } from "../result.ts";
 import { indented, type Row, rows } from "./rows.ts";
 import type { PropertySource } from "./source-location.ts";
 import { unescaped } from "./source-slice.ts";
@@ -176,7 +176,7 @@ const distinct = (lines: readonly string[]): string[] => [...new Set(lines)];
 
 /** `rm = rm2 fails s.rm[rm].state === "prepared"`. */
 const refusedLines = (
-  refused: readonly Refused[],
+  refused: readonly DisabledAction[],
   { original = () => undefined, paint }: Surroundings,
 ): string[] => {
   if (refused.length === 0) return [];

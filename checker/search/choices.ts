@@ -1,9 +1,9 @@
 // What can be done in a state, and what refuses the rest: what somebody who steps through a spec by hand is offered.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction, Parameter } from "../model/definition/model.ts";
-import type { Judge } from "../model/semantics/judge.ts";
+import type { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
-import { applied, argumentsOf, refusal } from "../model/semantics/step.ts";
+import { applyAction, argumentsOf, findFailedCondition } from "../model/semantics/step.ts";
 
 /** A step that can be taken now. */
 export interface EnabledStep {
@@ -33,11 +33,11 @@ export interface StepOptions {
 /** Takes each step with each choice of arguments, in declared order. Bounds of the instance refuse steps, too. */
 export const listSteps = (
   model: Model,
-  judge: Judge,
+  judge: PropertyEvaluator,
   state: PlainState,
   actions = model.actions,
 ): StepOptions => {
-  const outside = judge.outside(state);
+  const outside = judge.findFailedWithin(state);
   if (outside !== undefined) {
     const reason = `the state is outside the bound ${outside}, where nothing is explored`;
     return { possible: [], refused: actions.map((action) => ({ action, reason })) };
@@ -63,13 +63,13 @@ export const listSteps = (
 
 const tryStep = (
   model: Model,
-  judge: Judge,
+  judge: PropertyEvaluator,
   state: PlainState,
   action: ModelAction,
   args: Arguments,
 ): EnabledStep | DisabledStep => {
   try {
-    const condition = refusal(model, action, state, args);
+    const condition = findFailedCondition(model, action, state, args);
     if (condition !== undefined) {
       const { name, holds } = condition;
       const reason = `${name ?? "its guard"} does not hold`;
@@ -81,8 +81,8 @@ const tryStep = (
         reason,
       };
     }
-    const after = applied(model, action, state, args);
-    const bound = judge.refused(state, after, { name: action.name, args });
+    const after = applyAction(model, action, state, args);
+    const bound = judge.findFailedAllow(state, after, { name: action.name, args });
     return bound === undefined
       ? { action, args, after }
       : { action, args, reason: `the bound ${bound} does not allow it` };

@@ -3,7 +3,7 @@
 import type { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments } from "../model/definition/model.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
-import type { Alone, PropertyKind, Why } from "../result.ts";
+import type { PropertyKind, SingleThreadReason, Why } from "../result.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import type { LivenessTable } from "./liveness/question.ts";
 import type { GraphBuilder } from "./liveness/state-graph.ts";
@@ -83,7 +83,7 @@ export interface Search {
   /** Of a search up to symmetry: properties and actions that were seen to treat ids alike on samples only; of all others it is certain. */
   readonly sampled?: readonly string[];
   /** Of a search that was given other threads: how many have searched, and why it was this one alone. */
-  readonly threads?: { readonly threads: number; readonly alone?: Alone } | undefined;
+  readonly threads?: { readonly threads: number; readonly alone?: SingleThreadReason } | undefined;
   /** Goes on from where the last slice began, which was ended in its midst. */
   recover(): void;
   /** What to say when it did not come back from a slice; it is over then, and `failure` leads to where it was. */

@@ -1,11 +1,11 @@
-import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { CheckOptions } from "../result.ts";
 
 /** The state table is divided into so many parts. */
 export const MAX_WORKERS = 16;
 
-const OPTIONS = membersOf<CheckOptions>({
+const OPTIONS = listMembers<CheckOptions>({
   states: true,
   memory: true,
   seconds: true,
@@ -27,7 +27,7 @@ const OPTIONS = membersOf<CheckOptions>({
 
 /** Refuses options that there are not and limits that mean nothing, before a search is begun. */
 export const validateOptions = (options: CheckOptions): void => {
-  refuseUnknown("the options of check", options, OPTIONS);
+  rejectUnknownMembers("the options of check", options, OPTIONS);
   const { states, memory, seconds, workers, engine, properties, checkpoint } = options;
   validatePropertyNames(properties);
   if (options.partialOrder) validateReductionOptions(options);

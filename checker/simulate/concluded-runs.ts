@@ -2,7 +2,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
 import { explainError } from "../engines/compiled/search/blame.ts";
 import { decode } from "../engines/compiled/state/encoding/decode.ts";
-import { lossyNetworksOf } from "../model/definition/lossy-networks.ts";
+import { listLossyNetworks } from "../model/definition/lossy-networks.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
@@ -52,7 +52,10 @@ const coverage = (model: Model, simulator: Simulator, seconds: number): Partial<
     cut: Object.fromEntries([
       ...model.within.map(({ name }, i) => [name, within[i]]),
       ...model.allow.map(({ name }, i) => [name, allow[i]]),
-      ...lossyNetworksOf(model.variables).map(({ name }, i) => [name, simulator.offers.losses[i]]),
+      ...listLossyNetworks(model.variables).map(({ name }, i) => [
+        name,
+        simulator.offers.losses[i],
+      ]),
     ]),
     actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, taken[i]])),
     offeredOnly: model.actions

@@ -1,7 +1,7 @@
 // A list of steps taken again, as far as they are offered.
 import { SharedStep } from "../engines/compiled/memo/shared-step.ts";
 import type { Model } from "../model/definition/model.ts";
-import { stepText } from "../model/semantics/step-text.ts";
+import { formatStep } from "../model/semantics/step-text.ts";
 import type { OfferedStep } from "./offered-step.ts";
 import type { Breach, Terrain } from "./terrain.ts";
 
@@ -16,7 +16,7 @@ export const sameSteps = (model: Model): ((one: OfferedStep, other: OfferedStep)
   const actions = new Map(model.actions.map((action) => [action.name, action]));
   const texts = new WeakMap<OfferedStep, string>();
   const textOf = (step: OfferedStep): string => {
-    const known = texts.get(step) ?? stepText(model, actions.get(step.name)!, step.args);
+    const known = texts.get(step) ?? formatStep(model, actions.get(step.name)!, step.args);
     texts.set(step, known);
     return known;
   };

@@ -6,7 +6,7 @@ import { compileOrInterpret } from "../engines/compiled/search/coding.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { lossCounter } from "../engines/compiled/state/encoding/losses.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
-import { lossyNetworksOf } from "../model/definition/lossy-networks.ts";
+import { listLossyNetworks } from "../model/definition/lossy-networks.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { OfferedStep } from "./offered-step.ts";
 import { untracedSteps } from "./untraced-steps.ts";
@@ -38,7 +38,7 @@ export class Offers {
           this.back();
         },
     );
-    this.losses = new Float64Array(lossyNetworksOf(model.variables).length);
+    this.losses = new Float64Array(listLossyNetworks(model.variables).length);
     const countLosses = lossCounter(model, this.losses, 0);
     const countedDone = done.map((finish) => (step: OfferedStep) => {
       countLosses();

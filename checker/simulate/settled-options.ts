@@ -1,4 +1,4 @@
-import { membersOf, refuseUnknown } from "../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import {
   formatOptionValue,
@@ -26,7 +26,7 @@ export type RunsEnding = "done" | "violated" | "time" | "interrupted";
 export const DEFAULTS = { runs: 1_000, depth: 100, guide: "mixed", memory: 128 } as const;
 const SEEDS = 2 ** 32;
 
-const OPTIONS = membersOf<SimulateOptions>({
+const OPTIONS = listMembers<SimulateOptions>({
   seed: true,
   runs: true,
   depth: true,
@@ -41,7 +41,7 @@ const OPTIONS = membersOf<SimulateOptions>({
 
 /** Refuses options that there are not or that mean nothing, before a run is begun. */
 export const settledOptions = (options: SimulateOptions): Settled => {
-  refuseUnknown("the options of simulate", options, OPTIONS);
+  rejectUnknownMembers("the options of simulate", options, OPTIONS);
   validatePropertyNames(options.properties);
   const { seed, seconds, run } = options;
   const { runs, depth, guide, memory } = { ...DEFAULTS, ...thoseGiven(options) };

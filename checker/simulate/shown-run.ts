@@ -1,8 +1,8 @@
 import type { Model } from "../model/definition/model.ts";
-import { build } from "../model/semantics/build.ts";
+import { buildState } from "../model/semantics/build.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { argumentsFromJson, argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
-import { applied, enabled } from "../model/semantics/step.ts";
+import { applyAction, enabled } from "../model/semantics/step.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import { traceOf } from "../trace/trace-of.ts";
 import type { OfferedStep } from "./offered-step.ts";
@@ -17,7 +17,11 @@ export class ShownRun {
   /** From an initial state, by its place among all. */
   constructor(model: Model, initial: number) {
     this.#model = model;
-    this.#initial = build(model.variables, model.initials[initial], `${model.spec.name}: init`);
+    this.#initial = buildState(
+      model.variables,
+      model.initials[initial],
+      `${model.spec.name}: init`,
+    );
     this.#state = this.#initial;
   }
 
@@ -30,7 +34,7 @@ export class ShownRun {
       throw new Error(
         `internal error in ${target}: a run takes a step that is not enabled. Please report it with the spec.`,
       );
-    this.#state = applied(this.#model, action, this.#state, given);
+    this.#state = applyAction(this.#model, action, this.#state, given);
     this.#steps.push({ action: name, args: json, state: stateToJson(variables, this.#state) });
   }
 

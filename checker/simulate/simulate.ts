@@ -1,7 +1,7 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "../search/patience.ts";
 import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
 import { type RunsEnding, type Settled, settledOptions } from "./settled-options.ts";
@@ -31,7 +31,7 @@ export const simulated = async (
   let simulator: Simulator;
   try {
     settled = settledOptions(options);
-    model = modelOf(instance, options.properties, false);
+    model = buildModel(instance, options.properties, false);
     const { Simulator } = await import("./simulator.ts");
     simulator = new Simulator(model, { ...settled, bytes: settled.memory * MEBIBYTE });
   } catch (error) {

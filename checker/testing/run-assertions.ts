@@ -3,7 +3,7 @@ import type { ActionsOf, PropertyOf } from "../../specs/language/instance.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
 import type { Model } from "../model/definition/model.ts";
-import { modelOf } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/model-of.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import { around } from "../report/around.ts";
 import { plain } from "../report/paint.ts";
@@ -47,7 +47,7 @@ export const assertBreaks = <D extends AnySpec>(
 };
 
 const taken = (instance: Instance<AnySpec>, { property, initial = 0, steps, loop }: WrittenRun) => {
-  const model = modelOf(instance, [property], false);
+  const model = buildModel(instance, [property], false);
   const walker = new Walker(model, initial);
   for (const [at, [action, args = {}]] of steps.entries()) {
     // A renamed action would otherwise pass for one that is refused.

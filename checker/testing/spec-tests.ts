@@ -2,7 +2,7 @@ import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { listInstances } from "../loader/exported-instances.ts";
-import { DEADLOCK, propertiesOf } from "../model/definition/properties.ts";
+import { buildProperties, DEADLOCK } from "../model/definition/properties.ts";
 import { progressLine } from "../report/progress-line.ts";
 import type { Progress, Result } from "../result.ts";
 import { assertHolds, assertKilled, assertRecorded } from "./assertions.ts";
@@ -128,7 +128,7 @@ const propertyTests = (
 ): readonly SpecTest[] => {
   const { spec, options } = instance;
   const { outOfReach = [], deadlockAllowed } = options;
-  const declared = Object.values(propertiesOf(spec, undefined)).flatMap((kind) =>
+  const declared = Object.values(buildProperties(spec, undefined)).flatMap((kind) =>
     kind.map(({ name }) => name),
   );
   const names = new Set([...declared, ...(deadlockAllowed === undefined ? [DEADLOCK] : [])]);

@@ -1,5 +1,5 @@
-import { observing, type Quantified } from "../../specs/language/quantify.ts";
-import type { Loose } from "../model/definition/model.ts";
+import { type QuantifierResult, withQuantifierListener } from "../../specs/language/quantify.ts";
+import type { Untyped } from "../model/definition/model.ts";
 import type { Because, Part } from "../result.ts";
 import type { ValuesByTitle } from "./values-by-title.ts";
 
@@ -13,7 +13,7 @@ const LONGEST = 500;
 export const becauseOf = (
   predicate: () => unknown,
   valueOf: ValuesByTitle,
-  partOf: (told: Quantified) => Part | undefined = () => undefined,
+  partOf: (told: QuantifierResult) => Part | undefined = () => undefined,
 ): readonly Because[] =>
   decisive(predicate, 3)
     .slice(0, MOST)
@@ -29,7 +29,7 @@ export const becauseOf = (
       };
     });
 
-const decisive = (predicate: () => unknown, levels: number): readonly Quantified[] => {
+const decisive = (predicate: () => unknown, levels: number): readonly QuantifierResult[] => {
   const told = listen(predicate);
   const inner = new Map(
     told.map((quantified) => [quantified, levels > 0 ? within(quantified, levels) : []]),
@@ -42,10 +42,10 @@ const decisive = (predicate: () => unknown, levels: number): readonly Quantified
   return distinct(outer.flatMap((quantified) => [quantified, ...(inner.get(quantified) ?? [])]));
 };
 
-export const listen = (predicate: () => unknown): readonly Quantified[] => {
-  const told: Quantified[] = [];
+export const listen = (predicate: () => unknown): readonly QuantifierResult[] => {
+  const told: QuantifierResult[] = [];
   try {
-    observing((quantified) => void told.push(quantified), predicate);
+    withQuantifierListener((quantified) => void told.push(quantified), predicate);
   } catch {
     // Whatever it told until it failed is still worth telling.
   }
@@ -54,22 +54,22 @@ export const listen = (predicate: () => unknown): readonly Quantified[] => {
 
 /** What decided the outer quantifier's predicate at the one value that decided the outer quantifier. */
 const within = (
-  { predicate, because, quantifier }: Quantified,
+  { predicate, because, quantifier }: QuantifierResult,
   levels: number,
-): readonly Quantified[] =>
+): readonly QuantifierResult[] =>
   because.length === 1 && (quantifier === "every" || quantifier === "some")
-    ? decisive(() => (predicate as Loose)(because[0]), levels - 1)
+    ? decisive(() => (predicate as Untyped)(because[0]), levels - 1)
     : [];
 
-const contains = (outer: Quantified, inner: Quantified): boolean => {
+const contains = (outer: QuantifierResult, inner: QuantifierResult): boolean => {
   const [whole, part] = [String(outer.predicate), String(inner.predicate)];
   return whole.length > part.length && whole.includes(part);
 };
 
-const identity = ({ over, quantifier, predicate }: Quantified): string =>
+const identity = ({ over, quantifier, predicate }: QuantifierResult): string =>
   `${quantifier} ${over} ${String(predicate)}`;
 
-const distinct = (told: readonly Quantified[]): readonly Quantified[] => {
+const distinct = (told: readonly QuantifierResult[]): readonly QuantifierResult[] => {
   const seen = new Map(
     told.map((quantified) => [
       `${identity(quantified)} ${String(quantified.result)} ${JSON.stringify(quantified.because)}`,

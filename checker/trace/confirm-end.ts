@@ -1,8 +1,8 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { Judge } from "../model/semantics/judge.ts";
+import type { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Trace } from "../result.ts";
 import { confirmLasso } from "./confirm-lasso.ts";
 import { Differs } from "./replay-steps.ts";
@@ -11,7 +11,7 @@ import type { Run } from "./retrace.ts";
 /** Confirms that a run ends as the trace says: in a violation, in a deadlock, or where the spec is wrong. Gives the error, if it is one. */
 export const confirmEnd = (
   model: Model,
-  judge: Judge,
+  judge: PropertyEvaluator,
   run: Run,
   trace: Trace,
 ): string | undefined => {
@@ -39,8 +39,8 @@ export const confirmEnd = (
 };
 
 /** What lies beyond a bound is held against invariants and step properties alone. */
-const notOutside = (judge: Judge, state: PlainState, last: number): void => {
-  const outside = judge.outside(state);
+const notOutside = (judge: PropertyEvaluator, state: PlainState, last: number): void => {
+  const outside = judge.findFailedWithin(state);
   if (outside !== undefined)
     throw new Differs(`the state is outside ${outside}, where nothing is explored.`, last);
 };
@@ -48,7 +48,7 @@ const notOutside = (judge: Judge, state: PlainState, last: number): void => {
 /** Whether the last state or step of a run is what a trace of this kind ends with. */
 export const endsAsSaid = (
   model: Model,
-  judge: Judge,
+  judge: PropertyEvaluator,
   { initial, steps }: Run,
   { kind, property }: Pick<Trace, "kind" | "property">,
 ): boolean => {
@@ -58,20 +58,22 @@ export const endsAsSaid = (
     violated.some((one) => one.property === property);
   switch (kind) {
     case "invariant":
-      return names(judge.state(state));
+      return names(judge.checkInvariants(state));
     case "step":
       return (
         last !== undefined &&
-        names(judge.step(last.before, last.after, { name: last.action.name, args: last.args }))
+        names(judge.checkStep(last.before, last.after, { name: last.action.name, args: last.args }))
       );
     case "refinement":
       return last
-        ? names(judge.step(last.before, last.after, { name: last.action.name, args: last.args }))
-        : names(judge.initial(state));
+        ? names(
+            judge.checkStep(last.before, last.after, { name: last.action.name, args: last.args }),
+          )
+        : names(judge.checkInitialState(state));
     case "witness":
-      return judge.witnessed(state).some((name) => name === property);
+      return judge.findWitnesses(state).some((name) => name === property);
     case "deadlock":
-      return !canAct(model, state) && !judge.terminal(state);
+      return !canAct(model, state) && !judge.isTerminal(state);
     default:
       throw new Differs(`a trace of the kind ${String(kind)} cannot be replayed.`);
   }
@@ -85,19 +87,27 @@ const canAct = (model: Model, state: PlainState): boolean =>
   );
 
 /** Why the state cannot be judged or expanded; undefined when it can. */
-const errorAt = (model: Model, judge: Judge, run: Run, state: PlainState): string | undefined => {
+const errorAt = (
+  model: Model,
+  judge: PropertyEvaluator,
+  run: Run,
+  state: PlainState,
+): string | undefined => {
   try {
-    judge.state(state);
-    if (run.steps.length === 0) judge.initial(state);
-    if (judge.outside(state) !== undefined) return undefined;
-    judge.witnessed(state);
+    judge.checkInvariants(state);
+    if (run.steps.length === 0) judge.checkInitialState(state);
+    if (judge.findFailedWithin(state) !== undefined) return undefined;
+    judge.findWitnesses(state);
     for (const action of model.actions) {
       for (const args of argumentsOf(model, action, state)) {
         if (enabled(model, action, state, args))
-          judgeStep(judge, state, applied(model, action, state, args), { name: action.name, args });
+          judgeStep(judge, state, applyAction(model, action, state, args), {
+            name: action.name,
+            args,
+          });
       }
     }
-    judge.terminal(state);
+    judge.isTerminal(state);
     return undefined;
   } catch (error) {
     if (error instanceof SpecError) return error.message;
@@ -106,13 +116,13 @@ const errorAt = (model: Model, judge: Judge, run: Run, state: PlainState): strin
 };
 
 const judgeStep = (
-  judge: Judge,
+  judge: PropertyEvaluator,
   before: PlainState,
   after: PlainState,
-  step: Parameters<Judge["step"]>[2],
+  step: Parameters<PropertyEvaluator["checkStep"]>[2],
 ): void => {
-  judge.refused(before, after, step);
-  judge.step(before, after, step);
-  judge.state(after);
-  judge.outside(after);
+  judge.findFailedAllow(before, after, step);
+  judge.checkStep(before, after, step);
+  judge.checkInvariants(after);
+  judge.findFailedWithin(after);
 };

@@ -1,8 +1,8 @@
 import type { Obligation } from "../../specs/language/property.ts";
 import type { Model } from "../model/definition/model.ts";
-import { keyOf } from "../model/semantics/key-of.ts";
+import { getStateKey } from "../model/semantics/key-of.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Trace } from "../result.ts";
 import { violatesAbstractFairness } from "../search/liveness/abstract-fairness.ts";
 import { StepLabels } from "../search/liveness/labels.ts";
@@ -18,7 +18,7 @@ export const confirmLasso = (
   const states = [initial, ...steps.map(({ after }) => after)];
   if (loop === undefined || !Object.hasOwn(states, loop))
     throw new Differs("the run does not say where it goes back to.");
-  const key = (state: PlainState) => keyOf(model.variables, state);
+  const key = (state: PlainState) => getStateKey(model.variables, state);
   if (key(states[loop]) !== key(states[states.length - 1]))
     throw new Differs(
       `the run does not come back to the state of step ${loop}.`,
@@ -38,7 +38,7 @@ const putOff = (
   steps: Run["steps"],
 ): string | undefined => {
   const labels = new StepLabels(model);
-  const key = (state: PlainState) => keyOf(model.variables, state);
+  const key = (state: PlainState) => getStateKey(model.variables, state);
   // A step that changes nothing is none of its action.
   const changes = steps.filter(({ before, after }) => key(before) !== key(after));
   const labelled = changes.map(({ action, args }) => labels.intern(action.index, args));
@@ -64,12 +64,12 @@ const putOff = (
 
 /** The labels of what can be done in a state and changes it. */
 const changing = (model: Model, labels: StepLabels, state: PlainState): number[] => {
-  const key = keyOf(model.variables, state);
+  const key = getStateKey(model.variables, state);
   const found = new Set<number>();
   for (const action of model.actions) {
     for (const args of argumentsOf(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
-      if (keyOf(model.variables, applied(model, action, state, args)) !== key)
+      if (getStateKey(model.variables, applyAction(model, action, state, args)) !== key)
         found.add(labels.intern(action.index, args));
     }
   }

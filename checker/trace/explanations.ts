@@ -1,4 +1,4 @@
-import { hearing } from "../../specs/language/explain.ts";
+import { withExplanationListener } from "../../specs/language/explain.ts";
 
 const MOST = 12;
 
@@ -7,7 +7,10 @@ export const explanationsOf = (predicate: () => unknown): readonly string[] => {
   const texts = new Set<string>();
   try {
     // Finding a reason may call predicates that give reasons of their own: those are of no interest.
-    hearing((reason) => void texts.add(hearing(undefined, () => textOf(reason))), predicate);
+    withExplanationListener(
+      (reason) => void texts.add(withExplanationListener(undefined, () => textOf(reason))),
+      predicate,
+    );
   } catch {
     // What was said before it failed is still worth telling.
   }

@@ -2,7 +2,7 @@
 // found again.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { build } from "../model/semantics/build.ts";
+import { buildState } from "../model/semantics/build.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/state-json.ts";
 import type { Json, Trace } from "../result.ts";
 import type { EnabledStep } from "../search/choices.ts";
@@ -42,8 +42,9 @@ export const runOfItf = (
   const keys = states.map((state, index) => stateKey(state, index, model));
   const from = initials.findIndex(
     (initial) =>
-      JSON.stringify(stateToJson(variables, build(variables, initial, `${spec.name}: init`))) ===
-      keys[0],
+      JSON.stringify(
+        stateToJson(variables, buildState(variables, initial, `${spec.name}: init`)),
+      ) === keys[0],
   );
   if (from < 0) throw new SpecError(`state 0 is no initial state of ${target}.`);
 

@@ -8,7 +8,7 @@ import {
   type Schema,
 } from "../model/definition/schema.ts";
 import { toJson } from "../model/semantics/json.ts";
-import { nameOf } from "../model/semantics/show.ts";
+import { formatScalar } from "../model/semantics/show.ts";
 import type { Json } from "../result.ts";
 
 export type ItfObject = { readonly [name: string]: unknown };
@@ -138,7 +138,7 @@ const decodeFields = (
 const decodeMap = (value: unknown, { keys, values }: MapSchema, path: string): Json => {
   if (!isItfObject(value)) return value as Json;
   const names = new Map(
-    keys.values.map((key) => [JSON.stringify(toJson(keys, key)), nameOf(keys, key)]),
+    keys.values.map((key) => [JSON.stringify(toJson(keys, key)), formatScalar(keys, key)]),
   );
   const known = new Set(names.values());
   return Object.fromEntries(

@@ -1,7 +1,7 @@
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { build } from "../model/semantics/build.ts";
-import type { Judge } from "../model/semantics/judge.ts";
-import { keyOf } from "../model/semantics/key-of.ts";
+import { buildState } from "../model/semantics/build.ts";
+import type { PropertyEvaluator } from "../model/semantics/judge.ts";
+import { getStateKey } from "../model/semantics/key-of.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import {
   argumentsFromJson,
@@ -9,8 +9,8 @@ import {
   stateFromJson,
   stateToJson,
 } from "../model/semantics/state-json.ts";
-import { applied, argumentsOf, refusal } from "../model/semantics/step.ts";
-import { stepText } from "../model/semantics/step-text.ts";
+import { applyAction, argumentsOf, findFailedCondition } from "../model/semantics/step.ts";
+import { formatStep } from "../model/semantics/step-text.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import type { Retraced, Run } from "./retrace.ts";
 
@@ -26,12 +26,12 @@ export class Differs extends Error {
 }
 
 /** Takes a trace's steps again, from its JSON alone, and holds each state against the one it records. */
-export const replaySteps = (model: Model, judge: Judge, { steps }: Trace): Run => {
+export const replaySteps = (model: Model, judge: PropertyEvaluator, { steps }: Trace): Run => {
   const initial = start(model, steps[0]);
   const taken: Retraced[] = [];
   for (let i = 1; i < steps.length; i++) {
     const before = taken.at(-1)?.after ?? initial;
-    const outside = judge.outside(before);
+    const outside = judge.findFailedWithin(before);
     if (outside !== undefined)
       throw new Differs(`the state is outside ${outside}, where nothing is explored.`, i - 1);
     taken.push(at(i, () => take(model, judge, before, steps[i], i)));
@@ -52,18 +52,18 @@ const at = <T>(step: number, run: () => T): T => {
 
 const start = (model: Model, { state }: TraceStep): PlainState =>
   at(0, () => {
-    const recorded = keyOf(model.variables, stateFromJson(model.variables, state));
+    const recorded = getStateKey(model.variables, stateFromJson(model.variables, state));
     const initials = model.initials.map((initial) =>
-      build(model.variables, initial, `${model.spec.name}: init`),
+      buildState(model.variables, initial, `${model.spec.name}: init`),
     );
-    const found = initials.find((initial) => keyOf(model.variables, initial) === recorded);
+    const found = initials.find((initial) => getStateKey(model.variables, initial) === recorded);
     if (!found) throw new Differs("the state is no initial state.", 0);
     return found;
   });
 
 const take = (
   model: Model,
-  judge: Judge,
+  judge: PropertyEvaluator,
   before: PlainState,
   recorded: TraceStep,
   i: number,
@@ -75,16 +75,16 @@ const take = (
       i,
     );
   const args = argumentsIn(model, action, before, recorded, i);
-  const refused = refusal(model, action, before, args);
+  const refused = findFailedCondition(model, action, before, args);
   if (refused)
     throw new Differs(
-      `${stepText(model, action, args)} is not enabled${refused.name === undefined ? "" : `: ${refused.name} does not hold`}.`,
+      `${formatStep(model, action, args)} is not enabled${refused.name === undefined ? "" : `: ${refused.name} does not hold`}.`,
       i,
     );
-  const after = applied(model, action, before, args);
-  const bound = judge.refused(before, after, { name: action.name, args });
+  const after = applyAction(model, action, before, args);
+  const bound = judge.findFailedAllow(before, after, { name: action.name, args });
   if (bound !== undefined)
-    throw new Differs(`${stepText(model, action, args)} is cut by ${bound}.`, i);
+    throw new Differs(`${formatStep(model, action, args)} is cut by ${bound}.`, i);
   compare(model, after, recorded, i);
   return { action, args, before, after };
 };
@@ -102,7 +102,7 @@ const argumentsIn = (
   const offered = argumentsOf(model, action, before).find((args) => text(args) === text(given));
   if (!offered)
     throw new Differs(
-      `${stepText(model, action, given)} has arguments that the state does not offer.`,
+      `${formatStep(model, action, given)} has arguments that the state does not offer.`,
       i,
     );
   return offered;
@@ -115,7 +115,7 @@ const compare = (
   i: number,
 ): void => {
   const recorded = stateFromJson(variables, state);
-  if (keyOf(variables, recorded) === keyOf(variables, after)) return;
+  if (getStateKey(variables, recorded) === getStateKey(variables, after)) return;
   const [found, wanted] = [stateToJson(variables, after), stateToJson(variables, recorded)];
   const { name } =
     variables.find(

@@ -1,9 +1,9 @@
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { build } from "../model/semantics/build.ts";
-import { Judge } from "../model/semantics/judge.ts";
-import { keyOf } from "../model/semantics/key-of.ts";
+import { buildState } from "../model/semantics/build.ts";
+import { PropertyEvaluator } from "../model/semantics/judge.ts";
+import { getStateKey } from "../model/semantics/key-of.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Finding } from "../search/search.ts";
 
 /** A step of a run, as the reference engine takes it. */
@@ -28,13 +28,13 @@ export const retrace = (
   violated?: string,
   isAllowed: NonNullable<Finding["isTaken"]> = () => true,
 ): Run => {
-  const judge = new Judge({
+  const judge = new PropertyEvaluator({
     ...model,
     steps: model.steps.filter(({ name }) => name === violated),
     refinements: [],
   });
   const initial = model.initials
-    .map((init) => build(model.variables, init, `${model.spec.name}: init`))
+    .map((init) => buildState(model.variables, init, `${model.spec.name}: init`))
     .find(sameAs(model, states[0]));
   if (!initial)
     throw new Error(
@@ -51,15 +51,15 @@ export const retrace = (
 };
 
 const sameAs = (model: Model, state: PlainState): ((other: PlainState) => boolean) => {
-  const key = keyOf(model.variables, state);
-  return (other) => keyOf(model.variables, other) === key;
+  const key = getStateKey(model.variables, state);
+  return (other) => getStateKey(model.variables, other) === key;
 };
 
 type Allowed = (action: ModelAction, args: Arguments) => boolean;
 
 const stepTo = (
   model: Model,
-  judge: Judge,
+  judge: PropertyEvaluator,
   before: PlainState,
   state: PlainState,
   allowed: Allowed,
@@ -70,10 +70,10 @@ const stepTo = (
   for (const action of model.actions) {
     for (const args of argumentsOf(model, action, before)) {
       if (!allowed(action, args) || !enabled(model, action, before, args)) continue;
-      const after = applied(model, action, before, args);
+      const after = applyAction(model, action, before, args);
       const step = { name: action.name, args };
-      if (!isThere(after) || judge.refused(before, after, step) !== undefined) continue;
-      if (!mustViolate || judge.step(before, after, step).length > 0)
+      if (!isThere(after) || judge.findFailedAllow(before, after, step) !== undefined) continue;
+      if (!mustViolate || judge.checkStep(before, after, step).length > 0)
         return { action, args, before, after };
       harmless = { action, args, before, after };
     }

@@ -2,7 +2,7 @@
 // of arguments that the action has in that state, counted from 1, which is left out. Nothing on an address's way encodes these signs.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { build } from "../model/semantics/build.ts";
+import { buildState } from "../model/semantics/build.ts";
 import { stateToJson } from "../model/semantics/state-json.ts";
 import type { TraceStep } from "../result.ts";
 import type { EnabledStep } from "../search/choices.ts";
@@ -81,7 +81,7 @@ export interface Route {
 export const routeAlong = (model: Model, [{ state }, ...steps]: readonly TraceStep[]): Route => {
   const text = JSON.stringify(state);
   const from = model.initials.findIndex((initial) => {
-    const built = build(model.variables, initial, `${model.spec.name}: init`);
+    const built = buildState(model.variables, initial, `${model.spec.name}: init`);
     return JSON.stringify(stateToJson(model.variables, built)) === text;
   });
   if (from < 0)

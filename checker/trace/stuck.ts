@@ -1,8 +1,8 @@
-import type { Condition, Model, ModelAction } from "../model/definition/model.ts";
+import type { GuardCondition, Model, ModelAction } from "../model/definition/model.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { argumentsToJson } from "../model/semantics/state-json.ts";
-import { argumentsOf, refusal } from "../model/semantics/step.ts";
-import type { Refused, Why } from "../result.ts";
+import { argumentsOf, findFailedCondition } from "../model/semantics/step.ts";
+import type { DisabledAction, Why } from "../result.ts";
 
 /** Why nothing of the protocol can happen: what refuses each of its actions. That the environment could go on is worth a word. */
 export const stuck = (model: Model, state: PlainState): Why => {
@@ -11,10 +11,10 @@ export const stuck = (model: Model, state: PlainState): Why => {
     readonly args: ReturnType<typeof argumentsToJson>;
   }[] = [];
   const refused = model.actions.flatMap((action) => {
-    const by = new Map<Condition, number>();
+    const by = new Map<GuardCondition, number>();
     const choices = argumentsOf(model, action, state);
     for (const args of choices) {
-      const condition = refusal(model, action, state, args);
+      const condition = findFailedCondition(model, action, state, args);
       if (condition === undefined)
         environment.push({ action, args: argumentsToJson(action, args) });
       else by.set(condition, (by.get(condition) ?? 0) + 1);
@@ -33,7 +33,11 @@ export const stuck = (model: Model, state: PlainState): Why => {
   };
 };
 
-const refusedBy = ({ name }: ModelAction, condition: Condition, choices: number): Refused => ({
+const refusedBy = (
+  { name }: ModelAction,
+  condition: GuardCondition,
+  choices: number,
+): DisabledAction => ({
   action: name,
   ...(condition.name === undefined ? {} : { condition: condition.name }),
   text: String(condition.holds),

@@ -1,10 +1,10 @@
 import type { Mutant } from "../../specs/language/mutant.ts";
 import type { Model } from "../model/definition/model.ts";
-import { Judge } from "../model/semantics/judge.ts";
+import { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
-import { unsteady } from "../model/semantics/unsteady.ts";
-import { asymmetric } from "../model/symmetry/asymmetric.ts";
+import { createNondeterministicPropertyError } from "../model/semantics/unsteady.ts";
+import { createAsymmetricTraceError } from "../model/symmetry/asymmetric.ts";
 import type { Json, PropertyKind, Trace, TraceStep, Verdict, Why } from "../result.ts";
 import type { Finding } from "../search/search.ts";
 import { endsAsSaid } from "./confirm-end.ts";
@@ -32,10 +32,10 @@ export interface Shown {
 export const traceOf = (model: Model, states: readonly PlainState[], shown: Shown): Trace => {
   const { verdict, kind, property, lasso, isTaken = lasso?.isTaken } = shown;
   const run = retrace(model, states, kind === "step" ? property : undefined, isTaken);
-  if (!lasso && kind && !endsAsSaid(model, new Judge(model), run, shown))
+  if (!lasso && kind && !endsAsSaid(model, new PropertyEvaluator(model), run, shown))
     throw model.symmetric.length > 0
-      ? asymmetric(model, property)
-      : unsteady(model, property!, "at the end of a run");
+      ? createAsymmetricTraceError(model, property)
+      : createNondeterministicPropertyError(model, property!, "at the end of a run");
   const why = reasons(model, run, shown);
   return {
     ...headOf(model),

@@ -1,8 +1,8 @@
-import { messageSchema } from "../model/definition/message-schema.ts";
+import { getMessageSchema } from "../model/definition/message-schema.ts";
 import type { Model } from "../model/definition/model.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../model/definition/schema.ts";
 import { toJson } from "../model/semantics/json.ts";
-import { sourceSchema } from "../model/semantics/step-text.ts";
+import { getParameterSchema } from "../model/semantics/step-text.ts";
 import type { Json } from "../result.ts";
 
 /** Values as JSON, by what a quantifier over them was called: the only trace that it leaves of its domain. */
@@ -12,11 +12,11 @@ export type ValuesByTitle = (over: string, value: unknown) => Json;
 export const valuesByTitle = (model: Model): ValuesByTitle => {
   const known = new Map<string, Schema>();
   for (const { name, schema } of model.variables) {
-    if (schema.kind === "network") known.set(name, messageSchema(schema));
+    if (schema.kind === "network") known.set(name, getMessageSchema(schema));
     collect(schema, known);
   }
   for (const { parameters } of model.actions)
-    for (const { source } of parameters) collect(sourceSchema(source), known);
+    for (const { source } of parameters) collect(getParameterSchema(source), known);
   return (over, value) => {
     const schema = known.get(over) ?? subsetsOf(over, known);
     return schema ? toJson(schema, value) : asItIs(value);

@@ -2,8 +2,8 @@ import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import { build } from "../model/semantics/build.ts";
-import { Judge, type Violated } from "../model/semantics/judge.ts";
+import { buildState } from "../model/semantics/build.ts";
+import { PropertyEvaluator, type ViolatedProperty } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { argumentsToJson } from "../model/semantics/state-json.ts";
 import type { Json, Trace } from "../result.ts";
@@ -23,7 +23,7 @@ import { whyOf } from "./why.ts";
 export class Walker {
   readonly model: Model;
   readonly initial: PlainState;
-  readonly #judge: Judge;
+  readonly #judge: PropertyEvaluator;
   readonly #taken: Retraced[] = [];
   #choices: StepOptions | undefined;
 
@@ -34,8 +34,8 @@ export class Walker {
         `${model.target} has no initial state ${initial}; ${initials.length === 1 ? "there is only 0" : `they are 0 to ${initials.length - 1}`}.`,
       );
     this.model = model;
-    this.initial = build(model.variables, initials[initial], `${spec.name}: init`);
-    this.#judge = new Judge(model);
+    this.initial = buildState(model.variables, initials[initial], `${spec.name}: init`);
+    this.#judge = new PropertyEvaluator(model);
   }
 
   get state(): PlainState {
@@ -48,7 +48,7 @@ export class Walker {
 
   /** Whether it is right that nothing more happens. */
   get isTerminal(): boolean {
-    return this.#judge.terminal(this.state);
+    return this.#judge.isTerminal(this.state);
   }
 
   /** What is possible, and what is not: found out once for each state. */
@@ -109,13 +109,16 @@ export class Walker {
     return { initial: this.initial, steps: this.#taken };
   }
 
-  #broken(): readonly Violated[] {
+  #broken(): readonly ViolatedProperty[] {
     const last = this.#taken.at(-1);
     return [
-      ...this.#judge.state(this.state),
+      ...this.#judge.checkInvariants(this.state),
       ...(last === undefined
-        ? this.#judge.initial(this.state)
-        : this.#judge.step(last.before, last.after, { name: last.action.name, args: last.args })),
+        ? this.#judge.checkInitialState(this.state)
+        : this.#judge.checkStep(last.before, last.after, {
+            name: last.action.name,
+            args: last.args,
+          })),
     ];
   }
 
@@ -133,7 +136,7 @@ export class Walker {
       const why = whyOf(model, kind, property, { after: state, ...step });
       return { verdict: "violated", kind, property, ...(why === undefined ? {} : { why }) };
     }
-    const isStuck = model.deadlock && this.#judge.outside(state) === undefined;
+    const isStuck = model.deadlock && this.#judge.findFailedWithin(state) === undefined;
     if (isStuck && endsAsSaid(model, this.#judge, this.run, { kind: "deadlock" }))
       return {
         verdict: "deadlocked",

@@ -1,4 +1,4 @@
-import type { Arguments, Loose, Model } from "../model/definition/model.ts";
+import type { Arguments, Model, Untyped } from "../model/definition/model.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { RefinementCheck } from "../model/semantics/refinement-check.ts";
 import { stateToJson } from "../model/semantics/state-json.ts";
@@ -32,7 +32,7 @@ export const whyOf = (
   };
   switch (kind) {
     case "invariant": {
-      const holds: Loose = named(model.invariants, property).holds;
+      const holds: Untyped = named(model.invariants, property).holds;
       // Of an implication the premise held, or it would not be violated.
       const conclusion = holds.conclusion ?? holds;
       return because(() => conclusion(after), partsOf(model, conclusion, after));
@@ -58,8 +58,9 @@ const refinement = (
   after: PlainState,
 ): Why => {
   const check = new RefinementCheck(model, named(model.refinements, property));
-  const seen = (state: PlainState) => stateToJson(check.other.variables, check.image(state));
-  const abstract = { of: check.other.spec.name, after: seen(after) };
+  const seen = (state: PlainState) =>
+    stateToJson(check.abstractModel.variables, check.mapState(state));
+  const abstract = { of: check.abstractModel.spec.name, after: seen(after) };
   return { because: [], abstract: before ? { ...abstract, before: seen(before) } : abstract };
 };
 

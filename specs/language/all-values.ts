@@ -1,5 +1,5 @@
 import type { Domain } from "./domain.ts";
-import { internArray, recordInterner, variantInterner } from "./intern.ts";
+import { createRecordInterner, createVariantInterner, internArray } from "./intern.ts";
 import { SpecError } from "./spec-error.ts";
 import type { ValueType } from "./type.ts";
 
@@ -13,7 +13,7 @@ type Enumerable =
   | { readonly kind: "variants"; readonly shapes: Readonly<Record<string, Fields>> };
 
 /** All values of a type, interned and in declared order. Of a record, these are all combinations of its fields. */
-export const allValues = (type: ValueType<unknown>, atMost: number): readonly unknown[] => {
+export const listAllValues = (type: ValueType<unknown>, atMost: number): readonly unknown[] => {
   const valuesOf = (of: Enumerable | Domain<unknown>): readonly unknown[] => {
     if (of !== undefined && "values" in of) return of.values;
     switch (of?.kind) {
@@ -24,10 +24,10 @@ export const allValues = (type: ValueType<unknown>, atMost: number): readonly un
           .flat()
           .map(internArray);
       case "record":
-        return rows(Object.values(of.fields)).map(recordInterner(Object.keys(of.fields)));
+        return rows(Object.values(of.fields)).map(createRecordInterner(Object.keys(of.fields)));
       case "variants":
         return Object.entries(of.shapes).flatMap(([tag, fields]) =>
-          rows(Object.values(fields)).map(variantInterner(of.shapes, tag)),
+          rows(Object.values(fields)).map(createVariantInterner(of.shapes, tag)),
         );
       default:
         throw new SpecError(

@@ -1,5 +1,5 @@
 // Values made of other values, for lists, sets and messages.
-import { titleOf } from "./domain.ts";
+import { formatTypeName } from "./domain.ts";
 import type { Type, ValueType } from "./type.ts";
 
 type Item<T> = T extends ValueType<infer V> ? V : never;
@@ -8,7 +8,7 @@ type Value<V> = Type<V, V, V, V, { readonly of: V }>;
 
 /** A fixed number of values, each of its own type: `tuple(Node, range(0, 3))`. */
 export const tuple = <const T extends readonly ValueType<any>[]>(...items: T): Value<Items<T>> =>
-  ({ kind: "tuple", title: `tuple(${items.map(titleOf).join(", ")})`, items }) as Value<Items<T>>;
+  ({ kind: "tuple", title: `tuple(${items.map(formatTypeName).join(", ")})`, items }) as Value<Items<T>>;
 
 /** The fields of each variant of a tagged union. */
 export type Shapes = Record<string, Record<string, ValueType<any>>>;

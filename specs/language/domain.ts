@@ -21,17 +21,17 @@ export interface Domain<V> extends Type<V, V, V, V, { readonly of: V }> {
 }
 
 /** What an array of values may hold. Not ids: they are numbers at run time, and would be shown as numbers. */
-type Plain = ((string & {}) | "" | number | boolean | null) | object;
+type ListableValue = ((string & {}) | "" | number | boolean | null) | object;
 
 /** Values that do not depend on the state: a domain, all values of a type such as `listOf`, or an array. */
-export type Among<V> = (ValueType<V> | readonly (V & Plain)[]) & Told;
+export type Among<V> = (ValueType<V> | readonly (V & ListableValue)[]) & NotStateDependent;
 /** Tells the compiler which of the forms of a parameter was meant, so that a mistake is an error at its token. */
-interface Told {
+interface NotStateDependent {
   readonly of?: undefined;
 }
 
 /** Makes a domain from its kind, its name in messages, its values in order, and whatever else the kind needs. */
-export const domain = <V, More extends object>(
+export const createDomain = <V, More extends object>(
   kind: string,
   title: string,
   values: readonly V[],
@@ -51,6 +51,6 @@ export const domain = <V, More extends object>(
 });
 
 /** The name of a domain in messages. */
-export const titleOf = (type: { readonly kind: string }): string =>
+export const formatTypeName = (type: { readonly kind: string }): string =>
   // Anything that is not a type is refused later, by a message that knows its place.
   (type as { title?: string } | undefined)?.title ?? type?.kind ?? String(type);

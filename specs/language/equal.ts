@@ -36,12 +36,12 @@ const areEqual = (a: unknown, b: unknown): boolean => {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (isInterned(a) && isInterned(b)) return false;
-  const kind = kindOf(a);
-  const otherKind = kindOf(b);
+  const kind = getKind(a);
+  const otherKind = getKind(b);
   if (kind !== otherKind) {
     if (isCollection(kind) || isCollection(otherKind))
       throw new PredicateError(
-        `equal cannot compare ${NAMES[kind]} with ${NAMES[otherKind]}. Compare a set with another set or with new Set([...]).`,
+        `equal cannot compare ${KIND_NAMES[kind]} with ${KIND_NAMES[otherKind]}. Compare a set with another set or with new Set([...]).`,
       );
     return false;
   }
@@ -59,7 +59,7 @@ const areEqual = (a: unknown, b: unknown): boolean => {
   }
 };
 
-const NAMES = {
+const KIND_NAMES = {
   array: "an array",
   record: "a record",
   set: "a set",
@@ -67,9 +67,9 @@ const NAMES = {
   ordered: "an ordered network",
 } as const;
 
-const isCollection = (kind: keyof typeof NAMES): boolean => kind !== "array" && kind !== "record";
+const isCollection = (kind: keyof typeof KIND_NAMES): boolean => kind !== "array" && kind !== "record";
 
-const kindOf = (value: object): keyof typeof NAMES => {
+const getKind = (value: object): keyof typeof KIND_NAMES => {
   const kind = (value as Collection)[COLLECTION_KIND];
   if (kind !== undefined) return kind === "sent" ? "set" : kind;
   if (Array.isArray(value)) return "array";

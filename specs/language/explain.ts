@@ -21,7 +21,7 @@ const observed = (registry[Symbol.for("quorate.explanations")] ??= { listener: u
 export const explain = (reason: () => string): void => observed.listener?.(reason);
 
 /** Runs a predicate and passes every reason it gives to the listener. */
-export const hearing = <R>(listener: Listener | undefined, run: () => R): R => {
+export const withExplanationListener = <R>(listener: Listener | undefined, run: () => R): R => {
   const outer = observed.listener;
   observed.listener = listener;
   try {

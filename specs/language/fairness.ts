@@ -1,7 +1,7 @@
 // Fairness: which steps a run does not put off for ever.
 import type { Args, Step } from "./step.ts";
 
-interface Some<P> {
+interface ArgumentFilter<P> {
   /** Limits it to some arguments: `({ n }) => n !== keeper`. */
   where?(args: Args<P>): boolean;
 }
@@ -14,12 +14,12 @@ interface Some<P> {
 export type Fair<P> =
   | "weak"
   | "strong"
-  | ({ readonly weak: readonly (keyof P)[] } & Some<P>)
-  | ({ readonly strong: readonly (keyof P)[] } & Some<P>);
+  | ({ readonly weak: readonly (keyof P)[] } & ArgumentFilter<P>)
+  | ({ readonly strong: readonly (keyof P)[] } & ArgumentFilter<P>);
 
 type ParameterOf<A> = { [K in keyof A]: keyof A[K] }[keyof A];
 
-interface Together<A> {
+interface JointFairnessOptions<A> {
   /** Demands it for each choice of these parameters by itself. All of the actions must have them. */
   readonly each?: readonly ParameterOf<A>[];
   /** Limits it to some steps: `({ name, args }) => ...`. */
@@ -34,5 +34,5 @@ interface Together<A> {
  * ```
  */
 export type FairTogether<A> =
-  | ({ readonly weak: readonly (keyof A)[] } & Together<A>)
-  | ({ readonly strong: readonly (keyof A)[] } & Together<A>);
+  | ({ readonly weak: readonly (keyof A)[] } & JointFairnessOptions<A>)
+  | ({ readonly strong: readonly (keyof A)[] } & JointFairnessOptions<A>);

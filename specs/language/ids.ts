@@ -1,4 +1,4 @@
-import { type Domain, domain } from "./domain.ts";
+import { createDomain, type Domain } from "./domain.ts";
 import { SpecError } from "./spec-error.ts";
 
 declare const brand: unique symbol;
@@ -21,31 +21,34 @@ export interface OrderedIds<V> extends Domain<V> {
 }
 
 /** A string in quotes, since it may look like a number. */
-const shown = (size: unknown) => (typeof size === "string" ? JSON.stringify(size) : String(size));
+const formatSize = (size: unknown) => (typeof size === "string" ? JSON.stringify(size) : String(size));
 
-const members = (name: string, size: number) => {
+const createIdValues = (name: string, size: number) => {
   if (size === undefined) {
     throw new SpecError(`ids("${name}", undefined): expected an integer from 0 to 1000. Is the name of the constant misspelt?`);
   }
   if (!Number.isInteger(size) || size < 0 || size > 1_000) {
-    throw new SpecError(`ids("${name}", ${shown(size)}): expected an integer from 0 to 1000`);
+    throw new SpecError(`ids("${name}", ${formatSize(size)}): expected an integer from 0 to 1000`);
   }
   return Array.from({ length: size }, (_, i) => i);
 };
 
-const nameIn = (name: string) => (id: symbol) => `${name}${Number(id as unknown) + 1}`;
+const createIdFormatter = (name: string) => (id: symbol) => `${name}${Number(id as unknown) + 1}`;
 
 /**
  * `size` interchangeable identifiers: `ids("node", 3)` are node1, node2 and node3. Compare them with `===` and use them as keys,
  * nothing else. (`console.log` shows them as numbers from 0.)
  */
 export const ids = <const Name extends string>(name: Name, size: number): Domain<Id<Name>> =>
-  domain("ids", name, members(name, size) as unknown as Id<Name>[], { ordered: false, nameOf: nameIn(name) });
+  createDomain("ids", name, createIdValues(name, size) as unknown as Id<Name>[], {
+    ordered: false,
+    nameOf: createIdFormatter(name),
+  });
 
 /** Identifiers with an order: `Place.precedes(a, b)`. Use `ids` where no order is needed. */
 export const orderedIds = <const Name extends string>(name: Name, size: number): OrderedIds<Id<Name>> =>
-  domain("ids", name, members(name, size) as unknown as Id<Name>[], {
+  createDomain("ids", name, createIdValues(name, size) as unknown as Id<Name>[], {
     ordered: true,
-    nameOf: nameIn(name),
+    nameOf: createIdFormatter(name),
     precedes: (one: Id<Name>, other: Id<Name>) => (one as unknown as number) < (other as unknown as number),
   });

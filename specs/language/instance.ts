@@ -86,35 +86,35 @@ export interface Instance<out D extends AnySpec> {
   readonly address?: Address;
 }
 
-const nameOf = (constants: unknown): string =>
+const deriveName = (constants: unknown): string =>
   Object.entries((constants ?? {}) as Record<string, unknown>)
     .filter(([, value]) => value !== false)
-    .map(([name, value]) => (value === true ? name : textOf(value)))
+    .map(([name, value]) => (value === true ? name : formatConstant(value)))
     .join("-") || "only";
 
 /** Lists are joined. What is nested deeper has a digest behind its words, since different constants may have the same ones. */
-const textOf = (value: unknown): string => {
+const formatConstant = (value: unknown): string => {
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value) && value.every((item) => typeof item !== "object" || item === null)) return value.join("+");
-  const words = leavesOf(value)
+  const words = flattenValues(value)
     .join("+")
     .replace(/[^\w.+]+/g, "-")
     .slice(0, 40);
-  return `${words}-${digestOf(JSON.stringify(value))}`;
+  return `${words}-${hashToBase36(JSON.stringify(value))}`;
 };
 
-const leavesOf = (value: unknown): unknown[] =>
-  typeof value === "object" && value !== null ? Object.values(value).flatMap(leavesOf) : [value];
+const flattenValues = (value: unknown): unknown[] =>
+  typeof value === "object" && value !== null ? Object.values(value).flatMap(flattenValues) : [value];
 
 /** Six letters and digits (FNV-1a). */
-const digestOf = (text: string): string => {
+const hashToBase36 = (text: string): string => {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return ((hash >>> 0) % 36 ** 6).toString(36).padStart(6, "0");
 };
 
 /** An option that is also given by itself wins. Then the bounds no longer follow the constants. */
-const withBounds = (given: InstanceOptions<any, any>, constants: unknown): InstanceOptions<any, any> => {
+const applyBounds = (given: InstanceOptions<any, any>, constants: unknown): InstanceOptions<any, any> => {
   const { bounds, ...others } = given;
   if (typeof bounds !== "function") return given;
   const made = requireSync(bounds(constants), "bounds");
@@ -125,7 +125,7 @@ const withBounds = (given: InstanceOptions<any, any>, constants: unknown): Insta
   return { ...made, ...(Object.keys(made).some((name) => name in others) ? others : given) };
 };
 
-type InstanceOf = <C, D extends AnySpec, Q>(
+type InstanceFactory = <C, D extends AnySpec, Q>(
   specOf: (constants: C) => D,
   constants: NoInfer<C> & Json<NoInfer<C>>,
   options?: InstanceOptions<NoInfer<D>, Q, NoInfer<C>>,
@@ -141,11 +141,11 @@ type InstanceOf = <C, D extends AnySpec, Q>(
  * ```
  */
 export const instancesOf =
-  (module: string | undefined): InstanceOf =>
+  (module: string | undefined): InstanceFactory =>
   (specOf, constants, given = {}) => {
     const spec = requireSync(specOf(constants), "the spec function");
-    const options = withBounds(given, constants);
-    const name = options.name ?? nameOf(constants);
+    const options = applyBounds(given, constants);
+    const name = options.name ?? deriveName(constants);
     const address = module === undefined ? {} : { address: { module } };
     return { kind: "instance", name, target: `${spec.name}/${name}`, constants, spec, options, ...address };
   };
@@ -154,4 +154,4 @@ export const instancesOf =
  * A spec with its constants and bounds: `instance(lock, { nodes: 3 }, { within: (s) => s.network.size <= 2 })`. See `instancesOf` for
  * instances that worker threads can use.
  */
-export const instance: InstanceOf = instancesOf(undefined);
+export const instance: InstanceFactory = instancesOf(undefined);

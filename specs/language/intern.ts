@@ -1,6 +1,6 @@
 // Keeps one object for each immutable value, so that ===, includes, indexOf, Set and Map compare such values by content.
 import { suggestion } from "./nearest.ts";
-import { expecting, strict } from "./strict.ts";
+import { createStrictPrototype, declareFields } from "./strict.ts";
 import { PredicateError } from "./truth.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -48,7 +48,7 @@ export class UnknownFieldError extends PredicateError {
 /** Whether the value is the one object that stands for its content. */
 export const isInterned = (value: unknown): boolean => table.ids.has(value as object);
 
-const keyOfPart = (part: unknown): string => {
+const getPartKey = (part: unknown): string => {
   if (typeof part === "string") return JSON.stringify(part);
   return typeof part === "object" && part !== null ? `#${table.ids.get(part)}` : String(part);
 };
@@ -63,23 +63,23 @@ const register = <T extends object>(key: string, value: T): T => {
 /** The one frozen array with these items, which must be interned already. The given array may become that one. */
 export const internArray = <T>(items: T[]): readonly T[] => {
   let key = "[";
-  for (let i = 0; i < items.length; i++) key += `${keyOfPart(items[i])},`;
+  for (let i = 0; i < items.length; i++) key += `${getPartKey(items[i])},`;
   return (table.values.get(key)?.deref() as readonly T[] | undefined) ?? register(key, items);
 };
 
-const shapeOf = (sortedNames: readonly string[]): Shape => {
+const getShape = (sortedNames: readonly string[]): Shape => {
   const key = JSON.stringify(sortedNames);
   const known = table.shapes.get(key);
   if (known) return known;
   const optionalFields = new Map<unknown, Set<string>>();
-  const base = strict(Object.prototype, (name, record) => {
+  const base = createStrictPrototype(Object.prototype, (name, record) => {
     const tag = Object.hasOwn(record, "type") ? (record as Fields).type : undefined;
     if (optionalFields.get(tag)?.has(name)) return undefined;
     throw new UnknownFieldError(record as Fields, name);
   });
   // With a constructor other than Object, immer does not make drafts of these records.
-  const prototype = Object.create(base, { constructor: { value: shapeOf } });
-  expecting(prototype, sortedNames);
+  const prototype = Object.create(base, { constructor: { value: getShape } });
+  declareFields(prototype, sortedNames);
   const shape = { id: table.shapes.size, prototype, optionalFields };
   table.shapes.set(key, shape);
   return shape;
@@ -89,19 +89,19 @@ const shapeOf = (sortedNames: readonly string[]): Shape => {
  * Returns a function that gives the one frozen record with these fields, from their interned values in the order of `names`. A
  * variant also has the field `type`, and gives undefined for `optionalFields`, so that `m.bal === 1` can be asked of any message.
  */
-export const recordInterner = (
+export const createRecordInterner = (
   names: readonly string[],
   tag?: string,
   optionalFields: readonly string[] = [],
 ): ((values: readonly unknown[]) => object) => {
   const sortedNames = (tag === undefined ? [...names] : ["type", ...names]).sort();
   const positions = sortedNames.map((name) => names.indexOf(name));
-  const shape = shapeOf(sortedNames);
+  const shape = getShape(sortedNames);
   shape.optionalFields.set(tag, new Set([...(shape.optionalFields.get(tag) ?? []), ...optionalFields]));
-  const tagKey = keyOfPart(tag);
+  const tagKey = getPartKey(tag);
   return (values) => {
     let key = `${shape.id}{`;
-    for (const position of positions) key += `${position < 0 ? tagKey : keyOfPart(values[position])},`;
+    for (const position of positions) key += `${position < 0 ? tagKey : getPartKey(values[position])},`;
     const known = table.values.get(key)?.deref();
     if (known) return known;
     const record = Object.create(shape.prototype);
@@ -112,5 +112,8 @@ export const recordInterner = (
 };
 
 /** The same for one variant of a tagged union. */
-export const variantInterner = (shapes: Readonly<Record<string, Fields>>, tag: string): ReturnType<typeof recordInterner> =>
-  recordInterner(Object.keys(shapes[tag]), tag, Object.values(shapes).flatMap(Object.keys));
+export const createVariantInterner = (
+  shapes: Readonly<Record<string, Fields>>,
+  tag: string,
+): ReturnType<typeof createRecordInterner> =>
+  createRecordInterner(Object.keys(shapes[tag]), tag, Object.values(shapes).flatMap(Object.keys));

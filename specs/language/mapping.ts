@@ -10,50 +10,56 @@ import type { Type } from "./type.ts";
 export const unobserved: unique symbol = Symbol.for("quorate.unobserved") as never;
 export type Unobserved = typeof unobserved;
 
-type Or<V> = V | Unobserved;
+type OrUnobserved<V> = V | Unobserved;
 /** A set or a network: all of its members, or some that it has, some that it lacks, and its size. */
 type Collection<V> = Iterable<V> | { readonly has?: Iterable<V>; readonly lacks?: Iterable<V>; readonly size?: number };
 type Scalar = symbol | string | number | boolean | null;
-type Whole = Scalar | readonly unknown[];
+type Indivisible = Scalar | readonly unknown[];
 type Key<V> = V & PropertyKey;
 
 /** A record that is one value, such as a message: each field is given or `unobserved`. */
-type Element<V> = V extends Whole ? V : { readonly [K in keyof V]: K extends "type" ? V[K] : Or<V[K]> };
-type Face<T> = T extends { readonly kind: "record" | "ghost"; readonly fields: infer F }
+type Element<V> = V extends Indivisible ? V : { readonly [K in keyof V]: K extends "type" ? V[K] : OrUnobserved<V[K]> };
+type ObservedValue<T> = T extends { readonly kind: "record" | "ghost"; readonly fields: infer F }
   ? View<F>
   : T extends { readonly kind: "map"; readonly keys: Domain<infer K>; readonly values: infer V }
-    ? { readonly [k in Key<K>]: Or<Face<V>> } | ((key: K) => Or<Face<V>>)
+    ? { readonly [k in Key<K>]: OrUnobserved<ObservedValue<V>> } | ((key: K) => OrUnobserved<ObservedValue<V>>)
     : T extends SetOf<infer V>
       ? Collection<V>
       : T extends Network<infer M, any>
         ? Collection<M>
         : T extends ListOf<infer V>
           ? readonly V[] | { readonly length: number }
-          : T extends Type<infer R extends Given, any, any, any, any>
+          : T extends Type<infer R extends LiteralHint, any, any, any, any>
             ? Element<R>
             : never;
 /** Makes the compiler keep words as they are, as `Given` of type.ts does for `init`. */
-type Given = Scalar | (string & {}) | "" | { readonly [field: string]: Given } | Iterable<Given> | readonly [];
+type LiteralHint =
+  | Scalar
+  | (string & {})
+  | ""
+  | { readonly [field: string]: LiteralHint }
+  | Iterable<LiteralHint>
+  | readonly [];
 
 /**
  * The state of an implementation as the spec's variables. Every variable and field is given or `unobserved`, so that none is left out by
  * mistake. A map is given by key, or as a function of the key.
  */
-export type View<F> = { readonly [K in keyof F]: Or<Face<F[K]>> };
+export type View<F> = { readonly [K in keyof F]: OrUnobserved<ObservedValue<F[K]>> };
 
 /** A view of a part of the state, for log entries: whatever is not mentioned is unobserved. */
-export type Glimpse<F> = { readonly [K in keyof F]?: Or<Glimpsed<F[K]>> };
-type Glimpsed<T> = T extends { readonly kind: "record" | "ghost"; readonly fields: infer F }
+export type Glimpse<F> = { readonly [K in keyof F]?: OrUnobserved<PartlyObservedValue<F[K]>> };
+type PartlyObservedValue<T> = T extends { readonly kind: "record" | "ghost"; readonly fields: infer F }
   ? Glimpse<F>
   : T extends { readonly kind: "map"; readonly keys: Domain<infer K>; readonly values: infer V }
-    ? { readonly [k in Key<K>]?: Or<Glimpsed<V>> } | ((key: K) => Or<Glimpsed<V>>)
-    : Face<T>;
+    ? { readonly [k in Key<K>]?: OrUnobserved<PartlyObservedValue<V>> } | ((key: K) => OrUnobserved<PartlyObservedValue<V>>)
+    : ObservedValue<T>;
 
-type Named<A> = {
-  [K in keyof A]: { readonly action: K; readonly args?: { readonly [N in keyof A[K]]: Or<Element<A[K][N]>> } };
+type ActionWithArgs<A> = {
+  [K in keyof A]: { readonly action: K; readonly args?: { readonly [N in keyof A[K]]: OrUnobserved<Element<A[K][N]>> } };
 }[keyof A];
 /** An action of the spec: its name alone for any arguments, or with arguments. */
-export type ActionHint<A> = keyof A | Named<A>;
+export type ActionHint<A> = keyof A | ActionWithArgs<A>;
 /**
  * What the spec does while the implementation takes one step: one action, several in order, nothing (`"stutter"`), or any one action or
  * none (`unobserved`).

@@ -1,6 +1,6 @@
 import type { Fair, FairTogether } from "./fairness.ts";
 import type { ActionsOf, Instance, PropertyOf } from "./instance.ts";
-import { membersOf, refuseUnknown } from "./members.ts";
+import { listMembers, rejectUnknownMembers } from "./members.ts";
 import type { Action, AnySpec, Choice } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
 import type { Initial } from "./type.ts";
@@ -37,9 +37,9 @@ export interface Mutant<out D extends AnySpec> extends Instance<D> {
   readonly base: Instance<D>;
 }
 
-type Loose = Record<string, any>;
+type UntypedRecord = Record<string, any>;
 
-const MUTATION = membersOf<Mutation<AnySpec>>({
+const MUTATION_MEMBERS = listMembers<Mutation<AnySpec>>({
   actions: true,
   fairness: true,
   fairTogether: true,
@@ -49,7 +49,7 @@ const MUTATION = membersOf<Mutation<AnySpec>>({
   after: true,
   also: true,
 });
-const OVERRIDE = membersOf<Omit<Action<any, any>, "params">>({
+const OVERRIDE_MEMBERS = listMembers<Omit<Action<any, any>, "params">>({
   when: true,
   by: true,
   environment: true,
@@ -57,45 +57,45 @@ const OVERRIDE = membersOf<Omit<Action<any, any>, "params">>({
   effect: true,
 });
 /** A fault can replace another one. */
-const OF_FAULTS = ["params", "fault", "upon"];
+const FAULT_MEMBERS = ["params", "fault", "upon"];
 
-const known = (names: string) => `expected ${names || "none, since it has none"}`;
+const formatExpected = (names: string) => `expected ${names || "none, since it has none"}`;
 
-const changedGuard = (mutant: string, action: string, guard: unknown, change: unknown) => {
+const overrideGuard = (mutant: string, action: string, guard: unknown, change: unknown) => {
   if (typeof guard !== "object" || typeof change !== "object" || change === null) return change;
-  for (const condition of Object.keys(change as Loose)) {
-    if (!Object.hasOwn(guard as Loose, condition)) {
+  for (const condition of Object.keys(change as UntypedRecord)) {
+    if (!Object.hasOwn(guard as UntypedRecord, condition)) {
       throw new SpecError(
-        `mutant "${mutant}": unknown condition "${condition}" of ${action}; ${known(Object.keys(guard as Loose).join(", "))}`,
+        `mutant "${mutant}": unknown condition "${condition}" of ${action}; ${formatExpected(Object.keys(guard as UntypedRecord).join(", "))}`,
       );
     }
   }
-  return { ...(guard as Loose), ...(change as Loose) };
+  return { ...(guard as UntypedRecord), ...(change as UntypedRecord) };
 };
 
-const changedActions = (mutant: string, actions: Loose, changes: Loose): Loose => {
+const overrideActions = (mutant: string, actions: UntypedRecord, changes: UntypedRecord): UntypedRecord => {
   const changed = { ...actions };
   for (const [name, change] of Object.entries(changes)) {
     if (!Object.hasOwn(actions, name)) {
-      throw new SpecError(`mutant "${mutant}": unknown action "${name}"; ${known(Object.keys(actions).join(", "))}`);
+      throw new SpecError(`mutant "${mutant}": unknown action "${name}"; ${formatExpected(Object.keys(actions).join(", "))}`);
     }
     if (typeof change !== "object" || change === null)
       throw new SpecError(`mutant "${mutant}": the change of ${name} is empty; write { effect: ... } or { guard: ... }`);
-    refuseUnknown(`mutant "${mutant}": ${name}`, change, OVERRIDE, OF_FAULTS);
+    rejectUnknownMembers(`mutant "${mutant}": ${name}`, change, OVERRIDE_MEMBERS, FAULT_MEMBERS);
     const { guard } = actions[name];
     changed[name] = { ...actions[name], ...change };
-    if ("guard" in change) changed[name].guard = changedGuard(mutant, name, guard, change.guard);
+    if ("guard" in change) changed[name].guard = overrideGuard(mutant, name, guard, change.guard);
   }
   return changed;
 };
 
 /** The new network takes the old one's identity, by which actions and faults refer to it. */
-const changedState = (mutant: string, state: Loose, networks: Loose): Loose => {
+const overrideNetworks = (mutant: string, state: UntypedRecord, networks: UntypedRecord): UntypedRecord => {
   const changed = { ...state };
   for (const [name, network] of Object.entries(networks)) {
     if (state[name]?.kind !== "network") {
       const names = Object.keys(state).filter((variable) => state[variable].kind === "network");
-      throw new SpecError(`mutant "${mutant}": "${name}" is not a network of the spec; ${known(names.join(", "))}`);
+      throw new SpecError(`mutant "${mutant}": "${name}" is not a network of the spec; ${formatExpected(names.join(", "))}`);
     }
     changed[name] = { ...network, standsFor: state[name] };
   }
@@ -103,7 +103,7 @@ const changedState = (mutant: string, state: Loose, networks: Loose): Loose => {
 };
 
 /** Refuses a mistake without a name, and expectations that could never be met. */
-const refuseUnnamed = (name: unknown, mutation: Loose | undefined): void => {
+const validateMutation = (name: unknown, mutation: UntypedRecord | undefined): void => {
   if (typeof name !== "string" || name.trim() === "" || name.includes("\n"))
     throw new SpecError(`a mutant needs a name in words, on one line: mutant(base, "promise forgotten", { ... })`);
   if (typeof mutation?.breaks !== "string")
@@ -128,14 +128,14 @@ const refuseUnnamed = (name: unknown, mutation: Loose | undefined): void => {
  * ```
  */
 export const mutant = <D extends AnySpec, Q>(base: Instance<D>, name: string, mutation: Mutation<NoInfer<D>, Q>): Mutant<D> => {
-  refuseUnnamed(name, mutation);
-  refuseUnknown(`mutant "${name}"`, mutation, MUTATION);
+  validateMutation(name, mutation);
+  rejectUnknownMembers(`mutant "${name}"`, mutation, MUTATION_MEMBERS);
   const { actions = {}, fairness, fairTogether, init, networks = {}, breaks, after, also = [] } = mutation;
   const { expect: _ofTheBase, ...bounds } = base.options;
   const spec = {
     ...base.spec,
-    actions: changedActions(name, base.spec.actions, actions),
-    state: changedState(name, base.spec.state, networks),
+    actions: overrideActions(name, base.spec.actions, actions),
+    state: overrideNetworks(name, base.spec.state, networks),
     ...(fairness === undefined ? {} : { fairness }),
     ...(fairTogether === undefined ? {} : { fairTogether }),
   } as unknown as D;

@@ -1,7 +1,7 @@
 /** The known names most similar to an unknown word, best first: at most three. */
-export const nearest = (word: string, names: readonly string[]): string[] =>
+export const findNearestNames = (word: string, names: readonly string[]): string[] =>
   [...new Set(names)]
-    .map((name) => ({ name, far: distance(word.toLowerCase(), name.toLowerCase()) }))
+    .map((name) => ({ name, far: getEditDistance(word.toLowerCase(), name.toLowerCase()) }))
     .filter(({ name, far }) => far <= Math.max(2, Math.ceil(Math.max(word.length, name.length) / 3)) || name.includes(word))
     .sort((one, other) => one.far - other.far)
     .slice(0, 3)
@@ -9,7 +9,7 @@ export const nearest = (word: string, names: readonly string[]): string[] =>
 
 /** "did you mean …? The actions are …", to follow a semicolon. */
 export const suggestion = (word: string, names: readonly string[], kind: string): string => {
-  const close = nearest(word, names);
+  const close = findNearestNames(word, names);
   const all = [...new Set(names)];
   const known =
     all.length > 1
@@ -21,7 +21,7 @@ export const suggestion = (word: string, names: readonly string[], kind: string)
 };
 
 /** The number of letters to insert, delete or replace (Levenshtein). */
-const distance = (one: string, other: string): number => {
+const getEditDistance = (one: string, other: string): number => {
   let row = Array.from({ length: other.length + 1 }, (_, i) => i);
   for (let i = 0; i < one.length; i++) {
     const next = [i + 1];

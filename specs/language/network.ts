@@ -1,7 +1,7 @@
 // Networks: variables that hold messages.
 import type { Shapes, VariantOf } from "./composite.ts";
 import type { Domain } from "./domain.ts";
-import { membersOf, refuseUnknown } from "./members.ts";
+import { listMembers, rejectUnknownMembers } from "./members.ts";
 import { SpecError } from "./spec-error.ts";
 import type { ReadSet } from "./state.ts";
 import type { Type } from "./type.ts";
@@ -53,7 +53,7 @@ export interface Network<M, W> extends Type<Messages<M>, W, Iterable<M>> {
 
 type Enveloped<P, V extends Shapes> = VariantOf<{ [T in keyof V]: { from: Domain<P>; to: Domain<P> } & V[T] }>;
 
-const network = (discipline: string, shapes: Shapes, limits: object): Network<any, any> => {
+const createNetwork = (discipline: string, shapes: Shapes, limits: object): Network<any, any> => {
   const self = {
     kind: "network",
     discipline,
@@ -70,7 +70,7 @@ const network = (discipline: string, shapes: Shapes, limits: object): Network<an
   return self;
 };
 
-const enveloped = (between: Domain<any>, messages: Shapes): Shapes =>
+const addEnvelopes = (between: Domain<any>, messages: Shapes): Shapes =>
   Object.fromEntries(
     Object.entries(messages ?? {}).map(([type, fields]) => {
       if (typeof fields !== "object" || fields === null)
@@ -89,11 +89,11 @@ export const sentMessages = <const V extends Shapes>(
   messages: V,
   limits: { atMost?: number } = {},
 ): Network<VariantOf<V>, Sent<VariantOf<V>>> => {
-  refuseUnknown("sentMessages", limits, ["atMost"]);
-  return network("sent", messages, { atMost: limits.atMost });
+  rejectUnknownMembers("sentMessages", limits, ["atMost"]);
+  return createNetwork("sent", messages, { atMost: limits.atMost });
 };
 
-interface Bounds<P, V> {
+interface NetworkOptions<P, V> {
   /** The processes that send and receive. Every message has a `from` and a `to`. */
   readonly between: Domain<P>;
   /** The message types with their fields: `{ Ask: {}, Vote: { term: range(0, 3) } }`. */
@@ -110,7 +110,12 @@ interface Bounds<P, V> {
   readonly whenFull?: "error" | "loseNewest";
 }
 
-const BOUNDS = membersOf<Bounds<unknown, unknown>>({ between: true, messages: true, atMost: true, whenFull: true });
+const NETWORK_OPTIONS = listMembers<NetworkOptions<unknown, unknown>>({
+  between: true,
+  messages: true,
+  atMost: true,
+  whenFull: true,
+});
 
 /**
  * Messages in flight, delivered in any order.
@@ -119,15 +124,19 @@ const BOUNDS = membersOf<Bounds<unknown, unknown>>({ between: true, messages: tr
  * const network = unordered({ between: Node, messages: { Ask: {}, Grant: {} }, atMost: 4 });
  * ```
  */
-export const unordered = <P, const V extends Shapes>(of: Bounds<P, V>): Network<Enveloped<P, V>, Flight<Enveloped<P, V>>> => {
-  refuseUnknown("unordered", of, BOUNDS);
+export const unordered = <P, const V extends Shapes>(
+  of: NetworkOptions<P, V>,
+): Network<Enveloped<P, V>, Flight<Enveloped<P, V>>> => {
+  rejectUnknownMembers("unordered", of, NETWORK_OPTIONS);
   const { between, messages, atMost, whenFull = "error" } = of;
-  return network("unordered", enveloped(between, messages), { between, atMost, whenFull });
+  return createNetwork("unordered", addEnvelopes(between, messages), { between, atMost, whenFull });
 };
 
 /** A queue from each sender to each receiver: only its first message can be received. `atMost` bounds each queue, not their sum. */
-export const ordered = <P, const V extends Shapes>(of: Bounds<P, V>): Network<Enveloped<P, V>, Flight<Enveloped<P, V>>> => {
-  refuseUnknown("ordered", of, BOUNDS);
+export const ordered = <P, const V extends Shapes>(
+  of: NetworkOptions<P, V>,
+): Network<Enveloped<P, V>, Flight<Enveloped<P, V>>> => {
+  rejectUnknownMembers("ordered", of, NETWORK_OPTIONS);
   const { between, messages, atMost, whenFull = "error" } = of;
-  return network("ordered", enveloped(between, messages), { between, atMost, whenFull });
+  return createNetwork("ordered", addEnvelopes(between, messages), { between, atMost, whenFull });
 };

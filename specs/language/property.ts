@@ -1,7 +1,7 @@
 // Helpers for properties that are more than a predicate.
 // Each returns a bare function: only then does the compiler wait until it knows the spec's state.
 import type { Among } from "./domain.ts";
-import { PredicateError, truth } from "./truth.ts";
+import { PredicateError, requireBoolean } from "./truth.ts";
 
 export type Holds<S> = (state: S) => boolean;
 
@@ -18,7 +18,7 @@ export const implies = <S>(premise: Holds<S>, conclusion: Holds<S>): ((state: S)
   return Object.assign((state: S) => !said("the premise", premise, state) || conclusion(state), { premise, conclusion });
 };
 
-const said = <S>(what: string, holds: Holds<S>, state: S): boolean => truth(what, holds(state));
+const said = <S>(what: string, holds: Holds<S>, state: S): boolean => requireBoolean(what, holds(state));
 
 /** An optional property: `when(constants.live ?? false, eventually(...))`. `false` leaves it out. */
 export const when = <A extends unknown[], R>(

@@ -1,7 +1,7 @@
 // The types of variables, and how they nest.
 import type { Domain } from "./domain.ts";
-import { titleOf } from "./domain.ts";
-import { refuseUnknown } from "./members.ts";
+import { formatTypeName } from "./domain.ts";
+import { rejectUnknownMembers } from "./members.ts";
 import type { AnyType, Fields, Hidden, Initial, NotAValue, Read, Seen, Type, ValueType, Write, WriteEach } from "./type.ts";
 
 /** A set as guards and properties see it. `[...set]` is an array. */
@@ -23,7 +23,7 @@ export interface WriteSet<V> extends ReadSet<V> {
 }
 
 /** Sets with more possible members than this are stored as a sorted list, which needs a bound of its own. */
-export const LARGEST_BITSET = 512;
+export const MAX_BITSET_SIZE = 512;
 
 export interface SetOf<V> extends Type<ReadSet<V>, WriteSet<V>, Iterable<V>> {
   readonly kind: "set";
@@ -33,8 +33,8 @@ export interface SetOf<V> extends Type<ReadSet<V>, WriteSet<V>, Iterable<V>> {
  * when there are more than 512 possible members.
  */
 export const setOf = <V>(of: ValueType<V>, limits: { atMost?: number } = {}): SetOf<V> => {
-  const title = `setOf(${titleOf(of)})`;
-  refuseUnknown(title, limits, ["atMost"]);
+  const title = `setOf(${formatTypeName(of)})`;
+  rejectUnknownMembers(title, limits, ["atMost"]);
   return { kind: "set", title, of, atMost: limits.atMost } as SetOf<V>;
 };
 
@@ -43,9 +43,9 @@ export interface ListOf<V> extends Type<readonly V[], V[], readonly V[], readonl
 }
 /** A list of at most `atMost` values: `listOf(Value, { atMost: 3 })`. Read, change and assign it as an array. */
 export const listOf = <V>(of: ValueType<V>, limits: { atMost: number }): ListOf<V> => {
-  refuseUnknown(`listOf(${titleOf(of)})`, limits, ["atMost"]);
+  rejectUnknownMembers(`listOf(${formatTypeName(of)})`, limits, ["atMost"]);
   const atMost = limits?.atMost;
-  return { kind: "list", title: `listOf(${titleOf(of)}, at most ${atMost})`, of, atMost } as ListOf<V>;
+  return { kind: "list", title: `listOf(${formatTypeName(of)}, at most ${atMost})`, of, atMost } as ListOf<V>;
 };
 
 type Boxed<T> = T extends ValueType<infer V> ? V : never;

@@ -6,15 +6,15 @@ export class PredicateError extends Error {
 }
 
 /** The answer of a predicate, which must be true or false: a function that was never called, for example, would always pass. */
-export const truth = (asked: string, answer: unknown): boolean => {
+export const requireBoolean = (asked: string, answer: unknown): boolean => {
   if (answer === true || answer === false) return answer;
-  throw new PredicateError(untrue(asked, answer));
+  throw new PredicateError(formatNonBooleanError(asked, answer));
 };
 
-export const untrue = (asked: string, answer: unknown): string =>
-  `${asked} returned ${given(answer)}. A predicate must return true or false.`;
+export const formatNonBooleanError = (asked: string, answer: unknown): string =>
+  `${asked} returned ${describeResult(answer)}. A predicate must return true or false.`;
 
-const given = (answer: unknown): string => {
+const describeResult = (answer: unknown): string => {
   if (answer === undefined) return "nothing";
   if (typeof answer === "function") return "a function";
   if (typeof answer === "string") return JSON.stringify(answer);

@@ -37,18 +37,20 @@ export type Fields = Record<string, AnyType>;
  * Anything that `init` may give. The empty string makes the compiler keep literal types: the result of a function is typed before S is
  * known, and `"low"` would widen to `string`.
  */
-type Given =
+type LiteralHint =
   | ((string & {}) | "" | number | boolean | symbol | null)
-  | { readonly [field: string]: Given }
-  | (Iterable<Given> | readonly [])
-  | ((key: never) => Given);
+  | { readonly [field: string]: LiteralHint }
+  | (Iterable<LiteralHint> | readonly [])
+  | ((key: never) => LiteralHint);
 /** V, as the result of a function: literal types are kept, and V is not inferred from it. */
-export type Verbatim<V> = V extends infer W extends Given ? NoInfer<W> : never;
+export type Verbatim<V> = V extends infer W extends LiteralHint ? NoInfer<W> : never;
 
 /** The state as properties read it: `Read<typeof state>` types a helper's parameter. */
 export type Read<S> = { readonly [K in keyof S]: S[K] extends Type<infer R, any, any, any, any> ? R : never };
 /** The state in the form in which `init` gives it. */
-export type Initial<S> = { readonly [K in keyof S]: S[K] extends Type<any, any, infer I extends Given, any, any> ? I : never };
+export type Initial<S> = {
+  readonly [K in keyof S]: S[K] extends Type<any, any, infer I extends LiteralHint, any, any> ? I : never;
+};
 /** The state as guards see it: without ghosts. */
 export type Seen<S> = {
   readonly [K in keyof S as S[K] extends Type<any, any, any, Hidden, any> ? never : K]: S[K] extends Type<
@@ -65,13 +67,13 @@ export type Seen<S> = {
 type InPlace = { readonly kind: "record" | "ghost" | "set" | "network" };
 type Nested = InPlace | { readonly kind: "map" };
 type EditedInPlace = InPlace | { readonly kind: "map"; readonly values: Nested };
-type Face<T> = T extends Type<any, infer W, any, any, any> ? W : never;
+type WriteSide<T> = T extends Type<any, infer W, any, any, any> ? W : never;
 type Flat<T> = T extends infer O ? { [K in keyof O]: O[K] } : never;
 /** The values of a map, as an effect writes them. Records, sets and networks in it are edited in place, not assigned. */
 export type WriteEach<K extends PropertyKey, W, T> = T extends Nested ? { readonly [k in K]: W } : { [k in K]: W };
 /** The state as effects write it. Scalars, lists and maps of them may be assigned. Records, sets and networks are edited in place. */
 export type Write<S> = Flat<
-  { [K in keyof S as S[K] extends EditedInPlace ? never : K]: Face<S[K]> } & {
-    readonly [K in keyof S as S[K] extends EditedInPlace ? K : never]: Face<S[K]>;
+  { [K in keyof S as S[K] extends EditedInPlace ? never : K]: WriteSide<S[K]> } & {
+    readonly [K in keyof S as S[K] extends EditedInPlace ? K : never]: WriteSide<S[K]>;
   }
 >;

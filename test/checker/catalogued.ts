@@ -1,5 +1,5 @@
 import type { Model } from "../../checker/model/definition/model.ts";
-import { modelOf } from "../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../specs/index.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
@@ -26,6 +26,6 @@ export const catalogued = (
   );
 
 export const withoutLiveness = (instance: Instance<AnySpec>): Model => ({
-  ...modelOf(instance),
+  ...buildModel(instance),
   liveness: [],
 });

@@ -2,8 +2,8 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { createCompiledSearch } from "../../checker/engines/compiled/search/compiled-search.ts";
-import type { Loose } from "../../checker/model/definition/model.ts";
-import { modelOf } from "../../checker/model/definition/model-of.ts";
+import type { Untyped } from "../../checker/model/definition/model.ts";
+import { buildModel } from "../../checker/model/definition/model-of.ts";
 import { simulate } from "../../checker/simulate/simulate.ts";
 import {
   eventually,
@@ -28,12 +28,12 @@ const Node = range(0, 1);
 const ROUNDS = 4;
 
 /** Each round sends twice to `first` and once to `second`, which hold one message each. */
-const flood = (network: Loose, more: object = {}, params: object = {}) => {
+const flood = (network: Untyped, more: object = {}, params: object = {}) => {
   const create = () =>
     network({ between: Node, messages: { Ping: {} }, atMost: 1, whenFull: "loseNewest" });
   const [first, second] = [create(), create()];
   const ping = { type: "Ping", from: 0, to: 1 };
-  const send = (s: Loose) => {
+  const send = (s: Untyped) => {
     s.round++;
     for (const wire of [s.first, s.first, s.second]) wire.send(ping);
   };
@@ -44,16 +44,16 @@ const flood = (network: Loose, more: object = {}, params: object = {}) => {
     actions: {
       send: {
         params,
-        guard: (s: Loose, { k = 0 }: Loose) => k === 0 && s.round < ROUNDS,
+        guard: (s: Untyped, { k = 0 }: Untyped) => k === 0 && s.round < ROUNDS,
         effect: send,
       },
-      tick: { guard: (s: Loose) => s.clock < 3, effect: (s: Loose) => void s.clock++ },
+      tick: { guard: (s: Untyped) => s.clock < 3, effect: (s: Untyped) => void s.clock++ },
       loseFirst: loses(first),
       loseSecond: loses(second),
     },
     terminal: () => true,
     ...more,
-  } as Loose);
+  } as Untyped);
 };
 
 // At each of the 4 times, there is one state in round 0 and four in each later one.
@@ -62,7 +62,7 @@ const CUT = { "first.atMost": 4 * (1 + 4 * (ROUNDS - 1)), "second.atMost": 4 * 2
 
 describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, network]) => {
   const one = instance(() => flood(network), {});
-  const model = modelOf(one);
+  const model = buildModel(one);
 
   test("is counted alike by both engines, with code, WebAssembly and threads", () => {
     expect(byReference(model)).toMatchObject({ cut: CUT });
@@ -77,15 +77,15 @@ describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, ne
 
   test("is counted beside within and allow", () => {
     const bounds = {
-      within: (s: Loose) => s.round < 4,
-      allow: (s: Loose) => s.round !== 2 || s.first.size === 0,
+      within: (s: Untyped) => s.round < 4,
+      allow: (s: Untyped) => s.round !== 2 || s.first.size === 0,
     };
-    const bounded = modelOf(instance(() => flood(network), {}, bounds));
+    const bounded = buildModel(instance(() => flood(network), {}, bounds));
     expect(byCompiled(bounded, BATCHED.batched)).toEqual(byReference(bounded));
   });
 
   test("is counted for an action with too many choices to be traced", () => {
-    const untraced = modelOf(instance(() => flood(network, {}, { k: range(0, 5_000) }), {}));
+    const untraced = buildModel(instance(() => flood(network, {}, { k: range(0, 5_000) }), {}));
     expect(byCompiled(untraced, PACES["never compared"])).toMatchObject({ cut: CUT });
   });
 
@@ -100,7 +100,7 @@ describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, ne
 
   test("ends no run, so liveness is still decided", async () => {
     const more = {
-      liveness: { ends: eventually((s: Loose) => s.round === ROUNDS) },
+      liveness: { ends: eventually((s: Untyped) => s.round === ROUNDS) },
       fairness: { send: "weak" },
     };
     expect(await check(instance(() => flood(network, more), {}))).toMatchObject({

@@ -1,12 +1,12 @@
-import { referenceSearch } from "../../checker/engines/reference/reference-search.ts";
-import { modelOf } from "../../checker/model/definition/model-of.ts";
-import { keyOf } from "../../checker/model/semantics/key-of.ts";
+import { createReferenceSearch } from "../../checker/engines/reference/reference-search.ts";
+import { buildModel } from "../../checker/model/definition/model-of.ts";
+import { getStateKey } from "../../checker/model/semantics/key-of.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
 /** Searches with the reference engine to the end, and tells what was found as a table can hold it. */
 export const searched = (instance: Instance<AnySpec>, properties?: readonly string[]) => {
-  const model = modelOf(instance, properties);
-  const search = referenceSearch(model);
+  const model = buildModel(instance, properties);
+  const search = createReferenceSearch(model);
   let ended: string;
   do
     ended = search.advance(1_000, {
@@ -24,6 +24,6 @@ export const searched = (instance: Instance<AnySpec>, properties?: readonly stri
     runs: search.findings.map((finding) => finding.run()),
     witnessed: Object.fromEntries([...search.witnessed].map(([name, { depth }]) => [name, depth])),
     coverage: search.coverage(),
-    keys: Array.from(search.stored(), (state) => keyOf(model.variables, state)),
+    keys: Array.from(search.stored(), (state) => getStateKey(model.variables, state)),
   };
 };

@@ -1,7 +1,7 @@
 // A predicate inside a property says true or false, too: what is taken for true because something stands there is green for ever.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import type { Loose } from "../../checker/model/definition/model.ts";
+import type { Untyped } from "../../checker/model/definition/model.ts";
 import type { Result } from "../../checker/result.ts";
 import {
   eventually,
@@ -27,7 +27,7 @@ const state = {
 };
 
 /** By kind and name. */
-type Promises = Record<string, Record<string, (...given: Loose[]) => unknown>>;
+type Promises = Record<string, Record<string, (...given: Untyped[]) => unknown>>;
 
 /** Clients that become busy, with promises that the types would refuse. */
 const clients = (promises: Promises) =>
@@ -52,20 +52,20 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
   "implies inside every": [
     () => ({
       invariants: {
-        no: (s: Loose) =>
+        no: (s: Untyped) =>
           Client.every((c) => implies(true as never, (s.client[c].done === 1) as never) as never),
       },
     }),
     /^clients: invariant no: implies: expected two functions of the state/,
   ],
   "a word for some": [
-    () => ({ invariants: { no: (s: Loose) => Client.some((c) => s.client[c].state) } }),
+    () => ({ invariants: { no: (s: Untyped) => Client.some((c) => s.client[c].state) } }),
     /^clients: invariant no: the predicate given to some of client returned "idle"\./,
   ],
   "a function for filter": [
     () => ({
       invariants: {
-        no: (s: Loose) =>
+        no: (s: Untyped) =>
           Client.filter((c) => (() => s.client[c].done === 1) as never).length === 2,
       },
     }),
@@ -73,18 +73,22 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
   ],
   "nothing for every": [
     () => ({
-      witnesses: { no: (s: Loose) => Client.every((c) => void (s.client[c].done === 0) as never) },
+      witnesses: {
+        no: (s: Untyped) => Client.every((c) => void (s.client[c].done === 0) as never),
+      },
     }),
     /^clients: witness no: the predicate given to every of client returned nothing\./,
   ],
   "a number for count, of steps": [
-    () => ({ steps: { no: (_: Loose, s: Loose) => Client.count((c) => s.client[c].done) === 0 } }),
+    () => ({
+      steps: { no: (_: Untyped, s: Untyped) => Client.count((c) => s.client[c].done) === 0 },
+    }),
     /^clients: step property no: the predicate given to count of client returned 0\./,
   ],
   "a word for a premise": [
     () => ({
       invariants: {
-        no: implies(((s: Loose) => s.client[Client.values[0]].done) as never, () => true),
+        no: implies(((s: Untyped) => s.client[Client.values[0]].done) as never, () => true),
       },
     }),
     /^clients: invariant no: the premise returned 0\./,
@@ -92,7 +96,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
   "a word for what raises an obligation": [
     () => ({
       liveness: {
-        no: leadsTo(((s: Loose) => s.client[Client.values[0]].state) as never, () => false),
+        no: leadsTo(((s: Untyped) => s.client[Client.values[0]].state) as never, () => false),
       },
     }),
     /^liveness property no: what raises it returned "idle"\./,
@@ -100,13 +104,13 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
   "a number for what meets one": [
     () => ({
       liveness: {
-        no: infinitelyOften(((s: Loose) => s.client[Client.values[0]].done + 1) as never),
+        no: infinitelyOften(((s: Untyped) => s.client[Client.values[0]].done + 1) as never),
       },
     }),
     /^liveness property no: what meets it returned 1\./,
   ],
   "a predicate for an obligation": [
-    () => ({ liveness: { no: ((s: Loose) => s.client[Client.values[0]].done === 0) as never } }),
+    () => ({ liveness: { no: ((s: Untyped) => s.client[Client.values[0]].done === 0) as never } }),
     /^liveness property no: it returned true\. Liveness is promised by eventually\(p\)/,
   ],
   "an obligation that was never asked of the state": [
@@ -116,7 +120,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
   "another obligation in another state": [
     () => ({
       liveness: {
-        no: (s: Loose) =>
+        no: (s: Untyped) =>
           s.client[Client.values[0]].state === "idle"
             ? eventually(() => false)(s)
             : infinitelyOften(() => true)(s),
@@ -154,7 +158,7 @@ const Collections = {
 
 test.each(Object.entries(Collections))(
   "the quantifiers of %s take no other word either",
-  async (name, held: Loose) => {
+  async (name, held: Untyped) => {
     const first = name.startsWith("a set")
       ? Client.values[0]
       : { type: "Ask", from: Client.values[0], to: Client.values[0] };
@@ -166,7 +170,7 @@ test.each(Object.entries(Collections))(
           init: { held: [first] },
           actions: { stay: { effect: () => undefined } },
           invariants: {
-            no: (s: Loose) => s.held[quantifier](() => "yes") !== undefined,
+            no: (s: Untyped) => s.held[quantifier](() => "yes") !== undefined,
           },
         });
       for (const engine of ["compiled", "reference"] as const) {

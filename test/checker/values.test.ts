@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import type { Loose } from "../../checker/model/definition/model.ts";
-import { modelOf } from "../../checker/model/definition/model-of.ts";
+import type { Untyped } from "../../checker/model/definition/model.ts";
+import { buildModel } from "../../checker/model/definition/model-of.ts";
 import {
   boolean,
   equal,
@@ -27,8 +27,8 @@ import { byCompiled, byReference, UNCOMPARED } from "./engines/compiled/summary.
 
 const Bit = range(0, 1);
 const modelWith = (definition: object) =>
-  modelOf(
-    instance(() => spec({ name: "values", terminal: () => true, ...definition } as Loose), {}),
+  buildModel(
+    instance(() => spec({ name: "values", terminal: () => true, ...definition } as Untyped), {}),
   );
 
 /** The fast engine runs without sampling, as it does in nearly all states of a large search. */
@@ -40,7 +40,10 @@ const both = (came: string) => ({ compiled: came, reference: came });
 
 const Huge = range(0, 2_000);
 /** Each type is declared anew for each use, since equal values are === whichever declaration they come from. */
-const TYPES: Record<string, readonly [type: () => Loose, one: () => Loose, other: () => Loose]> = {
+const TYPES: Record<
+  string,
+  readonly [type: () => Untyped, one: () => Untyped, other: () => Untyped]
+> = {
   tuple: [() => tuple(Bit, Bit), () => [0, 1], () => [1, 1]],
   variant: [
     () => variants({ None: {}, Some: { n: Bit } }),
@@ -74,7 +77,7 @@ describe.for(Object.entries(TYPES))("an equal %s", ([name, [type, one, other]]) 
       init: { a: other(), b: other(), list: [], map: other(), set: [], wire: [], ok: false },
     };
   };
-  const fill = (s: Loose) => {
+  const fill = (s: Untyped) => {
     const { list } = s;
     s.a = one();
     s.b = one();
@@ -83,22 +86,22 @@ describe.for(Object.entries(TYPES))("an equal %s", ([name, [type, one, other]]) 
     s.set.add(one());
     s.wire.send({ type: "M", from: 0, to: 0, v: one() });
   };
-  const areIdentical = (s: Loose) =>
+  const areIdentical = (s: Untyped) =>
     new Set([s.a, s.b, ...s.list, s.map[1], ...s.set, [...s.wire][0].v]).size === 1 &&
     s.list.includes(s.a) &&
     s.list.lastIndexOf(s.b) === 1 &&
     s.map[0] !== s.a;
 
   test("is === wherever it is stored, also in the effect that wrote it", () => {
-    const effect = (s: Loose) => {
+    const effect = (s: Untyped) => {
       fill(s);
       s.ok = areIdentical(s);
     };
-    const actions = { fill: { guard: (s: Loose) => s.list.length === 0, effect } };
+    const actions = { fill: { guard: (s: Untyped) => s.list.length === 0, effect } };
     const invariants = {
-      identical: (s: Loose) => s.list.length === 0 || (s.ok && areIdentical(s)),
+      identical: (s: Untyped) => s.list.length === 0 || (s.ok && areIdentical(s)),
     };
-    const steps = { kept: (before: Loose, after: Loose) => before.map[0] === after.map[0] };
+    const steps = { kept: (before: Untyped, after: Untyped) => before.map[0] === after.map[0] };
     expect(outcomes({ ...holders(), actions, invariants, steps })).toEqual(both("exhausted"));
   });
 
@@ -113,11 +116,11 @@ describe.for(Object.entries(TYPES))("an equal %s", ([name, [type, one, other]]) 
       actions: {
         hit: {
           params: { v: values() },
-          guard: (s: Loose, { v }: Loose) => s.a === v,
-          effect: (s: Loose) => void (s.hit = true),
+          guard: (s: Untyped, { v }: Untyped) => s.a === v,
+          effect: (s: Untyped) => void (s.hit = true),
         },
       },
-      invariants: { never: (s: Loose) => !s.hit },
+      invariants: { never: (s: Untyped) => !s.hit },
     };
     expect(outcomes(definition)).toEqual(both("violated"));
   });
@@ -126,15 +129,15 @@ describe.for(Object.entries(TYPES))("an equal %s", ([name, [type, one, other]]) 
 test("a value is === the constant of a domain and the message that was drawn, in any order of fields", () => {
   const constant = optional(record({ a: Bit, b: Bit })).values[2];
   const sent = sentMessages({ M: { v: record({ b: Bit, a: Bit }) } });
-  const guard = (s: Loose, { m }: Loose) => m.v === constant && s.last === m;
+  const guard = (s: Untyped, { m }: Untyped) => m.v === constant && s.last === m;
   const message = { type: "M", v: { a: 0, b: 1 } };
   const definition = {
     state: { sent, last: variants({ M: { v: record({ a: Bit, b: Bit }) } }), hit: boolean },
     init: { sent: [message], last: message, hit: false },
     actions: {
-      hit: { params: { m: sent.any() }, guard, effect: (s: Loose) => void (s.hit = true) },
+      hit: { params: { m: sent.any() }, guard, effect: (s: Untyped) => void (s.hit = true) },
     },
-    invariants: { never: (s: Loose) => !s.hit },
+    invariants: { never: (s: Untyped) => !s.hit },
   };
   expect(outcomes(definition)).toEqual(both("violated"));
 });
@@ -170,7 +173,7 @@ test("an argument is still === an equal value when symmetry exchanges its ids", 
 
 test("two lists may be assigned the same immutable list, and a list still finds a literal that was pushed", () => {
   const Log = listOf(tuple(Bit), { atMost: 2 });
-  const effect = (s: Loose) => {
+  const effect = (s: Untyped) => {
     [s.a, s.b] = s.pair;
     const literal = [0];
     s.c = [];
@@ -181,7 +184,7 @@ test("two lists may be assigned the same immutable list, and a list still finds 
     state: { pair: tuple(Log, Log), a: Log, b: Log, c: Log, ok: boolean },
     init: { pair: [[[1]], [[1]]], a: [], b: [], c: [], ok: true },
     actions: { copy: { effect } },
-    invariants: { ok: (s: Loose) => s.ok },
+    invariants: { ok: (s: Untyped) => s.ok },
   };
   expect(outcomes(definition)).toEqual(both("exhausted"));
 });
@@ -191,12 +194,12 @@ describe("an argument that is compared with the author's own constant", () => {
     [0, 1],
     [1, 0],
   ];
-  const hit = (s: Loose, { v }: Loose) => void (v === A && (s.hit = true));
-  const definition = (held: Loose, initial: unknown, action: object) => ({
+  const hit = (s: Untyped, { v }: Untyped) => void (v === A && (s.hit = true));
+  const definition = (held: Untyped, initial: unknown, action: object) => ({
     state: { held, hit: boolean },
     init: { held: initial, hit: false },
     actions: { hit: { params: { v: [A, B] }, ...action } },
-    invariants: { never: (s: Loose) => !s.hit },
+    invariants: { never: (s: Untyped) => !s.hit },
   });
 
   test("is that constant if nothing else can equal it", () => {
@@ -206,16 +209,16 @@ describe("an argument that is compared with the author's own constant", () => {
   test("is still found in its array, and its parts are === the state's", () => {
     for (let model = 0, pairs = [[0, 1]], jobs = [{ pair: [0, 1] }]; model < 2; model++) {
       const params = { v: pairs, job: jobs };
-      const guard = (s: Loose, { v, job }: Loose) =>
+      const guard = (s: Untyped, { v, job }: Untyped) =>
         pairs.includes(v) && jobs.includes(job) && s.held === v && s.held === job.pair;
-      const effect = (s: Loose) => void (s.hit = true);
+      const effect = (s: Untyped) => void (s.hit = true);
       expect(outcomes(definition(tuple(Bit, Bit), [0, 1], { params, guard, effect }))).toEqual(
         both("violated"),
       );
     }
   });
 
-  test.for([{ effect: hit }, { guard: (_: Loose, { v }: Loose) => v === A, effect: () => {} }])(
+  test.for([{ effect: hit }, { guard: (_: Untyped, { v }: Untyped) => v === A, effect: () => {} }])(
     "is refused otherwise",
     (action) => {
       expect(outcomes(definition(tuple(Bit, Bit), [0, 0], action)).compiled).toMatch(
@@ -234,12 +237,12 @@ describe("reflection", () => {
       return "caught";
     }
   };
-  const forIn = (object: Loose) => {
+  const forIn = (object: Untyped) => {
     const values = [];
     for (const name in object) values.push(JSON.stringify(object[name]));
     return values.join();
   };
-  const READS: Record<string, (a: Loose, b: Loose) => boolean> = {
+  const READS: Record<string, (a: Untyped, b: Untyped) => boolean> = {
     equal,
     isDeepStrictEqual,
     "Object.keys": (a, b) => Object.keys(a).every((name) => isDeepStrictEqual(a[name], b[name])),
@@ -252,11 +255,11 @@ describe("reflection", () => {
     "isDeepStrictEqual in try": (a, b) => caught(() => isDeepStrictEqual(a, b)) !== false,
   };
   const message = { type: "M", from: 0, to: 1 };
-  const send = (wire: Loose) => wire.send(message);
+  const send = (wire: Untyped) => wire.send(message);
   const node = { n: 0, log: [] };
   const PARTS: Record<
     string,
-    readonly [type: Loose, initial: unknown, change: (part: Loose) => void, isCollection?: true]
+    readonly [type: Untyped, initial: unknown, change: (part: Untyped) => void, isCollection?: true]
   > = {
     record: [Node, node, (part) => void (part.n = 1)],
     "map of lists": [mapOf(Bit, Node.fields.log), [], (part) => void part[1].push(1)],
@@ -276,14 +279,14 @@ describe("reflection", () => {
           init: { part: initial, time: 0 },
           actions: {
             tick: {
-              guard: (s: Loose) => s.time < 2,
-              effect: (s: Loose) => void (++s.time === 2 && change(s.part[1])),
+              guard: (s: Untyped) => s.time < 2,
+              effect: (s: Untyped) => void (++s.time === 2 && change(s.part[1])),
             },
           },
         };
-        const invariants = { same: (s: Loose) => areSame(s.part[0], s.part[1]) };
+        const invariants = { same: (s: Untyped) => areSame(s.part[0], s.part[1]) };
         const steps = {
-          same: (before: Loose, after: Loose) => areSame(before.part[1], after.part[1]),
+          same: (before: Untyped, after: Untyped) => areSame(before.part[1], after.part[1]),
         };
         for (const properties of [{ invariants }, { steps }]) {
           const model = modelWith({ ...base, ...properties });
@@ -305,7 +308,8 @@ describe("reflection", () => {
   test.for([2, 5_000])(
     "an effect cannot catch a write outside the domain, with %i choices",
     (choices) => {
-      const effect = (s: Loose, { k }: Loose) => void (k === choices && caught(() => (s.n = 2)));
+      const effect = (s: Untyped, { k }: Untyped) =>
+        void (k === choices && caught(() => (s.n = 2)));
       const definition = {
         state: { n: Bit },
         init: { n: 0 },
@@ -318,7 +322,7 @@ describe("reflection", () => {
   test.for(["log", "set", "record"])(
     "a %s is not compared by identity across a step, however late that shows",
     (name) => {
-      const advance = (s: Loose) => {
+      const advance = (s: Untyped) => {
         if (++s.time === 3) return;
         s.log[0] = s.record.n = s.time % 2;
         s.set.assign([s.time % 2]);
@@ -331,8 +335,8 @@ describe("reflection", () => {
           record: record({ n: Bit }),
         },
         init: { time: 0, log: [], set: [], record: { n: 0 } },
-        actions: { advance: { guard: (s: Loose) => s.time < 3, effect: advance } },
-        steps: { changes: (before: Loose, after: Loose) => before[name] !== after[name] },
+        actions: { advance: { guard: (s: Untyped) => s.time < 3, effect: advance } },
+        steps: { changes: (before: Untyped, after: Untyped) => before[name] !== after[name] },
       });
       expect(reference).toBe("violated");
       expect(compiled).toMatch(

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { titleOf } from "../../specs/language/domain.ts";
+import { formatTypeName } from "../../specs/language/domain.ts";
 import {
   boolean,
   ids,
@@ -121,6 +121,6 @@ describe("what is no domain is refused, with the rule and the place", () => {
 });
 
 test("a domain has a title for messages", () => {
-  expect(titleOf(optional(oneOf("a", "b")))).toBe("optional(oneOf(a, b))");
-  expect(titleOf(majorities(ids("acceptor", 3)))).toBe("majorities(acceptor)");
+  expect(formatTypeName(optional(oneOf("a", "b")))).toBe("optional(oneOf(a, b))");
+  expect(formatTypeName(majorities(ids("acceptor", 3)))).toBe("majorities(acceptor)");
 });

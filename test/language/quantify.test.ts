@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { ids, implies, range } from "../../specs/language/index.ts";
-import { observing, type Quantified } from "../../specs/language/quantify.ts";
+import { type QuantifierResult, withQuantifierListener } from "../../specs/language/quantify.ts";
 
 const RM = ids("rm", 3);
 const Index = range(0, 2);
 
 /** What was told while it ran, without the predicates. */
 const told = (run: () => unknown) => {
-  const heard: Quantified[] = [];
-  observing((quantified) => heard.push(quantified), run);
+  const heard: QuantifierResult[] = [];
+  withQuantifierListener((quantified) => heard.push(quantified), run);
   return heard.map(({ predicate: _, ...rest }) => rest);
 };
 
@@ -44,8 +44,8 @@ test("inner quantifiers are told before those around them", () => {
 });
 
 test("the outer listener is back when an inner one is done, even after an error", () => {
-  const outer: Quantified[] = [];
-  observing(
+  const outer: QuantifierResult[] = [];
+  withQuantifierListener(
     (quantified) => outer.push(quantified),
     () => {
       expect(told(() => RM.every(() => true))).toHaveLength(1);
@@ -61,8 +61,8 @@ test("the outer listener is back when an inner one is done, even after an error"
 });
 
 test("nobody is told when nobody listens", () => {
-  const heard: Quantified[] = [];
-  observing(
+  const heard: QuantifierResult[] = [];
+  withQuantifierListener(
     (quantified) => heard.push(quantified),
     () => {},
   );

@@ -9,7 +9,7 @@ import {
   serializable,
   strictSerializable,
 } from "../../specs/histories/isolation.ts";
-import { hearing } from "../../specs/language/explain.ts";
+import { withExplanationListener } from "../../specs/language/explain.ts";
 
 type Found = VersionRead<string, string>;
 interface Example {
@@ -101,7 +101,7 @@ describe.each(ANOMALIES)("%s", (anomaly) => {
 
 const reasonOf = (holds: () => boolean): string[] => {
   const reasons: string[] = [];
-  hearing(
+  withExplanationListener(
     (reason) => void reasons.push(reason()),
     () => expect(holds()).toBe(false),
   );

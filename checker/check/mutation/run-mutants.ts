@@ -1,7 +1,7 @@
 // Checks the generated mutants of one spec against its instances.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Loose } from "../../model/definition/model.ts";
+import type { Untyped } from "../../model/definition/model.ts";
 import type { CheckOptions, Result } from "../../result.ts";
 import { check } from "../check.ts";
 import { type EngineOptions, PACE_OPTION } from "../engine.ts";
@@ -83,7 +83,7 @@ const mergeObservations = (baselines: readonly Baseline[]): Observations => {
   return merged;
 };
 
-const mapValues = (object: object, map: (value: Loose) => unknown): Record<string, unknown> =>
+const mapValues = (object: object, map: (value: Untyped) => unknown): Record<string, unknown> =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, map(value)]));
 
 /** Replaces every guard, effect and `from` of the instance. Anything malformed is kept, for `check` to report. */
@@ -93,7 +93,7 @@ const mapActionCallbacks = (
 ): AnyInstance => {
   const mapCallback = (value: unknown) =>
     typeof value === "function" ? replace(value as Callback) : value;
-  const mapParam = (param: Loose) =>
+  const mapParam = (param: Untyped) =>
     param?.of && param.from ? { ...param, from: mapCallback(param.from) } : param;
   const actions = mapValues(instance.spec.actions ?? {}, (action) => {
     if (!action || action.when === false) return action;

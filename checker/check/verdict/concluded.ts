@@ -1,6 +1,6 @@
 import type { Model } from "../../model/definition/model.ts";
-import { hashOf } from "../../model/semantics/hash-of.ts";
-import { keyOf } from "../../model/semantics/key-of.ts";
+import { hashStateKeys } from "../../model/semantics/hash-of.ts";
+import { getStateKey } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import type { CheckOptions, Result, Trace, Verdict } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
@@ -26,7 +26,9 @@ export const concluded = (
   options: CheckOptions,
 ): Conclusion => ({
   ...verdictOf(model, search, ended, options),
-  ...(options.hash && search.stored ? { stateHash: hashOf(keysOf(model, search.stored())) } : {}),
+  ...(options.hash && search.stored
+    ? { stateHash: hashStateKeys(keysOf(model, search.stored())) }
+    : {}),
 });
 
 const verdictOf = (
@@ -122,5 +124,5 @@ const compared = (
 };
 
 function* keysOf({ variables }: Model, states: Iterable<PlainState>): Iterable<string> {
-  for (const state of states) yield keyOf(variables, state);
+  for (const state of states) yield getStateKey(variables, state);
 }

@@ -1,6 +1,6 @@
 import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
-import { mappingsNeverChanged, neverChanged } from "../../model/symmetry/never-changed.ts";
+import { findConstantLeaves, findConstantMappings } from "../../model/symmetry/never-changed.ts";
 import type { Strength } from "../../result.ts";
 import type { SearchCoverage, SearchSummary } from "../../search/search.ts";
 
@@ -29,6 +29,6 @@ const upToSymmetry = (
   coverage: SearchCoverage,
   one: PlainState,
 ): Partial<Strength> => ({
-  variablesNeverChanged: neverChanged(model, coverage.variablesNeverChanged, one),
-  mappingsNeverChanged: mappingsNeverChanged(model, coverage.mappingsNeverChanged, one),
+  variablesNeverChanged: findConstantLeaves(model, coverage.variablesNeverChanged, one),
+  mappingsNeverChanged: findConstantMappings(model, coverage.mappingsNeverChanged, one),
 });

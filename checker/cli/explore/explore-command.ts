@@ -1,5 +1,5 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { modelOf } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/model-of.ts";
 import { type Route, routeAlong } from "../../trace/route.ts";
 import { usualPlaces } from "../catalogue.ts";
 import type { AnyInstance } from "../exports.ts";
@@ -74,6 +74,6 @@ const startOf = async (
   const { trace, instance } = await openRun(given, undefined, places);
   return {
     instances: [instance],
-    route: routeAlong(modelOf(instance, undefined, false), trace.steps),
+    route: routeAlong(buildModel(instance, undefined, false), trace.steps),
   };
 };

@@ -1,6 +1,6 @@
 // The same walk where there is no browser: a numbered list of what is possible, and a line that says what to do.
 import { createInterface } from "node:readline";
-import { modelOf } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/model-of.ts";
 import { stateChange } from "../../report/state-change.ts";
 import { stateText } from "../../report/state-text.ts";
 import { actionText } from "../../report/value-text.ts";
@@ -21,7 +21,7 @@ export const exploreInTerminal = async (
   route: Route,
   { input, output }: Terminal,
 ): Promise<number> => {
-  const walker = new Walker(modelOf(instance, undefined, false), route.from);
+  const walker = new Walker(buildModel(instance, undefined, false), route.from);
   follow(walker, route.run);
   const say = (...lines: readonly string[]) => output.write(`${lines.join("\n")}\n`);
   const lines = createInterface({ input, terminal: false });

@@ -2,7 +2,7 @@
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { modelOf } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/model-of.ts";
 import { explorePage } from "../../report/page/explore-page.ts";
 import { sourcesOfSpec } from "../../report/page/sources.ts";
 import { follow } from "../../trace/route.ts";
@@ -92,7 +92,7 @@ const pageAt = (
     query.split("&").map((part) => [part.split("=")[0], part.split("=")[1] ?? ""]),
   );
   const from = Number(given.get("from") ?? 0);
-  const walker = new Walker(modelOf(instance, undefined, false), from);
+  const walker = new Walker(buildModel(instance, undefined, false), from);
   const { taken, wrong } = follow(walker, given.get("run") ?? "");
   const base = pathTo(instance);
   const others = instances

@@ -1,9 +1,9 @@
 // Parts of a state or of arguments, from JSON to the spec's own values: ids by name, maps by the names of their keys.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { messageSchema } from "../../model/definition/message-schema.ts";
-import type { Loose } from "../../model/definition/model.ts";
-import { oncePer } from "../../model/definition/once-per.ts";
+import { getMessageSchema } from "../../model/definition/message-schema.ts";
+import type { Untyped } from "../../model/definition/model.ts";
+import { memoizeByObject } from "../../model/definition/once-per.ts";
 import {
   isScalar,
   type MapSchema,
@@ -11,7 +11,7 @@ import {
   type Schema,
 } from "../../model/definition/schema.ts";
 import { fromJson, toJson } from "../../model/semantics/json.ts";
-import { nameOf } from "../../model/semantics/show.ts";
+import { formatScalar } from "../../model/semantics/show.ts";
 import type { Json } from "../../result.ts";
 
 type Fields = { readonly [name: string]: Json };
@@ -31,7 +31,7 @@ export const glimpseOf = (schema: Schema, json: Json, place: string): unknown =>
       return isObject(json) ? byKey(schema, json, place) : json;
     case "set":
     case "network": {
-      const of = schema.kind === "set" ? schema.of : messageSchema(schema);
+      const of = schema.kind === "set" ? schema.of : getMessageSchema(schema);
       const all = (values: Json) =>
         Array.isArray(values) ? values.map((value) => valueOf(of, value)) : values;
       if (!isObject(json)) return all(json);
@@ -58,7 +58,7 @@ export const fieldsFrom = (
   );
 
 const byKey = ({ keys, values }: MapSchema, given: Fields, place: string): object => {
-  const known = new Map(keys.values.map((key) => [nameOf(keys, key), key]));
+  const known = new Map(keys.values.map((key) => [formatScalar(keys, key), key]));
   return Object.fromEntries(
     Object.entries(given).map(([name, value]) => {
       const key = known.get(name);
@@ -72,9 +72,11 @@ const byKey = ({ keys, values }: MapSchema, given: Fields, place: string): objec
 };
 
 /** The values of a domain by their text in JSON: a log names the same ones over and over. */
-const namesOf = oncePer(
+const namesOf = memoizeByObject(
   (schema: ScalarSchema) =>
-    new Map(schema.values.map((value) => [JSON.stringify(toJson(schema, value as Loose)), value])),
+    new Map(
+      schema.values.map((value) => [JSON.stringify(toJson(schema, value as Untyped)), value]),
+    ),
 );
 
 const valueOf = (schema: Schema, json: Json): unknown => {

@@ -1,8 +1,8 @@
 // What a log's events tell of a spec, made ready for whoever follows it.
 import { unobserved } from "../../../specs/language/mapping.ts";
 import type { Schema } from "../../model/definition/schema.ts";
-import { fieldsOf } from "../../model/semantics/conform.ts";
-import { sourceSchema } from "../../model/semantics/step-text.ts";
+import { getVariableSchemas } from "../../model/semantics/conform.ts";
+import { getParameterSchema } from "../../model/semantics/step-text.ts";
 import type { Json } from "../../result.ts";
 import type { SeenStep } from "../explain.ts";
 import type { Look, Tracker } from "../tracker.ts";
@@ -18,12 +18,12 @@ export class Observer {
 
   constructor(tracker: Tracker) {
     this.tracker = tracker;
-    this.variables = fieldsOf(tracker.model.variables);
+    this.variables = getVariableSchemas(tracker.model.variables);
     this.parameters = new Map(
       tracker.model.actions.map(({ name, parameters }) => [
         name,
         Object.fromEntries(
-          parameters.map((parameter) => [parameter.name, sourceSchema(parameter.source)]),
+          parameters.map((parameter) => [parameter.name, getParameterSchema(parameter.source)]),
         ),
       ]),
     );

@@ -7,21 +7,21 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { deserialize, serialize } from "node:v8";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { compareWithStamp, type SpecStamp, stampSpec } from "../../loader/digest/spec-stamp.ts";
-import { sourcesOf } from "../../loader/source-text.ts";
+import { readModuleSources } from "../../loader/source-text.ts";
 import {
-  canBeSent,
-  instanceAt,
-  type Whereabouts,
-  whereaboutsOf,
+  createLocator,
+  type InstanceLocator,
+  isCloneable,
+  loadInstance,
 } from "../../loader/whereabouts.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { modelOf } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/model-of.ts";
 import type { CheckOptions } from "../../result.ts";
 import { layoutOf } from "../compiled/state/encoding/layout.ts";
 import { fingerprintOf } from "../compiled/state/fingerprint.ts";
 
 export interface ClusterPlan {
-  readonly where: Whereabouts;
+  readonly where: InstanceLocator;
   /** The module, from the coordinator's working folder. */
   readonly path: string;
   readonly properties: readonly string[] | undefined;
@@ -38,17 +38,17 @@ const computeDigest = (model: Model, module: string): string => {
   const hash = createHash("sha256").update(fingerprintOf(model, layoutOf(model.variables)));
   const engine = import.meta.url.replace(/plan(\.\w+)$/, "cluster-search$1");
   for (const url of [module, engine])
-    for (const { text } of sourcesOf(url, Number.POSITIVE_INFINITY)) hash.update(text);
+    for (const { text } of readModuleSources(url, Number.POSITIVE_INFINITY)) hash.update(text);
   return hash.digest("hex");
 };
 
 export const createPlan = (model: Model, { properties, symmetry }: CheckOptions): ClusterPlan => {
-  const where = whereaboutsOf(model.instance);
+  const where = createLocator(model.instance);
   if (where === undefined)
     throw new SpecError(
       `${model.target} has no address that workers could import. Make it with instancesOf(import.meta.url), and export it.`,
     );
-  if (!canBeSent(where))
+  if (!isCloneable(where))
     throw new SpecError(
       `${model.target} has a function among its constants, which cannot be sent to workers.`,
     );
@@ -76,7 +76,7 @@ export const loadPlannedModel = async ({
   stamp,
 }: ClusterPlan): Promise<Model> => {
   const module = existsSync(path) ? pathToFileURL(resolve(path)).href : where.module;
-  const model = modelOf(await instanceAt({ ...where, module }), properties, symmetry);
+  const model = buildModel(await loadInstance({ ...where, module }), properties, symmetry);
   const difference = compareWithStamp(model, stamp);
   if (computeDigest(model, module) !== digest)
     throw new Error(

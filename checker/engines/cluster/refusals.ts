@@ -1,11 +1,11 @@
-import { membersOf, refuseUnknown } from "../../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { hasLiveness, livenessNames } from "../../model/definition/liveness-names.ts";
+import { hasLiveness, listLivenessNames } from "../../model/definition/liveness-names.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import type { CheckOptions, ClusterOptions } from "../../result.ts";
 
-const CLUSTER_OPTIONS = membersOf<ClusterOptions>({ redis: true, store: true, onNotice: true });
+const CLUSTER_OPTIONS = listMembers<ClusterOptions>({ redis: true, store: true, onNotice: true });
 
 /** Refuses what a cluster cannot do, before anything is started. */
 export const validateClusterOptions = (
@@ -17,7 +17,7 @@ export const validateClusterOptions = (
     throw new SpecError(
       'a cluster needs an address and a folder: { redis: "redis://HOST:PORT", store: "DIR" }.',
     );
-  refuseUnknown("the options of a cluster", cluster, CLUSTER_OPTIONS);
+  rejectUnknownMembers("the options of a cluster", cluster, CLUSTER_OPTIONS);
   const { engine, workers = 1, memory } = options;
   if (engine === "reference")
     throw new SpecError("a cluster cannot use the reference engine. Leave out the engine.");
@@ -37,7 +37,7 @@ export const validateClusterOptions = (
 
 const createLivenessError = (model: Model): SpecError => {
   const { target, invariants, steps, refinements, fairRefinements, witnesses, deadlock } = model;
-  const refused = livenessNames(model).join(", ");
+  const refused = listLivenessNames(model).join(", ");
   const safetyOnly = refinements.filter((refinement) => !fairRefinements.includes(refinement));
   const others = [
     ...invariants,

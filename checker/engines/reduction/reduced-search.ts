@@ -1,6 +1,6 @@
 import { hasLiveness } from "../../model/definition/liveness-names.ts";
 import type { Model } from "../../model/definition/model.ts";
-import type { CheckOptions, Reduction } from "../../result.ts";
+import type { CheckOptions, ReductionReport } from "../../result.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/patience.ts";
 import type { Search } from "../../search/search.ts";
 import { PACE } from "../compiled/kernel/pace.ts";
@@ -14,7 +14,7 @@ import { Unproven } from "./unproven.ts";
 
 interface ReducedSearch {
   readonly search: Search;
-  reduction(): Reduction;
+  reduction(): ReductionReport;
   readonly ofProof: { readonly seconds: number; readonly memory: number };
 }
 

@@ -1,7 +1,7 @@
 // Recipes and predicates, run over the engine's tracing faces, with what they read and write told in cells.
 
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
-import { positionOf } from "../../model/definition/positions.ts";
+import { indexInDomain } from "../../model/definition/positions.ts";
 import { checkedActions } from "../compiled/memo/checked-actions.ts";
 import type { Root } from "../compiled/memo/roots.ts";
 import { decided } from "../compiled/memo/traced-predicate.ts";
@@ -136,11 +136,11 @@ export class CellEvaluator {
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
         const offered = Array.from(source.from(view, Object.freeze({ ...earlier })), (value) =>
-          positionOf(source.of, value),
+          indexInDomain(source.of, value),
         );
         if (offered.includes(-1))
           throw new Refusal(`parameter ${name} was offered a value outside its domain`);
-        if (!offered.includes(positionOf(source.of, args[name]))) return false;
+        if (!offered.includes(indexInDomain(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];
     }

@@ -1,7 +1,7 @@
 // Bounds, step properties and refinements judge every step of a run. A step may be moved ahead of others only if none of them can tell.
 
 import type { Model, Refinement, StepProperty } from "../../model/definition/model.ts";
-import { variablesOf } from "../../model/definition/variables.ts";
+import { buildVariables } from "../../model/definition/variables.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
 import { layoutOf } from "../compiled/state/encoding/layout.ts";
 import type { CaseTree } from "./cases.ts";
@@ -50,7 +50,7 @@ export const computeVisibility = (
 
 /** A mapping may return parts of the state that it has not read. */
 const createMappingReader = ({ of, mapping }: Refinement): ((state: unknown) => boolean) => {
-  const { root, words } = layoutOf(variablesOf(of.spec));
+  const { root, words } = layoutOf(buildVariables(of.spec));
   const image = new Int32Array(words);
   return (state) => {
     encode(root, mapping(state), image, words, "init");

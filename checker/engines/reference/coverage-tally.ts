@@ -1,26 +1,26 @@
-import { isEnumeration, type Leaf, leavesOf } from "../../model/definition/leaves.ts";
-import type { Condition, Model, ModelAction } from "../../model/definition/model.ts";
+import { isEnumeration, listLeaves, type StateLeaf } from "../../model/definition/leaves.ts";
+import type { GuardCondition, Model, ModelAction } from "../../model/definition/model.ts";
 import type { ScalarSchema } from "../../model/definition/schema.ts";
-import { keyOfValue } from "../../model/semantics/key-of.ts";
+import { getValueKey } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import type { RefinementCheck } from "../../model/semantics/refinement-check.ts";
-import { nameOf } from "../../model/semantics/show.ts";
+import { formatScalar } from "../../model/semantics/show.ts";
 import type { SearchCoverage } from "../../search/search.ts";
 
 /** Keeps count of what a search exercises: every guard as it is asked, every state as it is stored. */
 export class CoverageTally {
   private readonly conditions: {
     readonly name: string;
-    readonly condition: Condition;
-    asked: boolean;
+    readonly condition: GuardCondition;
+    recordGuard: boolean;
     refused: boolean;
   }[];
-  private readonly constant: Map<Leaf, string | undefined>;
+  private readonly constant: Map<StateLeaf, string | undefined>;
   private readonly unseen = new Map<
     string,
     { readonly schema: ScalarSchema; readonly values: Set<unknown> }
   >();
-  private readonly enumerations: readonly Leaf[];
+  private readonly enumerations: readonly StateLeaf[];
   private readonly premises: Map<string, (state: PlainState) => boolean>;
 
   private readonly mappings: Map<RefinementCheck, string | undefined>;
@@ -29,16 +29,16 @@ export class CoverageTally {
     this.mappings = new Map(refinements.map((refinement) => [refinement, undefined]));
     this.conditions = actions.flatMap((action) =>
       action.conditions.map((condition) => ({
-        name: conditionName(action, condition),
+        name: formatConditionName(action, condition),
         condition,
         asked: false,
         refused: false,
       })),
     );
-    const leaves = leavesOf(variables);
+    const leaves = listLeaves(variables);
     this.constant = new Map(leaves.map((leaf) => [leaf, undefined]));
     this.enumerations = leaves.filter(({ schema }) => isEnumeration(schema));
-    for (const { group, schema } of this.enumerations as readonly (Leaf & {
+    for (const { group, schema } of this.enumerations as readonly (StateLeaf & {
       readonly schema: ScalarSchema;
     })[]) {
       if (!this.unseen.has(group))
@@ -50,25 +50,25 @@ export class CoverageTally {
   }
 
   /** The conditions of a guard are asked in turn, up to the first that refuses. */
-  asked({ conditions }: ModelAction, refusal: Condition | undefined): void {
+  asked({ conditions }: ModelAction, refusal: GuardCondition | undefined): void {
     for (const condition of conditions) {
       const tally = this.conditions.find((known) => known.condition === condition);
       if (tally) {
-        tally.asked = true;
+        tally.recordGuard = true;
         tally.refused ||= condition === refusal;
       }
       if (condition === refusal) return;
     }
   }
 
-  stored(state: PlainState): void {
+  recordState(state: PlainState): void {
     for (const [leaf, first] of this.constant) {
-      const key = keyOfValue(leaf.schema, leaf.read(state));
+      const key = getValueKey(leaf.schema, leaf.read(state));
       if (first === undefined) this.constant.set(leaf, key);
       else if (first !== key) this.constant.delete(leaf);
     }
     for (const [refinement, first] of this.mappings) {
-      const key = refinement.keyOfImage(state);
+      const key = refinement.getAbstractKey(state);
       if (first === undefined) this.mappings.set(refinement, key);
       else if (first !== key) this.mappings.delete(refinement);
     }
@@ -80,11 +80,11 @@ export class CoverageTally {
   coverage(): SearchCoverage {
     return {
       guardsAlwaysTrue: this.conditions
-        .filter(({ asked, refused }) => asked && !refused)
+        .filter(({ recordGuard: asked, refused }) => asked && !refused)
         .map(({ name }) => name),
       variablesNeverChanged: [...this.constant.keys()].map(({ path }) => path),
       valuesNeverSeen: [...this.unseen].flatMap(([group, { schema, values }]) =>
-        [...values].map((value) => `${group}: ${nameOf(schema, value)}`),
+        [...values].map((value) => `${group}: ${formatScalar(schema, value)}`),
       ),
       mappingsNeverChanged: [...this.mappings.keys()].map(({ name }) => name),
       premisesNeverHeld: [...this.premises.keys()],
@@ -92,5 +92,5 @@ export class CoverageTally {
   }
 }
 
-const conditionName = ({ name }: ModelAction, condition: Condition): string =>
+const formatConditionName = ({ name }: ModelAction, condition: GuardCondition): string =>
   condition.name === undefined ? name : `${name}.${condition.name}`;

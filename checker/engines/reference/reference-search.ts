@@ -1,14 +1,14 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { lossyNetworksOf } from "../../model/definition/lossy-networks.ts";
+import { listLossyNetworks } from "../../model/definition/lossy-networks.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
-import { build } from "../../model/semantics/build.ts";
-import { Judge, type Violated } from "../../model/semantics/judge.ts";
-import { keyOf } from "../../model/semantics/key-of.ts";
+import { buildState } from "../../model/semantics/build.ts";
+import { PropertyEvaluator, type ViolatedProperty } from "../../model/semantics/judge.ts";
+import { getStateKey } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
-import { recordingLosses } from "../../model/semantics/plain-flight.ts";
-import { sameTwice } from "../../model/semantics/same-twice.ts";
-import { applied, argumentsOf, refusal } from "../../model/semantics/step.ts";
+import { recordLosses } from "../../model/semantics/plain-flight.ts";
+import { assertDeterministicStep } from "../../model/semantics/same-twice.ts";
+import { applyAction, argumentsOf, findFailedCondition } from "../../model/semantics/step.ts";
 import { Orbits } from "../../model/symmetry/orbits.ts";
 import { LivenessRecorder } from "../../search/liveness/promises.ts";
 import type { LivenessTable } from "../../search/liveness/question.ts";
@@ -18,7 +18,7 @@ import type { Finding, Search, SearchCoverage, StepLabeler } from "../../search/
 import { CoverageTally } from "./coverage-tally.ts";
 
 /** The search as DESIGN.md §4 tells it, one step after the other through the reference engine. */
-export const referenceSearch = (model: Model): Search => new ReferenceSearch(model);
+export const createReferenceSearch = (model: Model): Search => new ReferenceSearch(model);
 
 // In the compiled engine, too, these are the steps that are taken twice.
 const isSampled = (generated: number): boolean => generated <= 10_000 || generated % 4_096 === 0;
@@ -32,7 +32,7 @@ class ReferenceSearch implements Search {
   failure: { run(): PlainState[] } | undefined;
 
   private readonly model: Model;
-  private readonly judge: Judge;
+  private readonly judge: PropertyEvaluator;
   private readonly tally: CoverageTally;
   private readonly reached = new VisitedStates<PlainState>();
   private readonly found = new Map<string, Finding>();
@@ -52,10 +52,10 @@ class ReferenceSearch implements Search {
 
   constructor(model: Model) {
     this.model = model;
-    this.judge = new Judge(model);
+    this.judge = new PropertyEvaluator(model);
     this.tally = new CoverageTally(model, this.judge.refinements);
     this.cut = Object.fromEntries(
-      [...model.within, ...model.allow, ...lossyNetworksOf(model.variables)].map(({ name }) => [
+      [...model.within, ...model.allow, ...listLossyNetworks(model.variables)].map(({ name }) => [
         name,
         0,
       ]),
@@ -68,7 +68,7 @@ class ReferenceSearch implements Search {
 
   /** What tells states apart: up to symmetry, if that is asked for. */
   private key(state: PlainState): string {
-    return this.symmetric?.key(state) ?? keyOf(this.model.variables, state);
+    return this.symmetric?.key(state) ?? getStateKey(this.model.variables, state);
   }
 
   get states(): number {
@@ -117,7 +117,7 @@ class ReferenceSearch implements Search {
   /** Pauses after each step, and before each state that is stored. */
   private *search(): Generator<"step" | "room", void> {
     for (const initial of this.model.initials)
-      yield* this.start(build(this.model.variables, initial, `${this.model.spec.name}: init`));
+      yield* this.start(buildState(this.model.variables, initial, `${this.model.spec.name}: init`));
     if (this.found.size === 0) yield* this.expandAll();
   }
 
@@ -171,7 +171,7 @@ class ReferenceSearch implements Search {
     const key = this.key(state);
     const isNew = !this.reached.has(key);
     this.report(
-      [...(isNew ? this.judge.state(state) : []), ...this.judge.initial(state)],
+      [...(isNew ? this.judge.checkInvariants(state) : []), ...this.judge.checkInitialState(state)],
       -1,
       state,
     );
@@ -187,14 +187,14 @@ class ReferenceSearch implements Search {
     for (const action of model.actions) {
       this.doing = action.name;
       for (const args of argumentsOf(model, action, state)) {
-        const refused = refusal(model, action, state, args);
+        const refused = findFailedCondition(model, action, state, args);
         this.tally.asked(action, refused);
         if (refused) continue;
         canAct ||= !action.environment;
         yield* this.take(at, state, action, args);
       }
     }
-    if (!canAct && model.deadlock && !this.judge.terminal(state)) {
+    if (!canAct && model.deadlock && !this.judge.isTerminal(state)) {
       this.find(
         {
           kind: "deadlock",
@@ -214,12 +214,12 @@ class ReferenceSearch implements Search {
     args: Arguments,
   ): Generator<"step" | "room", void> {
     this.generated++;
-    const [after, losses] = recordingLosses(() => applied(this.model, action, before, args));
-    for (const { name, schema } of lossyNetworksOf(this.model.variables))
+    const [after, losses] = recordLosses(() => applyAction(this.model, action, before, args));
+    for (const { name, schema } of listLossyNetworks(this.model.variables))
       if (losses.has(schema)) this.cut[name]++;
-    if (isSampled(this.generated)) sameTwice(this.model, action, before, args, after);
+    if (isSampled(this.generated)) assertDeterministicStep(this.model, action, before, args, after);
     const step = { name: action.name, args };
-    const refused = this.judge.refused(before, after, step);
+    const refused = this.judge.findFailedAllow(before, after, step);
     if (refused !== undefined) {
       this.cut[refused]++;
     } else {
@@ -227,7 +227,10 @@ class ReferenceSearch implements Search {
       const key = this.key(after);
       const isNew = !this.reached.has(key);
       this.report(
-        [...(isNew ? this.judge.state(after) : []), ...this.judge.step(before, after, step)],
+        [
+          ...(isNew ? this.judge.checkInvariants(after) : []),
+          ...this.judge.checkStep(before, after, step),
+        ],
         at,
         after,
       );
@@ -237,7 +240,7 @@ class ReferenceSearch implements Search {
   }
 
   private *store(state: PlainState, key: string, parent: number): Generator<"room", void> {
-    const outside = this.judge.outside(state);
+    const outside = this.judge.findFailedWithin(state);
     if (outside !== undefined) {
       this.symmetric?.checkProperties(state);
       this.cut[outside]++;
@@ -245,8 +248,8 @@ class ReferenceSearch implements Search {
     }
     yield "room";
     const index = this.reached.add(state, key, parent);
-    this.tally.stored(state);
-    for (const name of this.judge.witnessed(state, this.witnessed))
+    this.tally.recordState(state);
+    for (const name of this.judge.findWitnesses(state, this.witnessed))
       this.witnessed.set(name, { depth: this.reached.depthOf(index), run: this.runTo(index) });
   }
 
@@ -258,8 +261,8 @@ class ReferenceSearch implements Search {
       const state = reached.at(index);
       for (const action of model.actions) {
         for (const args of argumentsOf(model, action, state)) {
-          if (refusal(model, action, state, args)) continue;
-          const key = keyOf(model.variables, applied(model, action, state, args));
+          if (findFailedCondition(model, action, state, args)) continue;
+          const key = getStateKey(model.variables, applyAction(model, action, state, args));
           builder.addEdge(reached.indexOf(key)!, labelOf(action.index, args));
         }
       }
@@ -282,7 +285,7 @@ class ReferenceSearch implements Search {
     return () => this.reached.traceTo(index);
   }
 
-  private report(violated: readonly Violated[], parent: number, state: PlainState): void {
+  private report(violated: readonly ViolatedProperty[], parent: number, state: PlainState): void {
     const depth = this.reached.depthOf(parent) + 1;
     const run = () => [...this.reached.traceTo(parent), state];
     for (const { kind, property } of violated) this.find({ kind, property, depth, run }, parent);

@@ -48,24 +48,27 @@ export const describeChange = (before: SpecDigest, now: SpecDigest): string | un
   return changed === undefined ? undefined : `${changed}, or something that it uses, has changed`;
 };
 
-type Part = readonly [name: string, value: unknown];
+type NamedPart = readonly [name: string, value: unknown];
 
 /** Liveness and fairness are left out: one thread decides them after the search, and nothing about them is stored. */
-const listParts = (model: Model): Part[] => {
+const listParts = (model: Model): NamedPart[] => {
   const { spec, invariants, steps, witnesses, within, allow } = model;
   const predicates = (
     kind: string,
     all: readonly { readonly name: string; readonly holds: unknown }[],
-  ) => all.map(({ name, holds }): Part => [`the ${kind} ${name}`, holds]);
+  ) => all.map(({ name, holds }): NamedPart => [`the ${kind} ${name}`, holds]);
   return [
     ["the type of the state", spec.state],
-    ...model.actions.map(({ name }): Part => [`the action ${name}`, spec.actions[name]]),
+    ...model.actions.map(({ name }): NamedPart => [`the action ${name}`, spec.actions[name]]),
     ...predicates("invariant", invariants),
     ...predicates("step property", steps),
     ...predicates("witness", witnesses),
     ...predicates("bound", [...within, ...allow]),
     ...model.refinements.map(
-      ({ name, of, mapping }): Part => [`the refinement ${name}`, [mapping, behaviourOf(of)]],
+      ({ name, of, mapping }): NamedPart => [
+        `the refinement ${name}`,
+        [mapping, selectBehavior(of)],
+      ],
     ),
     ["terminal", model.terminal],
     ["the list of symmetric ids", model.symmetric],
@@ -73,7 +76,7 @@ const listParts = (model: Model): Part[] => {
 };
 
 /** What a refinement is checked against. */
-const behaviourOf = ({ spec, options }: Instance<AnySpec>): unknown => [
+const selectBehavior = ({ spec, options }: Instance<AnySpec>): unknown => [
   spec.state,
   options.init ?? spec.init,
   spec.actions,

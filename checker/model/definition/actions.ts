@@ -1,37 +1,37 @@
-import { titleOf } from "../../../specs/language/domain.ts";
+import { formatTypeName } from "../../../specs/language/domain.ts";
 import type { Fault } from "../../../specs/language/fault.ts";
-import { refuseUnknown } from "../../../specs/language/members.ts";
+import { rejectUnknownMembers } from "../../../specs/language/members.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { domainOf, listed } from "./domain-of.ts";
+import { createListedDomain, resolveDomain } from "./domain-of.ts";
 import { internListedArguments } from "./listed-arguments.ts";
-import type { Condition, Loose, ModelAction, Parameter, Source } from "./model.ts";
+import type { GuardCondition, ModelAction, Parameter, ParameterSource, Untyped } from "./model.ts";
 import { isScalar, type NetworkSchema, type ScalarSchema } from "./schema.ts";
-import { type Variables, variableOf } from "./variables.ts";
+import { findVariable, type Variables } from "./variables.ts";
 
 /** The spec's actions in declared order, without the optional ones that these constants leave out. */
-export const actionsOf = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {
-  const kept = Object.entries<Loose>(spec.actions).filter(([, action]) => action.when !== false);
+export const buildActions = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {
+  const kept = Object.entries<Untyped>(spec.actions).filter(([, action]) => action.when !== false);
   if (kept.length === 0) throw new SpecError(`${spec.name} has no actions.`);
   const actions = kept.map(([name, action], index) =>
-    actionOf(`${spec.name}.${name}`, name, index, action, variables),
+    buildAction(`${spec.name}.${name}`, name, index, action, variables),
   );
   return internListedArguments(actions, variables);
 };
 
-const actionOf = (
+const buildAction = (
   place: string,
   name: string,
   index: number,
-  action: Loose,
+  action: Untyped,
   variables: Variables,
 ): ModelAction => {
   if (typeof action.effect !== "function")
     throw new SpecError(`${place} has no effect. Give it one: effect: (s, args) => { ... }.`);
-  const upon = uponOf(place, action, variables);
-  const parameters = Object.entries<Loose>(action.params ?? {}).map(([param, given]) => ({
+  const upon = findFaultVariable(place, action, variables);
+  const parameters = Object.entries<Untyped>(action.params ?? {}).map(([param, given]) => ({
     name: param,
-    source: sourceOf(`${place}: parameter ${param}`, given, variables),
+    source: buildParameterSource(`${place}: parameter ${param}`, given, variables),
   }));
   return {
     name,
@@ -39,20 +39,25 @@ const actionOf = (
     environment: action.environment === true,
     upon,
     parameters,
-    conditions: conditionsOf(place, action.guard),
+    conditions: buildConditions(place, action.guard),
     effect: action.effect,
-    by: byOf(place, action.by, parameters),
+    by: validateActor(place, action.by, parameters),
   };
 };
 
-const namesOf = (variables: Variables): string => variables.map(({ name }) => name).join(", ");
+const formatVariableNames = (variables: Variables): string =>
+  variables.map(({ name }) => name).join(", ");
 
-const sourceOf = (place: string, given: Loose, variables: Variables): Source => {
+const buildParameterSource = (
+  place: string,
+  given: Untyped,
+  variables: Variables,
+): ParameterSource => {
   if (given?.kind === "drawn") {
-    const variable = variableOf(variables, given.network);
+    const variable = findVariable(variables, given.network);
     if (!variable)
       throw new SpecError(
-        `${place} is drawn from a network that is no variable of the spec; its variables are ${namesOf(variables)}.`,
+        `${place} is drawn from a network that is no variable of the spec; its variables are ${formatVariableNames(variables)}.`,
       );
     const network = variable.schema as NetworkSchema;
     if (given.tag !== undefined && !Object.hasOwn(network.shapes, given.tag)) {
@@ -63,42 +68,43 @@ const sourceOf = (place: string, given: Loose, variables: Variables): Source => 
     return { kind: "drawn", variable: variable.name, network, tag: given.tag };
   }
   if (typeof given?.from === "function" && isDomain(given.of)) {
-    refuseUnknown(place, given, ["of", "from"]);
+    rejectUnknownMembers(place, given, ["of", "from"]);
     return { kind: "from", of: given.of, from: given.from };
   }
-  if (Array.isArray(given)) return { kind: "domain", ...listed(place, given), array: given };
-  const domain = domainOf(place, given);
+  if (Array.isArray(given))
+    return { kind: "domain", ...createListedDomain(place, given), array: given };
+  const domain = resolveDomain(place, given);
   if (domain !== undefined) return { kind: "domain", ...domain };
   throw new SpecError(
     `${place} has no domain. Give a domain, an array of values, network.any(type), or { of: a domain, from: a function of the state }.`,
   );
 };
 
-const isDomain = (given: Loose): given is ScalarSchema =>
+const isDomain = (given: Untyped): given is ScalarSchema =>
   typeof given === "object" && given !== null && isScalar(given) && Array.isArray(given.values);
 
 /** A fault's recipes are given the variable it acts upon. */
-const uponOf = (
+const findFaultVariable = (
   place: string,
   action: Partial<Fault<unknown>>,
   variables: Variables,
 ): string | undefined => {
   if (action.upon === undefined) return undefined;
-  const variable = variableOf(variables, action.upon);
+  const variable = findVariable(variables, action.upon);
   if (variable) return variable.name;
   if (action.upon.kind === "ids")
     throw new SpecError(
-      `${place}: ${action.fault} acts upon the ids ${titleOf(action.upon)}. Give it the map of the state: const map = mapOf(the ids, record({ ... })), declared before the spec, and both state: { map } and ${action.fault}(map, ...).`,
+      `${place}: ${action.fault} acts upon the ids ${formatTypeName(action.upon)}. Give it the map of the state: const map = mapOf(the ids, record({ ... })), declared before the spec, and both state: { map } and ${action.fault}(map, ...).`,
     );
   throw new SpecError(
-    `${place}: ${action.fault} acts upon a ${action.upon.kind} that is no variable of the spec; its variables are ${namesOf(variables)}. Name the ${action.upon.kind} in state, or leave the fault out.`,
+    `${place}: ${action.fault} acts upon a ${action.upon.kind} that is no variable of the spec; its variables are ${formatVariableNames(variables)}. Name the ${action.upon.kind} in state, or leave the fault out.`,
   );
 };
 
-const conditionsOf = (place: string, guard: Loose): readonly Condition[] => {
+const buildConditions = (place: string, guard: Untyped): readonly GuardCondition[] => {
   if (guard === undefined) return [];
   if (typeof guard === "function") return [{ name: undefined, holds: guard }];
-  return Object.entries<Loose>(guard).map(([name, holds]) => {
+  return Object.entries<Untyped>(guard).map(([name, holds]) => {
     if (typeof holds !== "function")
       throw new SpecError(
         `${place}.guard.${name}: expected a function that returns true or false.`,
@@ -107,7 +113,11 @@ const conditionsOf = (place: string, guard: Loose): readonly Condition[] => {
   });
 };
 
-const byOf = (place: string, by: Loose, parameters: readonly Parameter[]): ModelAction["by"] => {
+const validateActor = (
+  place: string,
+  by: Untyped,
+  parameters: readonly Parameter[],
+): ModelAction["by"] => {
   if (by === undefined || typeof by === "function" || parameters.some(({ name }) => name === by))
     return by;
   throw new SpecError(

@@ -1,12 +1,15 @@
 import type { Instance } from "../../../specs/language/instance.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Loose, Model } from "./model.ts";
+import type { Model, Untyped } from "./model.ts";
 
 /** What cuts the search: a bound that is one function goes by the name of its kind, in a record by its own. */
-export const boundsOf = ({ target, options }: Instance<Loose>): Pick<Model, "within" | "allow"> => {
+export const buildBounds = ({
+  target,
+  options,
+}: Instance<Untyped>): Pick<Model, "within" | "allow"> => {
   const bounds = {
-    within: named(target, "within", options.within),
-    allow: named(target, "allow", options.allow),
+    within: listBoundConditions(target, "within", options.within),
+    allow: listBoundConditions(target, "allow", options.allow),
   };
   const twice = bounds.within.find(({ name }) => bounds.allow.some((other) => other.name === name));
   if (twice)
@@ -16,14 +19,14 @@ export const boundsOf = ({ target, options }: Instance<Loose>): Pick<Model, "wit
   return bounds;
 };
 
-const named = (
+const listBoundConditions = (
   target: string,
   kind: string,
-  bound: Loose,
-): readonly { readonly name: string; readonly holds: Loose }[] => {
+  bound: Untyped,
+): readonly { readonly name: string; readonly holds: Untyped }[] => {
   if (bound === undefined) return [];
   if (typeof bound === "function") return [{ name: kind, holds: bound }];
-  return Object.entries<Loose>(bound).map(([name, holds]) => {
+  return Object.entries<Untyped>(bound).map(([name, holds]) => {
     if (typeof holds !== "function")
       throw new SpecError(
         `${target}: ${kind}.${name}: expected a function that returns true or false.`,

@@ -1,12 +1,12 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { domainOf } from "./domain-of.ts";
-import type { Arguments, Loose } from "./model.ts";
+import { resolveDomain } from "./domain-of.ts";
+import type { Arguments, Untyped } from "./model.ts";
 
 /** Every choice of parameters that range over domains, in declared order. */
-export const choicesOf = (place: string, params: Loose): readonly Arguments[] => {
+export const listArgumentChoices = (place: string, params: Untyped): readonly Arguments[] => {
   let rows: Arguments[] = [{}];
-  for (const [name, given] of Object.entries<Loose>(params)) {
-    const domain = domainOf(`${place}: parameter ${name}`, given);
+  for (const [name, given] of Object.entries<Untyped>(params)) {
+    const domain = resolveDomain(`${place}: parameter ${name}`, given);
     if (domain === undefined)
       throw new SpecError(
         `${place}: parameter ${name} has no domain. Give it one: ids, range, oneOf, boolean, subsets or an array of values.`,

@@ -1,28 +1,31 @@
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { truth } from "../../../specs/language/truth.ts";
-import { blamed } from "../semantics/blamed.ts";
-import { domainText } from "../semantics/show.ts";
-import { sourceSchema } from "../semantics/step-text.ts";
-import type { Arguments, Fairness, Loose, ModelAction, Parameter } from "./model.ts";
+import { requireBoolean } from "../../../specs/language/truth.ts";
+import { callSpec } from "../semantics/blamed.ts";
+import { formatSchema } from "../semantics/show.ts";
+import { getParameterSchema } from "../semantics/step-text.ts";
+import type { Arguments, FairnessConstraint, ModelAction, Parameter, Untyped } from "./model.ts";
 import { isScalar, type Schema } from "./schema.ts";
 
 /** What the spec says is fair, of the actions that its constants leave in. */
-export const fairnessOf = (spec: AnySpec, actions: readonly ModelAction[]): readonly Fairness[] => [
-  ...Object.entries<Loose>(spec.fairness ?? {}).flatMap(([name, fair]) => {
+export const buildFairness = (
+  spec: AnySpec,
+  actions: readonly ModelAction[],
+): readonly FairnessConstraint[] => [
+  ...Object.entries<Untyped>(spec.fairness ?? {}).flatMap(([name, fair]) => {
     const place = `${spec.name}.fairness`;
-    const [action] = actionsNamed(place, spec, actions, [name]);
+    const [action] = findActions(place, spec, actions, [name]);
     return action === undefined || fair === undefined
       ? []
-      : [ofOne(`${place}.${name}`, fair, action)];
+      : [buildActionFairness(`${place}.${name}`, fair, action)];
   }),
-  ...(spec.fairTogether ?? []).flatMap((fair: Loose, i: number) =>
-    together(`${spec.name}.fairTogether[${i}]`, spec, actions, fair),
+  ...(spec.fairTogether ?? []).flatMap((fair: Untyped, i: number) =>
+    buildJointFairness(`${spec.name}.fairTogether[${i}]`, spec, actions, fair),
   ),
 ];
 
 /** Those that these constants leave in. */
-const actionsNamed = (
+const findActions = (
   place: string,
   spec: AnySpec,
   actions: readonly ModelAction[],
@@ -36,54 +39,64 @@ const actionsNamed = (
   return actions.filter(({ name }) => names.includes(name));
 };
 
-const ofOne = (place: string, fair: Loose, action: ModelAction): Fairness => {
+const buildActionFairness = (
+  place: string,
+  fair: Untyped,
+  action: ModelAction,
+): FairnessConstraint => {
   if (fair === "weak" || fair === "strong")
     return { kind: fair, actions: [{ action: action.index, by: [] }] };
-  const { kind, names, where } = read(place, fair, ["where"], FORMS_OF_ONE);
+  const { kind, names, where } = parseFairness(place, fair, ["where"], ACTION_FAIRNESS_SYNTAX);
   return {
     kind,
-    actions: [{ action: action.index, by: parametersNamed(place, action, names) }],
-    ...(where === undefined ? {} : { where: asked(place, (_, args) => where(args)) }),
+    actions: [{ action: action.index, by: findParameters(place, action, names) }],
+    ...(where === undefined ? {} : { where: wrapStepFilter(place, (_, args) => where(args)) }),
   };
 };
 
-const together = (
+const buildJointFairness = (
   place: string,
   spec: AnySpec,
   actions: readonly ModelAction[],
-  fair: Loose,
-): Fairness[] => {
-  const { kind, names, where } = read(place, fair, ["where", "each"], FORMS_TOGETHER);
+  fair: Untyped,
+): FairnessConstraint[] => {
+  const { kind, names, where } = parseFairness(
+    place,
+    fair,
+    ["where", "each"],
+    JOINT_FAIRNESS_SYNTAX,
+  );
   const { each = [] } = fair;
   if (!Array.isArray(each))
     throw new SpecError(`${place}.each: expected a list of parameters, for example each: ["n"].`);
-  const own = actionsNamed(place, spec, actions, names);
+  const own = findActions(place, spec, actions, names);
   const members = own.map((action) => ({
     action: action.index,
-    by: parametersNamed(place, action, each),
+    by: findParameters(place, action, each),
   }));
   each.forEach((name: string, i: number) => {
-    const schemas = members.map(({ by }) => sourceSchema(by[i].source));
-    const other = schemas.find((schema) => !isSame(schema, schemas[0]));
+    const schemas = members.map(({ by }) => getParameterSchema(by[i].source));
+    const other = schemas.find((schema) => !isSameDomain(schema, schemas[0]));
     if (other !== undefined)
       throw new SpecError(
-        `${place}.each: the parameter "${name}" ranges over ${domainText(schemas[0])} in one action and over ${domainText(other)} in another. Actions that are fair for each "${name}" need the same domain.`,
+        `${place}.each: the parameter "${name}" ranges over ${formatSchema(schemas[0])} in one action and over ${formatSchema(other)} in another. Actions that are fair for each "${name}" need the same domain.`,
       );
   });
   const nameOf = new Map(own.map(({ index, name }) => [index, name]));
-  const counts = where && asked(place, (action, args) => where({ name: nameOf.get(action), args }));
+  const counts =
+    where && wrapStepFilter(place, (action, args) => where({ name: nameOf.get(action), args }));
   return members.length === 0
     ? []
     : [{ kind, actions: members, ...(counts === undefined ? {} : { where: counts }) }];
 };
 
-const isSame = (one: Schema, other: Schema): boolean =>
-  isScalar(one) && isScalar(other) ? domainText(one) === domainText(other) : one === other;
+const isSameDomain = (one: Schema, other: Schema): boolean =>
+  isScalar(one) && isScalar(other) ? formatSchema(one) === formatSchema(other) : one === other;
 
-const FORMS_OF_ONE = `"weak", "strong", { weak: [names of parameters] } or { strong: [...] }`;
-const FORMS_TOGETHER = "{ weak: [names of actions] } or { strong: [...] }";
+const ACTION_FAIRNESS_SYNTAX = `"weak", "strong", { weak: [names of parameters] } or { strong: [...] }`;
+const JOINT_FAIRNESS_SYNTAX = "{ weak: [names of actions] } or { strong: [...] }";
 
-const read = (place: string, fair: Loose, others: readonly string[], forms: string) => {
+const parseFairness = (place: string, fair: Untyped, others: readonly string[], forms: string) => {
   const wrong = () => new SpecError(`${place}: expected ${forms}.`);
   if (typeof fair !== "object" || fair === null) throw wrong();
   const [kind, ...more] = Object.keys(fair).filter((name) => !others.includes(name));
@@ -95,7 +108,7 @@ const read = (place: string, fair: Loose, others: readonly string[], forms: stri
   return { kind, names: fair[kind] as readonly string[], where } as const;
 };
 
-const parametersNamed = (
+const findParameters = (
   place: string,
   { name: action, parameters }: ModelAction,
   names: readonly string[],
@@ -109,14 +122,14 @@ const parametersNamed = (
     );
   });
 
-const asked =
+const wrapStepFilter =
   (
     place: string,
     where: (action: number, args: Arguments) => unknown,
-  ): NonNullable<Fairness["where"]> =>
+  ): NonNullable<FairnessConstraint["where"]> =>
   (action, args) =>
-    blamed(
+    callSpec(
       () => `${place}.where`,
       "function",
-      () => truth("it", where(action, args)),
+      () => requireBoolean("it", where(action, args)),
     );

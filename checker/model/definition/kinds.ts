@@ -1,20 +1,20 @@
 import type { Instance } from "../../../specs/language/instance.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { showAny } from "../semantics/show.ts";
-import type { Loose } from "./model.ts";
+import { formatUnknown } from "../semantics/show.ts";
+import type { Untyped } from "./model.ts";
 
 /** What may stand under a name, and the words in which it is asked for. */
-interface Kind {
-  readonly is: (given: Loose) => boolean;
-  readonly asks: string;
+interface MemberType {
+  readonly accepts: (given: Untyped) => boolean;
+  readonly expected: string;
   readonly hint?: string;
 }
 
-const isGroup = (given: Loose): boolean =>
+const isGroup = (given: Untyped): boolean =>
   typeof given === "object" && given !== null && !Array.isArray(given);
-const isFunction = (given: Loose): boolean => typeof given === "function";
-const isText = (given: Loose): boolean =>
+const isFunction = (given: Untyped): boolean => typeof given === "function";
+const isText = (given: Untyped): boolean =>
   typeof given === "string" && /^[^\n]*\S[^\n]*$/.test(given);
 const VERDICTS: readonly unknown[] = [
   "verified",
@@ -25,32 +25,35 @@ const VERDICTS: readonly unknown[] = [
   "error",
 ];
 
-const group: Kind = { is: isGroup, asks: "an object with a name for each: { name: ... }" };
-const bound: Kind = {
-  is: (given) => isFunction(given) || isGroup(given),
-  asks: "a function, or an object with several",
+const group: MemberType = {
+  accepts: isGroup,
+  expected: "an object with a name for each: { name: ... }",
 };
-const predicate: Kind = { is: isFunction, asks: "a function of the state" };
-const flag: Kind = {
-  is: (given) => given === true || given === false,
-  asks: "true or false",
+const bound: MemberType = {
+  accepts: (given) => isFunction(given) || isGroup(given),
+  expected: "a function, or an object with several",
+};
+const predicate: MemberType = { accepts: isFunction, expected: "a function of the state" };
+const flag: MemberType = {
+  accepts: (given) => given === true || given === false,
+  expected: "true or false",
   hint: " For an optional constant write: constants.lossy ?? false.",
 };
-const text: Kind = { is: isText, asks: "text on one line" };
-const list: Kind = { is: Array.isArray, asks: "a list: [...]" };
-const count: Kind = {
-  is: (given) => Number.isInteger(given) && given >= 0,
-  asks: "a whole number",
+const text: MemberType = { accepts: isText, expected: "text on one line" };
+const list: MemberType = { accepts: Array.isArray, expected: "a list: [...]" };
+const count: MemberType = {
+  accepts: (given) => Number.isInteger(given) && given >= 0,
+  expected: "a whole number",
 };
-const verdict: Kind = {
-  is: (given) => VERDICTS.includes(given),
-  asks: `one of ${VERDICTS.join(", ")}`,
+const verdict: MemberType = {
+  accepts: (given) => VERDICTS.includes(given),
+  expected: `one of ${VERDICTS.join(", ")}`,
 };
 
-type Kinds = Readonly<Record<string, Kind>>;
+type MemberTypes = Readonly<Record<string, MemberType>>;
 
-const NEEDED: Kinds = { name: text, state: group, actions: group };
-const SPEC: Kinds = {
+const REQUIRED_SPEC_TYPES: MemberTypes = { name: text, state: group, actions: group };
+const SPEC_TYPES: MemberTypes = {
   invariants: group,
   steps: group,
   witnesses: group,
@@ -61,63 +64,78 @@ const SPEC: Kinds = {
   symmetric: list,
   terminal: predicate,
 };
-const ACTION: Kinds = { environment: flag, params: group, guard: bound };
-const OPTIONS: Kinds = {
+const ACTION_TYPES: MemberTypes = { environment: flag, params: group, guard: bound };
+const OPTION_TYPES: MemberTypes = {
   name: text,
   default: flag,
   within: bound,
   allow: bound,
-  deadlockAllowed: { is: isText, asks: "the reason as text on one line" },
+  deadlockAllowed: { accepts: isText, expected: "the reason as text on one line" },
   bounds: {
-    is: (given) => typeof given === "function",
-    asks: "a function: (constants) => ({ within: ... })",
+    accepts: (given) => typeof given === "function",
+    expected: "a function: (constants) => ({ within: ... })",
   },
   outOfReach: list,
   symmetry: flag,
   fairRefinement: flag,
   expect: group,
 };
-const EXPECTATION: Kinds = { verdict, breaks: text, states: count, generated: count, depth: count };
+const EXPECTATION_TYPES: MemberTypes = {
+  verdict,
+  breaks: text,
+  states: count,
+  generated: count,
+  depth: count,
+};
 
 /** Refuses what is not of the kind that its name asks for: a function in place of several by name would never be asked. */
-export const knownKinds = ({ spec, target, options }: Instance<AnySpec>): void => {
-  refuseOthers(isText(spec.name) ? spec.name : "the spec", spec, NEEDED, true);
-  refuseOthers(spec.name, spec, SPEC);
-  for (const [name, action] of Object.entries<Loose>(spec.actions)) {
+export const validateMemberTypes = ({ spec, target, options }: Instance<AnySpec>): void => {
+  validateTypes(isText(spec.name) ? spec.name : "the spec", spec, REQUIRED_SPEC_TYPES, true);
+  validateTypes(spec.name, spec, SPEC_TYPES);
+  for (const [name, action] of Object.entries<Untyped>(spec.actions)) {
     const place = `${spec.name}.${name}`;
     if (!isGroup(action))
-      throw wrong(place, action, "an object with its effect: { effect: (s, args) => { ... } }");
-    refuseOthers(place, action, ACTION);
-    refuseWhen(place, action);
+      throw createTypeError(
+        place,
+        action,
+        "an object with its effect: { effect: (s, args) => { ... } }",
+      );
+    validateTypes(place, action, ACTION_TYPES);
+    validateWhen(place, action);
   }
   for (const kind of ["invariants", "steps", "witnesses", "refines", "liveness"] as const)
-    for (const [name, property] of Object.entries<Loose>(spec[kind] ?? {}))
-      refuseWhen(`${spec.name}.${kind}.${name}`, property);
+    for (const [name, property] of Object.entries<Untyped>(spec[kind] ?? {}))
+      validateWhen(`${spec.name}.${kind}.${name}`, property);
   if (!isGroup(options))
-    throw wrong(`${target}: options`, options, "an object: { name, within, ... }");
-  refuseOthers(`${target}: options`, options, OPTIONS);
-  refuseOthers(`${target}: options.expect`, options.expect ?? {}, EXPECTATION);
+    throw createTypeError(`${target}: options`, options, "an object: { name, within, ... }");
+  validateTypes(`${target}: options`, options, OPTION_TYPES);
+  validateTypes(`${target}: options.expect`, options.expect ?? {}, EXPECTATION_TYPES);
 };
 
-const wrong = (place: string, given: unknown, asks: string, hint = ""): SpecError =>
-  new SpecError(`${place}: expected ${asks}, got ${shown(given)}.${hint}`);
+const createTypeError = (place: string, given: unknown, asks: string, hint = ""): SpecError =>
+  new SpecError(`${place}: expected ${asks}, got ${describeValue(given)}.${hint}`);
 
-const shown = (given: unknown): string => {
+const describeValue = (given: unknown): string => {
   if (typeof given === "function") return "a function";
-  return Array.isArray(given) ? "a list" : showAny(given);
+  return Array.isArray(given) ? "a list" : formatUnknown(given);
 };
 
-const refuseOthers = (place: string, holder: Loose, kinds: Kinds, areNeeded = false): void => {
-  for (const [name, { is, asks, hint }] of Object.entries(kinds)) {
+const validateTypes = (
+  place: string,
+  holder: Untyped,
+  kinds: MemberTypes,
+  areNeeded = false,
+): void => {
+  for (const [name, { accepts: is, expected: asks, hint }] of Object.entries(kinds)) {
     const given = holder[name];
     if ((areNeeded || given !== undefined) && !is(given))
-      throw wrong(`${place}.${name}`, given, asks, hint);
+      throw createTypeError(`${place}.${name}`, given, asks, hint);
   }
 };
 
 /** A condition that is undefined is a constant that was not given, and says nothing about what is to be left out. */
-const refuseWhen = (place: string, part: Loose): void => {
+const validateWhen = (place: string, part: Untyped): void => {
   const isPart = typeof part === "function" || isGroup(part);
-  if (isPart && Object.hasOwn(part, "when") && !flag.is(part.when))
-    throw wrong(`${place}: when`, part.when, flag.asks, flag.hint);
+  if (isPart && Object.hasOwn(part, "when") && !flag.accepts(part.when))
+    throw createTypeError(`${place}: when`, part.when, flag.expected, flag.hint);
 };

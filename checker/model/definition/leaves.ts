@@ -1,11 +1,11 @@
 import type { PlainState } from "../semantics/plain.ts";
-import { nameOf } from "../semantics/show.ts";
-import type { Loose } from "./model.ts";
+import { formatScalar } from "../semantics/show.ts";
+import type { Untyped } from "./model.ts";
 import type { ScalarSchema, Schema } from "./schema.ts";
 import type { Variables } from "./variables.ts";
 
 /** A place of the state that is read as a whole: records and maps are followed into their parts. */
-export interface Leaf {
+export interface StateLeaf {
   /** `rm[rm1].state` */
   readonly path: string;
   /** The path without keys, which all processes share: `rm[].state` */
@@ -17,26 +17,34 @@ export interface Leaf {
 }
 
 /** In declared order. */
-export const leavesOf = (variables: Variables): readonly Leaf[] =>
-  variables.flatMap(({ name, schema }) => leaves(schema, name, name, [], (state) => state[name]));
+export const listLeaves = (variables: Variables): readonly StateLeaf[] =>
+  variables.flatMap(({ name, schema }) =>
+    collectLeaves(schema, name, name, [], (state) => state[name]),
+  );
 
-const leaves = (
+const collectLeaves = (
   schema: Schema,
   path: string,
   group: string,
-  keys: Leaf["keys"],
-  read: (state: PlainState) => Loose,
-): readonly Leaf[] => {
+  keys: StateLeaf["keys"],
+  read: (state: PlainState) => Untyped,
+): readonly StateLeaf[] => {
   switch (schema.kind) {
     case "record":
     case "ghost":
       return Object.entries(schema.fields).flatMap(([name, field]) =>
-        leaves(field, `${path}.${name}`, `${group}.${name}`, keys, (state) => read(state)[name]),
+        collectLeaves(
+          field,
+          `${path}.${name}`,
+          `${group}.${name}`,
+          keys,
+          (state) => read(state)[name],
+        ),
       );
     case "map":
       return schema.keys.values.flatMap((key) => {
-        const below = `${path}[${nameOf(schema.keys, key)}]`;
-        return leaves(
+        const below = `${path}[${formatScalar(schema.keys, key)}]`;
+        return collectLeaves(
           schema.values,
           below,
           `${group}[]`,

@@ -1,10 +1,10 @@
 // A parameter may list the author's own objects. Those that can meet an equal value are interned, so that === finds them equal.
 // The others stay as they are, so that the author can still compare an argument with the constant that it came from. Interned
 // values are also put in place of the originals in the author's array and objects, so that `array.indexOf(argument)` still works.
-import { internArray, isInterned, recordInterner } from "../../../specs/language/intern.ts";
-import { fits } from "../semantics/fits.ts";
+import { createRecordInterner, internArray, isInterned } from "../../../specs/language/intern.ts";
+import { matchesSchema } from "../semantics/fits.ts";
 import type { ModelAction, Parameter } from "./model.ts";
-import { oncePer } from "./once-per.ts";
+import { memoizeByObject } from "./once-per.ts";
 import { isScalar, type Schema } from "./schema.ts";
 import type { Variables } from "./variables.ts";
 
@@ -20,9 +20,9 @@ const internDeeply = (value: unknown, optionalFields: readonly string[]): unknow
   if (Array.isArray(value)) return internArray(parts);
   const { type, ...others } = value as Record<string, unknown>;
   if (typeof type !== "string")
-    return recordInterner(Object.keys(value), undefined, optionalFields)(parts);
+    return createRecordInterner(Object.keys(value), undefined, optionalFields)(parts);
   const names = Object.keys(others);
-  return recordInterner(
+  return createRecordInterner(
     names,
     type,
     optionalFields,
@@ -33,7 +33,7 @@ const listedValues = ({ source }: Parameter): readonly unknown[] =>
   source.kind === "domain" && source.domain.kind === "listed" ? source.values : [];
 
 /** For each array of the author's, the objects that interned values have replaced in it. Several models may share an array. */
-const originalsIn = oncePer((_: readonly unknown[]) => new Map<unknown, object>());
+const originalsIn = memoizeByObject((_: readonly unknown[]) => new Map<unknown, object>());
 
 /** The actions, with those listed objects interned that the state or another parameter can hold as well. */
 export const internListedArguments = (
@@ -55,7 +55,7 @@ export const internListedArguments = (
   const twins = new Map<unknown, number>();
   for (const value of interned.values()) twins.set(value, (twins.get(value) ?? 0) + 1);
   const canMeetEqual = (object: object) =>
-    twins.get(interned.get(object))! > 1 || types.some((type) => fits(type, object));
+    twins.get(interned.get(object))! > 1 || types.some((type) => matchesSchema(type, object));
 
   /** Interns the parts that need it, in place. Returns false if the object itself has to be replaced. */
   const keep = (object: object): boolean =>

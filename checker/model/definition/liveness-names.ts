@@ -1,7 +1,7 @@
 import type { Model } from "./model.ts";
 
 /** The properties that are about infinite runs, and so need the whole graph of states: liveness, and fair refinements. */
-export const livenessNames = ({
+export const listLivenessNames = ({
   liveness,
   fairRefinements,
 }: Pick<Model, "liveness" | "fairRefinements">): string[] => [

@@ -1,32 +1,32 @@
 import type { Obligation } from "../../../specs/language/property.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
-import { blamed } from "../semantics/blamed.ts";
-import { domainOf } from "./domain-of.ts";
-import type { Liveness, Loose } from "./model.ts";
+import { callSpec } from "../semantics/blamed.ts";
+import { resolveDomain } from "./domain-of.ts";
+import type { LivenessProperty, Untyped } from "./model.ts";
 
-type Choice = NonNullable<Liveness["choice"]>;
+type ForEachChoice = NonNullable<LivenessProperty["choice"]>;
 
 /** A liveness property, once for each value that `forEach` gives it. */
-export const livenessOf = (
+export const buildLiveness = (
   place: string,
   name: string,
-  property: Loose,
-  choice: Choice = [],
-): readonly Liveness[] => {
+  property: Untyped,
+  choice: ForEachChoice = [],
+): readonly LivenessProperty[] => {
   const {
     domain,
     promised,
-  }: { domain?: Loose; promised?: (value: unknown) => (state: Loose) => Obligation } = property;
+  }: { domain?: Untyped; promised?: (value: unknown) => (state: Untyped) => Obligation } = property;
   if (promised === undefined)
     return [{ name, of: property, ...(choice.length === 0 ? {} : { choice }) }];
-  const over = domainOf(place, domain);
+  const over = resolveDomain(place, domain);
   if (over === undefined || typeof promised !== "function")
     throw new SpecError(
       `${place}: expected forEach(a domain, (value) => leadsTo(...)), for example forEach(Node, (n) => ...).`,
     );
   return over.values.flatMap((value) => {
-    const one = blamed(
+    const one = callSpec(
       () => place,
       "function",
       () => requireSync(promised(value), "the function given to forEach"),
@@ -35,6 +35,6 @@ export const livenessOf = (
       throw new SpecError(
         `${place}: the function given to forEach returned no property. Return leadsTo(...), eventually(...) or the like.`,
       );
-    return livenessOf(place, name, one, [...choice, { domain: over.domain, value }]);
+    return buildLiveness(place, name, one, [...choice, { domain: over.domain, value }]);
   });
 };

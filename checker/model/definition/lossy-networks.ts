@@ -1,5 +1,5 @@
-import { leavesOf } from "./leaves.ts";
-import { oncePer } from "./once-per.ts";
+import { listLeaves } from "./leaves.ts";
+import { memoizeByObject } from "./once-per.ts";
 import type { NetworkSchema, Schema } from "./schema.ts";
 import type { Variables } from "./variables.ts";
 
@@ -11,8 +11,8 @@ export interface LossyNetwork {
 }
 
 /** The networks with `whenFull: "loseNewest"`, in declared order. Those in one map count as one. */
-export const lossyNetworksOf = oncePer((variables: Variables): readonly LossyNetwork[] =>
-  leavesOf(variables)
+export const listLossyNetworks = memoizeByObject((variables: Variables): readonly LossyNetwork[] =>
+  listLeaves(variables)
     .filter(({ schema }) => (schema as NetworkSchema).whenFull === "loseNewest")
     .filter(({ schema }, i, all) => all.findIndex((other) => other.schema === schema) === i)
     .map(({ group, schema }) => ({ name: `${group}.atMost`, schema })),

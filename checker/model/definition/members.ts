@@ -1,9 +1,9 @@
 import type { Expectation, Instance, InstanceOptions } from "../../../specs/language/instance.ts";
-import { membersOf, refuseUnknown } from "../../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
 import type { Action, AnySpec } from "../../../specs/language/spec.ts";
-import type { Loose } from "./model.ts";
+import type { Untyped } from "./model.ts";
 
-const SPEC = membersOf<Omit<AnySpec, "properties">>({
+const SPEC_MEMBERS = listMembers<Omit<AnySpec, "properties">>({
   name: true,
   state: true,
   init: true,
@@ -19,7 +19,7 @@ const SPEC = membersOf<Omit<AnySpec, "properties">>({
   terminal: true,
 });
 
-const ACTION = membersOf<Action<Loose, Loose>>({
+const ACTION_MEMBERS = listMembers<Action<Untyped, Untyped>>({
   when: true,
   by: true,
   environment: true,
@@ -28,7 +28,7 @@ const ACTION = membersOf<Action<Loose, Loose>>({
   effect: true,
 });
 
-const OPTIONS = membersOf<InstanceOptions<AnySpec>>({
+const OPTION_MEMBERS = listMembers<InstanceOptions<AnySpec>>({
   name: true,
   default: true,
   init: true,
@@ -42,7 +42,7 @@ const OPTIONS = membersOf<InstanceOptions<AnySpec>>({
   expect: true,
 });
 
-const EXPECTATION = membersOf<Expectation>({
+const EXPECTATION_MEMBERS = listMembers<Expectation>({
   verdict: true,
   breaks: true,
   states: true,
@@ -51,11 +51,11 @@ const EXPECTATION = membersOf<Expectation>({
 });
 
 /** Refuses whatever stands under a misspelt name in an instance or its spec, also in actions that these constants leave out. */
-export const knownMembers = ({ spec, target, options }: Instance<AnySpec>): void => {
-  refuseUnknown(spec.name, spec, SPEC, ["properties"]);
+export const validateMemberNames = ({ spec, target, options }: Instance<AnySpec>): void => {
+  rejectUnknownMembers(spec.name, spec, SPEC_MEMBERS, ["properties"]);
   for (const [name, action] of Object.entries(spec.actions ?? {})) {
-    refuseUnknown(`${spec.name}.${name}`, action, ACTION, ["fault", "upon"]);
+    rejectUnknownMembers(`${spec.name}.${name}`, action, ACTION_MEMBERS, ["fault", "upon"]);
   }
-  refuseUnknown(`${target}: options`, options, OPTIONS);
-  refuseUnknown(`${target}: options.expect`, options.expect, EXPECTATION);
+  rejectUnknownMembers(`${target}: options`, options, OPTION_MEMBERS);
+  rejectUnknownMembers(`${target}: options.expect`, options.expect, EXPECTATION_MEMBERS);
 };

@@ -1,7 +1,7 @@
-import { oncePer } from "./once-per.ts";
+import { memoizeByObject } from "./once-per.ts";
 import type { NetworkSchema, VariantsSchema } from "./schema.ts";
 
 /** The schema of the messages that a network carries. */
-export const messageSchema = oncePer(
+export const getMessageSchema = memoizeByObject(
   ({ shapes }: NetworkSchema): VariantsSchema => ({ kind: "variants", shapes }),
 );

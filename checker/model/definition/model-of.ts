@@ -1,23 +1,23 @@
 import type { Instance } from "../../../specs/language/instance.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { actionsOf } from "./actions.ts";
-import { boundsOf } from "./bounds.ts";
-import { fairnessOf } from "./fairness-of.ts";
-import { initialStates } from "./initial-states.ts";
-import { knownKinds } from "./kinds.ts";
-import { knownMembers } from "./members.ts";
-import type { Loose, Model, ModelAction } from "./model.ts";
-import { DEADLOCK, propertiesOf } from "./properties.ts";
+import { buildActions } from "./actions.ts";
+import { buildBounds } from "./bounds.ts";
+import { buildFairness } from "./fairness-of.ts";
+import { listInitialStates } from "./initial-states.ts";
+import { validateMemberTypes } from "./kinds.ts";
+import { validateMemberNames } from "./members.ts";
+import type { Model, ModelAction, Untyped } from "./model.ts";
+import { buildProperties, DEADLOCK } from "./properties.ts";
 import type { NetworkSchema } from "./schema.ts";
-import { symmetricOf } from "./symmetric-of.ts";
-import { type Variables, variableOf, variablesOf } from "./variables.ts";
+import { selectSymmetricDomains } from "./symmetric-of.ts";
+import { buildVariables, findVariable, type Variables } from "./variables.ts";
 
 /**
  * An instance with its optional parts settled and its references resolved; a SpecError says what is wrong with it. Given
  * names, those properties alone are checked, and deadlock only if it is named. Symmetry is as the instance says, or as given.
  */
-export const modelOf = (
+export const buildModel = (
   instance: Instance<AnySpec>,
   properties?: readonly string[],
   symmetry?: boolean,
@@ -25,14 +25,14 @@ export const modelOf = (
   if (instance?.kind !== "instance")
     throw new SpecError("expected an instance: instance(spec, constants).");
   const { spec, target } = instance;
-  knownKinds(instance);
-  knownMembers(instance);
-  const variables = variablesOf(spec);
-  const actions = actionsOf(spec, variables);
-  mayLose(spec, variables, actions);
-  outOfReach(instance);
-  breaksOne(instance);
-  const selected = propertiesOf(spec, properties);
+  validateMemberTypes(instance);
+  validateMemberNames(instance);
+  const variables = buildVariables(spec);
+  const actions = buildActions(spec, variables);
+  validateLossyNetworks(spec, variables, actions);
+  validateOutOfReach(instance);
+  validateExpectedBreak(instance);
+  const selected = buildProperties(spec, properties);
   const fairRefinements = instance.options.fairRefinement
     ? selected.refinements.filter(({ of }) => declaresFairness(of.spec))
     : [];
@@ -43,12 +43,16 @@ export const modelOf = (
     instance,
     variables,
     actions,
-    initials: initialStates(instance, variables),
+    initials: listInitialStates(instance, variables),
     ...promised,
-    fairness: fairnessOf(spec, actions),
-    symmetric: symmetricOf(instance, symmetry ?? instance.options.symmetry ?? false, promised),
-    ...boundsOf(instance),
-    deadlock: looksForDeadlock(instance, properties),
+    fairness: buildFairness(spec, actions),
+    symmetric: selectSymmetricDomains(
+      instance,
+      symmetry ?? instance.options.symmetry ?? false,
+      promised,
+    ),
+    ...buildBounds(instance),
+    deadlock: shouldCheckDeadlock(instance, properties),
     terminal: spec.terminal,
   };
 };
@@ -57,20 +61,24 @@ const declaresFairness = ({ fairness = {}, fairTogether = [] }: AnySpec): boolea
   Object.keys(fairness).length + fairTogether.length > 0;
 
 /** Only a network that loses messages anyway may lose the newest when it is full. */
-const mayLose = (spec: AnySpec, variables: Variables, actions: readonly ModelAction[]): void => {
+const validateLossyNetworks = (
+  spec: AnySpec,
+  variables: Variables,
+  actions: readonly ModelAction[],
+): void => {
   const lossy = actions
     .map(({ name }) => spec.actions[name])
-    .filter(({ fault }: Loose) => fault === "loses");
+    .filter(({ fault }: Untyped) => fault === "loses");
   for (const { name, schema } of variables) {
     if ((schema as NetworkSchema).whenFull !== "loseNewest") continue;
-    if (lossy.some(({ upon }: Loose) => variableOf(variables, upon)?.name === name)) continue;
+    if (lossy.some(({ upon }: Untyped) => findVariable(variables, upon)?.name === name)) continue;
     throw new SpecError(
       `${spec.name}.state.${name} loses the newest message when full, yet no action loses its messages. Add loses(${name}) to the actions, or leave whenFull out.`,
     );
   }
 };
 
-const outOfReach = ({ target, spec, options }: Instance<AnySpec>): void => {
+const validateOutOfReach = ({ target, spec, options }: Instance<AnySpec>): void => {
   const witnesses = Object.keys(spec.witnesses ?? {});
   for (const name of options.outOfReach ?? []) {
     if (!witnesses.includes(name))
@@ -80,7 +88,7 @@ const outOfReach = ({ target, spec, options }: Instance<AnySpec>): void => {
   }
 };
 
-const breaksOne = ({ target, spec, options }: Instance<AnySpec>): void => {
+const validateExpectedBreak = ({ target, spec, options }: Instance<AnySpec>): void => {
   const name = options.expect?.breaks;
   if (name === undefined || spec.properties.includes(name)) return;
   throw new SpecError(
@@ -88,7 +96,7 @@ const breaksOne = ({ target, spec, options }: Instance<AnySpec>): void => {
   );
 };
 
-const looksForDeadlock = (
+const shouldCheckDeadlock = (
   { target, options }: Instance<AnySpec>,
   properties: readonly string[] | undefined,
 ): boolean => {

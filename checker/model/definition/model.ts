@@ -3,11 +3,11 @@ import type { Obligation } from "../../../specs/language/property.ts";
 import type { NetworkSchema, ScalarSchema, Schema } from "./schema.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: states and arguments are typed where specs are written.
-export type Loose = any;
+export type Untyped = any;
 export type Arguments = Readonly<Record<string, unknown>>;
 
 /** Where a parameter's values come from, in the order in which they are tried. */
-export type Source =
+export type ParameterSource =
   | {
       readonly kind: "domain";
       readonly domain: Schema;
@@ -26,18 +26,18 @@ export type Source =
   | {
       readonly kind: "from";
       readonly of: ScalarSchema;
-      readonly from: (state: Loose, args: Arguments) => Iterable<unknown>;
+      readonly from: (state: Untyped, args: Arguments) => Iterable<unknown>;
     };
 
 export interface Parameter {
   readonly name: string;
-  readonly source: Source;
+  readonly source: ParameterSource;
 }
 
-export interface Condition {
+export interface GuardCondition {
   /** Undefined of a guard that is one function. */
   readonly name: string | undefined;
-  readonly holds: (seen: Loose, args: Arguments) => boolean;
+  readonly holds: (seen: Untyped, args: Arguments) => boolean;
 }
 
 /** An action of the spec, or a fault. `upon` names the variable that a fault's recipes are given instead of the state. */
@@ -47,22 +47,22 @@ export interface ModelAction {
   readonly environment: boolean;
   readonly upon: string | undefined;
   readonly parameters: readonly Parameter[];
-  readonly conditions: readonly Condition[];
-  readonly effect: (draft: Loose, args: Arguments) => unknown;
+  readonly conditions: readonly GuardCondition[];
+  readonly effect: (draft: Untyped, args: Arguments) => unknown;
   readonly by: string | ((args: Arguments) => unknown) | undefined;
 }
 
 export interface StateProperty {
   readonly name: string;
-  readonly holds: (state: Loose) => boolean;
+  readonly holds: (state: Untyped) => boolean;
   /** Of an invariant made by `implies`. */
-  readonly premise?: (state: Loose) => boolean;
+  readonly premise?: (state: Untyped) => boolean;
 }
 export interface StepProperty {
   readonly name: string;
   readonly holds: (
-    before: Loose,
-    after: Loose,
+    before: Untyped,
+    after: Untyped,
     action: { readonly name: string; readonly args: Arguments },
   ) => boolean;
   /** Of one that stands for a refinement. */
@@ -72,17 +72,17 @@ export interface Refinement {
   readonly name: string;
   readonly of: Instance<AnySpec>;
   /** The other spec's state, in the form of its `init`. */
-  readonly mapping: (state: Loose) => Loose;
+  readonly mapping: (state: Untyped) => Untyped;
 }
-export interface Liveness {
+export interface LivenessProperty {
   readonly name: string;
   /** What a state says of it. */
-  readonly of: (state: Loose) => Obligation;
+  readonly of: (state: Untyped) => Obligation;
   /** Of a property that `forEach` makes several of, all by the same name: for which values this one is. */
   readonly choice?: readonly { readonly domain: Schema; readonly value: unknown }[];
 }
 /** Steps that a fair run does not put off: those of some actions together, or, for each choice of `by`, those that share it. */
-export interface Fairness {
+export interface FairnessConstraint {
   readonly kind: "weak" | "strong";
   /** Each action once, and as many parameters of each. */
   readonly actions: readonly { readonly action: number; readonly by: readonly Parameter[] }[];
@@ -91,7 +91,7 @@ export interface Fairness {
 }
 export interface WithinBound {
   readonly name: string;
-  readonly holds: (state: Loose) => boolean;
+  readonly holds: (state: Untyped) => boolean;
 }
 export interface AllowBound {
   readonly name: string;
@@ -106,7 +106,7 @@ export interface Model {
   /** In declared order. */
   readonly variables: readonly { readonly name: string; readonly schema: Schema }[];
   /** The initial states in declared order, each in the form of `init`. */
-  readonly initials: readonly Loose[];
+  readonly initials: readonly Untyped[];
   readonly actions: readonly ModelAction[];
   readonly invariants: readonly StateProperty[];
   readonly steps: readonly StepProperty[];
@@ -114,13 +114,13 @@ export interface Model {
   readonly refinements: readonly Refinement[];
   /** The refinements whose abstract spec's fairness is checked, too. */
   readonly fairRefinements: readonly Refinement[];
-  readonly liveness: readonly Liveness[];
-  readonly fairness: readonly Fairness[];
+  readonly liveness: readonly LivenessProperty[];
+  readonly fairness: readonly FairnessConstraint[];
   /** States are counted up to exchanging ids of these domains; usually there are none. */
   readonly symmetric: readonly ScalarSchema[];
   readonly within: readonly WithinBound[];
   readonly allow: readonly AllowBound[];
   /** Whether a state without a step of the protocol is a mistake. */
   readonly deadlock: boolean;
-  readonly terminal: ((state: Loose) => boolean) | undefined;
+  readonly terminal: ((state: Untyped) => boolean) | undefined;
 }

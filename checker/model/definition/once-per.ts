@@ -1,5 +1,5 @@
 /** Remembers what follows from an object alone, as long as the object is there. */
-export const oncePer = <K extends object, T>(make: (of: K) => T): ((of: K) => T) => {
+export const memoizeByObject = <K extends object, T>(make: (of: K) => T): ((of: K) => T) => {
   const known = new WeakMap<K, T>();
   return (of) => {
     const found = known.get(of);

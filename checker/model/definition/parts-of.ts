@@ -1,7 +1,7 @@
 import { isScalar, type Schema } from "./schema.ts";
 
 /** The types that this one is made of. */
-export const partsOf = (schema: Schema): readonly Schema[] => {
+export const listChildSchemas = (schema: Schema): readonly Schema[] => {
   if (isScalar(schema)) return schema.of === undefined ? [] : [schema.of];
   switch (schema.kind) {
     case "tuple":

@@ -2,7 +2,7 @@
 import type { Model, Refinement } from "./model.ts";
 
 /** Of states: properties, bounds, and whether they are terminal. */
-export const statePredicates = ({
+export const listStatePredicates = ({
   invariants,
   witnesses,
   within,
@@ -15,20 +15,20 @@ export const statePredicates = ({
 ];
 
 /** Of steps: properties and bounds. Of what stands for a refinement its mapping, and the other spec, are to be asked instead. */
-export const stepPredicates = ({ steps, allow }: Model): Model["allow"] => [
+export const listStepPredicates = ({ steps, allow }: Model): Model["allow"] => [
   ...steps.filter(({ refines }) => refines === undefined),
   ...allow,
 ];
 
 /** Refinements, also those that properties of steps stand for. */
-export const refinementsOf = ({ refinements, steps }: Model): readonly Refinement[] => [
+export const listRefinements = ({ refinements, steps }: Model): readonly Refinement[] => [
   ...refinements,
   ...steps.flatMap(({ refines }) => refines ?? []),
 ];
 
 /** The model with its refinements as such, where properties of steps stand for them. */
-export const asDeclared = (model: Model): Model => ({
+export const restoreRefinements = (model: Model): Model => ({
   ...model,
   steps: model.steps.filter(({ refines }) => refines === undefined),
-  refinements: refinementsOf(model),
+  refinements: listRefinements(model),
 });

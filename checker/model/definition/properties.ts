@@ -1,22 +1,22 @@
 import { suggestion } from "../../../specs/language/nearest.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { livenessOf } from "./liveness-of.ts";
-import type { Loose, Model } from "./model.ts";
+import { buildLiveness } from "./liveness-of.ts";
+import type { Model, Untyped } from "./model.ts";
 
 /** The name by which a search that looks for deadlocks alone is asked for. */
 export const DEADLOCK = "deadlock";
 
 type Properties = Pick<Model, "invariants" | "steps" | "witnesses" | "refinements" | "liveness">;
-const KINDS = ["invariants", "steps", "witnesses", "refines", "liveness"] as const;
-type Named = readonly (readonly [name: string, property: Loose])[];
+const PROPERTY_SECTIONS = ["invariants", "steps", "witnesses", "refines", "liveness"] as const;
+type PropertyEntries = readonly (readonly [name: string, property: Untyped])[];
 
 /** The spec's properties of each kind, without the optional ones that these constants leave out; of those, the selected. */
-export const propertiesOf = (
+export const buildProperties = (
   spec: AnySpec,
   selected: readonly string[] | undefined,
 ): Properties => {
-  const { held, leftOut } = declared(spec);
+  const { held, leftOut } = collectDeclaredProperties(spec);
   const known = [...Object.values(held).flatMap((kind) => kind.map(([name]) => name)), DEADLOCK];
   for (const name of selected ?? []) {
     if (leftOut.includes(name))
@@ -28,7 +28,7 @@ export const propertiesOf = (
         `${spec.name}: unknown property "${name}"; ${suggestion(name, known, "properties")}`,
       );
   }
-  const chosen = (kind: (typeof KINDS)[number]) =>
+  const chosen = (kind: (typeof PROPERTY_SECTIONS)[number]) =>
     held[kind].filter(([name]) => selected === undefined || selected.includes(name));
   return {
     invariants: chosen("invariants").map(([name, holds]) => ({
@@ -38,22 +38,22 @@ export const propertiesOf = (
     })),
     steps: chosen("steps").map(([name, holds]) => ({ name, holds })),
     witnesses: chosen("witnesses").map(([name, holds]) => ({ name, holds })),
-    refinements: chosen("refines").map(([name, mapping]) => refinement(spec, name, mapping)),
+    refinements: chosen("refines").map(([name, mapping]) => buildRefinement(spec, name, mapping)),
     liveness: chosen("liveness").flatMap(([name, property]) =>
-      livenessOf(`${spec.name}.liveness.${name}`, name, property),
+      buildLiveness(`${spec.name}.liveness.${name}`, name, property),
     ),
   };
 };
 
-const declared = (spec: AnySpec) => {
+const collectDeclaredProperties = (spec: AnySpec) => {
   const held = { invariants: [], steps: [], witnesses: [], refines: [], liveness: [] } as Record<
-    (typeof KINDS)[number],
-    Named
+    (typeof PROPERTY_SECTIONS)[number],
+    PropertyEntries
   >;
   const leftOut: string[] = [];
   const seen = new Map<string, string>([[DEADLOCK, "by the checker"]]);
-  for (const kind of KINDS) {
-    const named = Object.entries<Loose>(spec[kind] ?? {});
+  for (const kind of PROPERTY_SECTIONS) {
+    const named = Object.entries<Untyped>(spec[kind] ?? {});
     for (const [name, property] of named) {
       const place = `${spec.name}.${kind}.${name}`;
       if (typeof property !== "function")
@@ -69,10 +69,10 @@ const declared = (spec: AnySpec) => {
   return { held, leftOut };
 };
 
-const refinement = (
+const buildRefinement = (
   spec: AnySpec,
   name: string,
-  property: Loose,
+  property: Untyped,
 ): Properties["refinements"][number] => {
   if (property.of?.kind !== "instance" || typeof property.mapping !== "function") {
     throw new SpecError(

@@ -61,7 +61,7 @@ export type Schema =
   | NetworkSchema;
 
 /** The one cast: every type that the language makes has its schema's members. */
-export const schemaOf = (type: AnyType): Schema => type as unknown as Schema;
+export const asSchema = (type: AnyType): Schema => type as unknown as Schema;
 
 export const isScalar = (schema: Schema): schema is ScalarSchema =>
   "values" in schema && schema.kind !== "map";

@@ -1,18 +1,18 @@
 import type { Instance } from "../../../specs/language/instance.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { livenessNames } from "./liveness-names.ts";
-import { mirrored } from "./mirrored.ts";
+import { listLivenessNames } from "./liveness-names.ts";
+import { matchSymmetricDomains } from "./mirrored.ts";
 import type { Model } from "./model.ts";
 import type { ScalarSchema } from "./schema.ts";
 
-type Promised = Pick<Model, "refinements" | "liveness" | "fairRefinements">;
+type SelectedProperties = Pick<Model, "refinements" | "liveness" | "fairRefinements">;
 
 /** The domains whose ids are exchanged, if they are to be; what is not sound with that is refused. */
-export const symmetricOf = (
+export const selectSymmetricDomains = (
   { spec, target }: Instance<AnySpec>,
   isAsked: boolean,
-  promised: Promised,
+  promised: SelectedProperties,
 ): Model["symmetric"] => {
   const domains = (spec.symmetric ?? []) as unknown as readonly (ScalarSchema & {
     readonly ordered?: boolean;
@@ -28,12 +28,13 @@ export const symmetricOf = (
     throw new SpecError(
       `${spec.name} does not say which of its ids are symmetric: write symmetric: [...] in the spec, or leave symmetry off.`,
     );
-  const unsound = livenessNames(promised);
+  const unsound = listLivenessNames(promised);
   if (unsound.length > 0)
     throw new SpecError(
       `${target}: ${unsound.join(", ")} cannot be decided with symmetry: what happens at last tells apart what symmetry takes for one. Select the other properties by name, or leave symmetry off.`,
     );
   const symmetric = domains.filter(({ values }) => values.length > 1);
-  for (const refinement of promised.refinements) mirrored(refinement, symmetric, target);
+  for (const refinement of promised.refinements)
+    matchSymmetricDomains(refinement, symmetric, target);
   return symmetric;
 };

@@ -1,8 +1,11 @@
-import type { Loose } from "./model.ts";
+import type { Untyped } from "./model.ts";
 import type { NetworkSchema } from "./schema.ts";
 
 /** The first field of a query that no message of its type has; `type` when there is no such type. */
-export const unknownField = (shapes: NetworkSchema["shapes"], query: Loose): string | undefined => {
+export const findUnknownField = (
+  shapes: NetworkSchema["shapes"],
+  query: Untyped,
+): string | undefined => {
   if (!Object.hasOwn(shapes, query.type as string)) return "type";
   const fields = shapes[query.type as string];
   for (const name in query)
@@ -11,7 +14,7 @@ export const unknownField = (shapes: NetworkSchema["shapes"], query: Loose): str
 };
 
 /** What keeps a value from being a message: its `type`, or the first field that it lacks. Whether the fields fit is another matter. */
-export const missingField = (
+export const findMissingField = (
   shapes: NetworkSchema["shapes"],
   value: unknown,
 ): string | undefined => {

@@ -1,5 +1,5 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { LARGEST_BITSET } from "../../../specs/language/state.ts";
+import { MAX_BITSET_SIZE } from "../../../specs/language/state.ts";
 import {
   isScalar,
   type ListSchema,
@@ -7,7 +7,7 @@ import {
   type Schema,
   type SetSchema,
 } from "./schema.ts";
-import { sizeOf } from "./size-of.ts";
+import { countValues } from "./size-of.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
 
@@ -57,10 +57,10 @@ export const validateSchema = (schema: Schema, place: string): void => {
 };
 
 /** These mean something else to every object of JavaScript, so that what stands under them would be lost. */
-const TAKEN: readonly unknown[] = ["__proto__", "constructor"];
+const RESERVED_NAMES: readonly unknown[] = ["__proto__", "constructor"];
 
-export const refuseTaken = (name: unknown, place: string): void => {
-  if (TAKEN.includes(name))
+export const rejectReservedName = (name: unknown, place: string): void => {
+  if (RESERVED_NAMES.includes(name))
     throw new SpecError(
       `${place}: "${String(name)}" is reserved by JavaScript. Choose another name.`,
     );
@@ -68,7 +68,7 @@ export const refuseTaken = (name: unknown, place: string): void => {
 
 const validateFields = (fields: Fields, place: string): void => {
   const names = Object.keys(fields);
-  for (const name of names) refuseTaken(name, place);
+  for (const name of names) rejectReservedName(name, place);
   if (names.length === 0)
     throw new SpecError(`${place} is a record without fields. Give it one, or leave it out.`);
   for (const name of names) validateSchema(fields[name], `${place}.${name}`);
@@ -83,24 +83,24 @@ const validateMap = (keys: Schema, values: Schema, place: string): void => {
   ) {
     throw new SpecError(`${place}: expected ids, strings or numbers as the keys of the map.`);
   }
-  for (const key of keys.values) refuseTaken(key, `${place}: a key`);
+  for (const key of keys.values) rejectReservedName(key, `${place}: a key`);
   if (keys.values.length > 0) validateSchema(values, `${place}[]`);
 };
 
 const validateSet = (schema: SetSchema, place: string): void => {
   validateElement(schema.of, `${place}: a member`);
-  const members = sizeOf(schema.of);
+  const members = countValues(schema.of);
   if (schema.atMost !== undefined)
-    return positive(schema.atMost, `${place}: atMost of ${schema.title}`);
-  if (members > LARGEST_BITSET) {
+    return validateCapacity(schema.atMost, `${place}: atMost of ${schema.title}`);
+  if (members > MAX_BITSET_SIZE) {
     throw new SpecError(
-      `${place}: ${schema.title} has ${members} possible members, more than ${LARGEST_BITSET}. Say how many it holds: { atMost }.`,
+      `${place}: ${schema.title} has ${members} possible members, more than ${MAX_BITSET_SIZE}. Say how many it holds: { atMost }.`,
     );
   }
 };
 
 const validateList = (schema: ListSchema, place: string): void => {
-  positive(schema.atMost, `${place}: atMost of a list`);
+  validateCapacity(schema.atMost, `${place}: atMost of a list`);
   validateElement(schema.of, `${place}: an element`);
 };
 
@@ -119,11 +119,11 @@ const validateNetwork = (network: NetworkSchema, place: string): void => {
     );
   validateShapes(network.shapes, place);
   if (network.discipline !== "sent" || network.atMost !== undefined)
-    return positive(network.atMost, `${place}: atMost of the network`);
-  const messages = sizeOf(network);
-  if (messages > LARGEST_BITSET) {
+    return validateCapacity(network.atMost, `${place}: atMost of the network`);
+  const messages = countValues(network);
+  if (messages > MAX_BITSET_SIZE) {
     throw new SpecError(
-      `${place}: the network has ${messages} possible messages, more than ${LARGEST_BITSET}. Say how many it holds: { atMost }.`,
+      `${place}: the network has ${messages} possible messages, more than ${MAX_BITSET_SIZE}. Say how many it holds: { atMost }.`,
     );
   }
 };
@@ -140,7 +140,8 @@ const validateShapes = (shapes: Readonly<Record<string, Fields>>, place: string)
       throw new SpecError(
         `${place}.${type}: the field "type" is reserved for the message type. Choose another name.`,
       );
-    for (const name of Object.keys(fields)) refuseTaken(name, `${place}: a field of ${type}`);
+    for (const name of Object.keys(fields))
+      rejectReservedName(name, `${place}: a field of ${type}`);
     for (const [name, field] of Object.entries(fields))
       validateElement(field, `${place}: the field ${type}.${name}`);
   }
@@ -173,12 +174,12 @@ const validateElements = (fields: Fields, place: string): void => {
     validateElement(field, `${place}: the field ${name}`);
 };
 
-const MOST = 65_536;
+const MAX_CAPACITY = 65_536;
 
-const positive = (atMost: unknown, what: string): void => {
-  if (Number.isInteger(atMost) && (atMost as number) > MOST)
+const validateCapacity = (atMost: unknown, what: string): void => {
+  if (Number.isInteger(atMost) && (atMost as number) > MAX_CAPACITY)
     throw new SpecError(
-      `${what}: expected at most ${MOST}, because every state has room for that many, got ${String(atMost)}.`,
+      `${what}: expected at most ${MAX_CAPACITY}, because every state has room for that many, got ${String(atMost)}.`,
     );
   if (Number.isInteger(atMost) && (atMost as number) > 0) return;
   throw new SpecError(`${what}: expected a whole number of at least 1, got ${String(atMost)}.`);

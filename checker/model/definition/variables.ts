@@ -2,21 +2,21 @@ import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { AnyType } from "../../../specs/language/type.ts";
 import type { Model } from "./model.ts";
-import { schemaOf } from "./schema.ts";
-import { refuseTaken, validateSchema } from "./validate-schema.ts";
+import { asSchema } from "./schema.ts";
+import { rejectReservedName, validateSchema } from "./validate-schema.ts";
 
 export type Variables = Model["variables"];
 
 /** The spec's variables in declared order, each of a type that can hold something. */
-export const variablesOf = (spec: AnySpec): Variables => {
+export const buildVariables = (spec: AnySpec): Variables => {
   const variables = Object.entries(spec.state as Record<string, AnyType>).map(([name, type]) => ({
     name,
-    schema: schemaOf(type),
+    schema: asSchema(type),
   }));
   if (variables.length === 0)
     throw new SpecError(`${spec.name} has no variables: its state is empty.`);
   for (const [i, { name, schema }] of variables.entries()) {
-    refuseTaken(name, `${spec.name}.state`);
+    rejectReservedName(name, `${spec.name}.state`);
     validateSchema(schema, `${spec.name}.state.${name}`);
     const twin = variables.findIndex((other) => other.schema === schema);
     if (twin < i && schema.kind === "network") {
@@ -28,13 +28,14 @@ export const variablesOf = (spec: AnySpec): Variables => {
   return variables;
 };
 
-type Held = { readonly standsFor?: unknown };
+type Substitute = { readonly standsFor?: unknown };
 
 /** A mutant's network stands for the one that actions and faults refer to. */
 const standsFor = (schema: unknown, type: unknown): boolean =>
   schema === type ||
-  ((schema as Held).standsFor !== undefined && standsFor((schema as Held).standsFor, type));
+  ((schema as Substitute).standsFor !== undefined &&
+    standsFor((schema as Substitute).standsFor, type));
 
 /** The variable that is this very type: drawn messages and faults refer to variables so. */
-export const variableOf = (variables: Variables, type: unknown): Variables[number] | undefined =>
+export const findVariable = (variables: Variables, type: unknown): Variables[number] | undefined =>
   variables.find(({ schema }) => standsFor(schema, type));

@@ -1,17 +1,17 @@
 import { UnknownFieldError } from "../../../specs/language/intern.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { PredicateError } from "../../../specs/language/truth.ts";
-import { Misread, VERBS } from "./misread.ts";
+import { COLLECTION_METHODS_HINT, StateReadError } from "./misread.ts";
 
-const WRITES =
+const FROZEN_WRITE_MESSAGE =
   /read only|not extensible|Cannot delete property|object is not writable|only a getter/;
-const REVOKED = /revoked/;
+const REVOKED_PROXY_MESSAGE = /revoked/;
 
 /**
  * Runs a part of the spec. Whatever it throws becomes a SpecError that begins with the place, and says which rule was broken;
  * `states` are what it reads.
  */
-export const blamed = <T>(
+export const callSpec = <T>(
   place: () => string,
   role: "guard" | "effect" | "predicate" | "mapping" | "function",
   run: () => T,
@@ -20,23 +20,23 @@ export const blamed = <T>(
   try {
     return run();
   } catch (error) {
-    throw new SpecError(`${place()}: ${complaint(error, role, states)}`, { cause: error });
+    throw new SpecError(`${place()}: ${explainError(error, role, states)}`, { cause: error });
   }
 };
 
-const complaint = (error: unknown, role: string, states: readonly unknown[]): string => {
-  if (error instanceof Misread) return error.within(states);
+const explainError = (error: unknown, role: string, states: readonly unknown[]): string => {
+  if (error instanceof StateReadError) return error.messageIn(states);
   if (error instanceof UnknownFieldError)
-    return new Misread(error.record, (path) => error.messageAt(path)).within(states);
+    return new StateReadError(error.record, (path) => error.messageAt(path)).messageIn(states);
   if (error instanceof SpecError || error instanceof PredicateError) return error.message;
   const said = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-  if (error instanceof TypeError && REVOKED.test(error.message)) {
+  if (error instanceof TypeError && REVOKED_PROXY_MESSAGE.test(error.message)) {
     return `the ${role} uses a draft of an earlier step. A draft lives as long as its effect: keep nothing of it outside.`;
   }
   if (error instanceof Error && error.name === "DataCloneError")
     return `the ${role} clones what is of the state (${said}). A record of the state cannot be copied: name its fields.`;
-  if (!(error instanceof TypeError && WRITES.test(error.message)))
-    return `the ${role} threw ${said}${verbs(error)}`;
+  if (!(error instanceof TypeError && FROZEN_WRITE_MESSAGE.test(error.message)))
+    return `the ${role} threw ${said}${suggestCollectionMethods(error)}`;
   if (role === "effect")
     return `the effect writes to what cannot change (${said}). Messages, elements and arguments are immutable values: make new ones.`;
   const assigned =
@@ -50,13 +50,13 @@ const complaint = (error: unknown, role: string, states: readonly unknown[]): st
 };
 
 /** Arrays and the sets of the language itself have other words for what ours can do. */
-const verbs = (error: unknown): string => {
+const suggestCollectionMethods = (error: unknown): string => {
   const word =
     error instanceof TypeError && /(?:^|\.)(\w+) is not a function/.exec(error.message)?.[1];
-  return word && FOREIGN.has(word) ? `. ${VERBS}` : "";
+  return word && COMMON_METHOD_NAMES.has(word) ? `. ${COLLECTION_METHODS_HINT}` : "";
 };
 
-const FOREIGN = new Set(
+const COMMON_METHOD_NAMES = new Set(
   [
     "delete",
     "push",

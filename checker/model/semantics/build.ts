@@ -1,46 +1,53 @@
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
-import { copiesOf } from "../definition/copies-of.ts";
-import type { Loose } from "../definition/model.ts";
+import { createCopyCounter } from "../definition/copies-of.ts";
+import type { Untyped } from "../definition/model.ts";
 import { isScalar, type MapSchema, type NetworkSchema, type Schema } from "../definition/schema.ts";
 import type { Variables } from "../definition/variables.ts";
-import { plainBag, plainChannels, plainSent, plainSet } from "./collections.ts";
-import { misfit } from "./misfit.ts";
+import {
+  createPlainBag,
+  createPlainChannels,
+  createPlainSent,
+  createPlainSet,
+} from "./collections.ts";
+import { findTypeMismatch } from "./misfit.ts";
 import type { PlainState } from "./plain.ts";
-import { plainMap } from "./plain-map.ts";
-import { plainRecord } from "./plain-record.ts";
-import { nameOf, showAny } from "./show.ts";
-import { canonical } from "./values.ts";
+import { createPlainMap } from "./plain-map.ts";
+import { createPlainRecord } from "./plain-record.ts";
+import { formatScalar, formatUnknown } from "./show.ts";
+import { canonicalize } from "./values.ts";
 
 /** The plain state that an initial state, in the form of `init`, stands for. `place` says in errors who gave it. */
-export const build = (variables: Variables, initial: Loose, place: string): PlainState =>
-  recordFrom(
+export const buildState = (variables: Variables, initial: Untyped, place: string): PlainState =>
+  buildRecord(
     Object.fromEntries(variables.map(({ name, schema }) => [name, schema])),
     initial,
     "",
     place,
   );
 
-const valueFrom = (schema: Schema, given: Loose, path: string, place: string): unknown => {
+const buildValue = (schema: Schema, given: Untyped, path: string, place: string): unknown => {
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return recordFrom(schema.fields, given, path, place);
+      return buildRecord(schema.fields, given, path, place);
     case "map":
-      return mapFrom(schema, given, path, place);
+      return buildMap(schema, given, path, place);
     case "set":
-      return placed(`${place}: ${path}`, () => plainSet(schema, iterable(given)));
+      return withErrorPrefix(`${place}: ${path}`, () =>
+        createPlainSet(schema, requireIterable(given)),
+      );
     case "network":
-      return placed(place, () => networkFrom(schema, iterable(given, path), path));
+      return withErrorPrefix(place, () => buildNetwork(schema, requireIterable(given, path), path));
     default:
-      return elementFrom(schema, given, path, place);
+      return buildElement(schema, given, path, place);
   }
 };
 
-const recordFrom = (
+const buildRecord = (
   fields: Readonly<Record<string, Schema>>,
-  given: Loose,
+  given: Untyped,
   path: string,
   place: string,
 ) => {
@@ -49,7 +56,7 @@ const recordFrom = (
   const what = path ? `fields of ${path}` : "variables";
   if (typeof given !== "object" || given === null)
     throw new SpecError(
-      `${place}: ${path || "the state"}: expected an object with ${names.join(", ")}, got ${showAny(given)}.`,
+      `${place}: ${path || "the state"}: expected an object with ${names.join(", ")}, got ${formatUnknown(given)}.`,
     );
   requireSync(given, path ? `${place}: ${path}` : place);
   // A mapping may hand on a record of the state that has more fields, as it may to the compiled engine.
@@ -66,64 +73,68 @@ const recordFrom = (
     throw new SpecError(
       `${place}: ${inside}${missing} is missing. Give all ${what}: ${names.join(", ")}.`,
     );
-  return plainRecord(
+  return createPlainRecord(
     Object.fromEntries(
-      names.map((name) => [name, valueFrom(fields[name], given[name], `${inside}${name}`, place)]),
+      names.map((name) => [name, buildValue(fields[name], given[name], `${inside}${name}`, place)]),
     ),
   );
 };
 
 /** One value for every key, or a function of the key. */
-const mapFrom = (
+const buildMap = (
   { keys, values }: MapSchema,
-  given: Loose,
+  given: Untyped,
   path: string,
   place: string,
 ): unknown => {
   const held = keys.values.map((key) => {
     const value = typeof given === "function" ? given(key) : given;
-    return valueFrom(values, value, `${path}[${nameOf(keys, key)}]`, place);
+    return buildValue(values, value, `${path}[${formatScalar(keys, key)}]`, place);
   });
-  return plainMap(keys, held);
+  return createPlainMap(keys, held);
 };
 
-const networkFrom = (schema: NetworkSchema, messages: Iterable<unknown>, path: string): unknown => {
+const buildNetwork = (
+  schema: NetworkSchema,
+  messages: Iterable<unknown>,
+  path: string,
+): unknown => {
   switch (schema.discipline) {
     case "sent":
-      return plainSent(schema, messages, path);
+      return createPlainSent(schema, messages, path);
     case "ordered":
-      return plainChannels(schema, messages, path);
+      return createPlainChannels(schema, messages, path);
     case "unordered":
-      return plainBag(schema, withCopies(messages), path);
+      return createPlainBag(schema, pairWithCopies(messages), path);
   }
 };
 
-const withCopies = function* (messages: Loose): Iterable<readonly [unknown, number]> {
-  const copies = copiesOf(messages);
+const pairWithCopies = function* (messages: Untyped): Iterable<readonly [unknown, number]> {
+  const copies = createCopyCounter(messages);
   for (const message of messages) yield [message, copies(message)];
 };
 
-const elementFrom = (schema: Schema, given: unknown, path: string, place: string): unknown => {
-  const found = misfit(schema, given);
+const buildElement = (schema: Schema, given: unknown, path: string, place: string): unknown => {
+  const found = findTypeMismatch(schema, given);
   if (found)
     throw new SpecError(
       `${place} gives ${path}${found.path} as ${found.found}, outside ${found.allowed}.`,
     );
-  const value = canonical(schema, given);
+  const value = canonicalize(schema, given);
   // A list belongs to one place of one state: two places must not hold the same array.
   return isScalar(schema) || schema.kind !== "list"
     ? value
     : Object.freeze([...(value as unknown[])]);
 };
 
-const iterable = (given: Loose, name?: string): Iterable<unknown> => {
+const requireIterable = (given: Untyped, name?: string): Iterable<unknown> => {
   if (typeof given?.[Symbol.iterator] === "function" && typeof given !== "string") return given;
   throw new SpecError(
-    `${name === undefined ? "" : `${name}: `}expected a list of members, got ${showAny(given)}.`,
+    `${name === undefined ? "" : `${name}: `}expected a list of members, got ${formatUnknown(given)}.`,
   );
 };
 
-const placed = <T>(place: string, make: () => T): T => {
+const withErrorPrefix = <T>(place: string, make: () => T): T => {
   try {
     return make();
   } catch (error) {

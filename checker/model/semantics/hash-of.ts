@@ -1,25 +1,25 @@
-const LOW_WORD = 2 ** 32;
+const WORD_RANGE = 2 ** 32;
 
 /**
  * A 64-bit hash of a set of keys, as 16 hex digits: the sum of the keys' own, so that neither their order matters nor who
  * found them.
  */
-export const hashOf = (keys: Iterable<string>): string => {
+export const hashStateKeys = (keys: Iterable<string>): string => {
   let high = 0;
   let low = 0;
   for (const key of keys) {
-    const [keyHigh, keyLow] = hash(key);
+    const [keyHigh, keyLow] = hashKey(key);
     low += keyLow;
-    high = (high + keyHigh + (low >= LOW_WORD ? 1 : 0)) >>> 0;
-    low %= LOW_WORD;
+    high = (high + keyHigh + (low >= WORD_RANGE ? 1 : 0)) >>> 0;
+    low %= WORD_RANGE;
   }
-  return hex(high) + hex(low);
+  return toHex(high) + toHex(low);
 };
 
-const hex = (word: number): string => word.toString(16).padStart(8, "0");
+const toHex = (word: number): string => word.toString(16).padStart(8, "0");
 
 /** Two multiplicative hashes side by side, mixed into each other at the end (after cyrb53 by bryc). */
-const hash = (key: string): readonly [high: number, low: number] => {
+const hashKey = (key: string): readonly [high: number, low: number] => {
   let one = 0xdeadbeef;
   let two = 0x41c6ce57;
   for (let i = 0; i < key.length; i++) {

@@ -1,5 +1,5 @@
 // An effect may put a literal into a list and read it back. Both engines then hand out the interned value.
-import type { Loose } from "../definition/model.ts";
+import type { Untyped } from "../definition/model.ts";
 import { isScalar, type Schema } from "../definition/schema.ts";
 import { normalize } from "./values.ts";
 
@@ -21,7 +21,7 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
   const known = proxies.get(container);
   if (known) return known as T;
   const proxy = new Proxy(container, {
-    get: (target: Loose, name) => {
+    get: (target: Untyped, name) => {
       const value = target[name];
       if (typeof value === "object" && value !== null && typeof name === "string") {
         const interned = normalize(element, value);

@@ -3,23 +3,28 @@
 import { equal } from "../../../specs/language/equal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
-import { messageSchema } from "../definition/message-schema.ts";
-import type { Loose } from "../definition/model.ts";
+import { getMessageSchema } from "../definition/message-schema.ts";
+import type { Untyped } from "../definition/model.ts";
 import {
   isScalar,
   type NetworkSchema,
   type ScalarSchema,
   type Schema,
 } from "../definition/schema.ts";
-import { plainBag, plainChannels, plainSent, plainSet } from "./collections.ts";
-import { plainMap } from "./plain-map.ts";
-import { plainRecord } from "./plain-record.ts";
-import { domainText, nameOf, showAny } from "./show.ts";
-import { canonical } from "./values.ts";
+import {
+  createPlainBag,
+  createPlainChannels,
+  createPlainSent,
+  createPlainSet,
+} from "./collections.ts";
+import { createPlainMap } from "./plain-map.ts";
+import { createPlainRecord } from "./plain-record.ts";
+import { formatScalar, formatSchema, formatUnknown } from "./show.ts";
+import { canonicalize } from "./values.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
 
-export const toJson = (schema: Schema, value: Loose): Json => {
+export const toJson = (schema: Schema, value: Untyped): Json => {
   if (isScalar(schema)) return scalarToJson(schema, value);
   switch (schema.kind) {
     case "tuple":
@@ -35,7 +40,7 @@ export const toJson = (schema: Schema, value: Loose): Json => {
     case "map":
       return Object.fromEntries(
         schema.keys.values.map((key) => [
-          nameOf(schema.keys, key),
+          formatScalar(schema.keys, key),
           toJson(schema.values, value[key as string]),
         ]),
       );
@@ -44,21 +49,21 @@ export const toJson = (schema: Schema, value: Loose): Json => {
   }
 };
 
-const scalarToJson = (schema: ScalarSchema, value: Loose): Json => {
+const scalarToJson = (schema: ScalarSchema, value: Untyped): Json => {
   if (value === null || typeof value === "boolean") return value;
   if (schema.kind === "optional") return toJson(schema.of as Schema, value);
   if (schema.kind === "subsets")
     return value.map((member: unknown) => scalarToJson(schema.of as ScalarSchema, member));
-  return schema.kind === "ids" ? nameOf(schema, value) : value;
+  return schema.kind === "ids" ? formatScalar(schema, value) : value;
 };
 
-const fieldsToJson = (fields: Fields, value: Loose): { readonly [name: string]: Json } =>
+const fieldsToJson = (fields: Fields, value: Untyped): { readonly [name: string]: Json } =>
   Object.fromEntries(
     Object.entries(fields).map(([name, schema]) => [name, toJson(schema, value[name])]),
   );
 
-const messagesToJson = (network: NetworkSchema, messages: Loose): Json => {
-  const of = messageSchema(network);
+const messagesToJson = (network: NetworkSchema, messages: Untyped): Json => {
+  const of = getMessageSchema(network);
   if (network.discipline !== "unordered")
     return Array.from(messages, (message) => toJson(of, message));
   return Array.from(messages, (message) =>
@@ -69,11 +74,11 @@ const messagesToJson = (network: NetworkSchema, messages: Loose): Json => {
 /** The value that JSON stands for, canonical; `path` is where it stands, for errors. */
 export const fromJson = (schema: Schema, json: Json, path = "the value"): unknown => {
   if (isScalar(schema)) return scalarFromJson(schema, json, path);
-  const wrong = (): never => refuse(schema, json, path);
+  const wrong = (): never => rejectJson(schema, json, path);
   switch (schema.kind) {
     case "tuple":
       if (!isList(json) || json.length !== schema.items.length) return wrong();
-      return canonical(
+      return canonicalize(
         schema,
         json.map((item, i) => fromJson(schema.items[i], item, `${path}[${i}]`)),
       );
@@ -83,14 +88,16 @@ export const fromJson = (schema: Schema, json: Json, path = "the value"): unknow
       return Object.freeze(json.map((item, i) => fromJson(schema.of, item, `${path}[${i}]`)));
     case "set":
       return isList(json)
-        ? plainSet(
+        ? createPlainSet(
             schema,
             json.map((member) => fromJson(schema.of, member, path)),
           )
         : wrong();
     case "record":
     case "ghost":
-      return isObject(json) ? plainRecord(fieldsFromJson(schema.fields, json, path)) : wrong();
+      return isObject(json)
+        ? createPlainRecord(fieldsFromJson(schema.fields, json, path))
+        : wrong();
     case "variants": {
       if (
         !isObject(json) ||
@@ -98,15 +105,15 @@ export const fromJson = (schema: Schema, json: Json, path = "the value"): unknow
         !Object.hasOwn(schema.shapes, json.type)
       )
         return wrong();
-      return canonical(schema, {
+      return canonicalize(schema, {
         type: json.type,
         ...fieldsFromJson(schema.shapes[json.type], json, path),
       });
     }
     case "map": {
       if (!isObject(json)) return wrong();
-      const names = schema.keys.values.map((key) => nameOf(schema.keys, key));
-      return plainMap(
+      const names = schema.keys.values.map((key) => formatScalar(schema.keys, key));
+      return createPlainMap(
         schema.keys,
         names.map((name) => fromJson(schema.values, json[name], `${path}[${name}]`)),
       );
@@ -120,13 +127,13 @@ const isList = (json: Json): json is readonly Json[] => Array.isArray(json);
 const isObject = (json: Json): json is { readonly [name: string]: Json } =>
   typeof json === "object" && json !== null && !isList(json);
 
-const refuse = (schema: Schema, json: Json, path: string): never => {
-  throw new SpecError(`${path}: expected ${domainText(schema)}, got ${showAny(json)}.`);
+const rejectJson = (schema: Schema, json: Json, path: string): never => {
+  throw new SpecError(`${path}: expected ${formatSchema(schema)}, got ${formatUnknown(json)}.`);
 };
 
 const scalarFromJson = (schema: ScalarSchema, json: Json, path: string): unknown => {
   const value = schema.values.find((candidate) => equal(scalarToJson(schema, candidate), json));
-  return value === undefined ? refuse(schema, json, path) : value;
+  return value === undefined ? rejectJson(schema, json, path) : value;
 };
 
 const fieldsFromJson = (fields: Fields, json: { readonly [name: string]: Json }, path: string) =>
@@ -138,14 +145,14 @@ const fieldsFromJson = (fields: Fields, json: { readonly [name: string]: Json },
   );
 
 const messagesFromJson = (network: NetworkSchema, json: readonly Json[], path: string): unknown => {
-  const messages = json.map((message) => fromJson(messageSchema(network), message, path));
+  const messages = json.map((message) => fromJson(getMessageSchema(network), message, path));
   switch (network.discipline) {
     case "sent":
-      return plainSent(network, messages, path);
+      return createPlainSent(network, messages, path);
     case "ordered":
-      return plainChannels(network, messages, path);
+      return createPlainChannels(network, messages, path);
     case "unordered":
-      return plainBag(
+      return createPlainBag(
         network,
         messages.map((message) => [message, 1] as const),
         path,

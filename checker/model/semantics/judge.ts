@@ -1,10 +1,10 @@
 import type { PropertyKind } from "../../result.ts";
 import type { Arguments, Model } from "../definition/model.ts";
-import { decided } from "./decided.ts";
+import { evaluatePredicate } from "./decided.ts";
 import type { PlainState } from "./plain.ts";
 import { RefinementCheck } from "./refinement-check.ts";
 
-export interface Violated {
+export interface ViolatedProperty {
   readonly kind: PropertyKind;
   readonly property: string;
 }
@@ -13,7 +13,7 @@ const NONE: ReadonlySet<string> = new Set();
 type Step = { readonly name: string; readonly args: Arguments };
 
 /** What a model's properties and bounds say of states and steps, in declared order. */
-export class Judge {
+export class PropertyEvaluator {
   private readonly model: Model;
   readonly refinements: readonly RefinementCheck[];
 
@@ -25,73 +25,77 @@ export class Judge {
   }
 
   /** The invariants that do not hold. */
-  state(state: PlainState): Violated[] {
+  checkInvariants(state: PlainState): ViolatedProperty[] {
     const violated = this.model.invariants.filter(
-      ({ name, holds }) => !this.asked("invariant", name, () => holds(state), state),
+      ({ name, holds }) => !this.evaluate("invariant", name, () => holds(state), state),
     );
     return violated.map(({ name }) => ({ kind: "invariant", property: name }));
   }
 
   /** The refinements whose spec does not start so. */
-  initial(state: PlainState): Violated[] {
+  checkInitialState(state: PlainState): ViolatedProperty[] {
     return this.refinements
-      .filter((check) => !check.starts(state))
+      .filter((check) => !check.allowsInitialState(state))
       .map(({ name }) => ({ kind: "refinement", property: name }));
   }
 
   /** The step properties that do not hold, and the refinements whose spec has no such step. */
-  step(before: PlainState, after: PlainState, step: Step): Violated[] {
+  checkStep(before: PlainState, after: PlainState, step: Step): ViolatedProperty[] {
     const violated = this.model.steps.filter(
       ({ name, holds }) =>
-        !this.asked("step property", name, () => holds(before, after, step), before, after),
+        !this.evaluate("step property", name, () => holds(before, after, step), before, after),
     );
-    const strangers = this.refinements.filter((check) => !check.steps(before, after));
+    const strangers = this.refinements.filter((check) => !check.allowsStep(before, after));
     return [
-      ...violated.map(({ name }): Violated => ({ kind: "step", property: name })),
-      ...strangers.map(({ name }): Violated => ({ kind: "refinement", property: name })),
+      ...violated.map(({ name }): ViolatedProperty => ({ kind: "step", property: name })),
+      ...strangers.map(({ name }): ViolatedProperty => ({ kind: "refinement", property: name })),
     ];
   }
 
   /** The witnesses that the state is, but for those that are known already, which are not asked. */
-  witnessed(
+  findWitnesses(
     state: PlainState,
     known: { readonly has: (name: string) => boolean } = NONE,
   ): string[] {
     return this.model.witnesses
       .filter(
         ({ name, holds }) =>
-          !known.has(name) && this.asked("witness", name, () => holds(state), state),
+          !known.has(name) && this.evaluate("witness", name, () => holds(state), state),
       )
       .map(({ name }) => name);
   }
 
   /** The first condition of `within` that the state does not meet. */
-  outside(state: PlainState): string | undefined {
+  findFailedWithin(state: PlainState): string | undefined {
     return this.model.within.find(
-      ({ name, holds }) => !this.asked("within", name, () => holds(state), state),
+      ({ name, holds }) => !this.evaluate("within", name, () => holds(state), state),
     )?.name;
   }
 
   /** The first condition of `allow` that refuses the step. */
-  refused(before: PlainState, after: PlainState, step: Step): string | undefined {
+  findFailedAllow(before: PlainState, after: PlainState, step: Step): string | undefined {
     return this.model.allow.find(
       ({ name, holds }) =>
-        !this.asked("allow", name, () => holds(before, after, step), before, after),
+        !this.evaluate("allow", name, () => holds(before, after, step), before, after),
     )?.name;
   }
 
   /** Whether it is right that nothing more happens. */
-  terminal(state: PlainState): boolean {
+  isTerminal(state: PlainState): boolean {
     const { terminal } = this.model;
-    return terminal !== undefined && this.asked("terminal", "", () => terminal(state), state);
+    return terminal !== undefined && this.evaluate("terminal", "", () => terminal(state), state);
   }
 
-  private asked(
+  private evaluate(
     kind: string,
     name: string,
     predicate: () => unknown,
     ...states: PlainState[]
   ): boolean {
-    return decided(`${this.model.spec.name}: ${kind} ${name}`.trimEnd(), predicate, states);
+    return evaluatePredicate(
+      `${this.model.spec.name}: ${kind} ${name}`.trimEnd(),
+      predicate,
+      states,
+    );
   }
 }

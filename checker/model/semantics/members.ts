@@ -3,16 +3,16 @@ import { COLLECTION_KIND, type CollectionKind } from "../../../specs/language/eq
 import { count, every, filter, some } from "../../../specs/language/quantify.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { ReadSet } from "../../../specs/language/state.ts";
-import { expecting, strict } from "../../../specs/language/strict.ts";
-import type { Loose } from "../definition/model.ts";
+import { createStrictPrototype, declareFields } from "../../../specs/language/strict.ts";
+import type { Untyped } from "../definition/model.ts";
 import type { NetworkSchema, Schema, SetSchema } from "../definition/schema.ts";
-import { type Misfit, misfit } from "./misfit.ts";
-import { Misread, noSuchVerb } from "./misread.ts";
-import { show } from "./show.ts";
-import { canonical, compareValues, isIn } from "./values.ts";
+import { findTypeMismatch, type TypeMismatch } from "./misfit.ts";
+import { describeUnknownMethod, StateReadError } from "./misread.ts";
+import { formatValue } from "./show.ts";
+import { canonicalize, compareValues, isValueOf } from "./values.ts";
 
 /** What a collection is of. An instance of a class, so that immer neither drafts nor freezes the schemas in it. */
-export class Holding {
+export class CollectionType {
   readonly schema: SetSchema | NetworkSchema;
   /** Of its members. */
   readonly of: Schema;
@@ -26,15 +26,17 @@ export class Holding {
   }
 
   /** The value as a member, or an error that says why it cannot be one. */
-  member(value: unknown): unknown {
-    if (isIn(this.of, value)) return canonical(this.of, value);
-    const found = misfit(this.of, value) as Misfit;
-    if (found.wrong) {
-      const given = found.found.startsWith("of type") ? `one ${found.found}` : show(this.of, value);
-      throw new SpecError(`${this.name} was given ${given}: ${found.wrong}`);
+  toMember(value: unknown): unknown {
+    if (isValueOf(this.of, value)) return canonicalize(this.of, value);
+    const found = findTypeMismatch(this.of, value) as TypeMismatch;
+    if (found.problem) {
+      const given = found.found.startsWith("of type")
+        ? `one ${found.found}`
+        : formatValue(this.of, value);
+      throw new SpecError(`${this.name} was given ${given}: ${found.problem}`);
     }
     const what = found.path
-      ? `${show(this.of, value)}, where ${found.path} is ${found.found}`
+      ? `${formatValue(this.of, value)}, where ${found.path} is ${found.found}`
       : found.found;
     throw new SpecError(
       `${this.name} was given ${what}, outside ${found.allowed}. Bound it in a guard or in within, or widen the domain.`,
@@ -42,22 +44,22 @@ export class Holding {
   }
 
   /** The values as members: sorted, each once. */
-  members(values: Iterable<unknown>): readonly unknown[] {
+  toSortedMembers(values: Iterable<unknown>): readonly unknown[] {
     const order = (a: unknown, b: unknown) => compareValues(this.of, a, b);
-    const sorted = Array.from(values, (value) => this.member(value));
+    const sorted = Array.from(values, (value) => this.toMember(value));
     if (sorted.every((value, i) => i === 0 || order(sorted[i - 1], value) < 0)) return sorted;
     return sorted.sort(order).filter((value, i) => i === 0 || order(sorted[i - 1], value) !== 0);
   }
 
-  full(value: unknown, most: string): never {
+  throwFull(value: unknown, most: string): never {
     throw new SpecError(
-      `${this.name} is full: ${show(this.of, value)} would be one more than ${most}. Raise atMost, or bound it in a guard or in within.`,
+      `${this.name} is full: ${formatValue(this.of, value)} would be one more than ${most}. Raise atMost, or bound it in a guard or in within.`,
     );
   }
 }
 
 /** The members of a collection, and how often each is held: never changed, only replaced, and no draft of immer's. */
-export class Kept {
+export class CollectionContents {
   readonly members: readonly unknown[];
   /** Of a bag: the copies of each member. */
   readonly copies: readonly number[];
@@ -70,12 +72,12 @@ export class Kept {
 }
 
 /** What a set and every network can be asked. Members stand in declared order. */
-export abstract class Members implements ReadSet<Loose> {
+export abstract class PlainCollection implements ReadSet<Untyped> {
   static readonly [immerable] = true;
-  readonly holding: Holding;
-  protected kept: Kept;
+  readonly holding: CollectionType;
+  protected kept: CollectionContents;
 
-  constructor(holding: Holding, kept: Kept) {
+  constructor(holding: CollectionType, kept: CollectionContents) {
     this.holding = holding;
     this.kept = kept;
   }
@@ -86,19 +88,19 @@ export abstract class Members implements ReadSet<Loose> {
   has(value: unknown): boolean {
     return this.position(value) >= 0;
   }
-  some(holds: (value: Loose) => boolean): boolean {
+  some(holds: (value: Untyped) => boolean): boolean {
     return some(this.holding.name, this.kept.members, holds);
   }
-  every(holds: (value: Loose) => boolean): boolean {
+  every(holds: (value: Untyped) => boolean): boolean {
     return every(this.holding.name, this.kept.members, holds);
   }
-  filter(keep: (value: Loose) => boolean): Loose[] {
+  filter(keep: (value: Untyped) => boolean): Untyped[] {
     return filter(this.holding.name, this.kept.members, keep);
   }
-  count(keep: (value: Loose) => boolean): number {
+  count(keep: (value: Untyped) => boolean): number {
     return count(this.holding.name, this.kept.members, keep);
   }
-  [Symbol.iterator](): IterableIterator<Loose> {
+  [Symbol.iterator](): IterableIterator<Untyped> {
     return this.kept.members[Symbol.iterator]();
   }
   get [COLLECTION_KIND](): CollectionKind {
@@ -114,7 +116,7 @@ export abstract class Members implements ReadSet<Loose> {
   /** Where the value stands among the sorted members; of one that is not there, the complement of where it would. */
   protected position(value: unknown): number {
     const { of } = this.holding;
-    if (!isIn(of, value)) return ~0;
+    if (!isValueOf(of, value)) return ~0;
     const { members } = this.kept;
     let low = 0;
     let high = members.length;
@@ -129,8 +131,14 @@ export abstract class Members implements ReadSet<Loose> {
   }
 }
 
-const refuse = (name: string, of: object): never => {
-  throw new Misread(of, noSuchVerb(name, (of as Partial<Members>).holding?.name ?? "a set"));
+const rejectUnknownMethod = (name: string, of: object): never => {
+  throw new StateReadError(
+    of,
+    describeUnknownMethod(name, (of as Partial<PlainCollection>).holding?.name ?? "a set"),
+  );
 };
-Object.setPrototypeOf(Members.prototype, strict(Object.prototype, refuse));
-expecting(Members.prototype, ["holding", "kept"]);
+Object.setPrototypeOf(
+  PlainCollection.prototype,
+  createStrictPrototype(Object.prototype, rejectUnknownMethod),
+);
+declareFields(PlainCollection.prototype, ["holding", "kept"]);

@@ -1,11 +1,11 @@
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Loose } from "../definition/model.ts";
+import type { Untyped } from "../definition/model.ts";
 import type { ScalarSchema } from "../definition/schema.ts";
-import { domainText } from "./show.ts";
+import { formatSchema } from "./show.ts";
 
 /** A part of the state was asked for what it does not have. Where the part stands is found out when the error is told. */
-export class Misread extends SpecError {
+export class StateReadError extends SpecError {
   readonly #part: unknown;
   readonly #told: (path: string) => string;
 
@@ -16,9 +16,9 @@ export class Misread extends SpecError {
   }
 
   /** The message, with the place of the part in one of these states. */
-  within(states: readonly unknown[]): string {
+  messageIn(states: readonly unknown[]): string {
     for (const state of states) {
-      const path = pathTo(this.#part, state, "");
+      const path = findPath(this.#part, state, "");
       if (path !== undefined) return this.#told(path);
     }
     return this.message;
@@ -28,37 +28,39 @@ export class Misread extends SpecError {
 export const SIZE_HINT =
   "Use equal(a, b) to compare maps: isDeepStrictEqual asks them for their size.";
 
-export const noSuchKey =
+export const describeUnknownKey =
   (keys: ScalarSchema, name: string) =>
   (path: string): string =>
-    `${path || "a map"} has no key ${name}. It has one value for each of ${domainText(keys)}.${name === "size" ? ` ${SIZE_HINT}` : ""}`;
+    `${path || "a map"} has no key ${name}. It has one value for each of ${formatSchema(keys)}.${name === "size" ? ` ${SIZE_HINT}` : ""}`;
 
 /** Without a path it is the state itself. */
-export const noSuchField =
+export const describeUnknownField =
   (name: string, fields: readonly string[]) =>
   (path: string): string =>
     path
       ? `${path} has no field ${name}; ${suggestion(name, fields, "fields")}`
       : `the state has no variable ${name}; ${suggestion(name, fields, "variables")}`;
 
-export const VERBS =
+export const COLLECTION_METHODS_HINT =
   "Sets have add, remove, clear and assign; networks add, or send, consume and reply; both has, size, every, some, filter and count, and [...all] is an array";
 
-export const noSuchVerb =
+export const describeUnknownMethod =
   (name: string, collection: string) =>
   (path: string): string =>
-    `${path || collection} has no ${name}. ${VERBS}.`;
+    `${path || collection} has no ${name}. ${COLLECTION_METHODS_HINT}.`;
 
 /** By the prototype of each part of a state that has parts of its own: how one of these is called. */
-export const PARTS = new WeakMap<object, (path: string, name: string) => string>();
+export const PATH_FORMATTERS = new WeakMap<object, (path: string, name: string) => string>();
 
-const pathTo = (part: unknown, whole: Loose, path: string): string | undefined => {
+const findPath = (part: unknown, whole: Untyped, path: string): string | undefined => {
   if (whole === part) return path;
   const nameOfPart =
-    typeof whole === "object" && whole !== null && PARTS.get(Object.getPrototypeOf(whole));
+    typeof whole === "object" &&
+    whole !== null &&
+    PATH_FORMATTERS.get(Object.getPrototypeOf(whole));
   if (!nameOfPart) return undefined;
   for (const name of Object.keys(whole)) {
-    const found = pathTo(part, whole[name], nameOfPart(path, name));
+    const found = findPath(part, whole[name], nameOfPart(path, name));
     if (found !== undefined) return found;
   }
   return undefined;

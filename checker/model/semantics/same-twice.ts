@@ -1,12 +1,12 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import { keyOf } from "./key-of.ts";
+import { getStateKey } from "./key-of.ts";
 import type { PlainState } from "./plain.ts";
-import { applied, enabled } from "./step.ts";
-import { stepText } from "./step-text.ts";
+import { applyAction, enabled } from "./step.ts";
+import { formatStep } from "./step-text.ts";
 
 /** Takes a step once more, and refuses an action that is not the same twice: what it found is then worth nothing. */
-export const sameTwice = (
+export const assertDeterministicStep = (
   model: Model,
   action: ModelAction,
   state: PlainState,
@@ -17,10 +17,13 @@ export const sameTwice = (
     "It may depend on the state and its arguments alone: leave out chance, clocks and variables of its own, and declare a choice as a parameter.";
   const differs = (what: string): never => {
     throw new SpecError(
-      `${stepText(model, action, args)}: run twice on one state, ${what}. ${advice}`,
+      `${formatStep(model, action, args)}: run twice on one state, ${what}. ${advice}`,
     );
   };
   if (!enabled(model, action, state, args)) differs("the guard first held and then did not");
-  if (keyOf(model.variables, applied(model, action, state, args)) !== keyOf(model.variables, after))
+  if (
+    getStateKey(model.variables, applyAction(model, action, state, args)) !==
+    getStateKey(model.variables, after)
+  )
     differs("the effect led to two different states");
 };

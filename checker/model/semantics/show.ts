@@ -1,62 +1,70 @@
 // Values and domains as messages show them.
 import { ignorePromise } from "../../../specs/language/synchronous.ts";
-import type { Loose } from "../definition/model.ts";
-import { positionOf } from "../definition/positions.ts";
+import type { Untyped } from "../definition/model.ts";
+import { indexInDomain } from "../definition/positions.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../definition/schema.ts";
 
 /** A value of the schema in one line: ids by name, records as `{ term: 1 }`, messages as `Vote(to=server1)`. */
-export const show = (schema: Schema, value: Loose): string => {
+export const formatValue = (schema: Schema, value: Untyped): string => {
   if (isScalar(schema))
-    return positionOf(schema, value) < 0 ? showAny(value) : nameOf(schema, value);
+    return indexInDomain(schema, value) < 0 ? formatUnknown(value) : formatScalar(schema, value);
   switch (schema.kind) {
     case "tuple":
       return Array.isArray(value)
-        ? `(${schema.items.map((item, i) => show(item, value[i])).join(", ")})`
-        : showAny(value);
+        ? `(${schema.items.map((item, i) => formatValue(item, value[i])).join(", ")})`
+        : formatUnknown(value);
     case "list":
       return Array.isArray(value)
-        ? `[${Array.from(value, (item) => show(schema.of, item)).join(", ")}]`
-        : showAny(value);
+        ? `[${Array.from(value, (item) => formatValue(schema.of, item)).join(", ")}]`
+        : formatUnknown(value);
     case "record":
     case "ghost":
-      return isObject(value) ? `{ ${fieldsOf(schema.fields, value, ": ")} }` : showAny(value);
+      return isObject(value)
+        ? `{ ${formatFields(schema.fields, value, ": ")} }`
+        : formatUnknown(value);
     case "variants": {
-      if (!isObject(value) || !Object.hasOwn(schema.shapes, value.type)) return showAny(value);
-      const fields = fieldsOf(schema.shapes[value.type], value, "=");
+      if (!isObject(value) || !Object.hasOwn(schema.shapes, value.type))
+        return formatUnknown(value);
+      const fields = formatFields(schema.shapes[value.type], value, "=");
       return fields ? `${value.type}(${fields})` : value.type;
     }
     default:
-      return showAny(value);
+      return formatUnknown(value);
   }
 };
 
 const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
 
-const fieldsOf = (fields: Readonly<Record<string, Schema>>, value: Loose, sign: string): string =>
+const formatFields = (
+  fields: Readonly<Record<string, Schema>>,
+  value: Untyped,
+  sign: string,
+): string =>
   Object.entries(fields)
-    .map(([name, schema]) => `${name}${sign}${show(schema, value[name])}`)
+    .map(([name, schema]) => `${name}${sign}${formatValue(schema, value[name])}`)
     .join(", ");
 
 /** The name of a scalar: `rm1` of an id, `[rm1, rm2]` of a subset. Two values of a domain never share one. */
-export const nameOf = (schema: ScalarSchema, value: Loose): string => {
-  if (schema.kind === "ids") return `${schema.title}${positionOf(schema, value) + 1}`;
-  if (schema.kind === "optional") return value === null ? "null" : show(schema.of as Schema, value);
+export const formatScalar = (schema: ScalarSchema, value: Untyped): string => {
+  if (schema.kind === "ids") return `${schema.title}${indexInDomain(schema, value) + 1}`;
+  if (schema.kind === "optional")
+    return value === null ? "null" : formatValue(schema.of as Schema, value);
   if (schema.kind === "subsets")
-    return `[${value.map((member: unknown) => nameOf(schema.of as ScalarSchema, member)).join(", ")}]`;
+    return `[${value.map((member: unknown) => formatScalar(schema.of as ScalarSchema, member)).join(", ")}]`;
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 };
 
 /** A value of no known type; long ones are cut off. */
-export const showAny = (value: unknown): string => {
+export const formatUnknown = (value: unknown): string => {
   if (typeof value === "function") return "a function";
   if (ignorePromise(value)) return "a promise";
   if (typeof value === "bigint" || typeof value === "symbol") return String(value);
   if (Number.isNaN(value) || value === Infinity || value === -Infinity) return String(value);
-  const text = textOf(value);
+  const text = tryStringify(value);
   return text.length > 120 ? `${text.slice(0, 117)}...` : text;
 };
 
-const textOf = (value: unknown): string => {
+const tryStringify = (value: unknown): string => {
   try {
     return JSON.stringify(value) ?? "undefined";
   } catch {
@@ -65,15 +73,15 @@ const textOf = (value: unknown): string => {
 };
 
 /** What a domain is called where a value is refused: `oneOf(a, b)`, `rm (rm1 to rm3)`. */
-export const domainText = (schema: Schema): string => {
-  if (isScalar(schema)) return scalarText(schema);
+export const formatSchema = (schema: Schema): string => {
+  if (isScalar(schema)) return formatScalarSchema(schema);
   switch (schema.kind) {
     case "tuple":
-      return `tuple(${schema.items.map(domainText).join(", ")})`;
+      return `tuple(${schema.items.map(formatSchema).join(", ")})`;
     case "list":
-      return `a list of ${domainText(schema.of)}, at most ${schema.atMost}`;
+      return `a list of ${formatSchema(schema.of)}, at most ${schema.atMost}`;
     case "set":
-      return `a set of ${domainText(schema.of)}`;
+      return `a set of ${formatSchema(schema.of)}`;
     case "record":
     case "ghost":
       return `a record of ${Object.keys(schema.fields).join(", ")}`;
@@ -81,12 +89,12 @@ export const domainText = (schema: Schema): string => {
     case "network":
       return `those of type ${Object.keys(schema.shapes).join(", ")}`;
     case "map":
-      return `a map from ${domainText(schema.keys)}`;
+      return `a map from ${formatSchema(schema.keys)}`;
   }
 };
 
-const scalarText = (schema: ScalarSchema): string => {
-  if (schema.kind === "optional") return `optional ${domainText(schema.of as Schema)}`;
+const formatScalarSchema = (schema: ScalarSchema): string => {
+  if (schema.kind === "optional") return `optional ${formatSchema(schema.of as Schema)}`;
   if (schema.kind !== "ids") return schema.title;
   const { title, values } = schema;
   return values.length === 0

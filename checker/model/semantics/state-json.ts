@@ -4,9 +4,9 @@ import type { Schema } from "../definition/schema.ts";
 import type { Variables } from "../definition/variables.ts";
 import { fromJson, toJson } from "./json.ts";
 import type { PlainState } from "./plain.ts";
-import { plainRecord } from "./plain-record.ts";
-import { sourceSchema } from "./step-text.ts";
-import { canonical } from "./values.ts";
+import { createPlainRecord } from "./plain-record.ts";
+import { getParameterSchema } from "./step-text.ts";
+import { canonicalize } from "./values.ts";
 
 type JsonObject = { readonly [name: string]: Json };
 
@@ -14,7 +14,7 @@ export const stateToJson = (variables: Variables, state: PlainState): JsonObject
   Object.fromEntries(variables.map(({ name, schema }) => [name, toJson(schema, state[name])]));
 
 export const stateFromJson = (variables: Variables, json: JsonObject): PlainState =>
-  plainRecord(
+  createPlainRecord(
     Object.fromEntries(
       variables.map(({ name, schema }) => [name, fromJson(schema, json[name], name)]),
     ),
@@ -22,18 +22,18 @@ export const stateFromJson = (variables: Variables, json: JsonObject): PlainStat
 
 export const argumentsToJson = ({ parameters }: ModelAction, args: Arguments): JsonObject =>
   Object.fromEntries(
-    parameters.map(({ name, source }) => [name, toJson(sourceSchema(source), args[name])]),
+    parameters.map(({ name, source }) => [name, toJson(getParameterSchema(source), args[name])]),
   );
 
 const argumentFromJson = (schema: Schema, json: Json, name: string): unknown =>
-  canonical(schema, fromJson(schema, json, name));
+  canonicalize(schema, fromJson(schema, json, name));
 
 export const argumentsFromJson = ({ parameters }: ModelAction, json: JsonObject): Arguments =>
   Object.freeze(
     Object.fromEntries(
       parameters.map(({ name, source }) => [
         name,
-        argumentFromJson(sourceSchema(source), json[name], name),
+        argumentFromJson(getParameterSchema(source), json[name], name),
       ]),
     ),
   );

@@ -1,24 +1,24 @@
-import { messageSchema } from "../definition/message-schema.ts";
-import type { Arguments, Model, ModelAction, Source } from "../definition/model.ts";
+import { getMessageSchema } from "../definition/message-schema.ts";
+import type { Arguments, Model, ModelAction, ParameterSource } from "../definition/model.ts";
 import type { Schema } from "../definition/schema.ts";
-import { show } from "./show.ts";
+import { formatValue } from "./show.ts";
 
 /** The schema of what a parameter can be. */
-export const sourceSchema = (source: Source): Schema => {
+export const getParameterSchema = (source: ParameterSource): Schema => {
   switch (source.kind) {
     case "domain":
       return source.domain;
     case "drawn":
-      return messageSchema(source.network);
+      return getMessageSchema(source.network);
     case "from":
       return source.of;
   }
 };
 
 /** A step as errors name it: `raft.timeout(i=server1)`. */
-export const stepText = (
+export const formatStep = (
   { spec }: Model,
   { name, parameters }: ModelAction,
   args: Arguments,
 ): string =>
-  `${spec.name}.${name}(${parameters.map((parameter) => `${parameter.name}=${show(sourceSchema(parameter.source), args[parameter.name])}`).join(", ")})`;
+  `${spec.name}.${name}(${parameters.map((parameter) => `${parameter.name}=${formatValue(getParameterSchema(parameter.source), args[parameter.name])}`).join(", ")})`;

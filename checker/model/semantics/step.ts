@@ -1,30 +1,36 @@
 // One step on a plain state: whether an action is enabled, and the state after it.
 import { Immer } from "immer";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Arguments, Condition, Loose, Model, ModelAction } from "../definition/model.ts";
-import { oncePer } from "../definition/once-per.ts";
+import type {
+  Arguments,
+  GuardCondition,
+  Model,
+  ModelAction,
+  Untyped,
+} from "../definition/model.ts";
+import { memoizeByObject } from "../definition/once-per.ts";
 import type { Variables } from "../definition/variables.ts";
-import { blamed } from "./blamed.ts";
-import { conform, fieldsOf } from "./conform.ts";
-import { Editing, Part } from "./editing.ts";
+import { callSpec } from "./blamed.ts";
+import { getVariableSchemas, validateNextState } from "./conform.ts";
+import { DraftGuard, DraftPath } from "./editing.ts";
 import type { PlainState } from "./plain.ts";
-import { showAny } from "./show.ts";
-import { stepText } from "./step-text.ts";
+import { formatUnknown } from "./show.ts";
+import { formatStep } from "./step-text.ts";
 
-export { argumentsOf } from "./arguments-of.ts";
+export { listArguments as argumentsOf } from "./arguments-of.ts";
 
 // One of our own: whoever sets immer's global options does not change what a step means.
 const { produce } = new Immer({ autoFreeze: true });
 
 /** The first condition of the action's guard that does not hold, or undefined when it is enabled. */
-export const refusal = (
+export const findFailedCondition = (
   model: Model,
   action: ModelAction,
   state: PlainState,
   args: Arguments,
-): Condition | undefined => {
+): GuardCondition | undefined => {
   for (const condition of action.conditions)
-    if (!holds(model, action, condition, state, args)) return condition;
+    if (!evaluateCondition(model, action, condition, state, args)) return condition;
   return undefined;
 };
 
@@ -33,55 +39,56 @@ export const enabled = (
   action: ModelAction,
   state: PlainState,
   args: Arguments,
-): boolean => refusal(model, action, state, args) === undefined;
+): boolean => findFailedCondition(model, action, state, args) === undefined;
 
-const holds = (
+const evaluateCondition = (
   model: Model,
   action: ModelAction,
-  condition: Condition,
+  condition: GuardCondition,
   state: PlainState,
   args: Arguments,
 ): boolean => {
   const seen = action.upon === undefined ? state : state[action.upon];
   const place = () =>
-    `${stepText(model, action, args)}${condition.name === undefined ? "" : `, condition ${condition.name}`}`;
-  const answer: unknown = blamed(place, "guard", () => condition.holds(seen, args), [state]);
+    `${formatStep(model, action, args)}${condition.name === undefined ? "" : `, condition ${condition.name}`}`;
+  const answer: unknown = callSpec(place, "guard", () => condition.holds(seen, args), [state]);
   if (answer === true || answer === false) return answer;
   throw new SpecError(
-    `${place()}: expected the guard to return true or false, got ${showAny(answer)}.`,
+    `${place()}: expected the guard to return true or false, got ${formatUnknown(answer)}.`,
   );
 };
 
 /** The state after the action, canonical and frozen; parts that it does not touch are the same objects. */
-export const applied = (
+export const applyAction = (
   model: Model,
   action: ModelAction,
   state: PlainState,
   args: Arguments,
 ): PlainState => {
-  const place = () => stepText(model, action, args);
-  return blamed(place, "effect", () => {
+  const place = () => formatStep(model, action, args);
+  return callSpec(place, "effect", () => {
     let returned: unknown;
-    const editing = new Editing();
-    const after = produce(state, (draft: Loose) => {
-      const seen = editing.watch(draft, wholeOf(model.variables));
+    const editing = new DraftGuard();
+    const after = produce(state, (draft: Untyped) => {
+      const seen = editing.wrap(draft, getRootPath(model.variables));
       returned = action.effect(action.upon === undefined ? seen : seen[action.upon], args);
     });
-    if (returned !== undefined) refuse(returned);
-    const conformed = conform(model.variables, state, after);
-    editing.refuse();
+    if (returned !== undefined) rejectEffectResult(returned);
+    const conformed = validateNextState(model.variables, state, after);
+    editing.rejectReplacement();
     return conformed;
   });
 };
 
-const wholeOf = oncePer(
-  (variables: Variables) => new Part({ kind: "record", fields: fieldsOf(variables) }),
+const getRootPath = memoizeByObject(
+  (variables: Variables) =>
+    new DraftPath({ kind: "record", fields: getVariableSchemas(variables) }),
 );
 
-const refuse = (returned: unknown): never => {
-  if (typeof (returned as Loose)?.then !== "function") {
+const rejectEffectResult = (returned: unknown): never => {
+  if (typeof (returned as Untyped)?.then !== "function") {
     throw new SpecError(
-      `expected the effect to return nothing, got ${showAny(returned)}. It edits the draft: (s) => { s.count = 1; }.`,
+      `expected the effect to return nothing, got ${formatUnknown(returned)}. It edits the draft: (s) => { s.count = 1; }.`,
     );
   }
   (returned as Promise<unknown>).then(undefined, () => {});

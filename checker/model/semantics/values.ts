@@ -1,9 +1,13 @@
 // Values by their structure alone. The compiled engine numbers its values; nothing here does, so that each checks the other.
-import { internArray, recordInterner, variantInterner } from "../../../specs/language/intern.ts";
+import {
+  createRecordInterner,
+  createVariantInterner,
+  internArray,
+} from "../../../specs/language/intern.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Loose } from "../definition/model.ts";
-import { oncePer } from "../definition/once-per.ts";
-import { positionOf } from "../definition/positions.ts";
+import type { Untyped } from "../definition/model.ts";
+import { memoizeByObject } from "../definition/once-per.ts";
+import { indexInDomain } from "../definition/positions.ts";
 import {
   isScalar,
   type ListSchema,
@@ -11,24 +15,24 @@ import {
   type TupleSchema,
   type VariantsSchema,
 } from "../definition/schema.ts";
-import { fits } from "./fits.ts";
-import { misfit } from "./misfit.ts";
+import { matchesSchema } from "./fits.ts";
+import { findTypeMismatch } from "./misfit.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
 
 /** Orders two values of the schema as declared: less than zero when `a` comes first, zero when they are equal. */
-export const compareValues = (schema: Schema, a: Loose, b: Loose): number => {
+export const compareValues = (schema: Schema, a: Untyped, b: Untyped): number => {
   if (a === b) return 0;
-  if (isScalar(schema)) return positionOf(schema, a) - positionOf(schema, b);
+  if (isScalar(schema)) return indexInDomain(schema, a) - indexInDomain(schema, b);
   switch (schema.kind) {
     case "tuple":
-      return firstDifference(schema.items.length, (i) =>
+      return compareLexicographically(schema.items.length, (i) =>
         compareValues(schema.items[i], a[i], b[i]),
       );
     case "list":
       return (
         a.length - b.length ||
-        firstDifference(a.length, (i) => compareValues(schema.of, a[i], b[i]))
+        compareLexicographically(a.length, (i) => compareValues(schema.of, a[i], b[i]))
       );
     case "record":
     case "ghost":
@@ -44,7 +48,7 @@ export const compareValues = (schema: Schema, a: Loose, b: Loose): number => {
   }
 };
 
-const firstDifference = (size: number, compareAt: (i: number) => number): number => {
+const compareLexicographically = (size: number, compareAt: (i: number) => number): number => {
   for (let i = 0; i < size; i++) {
     const order = compareAt(i);
     if (order !== 0) return order;
@@ -52,54 +56,54 @@ const firstDifference = (size: number, compareAt: (i: number) => number): number
   return 0;
 };
 
-const compareFields = (fields: Fields, a: Loose, b: Loose): number => {
+const compareFields = (fields: Fields, a: Untyped, b: Untyped): number => {
   const names = Object.keys(fields);
-  return firstDifference(names.length, (i) =>
+  return compareLexicographically(names.length, (i) =>
     compareValues(fields[names[i]], a[names[i]], b[names[i]]),
   );
 };
 
 /** Whether the value is one of the schema's. Fields beyond the declared ones do not matter: `canonical` drops them. */
-export const isIn = (schema: Schema, value: Loose): boolean =>
-  isCanonical(schema, value) || fits(schema, value);
+export const isValueOf = (schema: Schema, value: Untyped): boolean =>
+  isCanonical(schema, value) || matchesSchema(schema, value);
 
 /** The value as the state holds it: interned and frozen, with the declared fields and no others. */
-export const canonical = (schema: Schema, value: Loose): unknown => {
-  if (isScalar(schema)) return scalar(schema, value);
+export const canonicalize = (schema: Schema, value: Untyped): unknown => {
+  if (isScalar(schema)) return canonicalizeScalar(schema, value);
   if (isCanonical(schema, value)) return value;
   const interned = intern(schema, value);
-  canonicalValues(schema).add(interned);
+  getCanonicalValues(schema).add(interned);
   return interned;
 };
 
 /** The canonical form of a value that fits the schema. Any other value is left for whoever reports it. */
 export const normalize = (schema: Schema, value: unknown): unknown => {
   if (typeof value !== "object" || value === null || isCanonical(schema, value)) return value;
-  return fits(schema, value) ? canonical(schema, value) : value;
+  return matchesSchema(schema, value) ? canonicalize(schema, value) : value;
 };
 
-const intern = (schema: Schema, value: Loose): object => {
-  if (typeof value !== "object" || value === null) return refuse(schema, value);
+const intern = (schema: Schema, value: Untyped): object => {
+  if (typeof value !== "object" || value === null) return rejectValue(schema, value);
   switch (schema.kind) {
     case "tuple":
     case "list":
-      return items(schema, value);
+      return internItems(schema, value);
     case "record":
     case "ghost":
-      return internerOfRecord(schema.fields)(fieldValues(schema.fields, value));
+      return getRecordInterner(schema.fields)(canonicalizeFields(schema.fields, value));
     case "variants": {
-      const interner = internersOfVariants(schema.shapes).get(value.type);
+      const interner = getVariantInterners(schema.shapes).get(value.type);
       return interner
-        ? interner(fieldValues(schema.shapes[value.type], value))
-        : refuse(schema, value);
+        ? interner(canonicalizeFields(schema.shapes[value.type], value))
+        : rejectValue(schema, value);
     }
     default:
       throw new Error(`a ${schema.kind} changes in place and is no value`);
   }
 };
 
-const refuse = (schema: Schema, value: unknown): never => {
-  const found = misfit(schema, value);
+const rejectValue = (schema: Schema, value: unknown): never => {
+  const found = findTypeMismatch(schema, value);
   throw new SpecError(
     found
       ? `${found.path || "the value"} is ${found.found}, outside ${found.allowed}`
@@ -107,39 +111,41 @@ const refuse = (schema: Schema, value: unknown): never => {
   );
 };
 
-const scalar = (
+const canonicalizeScalar = (
   schema: Schema & { readonly values: readonly unknown[] },
   value: unknown,
 ): unknown => {
-  const position = positionOf(schema as Loose, value);
-  return position < 0 ? refuse(schema, value) : schema.values[position];
+  const position = indexInDomain(schema as Untyped, value);
+  return position < 0 ? rejectValue(schema, value) : schema.values[position];
 };
 
-const items = (schema: TupleSchema | ListSchema, value: Loose): object => {
+const internItems = (schema: TupleSchema | ListSchema, value: Untyped): object => {
   const fits =
     Array.isArray(value) &&
     (schema.kind === "tuple"
       ? value.length === schema.items.length
       : value.length <= schema.atMost);
-  if (!fits) return refuse(schema, value);
+  if (!fits) return rejectValue(schema, value);
   const copy: unknown[] = [];
   for (let i = 0; i < value.length; i++)
-    copy.push(canonical(schema.kind === "tuple" ? schema.items[i] : schema.of, value[i]));
+    copy.push(canonicalize(schema.kind === "tuple" ? schema.items[i] : schema.of, value[i]));
   return internArray(copy);
 };
 
-const fieldValues = (fields: Fields, value: Loose): unknown[] =>
-  Object.keys(fields).map((name) => canonical(fields[name], value[name]));
+const canonicalizeFields = (fields: Fields, value: Untyped): unknown[] =>
+  Object.keys(fields).map((name) => canonicalize(fields[name], value[name]));
 
-const internerOfRecord = oncePer((fields: Fields) => recordInterner(Object.keys(fields)));
+const getRecordInterner = memoizeByObject((fields: Fields) =>
+  createRecordInterner(Object.keys(fields)),
+);
 
-const internersOfVariants = oncePer(
+const getVariantInterners = memoizeByObject(
   (shapes: VariantsSchema["shapes"]) =>
-    new Map(Object.keys(shapes).map((tag) => [tag, variantInterner(shapes, tag)])),
+    new Map(Object.keys(shapes).map((tag) => [tag, createVariantInterner(shapes, tag)])),
 );
 
 /** The values that are known to fit each schema. */
-const canonicalValues = oncePer((_: Schema) => new WeakSet<object>());
+const getCanonicalValues = memoizeByObject((_: Schema) => new WeakSet<object>());
 
-const isCanonical = (schema: Schema, value: Loose): boolean =>
-  typeof value === "object" && canonicalValues(schema).has(value);
+const isCanonical = (schema: Schema, value: Untyped): boolean =>
+  typeof value === "object" && getCanonicalValues(schema).has(value);

@@ -1,6 +1,6 @@
 // A state with ids exchanged, as a text: two are the same exactly when the states are. No such state is built.
-import type { Loose } from "../definition/model.ts";
-import { positionOf } from "../definition/positions.ts";
+import type { Untyped } from "../definition/model.ts";
+import { indexInDomain } from "../definition/positions.ts";
 import {
   isScalar,
   type NetworkSchema,
@@ -9,26 +9,28 @@ import {
 } from "../definition/schema.ts";
 import type { Variables } from "../definition/variables.ts";
 import type { PlainState } from "../semantics/plain.ts";
-import { knownByObject } from "./known-by-object.ts";
+import { memoizeByPermutation } from "./known-by-object.ts";
 import type { Permutation } from "./permutation.ts";
 
-export const exchangedText = (
+export const getPermutedKey = (
   variables: Variables,
   state: PlainState,
   permutation: Permutation,
 ): string => {
   let text = "";
   for (const { name, schema } of variables)
-    text += exchangedTextOf(schema, state[name], permutation);
+    text += getPermutedValueKey(schema, state[name], permutation);
   return text;
 };
 
 /** The same for many states: steps leave most parts of a state as they are, and of those the texts are known. */
-export const exchangedTexts = (
+export const createPermutedKeyCache = (
   variables: Variables,
 ): ((state: PlainState, permutation: Permutation) => string) => {
   const texts = variables.map(({ name, schema }) => {
-    const textOf = knownByObject((part, permutation) => exchangedTextOf(schema, part, permutation));
+    const textOf = memoizeByPermutation((part, permutation) =>
+      getPermutedValueKey(schema, part, permutation),
+    );
     return (state: PlainState, permutation: Permutation) => textOf(state[name], permutation);
   });
   return (state, permutation) => {
@@ -39,22 +41,28 @@ export const exchangedTexts = (
 };
 
 /** Each value ends by itself: with `,` a scalar, with `)` a list, with `}` a collection, and records have a known number of fields. */
-export const exchangedTextOf = (schema: Schema, value: Loose, permutation: Permutation): string => {
-  if (isScalar(schema)) return ofScalar(schema, value, permutation);
+export const getPermutedValueKey = (
+  schema: Schema,
+  value: Untyped,
+  permutation: Permutation,
+): string => {
+  if (isScalar(schema)) return encodeScalar(schema, value, permutation);
   switch (schema.kind) {
     case "tuple":
-      return schema.items.map((item, i) => exchangedTextOf(item, value[i], permutation)).join("");
+      return schema.items
+        .map((item, i) => getPermutedValueKey(item, value[i], permutation))
+        .join("");
     case "list":
-      return `(${Array.from(value, (element) => exchangedTextOf(schema.of, element, permutation)).join("")})`;
+      return `(${Array.from(value, (element) => getPermutedValueKey(schema.of, element, permutation)).join("")})`;
     case "record":
     case "ghost":
-      return ofFields(schema.fields, value, permutation);
+      return encodeFields(schema.fields, value, permutation);
     case "variants":
-      return `${Object.keys(schema.shapes).indexOf(value.type)},${ofFields(schema.shapes[value.type], value, permutation)}`;
+      return `${Object.keys(schema.shapes).indexOf(value.type)},${encodeFields(schema.shapes[value.type], value, permutation)}`;
     case "map": {
       const texts: string[] = [];
       schema.keys.values.forEach((key, i) => {
-        texts[imageOf(schema.keys, i, permutation)] = exchangedTextOf(
+        texts[permuteIndex(schema.keys, i, permutation)] = getPermutedValueKey(
           schema.values,
           value[key as string],
           permutation,
@@ -63,54 +71,61 @@ export const exchangedTextOf = (schema: Schema, value: Loose, permutation: Permu
       return texts.join("");
     }
     case "set":
-      return unordered(
-        Array.from(value, (member) => exchangedTextOf(schema.of, member, permutation)),
+      return encodeUnordered(
+        Array.from(value, (member) => getPermutedValueKey(schema.of, member, permutation)),
       );
     case "network":
-      return ofMessages(schema, value, permutation);
+      return encodeMessages(schema, value, permutation);
   }
 };
 
-const imageOf = (schema: ScalarSchema, position: number, permutation: Permutation): number =>
+const permuteIndex = (schema: ScalarSchema, position: number, permutation: Permutation): number =>
   permutation.get(schema)?.[position] ?? position;
 
 /** What is in no order stands in that of its texts. */
-const unordered = (texts: string[]): string => `{${texts.sort().join("")}}`;
+const encodeUnordered = (texts: string[]): string => `{${texts.sort().join("")}}`;
 
-const ofScalar = (schema: ScalarSchema, value: Loose, permutation: Permutation): string => {
-  if (schema.of === undefined) return `${imageOf(schema, positionOf(schema, value), permutation)},`;
+const encodeScalar = (schema: ScalarSchema, value: Untyped, permutation: Permutation): string => {
+  if (schema.of === undefined)
+    return `${permuteIndex(schema, indexInDomain(schema, value), permutation)},`;
   if (value === null) return "-,";
   const of = schema.of;
-  if (schema.kind === "optional") return exchangedTextOf(of, value, permutation);
-  return unordered(Array.from(value, (member) => exchangedTextOf(of, member, permutation)));
+  if (schema.kind === "optional") return getPermutedValueKey(of, value, permutation);
+  return encodeUnordered(
+    Array.from(value, (member) => getPermutedValueKey(of, member, permutation)),
+  );
 };
 
-const ofFields = (
+const encodeFields = (
   fields: Readonly<Record<string, Schema>>,
-  value: Loose,
+  value: Untyped,
   permutation: Permutation,
 ): string => {
   let text = "";
   for (const name of Object.keys(fields))
-    text += exchangedTextOf(fields[name], value[name], permutation);
+    text += getPermutedValueKey(fields[name], value[name], permutation);
   return text;
 };
 
-const ofMessages = (schema: NetworkSchema, messages: Loose, permutation: Permutation): string => {
+const encodeMessages = (
+  schema: NetworkSchema,
+  messages: Untyped,
+  permutation: Permutation,
+): string => {
   const tags = Object.keys(schema.shapes);
-  const textOf = (message: Loose) =>
-    `${tags.indexOf(message.type)},${ofFields(schema.shapes[message.type], message, permutation)}`;
+  const textOf = (message: Untyped) =>
+    `${tags.indexOf(message.type)},${encodeFields(schema.shapes[message.type], message, permutation)}`;
   if (schema.discipline !== "ordered") {
     const copies = (message: unknown) =>
       schema.discipline === "unordered" ? `${messages.copies(message)}*` : "";
-    return unordered(Array.from(messages, (message) => copies(message) + textOf(message)));
+    return encodeUnordered(Array.from(messages, (message) => copies(message) + textOf(message)));
   }
   const queues = new Map<string, string>();
   for (const message of messages) {
     const ends =
-      ofScalar(schema.between!, message.from, permutation) +
-      ofScalar(schema.between!, message.to, permutation);
+      encodeScalar(schema.between!, message.from, permutation) +
+      encodeScalar(schema.between!, message.to, permutation);
     queues.set(ends, (queues.get(ends) ?? "") + textOf(message));
   }
-  return unordered(Array.from(queues, ([ends, texts]) => `${ends}(${texts})`));
+  return encodeUnordered(Array.from(queues, ([ends, texts]) => `${ends}(${texts})`));
 };

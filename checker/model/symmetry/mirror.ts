@@ -1,28 +1,28 @@
-import { mirrored } from "../definition/mirrored.ts";
+import { matchSymmetricDomains } from "../definition/mirrored.ts";
 import type { Model, Refinement } from "../definition/model.ts";
 import type { ScalarSchema } from "../definition/schema.ts";
 import type { PlainState } from "../semantics/plain.ts";
 import type { Permutation } from "./permutation.ts";
 
 /** A spec that is refined, seen through the mapping: it must be symmetric, too, in the ids that it shares. */
-export interface Mirror {
+export interface RefinementSymmetry {
   readonly name: string;
   /** Throws a SpecError when its initial states are not symmetric. */
-  initial(): void;
+  checkInitialStates(): void;
   /** Throws a SpecError when, where this state stands for one whose turn it is, ids cannot be exchanged there. */
-  state(state: PlainState): void;
+  checkState(state: PlainState): void;
   /** Whether the mapping leads from a state with ids exchanged to the other spec's state with these exchanged. */
-  isSame(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean;
+  isMappingSymmetric(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean;
 }
 
 /** What of a refined spec is exchanged with the ids of the spec that refines it. */
-export class Shared {
+export class SharedDomains {
   readonly #domains: ReadonlyMap<ScalarSchema, ScalarSchema>;
   readonly #permutations = new Map<Permutation, Permutation>();
 
   /** Throws a SpecError when the refined spec holds such ids and does not call them symmetric. */
   constructor({ symmetric, target }: Model, refinement: Refinement) {
-    this.#domains = mirrored(refinement, symmetric, target);
+    this.#domains = matchSymmetricDomains(refinement, symmetric, target);
   }
 
   /** Of the refined spec. */
@@ -31,7 +31,7 @@ export class Shared {
   }
 
   /** The permutation of the refined spec's ids. */
-  there(permutation: Permutation): Permutation {
+  toAbstract(permutation: Permutation): Permutation {
     const known = this.#permutations.get(permutation);
     if (known) return known;
     const there = new Map(

@@ -1,26 +1,28 @@
-import { type Leaf, leavesOf } from "../definition/leaves.ts";
+import { listLeaves, type StateLeaf } from "../definition/leaves.ts";
 import type { Model } from "../definition/model.ts";
-import { refinementsOf } from "../definition/predicates.ts";
-import { keyOfValue } from "../semantics/key-of.ts";
+import { listRefinements } from "../definition/predicates.ts";
+import { getValueKey } from "../semantics/key-of.ts";
 import type { PlainState } from "../semantics/plain.ts";
 import { RefinementCheck } from "../semantics/refinement-check.ts";
-import { nameOf } from "../semantics/show.ts";
-import { exchangesOf } from "./exchange.ts";
-import { permuted } from "./permuted-state.ts";
+import { formatScalar } from "../semantics/show.ts";
+import { listSwaps } from "./exchange.ts";
+import { permuteState } from "./permuted-state.ts";
 
 /** The refinements that map all states to one, given those that map all representatives to one and any one of these. */
-export const mappingsNeverChanged = (
+export const findConstantMappings = (
   model: Model,
   amongRepresentatives: readonly string[],
   one: PlainState,
 ): readonly string[] => {
-  const images = exchangesOf(model.symmetric).map(({ permutation }) =>
-    permuted(model.variables, one, permutation),
+  const images = listSwaps(model.symmetric).map(({ permutation }) =>
+    permuteState(model.variables, one, permutation),
   );
-  return refinementsOf(model)
+  return listRefinements(model)
     .filter(({ name }) => amongRepresentatives.includes(name))
     .map((refinement) => new RefinementCheck(model, refinement))
-    .filter((check) => images.every((image) => check.keyOfImage(image) === check.keyOfImage(one)))
+    .filter((check) =>
+      images.every((image) => check.getAbstractKey(image) === check.getAbstractKey(one)),
+    )
     .map(({ name }) => name);
 };
 
@@ -28,22 +30,23 @@ export const mappingsNeverChanged = (
  * The parts of the state that have one value in all states, by their paths, given those that have one in all representatives and
  * any one of these: ids that lead to such a part are exchanged, and so are those in it, in some other state of the orbit.
  */
-export const neverChanged = (
+export const findConstantLeaves = (
   { variables, symmetric }: Model,
   amongRepresentatives: readonly string[],
   one: PlainState,
 ): readonly string[] => {
-  const images = exchangesOf(symmetric).map(({ permutation }) =>
-    permuted(variables, one, permutation),
+  const images = listSwaps(symmetric).map(({ permutation }) =>
+    permuteState(variables, one, permutation),
   );
-  const valueIn = ({ schema, read }: Leaf, state: PlainState) => keyOfValue(schema, read(state));
-  const changes = (leaf: Leaf): boolean =>
+  const valueIn = ({ schema, read }: StateLeaf, state: PlainState) =>
+    getValueKey(schema, read(state));
+  const changes = (leaf: StateLeaf): boolean =>
     !amongRepresentatives.includes(leaf.path) ||
     images.some((image) => valueIn(leaf, image) !== valueIn(leaf, one));
   /** What exchanging ids that lead there leads to. */
-  const orbitOf = ({ group, keys }: Leaf): string =>
-    `${group} ${keys.map(([domain, key]) => (symmetric.includes(domain) ? "" : nameOf(domain, key))).join()}`;
-  const leaves = leavesOf(variables);
+  const orbitOf = ({ group, keys }: StateLeaf): string =>
+    `${group} ${keys.map(([domain, key]) => (symmetric.includes(domain) ? "" : formatScalar(domain, key))).join()}`;
+  const leaves = listLeaves(variables);
   const changed = new Set(leaves.filter(changes).map(orbitOf));
   return leaves.filter((leaf) => !changed.has(orbitOf(leaf))).map(({ path }) => path);
 };

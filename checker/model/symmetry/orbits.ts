@@ -1,38 +1,38 @@
 import type { Model } from "../definition/model.ts";
 import type { PlainState } from "../semantics/plain.ts";
-import { exchangedText } from "./exchanged-text.ts";
-import { permutationsOf } from "./permutation.ts";
-import { PlainMirror } from "./plain-mirror.ts";
+import { getPermutedKey } from "./exchanged-text.ts";
+import { listPermutations } from "./permutation.ts";
+import { PlainRefinementSymmetry } from "./plain-mirror.ts";
 import { SymmetryCheck } from "./symmetry-check.ts";
 
 /** States up to symmetry by definition: of all that ids can be exchanged to, the least. Slow and obvious. */
 export class Orbits {
   readonly #model: Model;
-  readonly #permutations: ReturnType<typeof permutationsOf>;
+  readonly #permutations: ReturnType<typeof listPermutations>;
   readonly #check: SymmetryCheck;
 
   constructor(model: Model) {
     this.#model = model;
-    this.#permutations = permutationsOf(model.symmetric);
-    this.#check = new SymmetryCheck(model, PlainMirror.all(model));
-    this.#check.initial();
+    this.#permutations = listPermutations(model.symmetric);
+    this.#check = new SymmetryCheck(model, PlainRefinementSymmetry.createAll(model));
+    this.#check.checkInitialStates();
   }
 
   key(state: PlainState): string {
     const { variables } = this.#model;
     const keys = this.#permutations.map((permutation) =>
-      exchangedText(variables, state, permutation),
+      getPermutedKey(variables, state, permutation),
     );
     return keys.reduce((least, key) => (key < least ? key : least));
   }
 
   /** Throws a SpecError unless the spec treats all ids alike in every state of the orbit. */
   check(state: PlainState): void {
-    this.#check.orbit(state);
+    this.#check.checkOrbit(state);
   }
 
   /** The same of properties of states and bounds alone, for a state that is not expanded. */
   checkProperties(state: PlainState): void {
-    this.#check.properties(state);
+    this.#check.checkOrbitProperties(state);
   }
 }

@@ -1,89 +1,94 @@
 // Exchanging ids of symmetric domains for one another, in a plain state.
-import { mentions } from "../definition/mentions.ts";
-import { messageSchema } from "../definition/message-schema.ts";
-import type { Loose } from "../definition/model.ts";
+import { usesDomain } from "../definition/mentions.ts";
+import { getMessageSchema } from "../definition/message-schema.ts";
+import type { Untyped } from "../definition/model.ts";
 import type { MapSchema, NetworkSchema, Schema } from "../definition/schema.ts";
 import type { Variables } from "../definition/variables.ts";
-import { plainBag, plainChannels, plainSent, plainSet } from "../semantics/collections.ts";
+import {
+  createPlainBag,
+  createPlainChannels,
+  createPlainSent,
+  createPlainSet,
+} from "../semantics/collections.ts";
 import type { PlainState } from "../semantics/plain.ts";
-import { plainMap } from "../semantics/plain-map.ts";
-import { plainRecord } from "../semantics/plain-record.ts";
-import { canonical } from "../semantics/values.ts";
+import { createPlainMap } from "../semantics/plain-map.ts";
+import { createPlainRecord } from "../semantics/plain-record.ts";
+import { canonicalize } from "../semantics/values.ts";
 import type { Permutation } from "./permutation.ts";
-import { permutedValue } from "./permuted-value.ts";
+import { permuteValue } from "./permuted-value.ts";
 
 /** The state with its ids exchanged, and canonical again. Parts that can hold none of them are the same objects. */
-export const permuted = (
+export const permuteState = (
   variables: Variables,
   state: PlainState,
   permutation: Permutation,
 ): PlainState =>
-  plainRecord(
+  createPlainRecord(
     Object.fromEntries(
-      variables.map(({ name, schema }) => [name, permutedPart(schema, state[name], permutation)]),
+      variables.map(({ name, schema }) => [name, permutePart(schema, state[name], permutation)]),
     ),
   );
 
-const permutedPart = (schema: Schema, part: Loose, permutation: Permutation): unknown => {
-  if (![...permutation.keys()].some((domain) => mentions(schema, domain))) return part;
+const permutePart = (schema: Schema, part: Untyped, permutation: Permutation): unknown => {
+  if (![...permutation.keys()].some((domain) => usesDomain(schema, domain))) return part;
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return plainRecord(
+      return createPlainRecord(
         Object.fromEntries(
           Object.entries(schema.fields).map(([name, field]) => [
             name,
-            permutedPart(field, part[name], permutation),
+            permutePart(field, part[name], permutation),
           ]),
         ),
       );
     case "map":
-      return permutedMap(schema, part, permutation);
+      return permuteMap(schema, part, permutation);
     case "set":
-      return plainSet(
+      return createPlainSet(
         schema,
-        Array.from(part, (member) => permutedValue(schema.of, member, permutation)),
+        Array.from(part, (member) => permuteValue(schema.of, member, permutation)),
       );
     case "network":
-      return permutedNetwork(schema, part, permutation);
+      return permuteNetwork(schema, part, permutation);
     case "list":
       // A list that is a variable has an array of its own, not an interned one.
       return Object.freeze([
-        ...(canonical(schema, permutedValue(schema, part, permutation)) as unknown[]),
+        ...(canonicalize(schema, permuteValue(schema, part, permutation)) as unknown[]),
       ]);
     default:
-      return canonical(schema, permutedValue(schema, part, permutation));
+      return canonicalize(schema, permuteValue(schema, part, permutation));
   }
 };
 
-const permutedMap = (
+const permuteMap = (
   { keys, values }: MapSchema,
-  part: Loose,
+  part: Untyped,
   permutation: Permutation,
 ): unknown => {
   const images = permutation.get(keys);
   const parts: unknown[] = [];
   keys.values.forEach((key, i) => {
-    parts[images?.[i] ?? i] = permutedPart(values, part[key as PropertyKey], permutation);
+    parts[images?.[i] ?? i] = permutePart(values, part[key as PropertyKey], permutation);
   });
-  return plainMap(keys, parts);
+  return createPlainMap(keys, parts);
 };
 
-const permutedNetwork = (
+const permuteNetwork = (
   schema: NetworkSchema,
-  network: Loose,
+  network: Untyped,
   permutation: Permutation,
 ): unknown => {
-  const of = messageSchema(schema);
-  const image = (message: unknown) => permutedValue(of, message, permutation);
+  const of = getMessageSchema(schema);
+  const image = (message: unknown) => permuteValue(of, message, permutation);
   const { name } = network.holding;
   switch (schema.discipline) {
     case "sent":
-      return plainSent(schema, Array.from(network, image), name);
+      return createPlainSent(schema, Array.from(network, image), name);
     case "ordered":
-      return plainChannels(schema, Array.from(network, image), name);
+      return createPlainChannels(schema, Array.from(network, image), name);
     case "unordered":
-      return plainBag(
+      return createPlainBag(
         schema,
         Array.from(
           network.entries(),

@@ -1,28 +1,32 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model } from "../definition/model.ts";
-import { statePredicates, stepPredicates } from "../definition/predicates.ts";
-import { build } from "../semantics/build.ts";
+import { listStatePredicates, listStepPredicates } from "../definition/predicates.ts";
+import { buildState } from "../semantics/build.ts";
 import type { PlainState } from "../semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../semantics/step.ts";
-import { sourceSchema } from "../semantics/step-text.ts";
-import { ADVICE, saysElse, stepAsymmetric } from "./asymmetric.ts";
-import { type Exchange, exchangesOf, neighboursOf } from "./exchange.ts";
-import { exchangedTextOf, exchangedTexts } from "./exchanged-text.ts";
-import { knownByObject } from "./known-by-object.ts";
-import type { Mirror } from "./mirror.ts";
-import { NOBODY, type Permutation } from "./permutation.ts";
-import { permuted } from "./permuted-state.ts";
-import { StateTurns } from "./state-turns.ts";
+import { applyAction, argumentsOf, enabled } from "../semantics/step.ts";
+import { getParameterSchema } from "../semantics/step-text.ts";
+import {
+  ASYMMETRY_ADVICE,
+  createAsymmetricResultError,
+  createAsymmetricStepError,
+} from "./asymmetric.ts";
+import { type IdSwap, listAdjacentSwaps, listSwaps } from "./exchange.ts";
+import { createPermutedKeyCache, getPermutedValueKey } from "./exchanged-text.ts";
+import { memoizeByPermutation } from "./known-by-object.ts";
+import type { RefinementSymmetry } from "./mirror.ts";
+import { IDENTITY_PERMUTATION, type Permutation } from "./permutation.ts";
+import { permuteState } from "./permuted-state.ts";
+import { SwapSchedule } from "./state-turns.ts";
 
 /** A step from a state. */
-export interface Taken {
+export interface EnabledStep {
   readonly action: number;
   readonly args: Arguments;
   readonly after: PlainState;
 }
 
 /** What is the same of two states, the first of them with ids exchanged, exactly when they are the same. */
-export type KeyOf = (state: PlainState, permutation: Permutation) => string;
+export type PermutedKeyFunction = (state: PlainState, permutation: Permutation) => string;
 
 /**
  * Whether a spec is symmetric: what can be done in a state can be done with two ids exchanged in the state with
@@ -31,70 +35,70 @@ export type KeyOf = (state: PlainState, permutation: Permutation) => string;
  */
 export class SymmetryCheck {
   readonly #model: Model;
-  readonly #exchanges: readonly Exchange[];
-  readonly #neighbours: readonly Exchange[];
-  readonly #mirrors: readonly Mirror[];
-  readonly #ofStates: ReturnType<typeof statePredicates>;
-  readonly #ofSteps: ReturnType<typeof stepPredicates>;
-  readonly #states: StateTurns;
+  readonly #exchanges: readonly IdSwap[];
+  readonly #neighbours: readonly IdSwap[];
+  readonly #mirrors: readonly RefinementSymmetry[];
+  readonly #ofStates: ReturnType<typeof listStatePredicates>;
+  readonly #ofSteps: ReturnType<typeof listStepPredicates>;
+  readonly #states: SwapSchedule;
   readonly #imageOf: (state: PlainState, permutation: Permutation) => PlainState;
-  readonly #keyOf: KeyOf;
+  readonly #keyOf: PermutedKeyFunction;
   /** What was asked of the spec to hold against each other: all steps from so many states, or one; and so many choices of arguments. */
   readonly compared = { states: 0, steps: 0, choices: 0 };
 
   /** Given what tells states with ids exchanged apart: their texts, unless there is something quicker. */
   constructor(
     model: Model,
-    mirrors: readonly Mirror[],
-    keyOf: KeyOf = exchangedTexts(model.variables),
+    mirrors: readonly RefinementSymmetry[],
+    keyOf: PermutedKeyFunction = createPermutedKeyCache(model.variables),
   ) {
     this.#model = model;
     this.#mirrors = mirrors;
-    this.#imageOf = knownByObject((state, permutation) =>
-      permuted(model.variables, state, permutation),
+    this.#imageOf = memoizeByPermutation((state, permutation) =>
+      permuteState(model.variables, state, permutation),
     );
     this.#keyOf = keyOf;
-    this.#exchanges = exchangesOf(model.symmetric);
-    this.#neighbours = neighboursOf(model.symmetric);
-    this.#states = new StateTurns(this.#exchanges);
-    this.#ofStates = statePredicates(model);
-    this.#ofSteps = stepPredicates(model);
+    this.#exchanges = listSwaps(model.symmetric);
+    this.#neighbours = listAdjacentSwaps(model.symmetric);
+    this.#states = new SwapSchedule(this.#exchanges);
+    this.#ofStates = listStatePredicates(model);
+    this.#ofSteps = listStepPredicates(model);
   }
 
   /** The initial states as a set are symmetric. */
-  initial(): void {
+  checkInitialStates(): void {
     const { variables, initials, spec } = this.#model;
-    const states = initials.map((initial) => build(variables, initial, `${spec.name}: init`));
-    const texts = new Set(states.map((state) => this.#keyOf(state, NOBODY)));
-    for (const mirror of this.#mirrors) mirror.initial();
-    for (const { permutation, said } of this.#exchanges) {
+    const states = initials.map((initial) => buildState(variables, initial, `${spec.name}: init`));
+    const texts = new Set(states.map((state) => this.#keyOf(state, IDENTITY_PERMUTATION)));
+    for (const mirror of this.#mirrors) mirror.checkInitialStates();
+    for (const { permutation, description: said } of this.#exchanges) {
       if (states.every((state) => texts.has(this.#keyOf(state, permutation)))) continue;
       throw new SpecError(
-        `${spec.name}: init is not symmetric: it changes when ${said} are exchanged. ${ADVICE}`,
+        `${spec.name}: init is not symmetric: it changes when ${said} are exchanged. ${ASYMMETRY_ADVICE}`,
       );
     }
   }
 
   /** Exchanges ids in a state whose turn it is; the steps from it may be known. */
-  state(state: PlainState, steps?: readonly Taken[]): void {
+  sampleState(state: PlainState, steps?: readonly EnabledStep[]): void {
     const exchanges = this.#states.next();
     if (exchanges.length === 0) return;
     const here = steps ?? this.#taken(state);
-    for (const mirror of this.#mirrors) mirror.state(state);
+    for (const mirror of this.#mirrors) mirror.checkState(state);
     for (const exchange of exchanges) this.#exchange(state, here, exchange);
   }
 
   /** Exchanges ids in every state that this one becomes by that. */
-  orbit(state: PlainState): void {
-    const steps = new Map<string, readonly Taken[]>();
-    const from = (one: PlainState): readonly Taken[] => {
-      const key = this.#keyOf(one, NOBODY);
+  checkOrbit(state: PlainState): void {
+    const steps = new Map<string, readonly EnabledStep[]>();
+    const from = (one: PlainState): readonly EnabledStep[] => {
+      const key = this.#keyOf(one, IDENTITY_PERMUTATION);
       const known = steps.get(key) ?? this.#taken(one);
       steps.set(key, known);
       return known;
     };
     for (const one of this.#orbitOf(state)) {
-      for (const mirror of this.#mirrors) mirror.state(one);
+      for (const mirror of this.#mirrors) mirror.checkState(one);
       for (const exchange of this.#neighbours)
         this.#exchange(one, from(one), exchange, () =>
           from(this.#imageOf(one, exchange.permutation)),
@@ -103,9 +107,9 @@ export class SymmetryCheck {
   }
 
   /** The same of properties of states and bounds alone. */
-  properties(state: PlainState): void {
+  checkOrbitProperties(state: PlainState): void {
     for (const one of this.#orbitOf(state))
-      for (const { permutation, said } of this.#neighbours)
+      for (const { permutation, description: said } of this.#neighbours)
         this.#properties(one, this.#imageOf(one, permutation), said);
   }
 
@@ -113,7 +117,7 @@ export class SymmetryCheck {
     const met = new Set<string>();
     const next = [state];
     for (let one = next.pop(); one !== undefined; one = next.pop()) {
-      const key = this.#keyOf(one, NOBODY);
+      const key = this.#keyOf(one, IDENTITY_PERMUTATION);
       if (met.has(key)) continue;
       met.add(key);
       yield one;
@@ -122,30 +126,30 @@ export class SymmetryCheck {
   }
 
   /** Exchanges these ids in a state. */
-  exchange(state: PlainState, exchange: Exchange): void {
+  checkSwap(state: PlainState, exchange: IdSwap): void {
     this.#exchange(state, this.#taken(state), exchange);
   }
 
   #exchange(
     state: PlainState,
-    here: readonly Taken[],
-    { permutation, said }: Exchange,
-    thereFrom?: () => readonly Taken[],
+    here: readonly EnabledStep[],
+    { permutation, description: said }: IdSwap,
+    thereFrom?: () => readonly EnabledStep[],
   ): void {
     const { actions, spec } = this.#model;
     const isFixed = this.#isFixed(state, permutation);
     const image = isFixed ? state : this.#imageOf(state, permutation);
     if (!isFixed) this.#properties(state, image, said);
     for (const mirror of this.#mirrors) {
-      if (!mirror.isSame(state, image, permutation))
-        throw saysElse(`${spec.name}: the mapping of ${mirror.name}`, said);
+      if (!mirror.isMappingSymmetric(state, image, permutation))
+        throw createAsymmetricResultError(`${spec.name}: the mapping of ${mirror.name}`, said);
     }
     const there = isFixed ? here : (thereFrom?.() ?? this.#taken(image));
-    const twins = new Map(there.map((taken) => [this.#text(taken, NOBODY), taken]));
+    const twins = new Map(there.map((taken) => [this.#text(taken, IDENTITY_PERMUTATION), taken]));
     for (const taken of here) {
       const twin = twins.get(this.#text(taken, permutation));
       if (twin === undefined)
-        throw stepAsymmetric(this.#model, actions[taken.action], taken.args, said);
+        throw createAsymmetricStepError(this.#model, actions[taken.action], taken.args, said);
       this.#stepProperties(state, taken, image, twin, said);
     }
     for (const { name, index } of actions) {
@@ -154,17 +158,17 @@ export class SymmetryCheck {
       );
       if (times !== without)
         throw new SpecError(
-          `${spec.name}.${name} is not symmetric: with ${said} exchanged it can be taken ${times} times, and ${without} times without. ${ADVICE}`,
+          `${spec.name}.${name} is not symmetric: with ${said} exchanged it can be taken ${times} times, and ${without} times without. ${ASYMMETRY_ADVICE}`,
         );
     }
   }
 
   /** Whether the state stays the same: nothing need then be asked of it again. */
   #isFixed(state: PlainState, permutation: Permutation): boolean {
-    return this.#keyOf(state, permutation) === this.#keyOf(state, NOBODY);
+    return this.#keyOf(state, permutation) === this.#keyOf(state, IDENTITY_PERMUTATION);
   }
 
-  #taken(state: PlainState): Taken[] {
+  #taken(state: PlainState): EnabledStep[] {
     const model = this.#model;
     this.compared.states++;
     return model.actions.flatMap((action) => {
@@ -175,15 +179,15 @@ export class SymmetryCheck {
       return possible.map((args) => ({
         action: action.index,
         args,
-        after: applied(model, action, state, args),
+        after: applyAction(model, action, state, args),
       }));
     });
   }
 
   /** The step with ids exchanged, in its arguments and in the state that it leads to, as a text. */
-  #text({ action, args, after }: Taken, permutation: Permutation): string {
+  #text({ action, args, after }: EnabledStep, permutation: Permutation): string {
     const given = this.#model.actions[action].parameters.map(({ name, source }) =>
-      exchangedTextOf(sourceSchema(source), args[name], permutation),
+      getPermutedValueKey(getParameterSchema(source), args[name], permutation),
     );
     return `${action}|${given.join("|")}|${this.#keyOf(after, permutation)}`;
   }
@@ -191,15 +195,15 @@ export class SymmetryCheck {
   #properties(state: PlainState, image: PlainState, said: string): void {
     for (const { name, holds } of this.#ofStates) {
       if (Boolean(holds(state)) !== Boolean(holds(image)))
-        throw saysElse(`${this.#model.spec.name}: ${name}`, said);
+        throw createAsymmetricResultError(`${this.#model.spec.name}: ${name}`, said);
     }
   }
 
   #stepProperties(
     before: PlainState,
-    taken: Taken,
+    taken: EnabledStep,
     image: PlainState,
-    twin: Taken,
+    twin: EnabledStep,
     said: string,
   ): void {
     const { spec, actions } = this.#model;
@@ -207,7 +211,7 @@ export class SymmetryCheck {
     for (const property of this.#ofSteps) {
       const one = Boolean(property.holds(before, taken.after, { name, args: taken.args }));
       const other = Boolean(property.holds(image, twin.after, { name, args: twin.args }));
-      if (one !== other) throw saysElse(`${spec.name}: ${property.name}`, said);
+      if (one !== other) throw createAsymmetricResultError(`${spec.name}: ${property.name}`, said);
     }
   }
 }

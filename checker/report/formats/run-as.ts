@@ -1,5 +1,5 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { modelOf } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/model-of.ts";
 import type { Trace } from "../../result.ts";
 import { sequenceDiagram } from "../sequence-diagram.ts";
 import { dotOf } from "./dot.ts";
@@ -14,7 +14,7 @@ export type RunFormat = "json" | "mermaid" | "dot" | "itf" | "shiviz" | "tla";
 /** A run as a document for another tool. */
 export const runAs = (format: RunFormat, trace: Trace, instance: Instance<AnySpec>): string => {
   const model = () =>
-    modelOf(instance, trace.property === undefined ? undefined : [trace.property], false);
+    buildModel(instance, trace.property === undefined ? undefined : [trace.property], false);
   switch (format) {
     case "json":
       return `${JSON.stringify(told(trace, model()), null, 1)}\n`;

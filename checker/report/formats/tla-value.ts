@@ -1,6 +1,6 @@
 // Values of a state as TLA+ has them, which is what its tools read: sets, sequences, functions and records.
 import type { ScalarSchema, Schema } from "../../model/definition/schema.ts";
-import { nameOf } from "../../model/semantics/show.ts";
+import { formatScalar } from "../../model/semantics/show.ts";
 import type { Json } from "../../result.ts";
 import { fieldSchema, isList, isObject } from "../value-text.ts";
 
@@ -55,7 +55,7 @@ const itemOf = (schema: Schema | undefined, at: number): Schema | undefined => {
 /** JSON has the keys of a map as texts, whatever they are; ids go by their names. */
 const keyOf = (text: string, keys: ScalarSchema): TlaValue => {
   const key =
-    keys.kind === "ids" ? undefined : keys.values.find((one) => nameOf(keys, one) === text);
+    keys.kind === "ids" ? undefined : keys.values.find((one) => formatScalar(keys, one) === text);
   return {
     kind: "scalar",
     value: typeof key === "number" || typeof key === "boolean" ? key : text,

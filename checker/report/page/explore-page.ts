@@ -1,5 +1,5 @@
 // The page of a walk: the run so far, and below it what can be done next.
-import { build } from "../../model/semantics/build.ts";
+import { buildState } from "../../model/semantics/build.ts";
 import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
 import { turns } from "../../trace/route.ts";
@@ -85,6 +85,9 @@ const startsOf = ({ model }: Walker, now: Json) =>
     : model.initials.slice(0, MOST_STARTS).map((initial) => ({
         patch: changesOf(
           now,
-          stateToJson(model.variables, build(model.variables, initial, `${model.spec.name}: init`)),
+          stateToJson(
+            model.variables,
+            buildState(model.variables, initial, `${model.spec.name}: init`),
+          ),
         ),
       }));

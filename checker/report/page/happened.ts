@@ -2,7 +2,7 @@
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import type { NetworkSchema } from "../../model/definition/schema.ts";
 import { argumentsFromJson, stateFromJson, stateToJson } from "../../model/semantics/state-json.ts";
-import { applied, enabled } from "../../model/semantics/step.ts";
+import { applyAction, enabled } from "../../model/semantics/step.ts";
 import type { Json, Trace, TraceStep } from "../../result.ts";
 import { isSameJson, type Process, valueAt, without } from "./shape.ts";
 
@@ -178,7 +178,7 @@ export class Story {
       const state = stateFromJson(variables, { ...before, [network]: messages });
       const args = argumentsFromJson(action, step.args);
       if (!enabled(this.#model, action, state, args)) return false;
-      const after = stateToJson(variables, applied(this.#model, action, state, args));
+      const after = stateToJson(variables, applyAction(this.#model, action, state, args));
       const sent = without(after[network] as readonly Json[], messages);
       const rest = (all: State) => ({ ...all, [network]: null });
       return (

@@ -2,7 +2,7 @@
 // state.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { modelOf } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/model-of.ts";
 import type { Result } from "../../result.ts";
 import { sourceFinder } from "../source-location.ts";
 import { strengthRows } from "../strength-rows.ts";
@@ -23,7 +23,7 @@ const MOST_GRAPHS = 10;
 export const resultsPage = (found: readonly Found[], cwd: string): string => {
   let graphs = 0;
   const results = found.map(({ result, instance }) => {
-    const model = modelOf(instance, undefined, false);
+    const model = buildModel(instance, undefined, false);
     const isSmall =
       result.states <= MOST_STATES && result.verdict !== "error" && graphs < MOST_GRAPHS;
     const graph = isSmall ? stateGraph(model, MOST_STATES) : undefined;

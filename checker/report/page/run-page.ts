@@ -1,7 +1,7 @@
 // A run as a page: the verdict, the steps as a space-time diagram, and what each did.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { modelOf } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/model-of.ts";
 import type { Json, Trace } from "../../result.ts";
 import { documentOf } from "./document.ts";
 import { Story } from "./happened.ts";
@@ -16,7 +16,7 @@ export const runPage = (
   sources: Sources,
   again: string,
 ): string => {
-  const model = modelOf(
+  const model = buildModel(
     instance,
     trace.property === undefined ? undefined : [trace.property],
     false,

@@ -1,9 +1,9 @@
 // All states of a small instance with the steps between them, and what every guard said on the way.
 
 import type { Model } from "../../model/definition/model.ts";
-import { build } from "../../model/semantics/build.ts";
-import { Judge } from "../../model/semantics/judge.ts";
-import { keyOf } from "../../model/semantics/key-of.ts";
+import { buildState } from "../../model/semantics/build.ts";
+import { PropertyEvaluator } from "../../model/semantics/judge.ts";
+import { getStateKey } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
@@ -28,11 +28,11 @@ export interface StateGraph {
 
 /** Undefined where there are more states than these. */
 export const stateGraph = (model: Model, most: number): StateGraph | undefined => {
-  const judge = new Judge(model);
+  const judge = new PropertyEvaluator(model);
   const known = new Map<string, number>();
   const found: { readonly state: PlainState; readonly before?: number }[] = [];
   const numberOf = (state: PlainState, before?: number): number => {
-    const key = keyOf(model.variables, state);
+    const key = getStateKey(model.variables, state);
     const at = known.get(key) ?? found.length;
     if (at === found.length) {
       known.set(key, at);
@@ -41,7 +41,7 @@ export const stateGraph = (model: Model, most: number): StateGraph | undefined =
     return at;
   };
   for (const initial of model.initials)
-    numberOf(build(model.variables, initial, `${model.spec.name}: init`));
+    numberOf(buildState(model.variables, initial, `${model.spec.name}: init`));
   const refused = new Map<string, number>();
   const witnessed = new Set<string>();
   const states: GraphState[] = [];
@@ -54,7 +54,7 @@ export const stateGraph = (model: Model, most: number): StateGraph | undefined =
       const name = condition === undefined ? action.name : `${action.name}.${condition}`;
       refused.set(name, (refused.get(name) ?? 0) + 1);
     }
-    const witnesses = judge.witnessed(state, witnessed);
+    const witnesses = judge.findWitnesses(state, witnessed);
     for (const name of witnesses) witnessed.add(name);
     const steps = choices.possible.map((choice) => {
       const { action, args } = named(choice);

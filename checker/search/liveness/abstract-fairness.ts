@@ -1,11 +1,11 @@
 // The fairness of a refined spec, as a set of promises about the runs of the spec that refines it. As in TLA+, an abstract action is
 // enabled where the abstract spec could take it, and is taken by any step that changes the abstract state in the same way.
 import type { Arguments, Model, ModelAction, Refinement } from "../../model/definition/model.ts";
-import { keyOf } from "../../model/semantics/key-of.ts";
+import { getStateKey } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { argumentsToJson } from "../../model/semantics/state-json.ts";
-import { applied, argumentsOf, enabled } from "../../model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../../model/semantics/step.ts";
 import type { AbstractFair } from "../../result.ts";
 import { StepLabels } from "./labels.ts";
 import type { LivenessTable } from "./question.ts";
@@ -33,12 +33,12 @@ export class AbstractFairness {
 
   constructor(model: Model, refinement: Refinement) {
     this.#check = new RefinementCheck(model, refinement);
-    this.#labels = new StepLabels(this.#check.other);
+    this.#labels = new StepLabels(this.#check.abstractModel);
   }
 
   /** Adds a concrete state. States are numbered in the order in which they are added. */
   add(state: PlainState): void {
-    const abstract = this.#check.image(state);
+    const abstract = this.#check.mapState(state);
     const image = this.#intern(abstract);
     if (image.enabled === undefined) this.#expand(image, abstract);
     this.#images.push(image);
@@ -63,7 +63,7 @@ export class AbstractFairness {
   }
 
   #intern(state: PlainState): AbstractState {
-    const key = keyOf(this.#check.other.variables, state);
+    const key = getStateKey(this.#check.abstractModel.variables, state);
     let image = this.#imagesByKey.get(key);
     if (image === undefined) {
       image = { steps: new Map() };
@@ -74,7 +74,7 @@ export class AbstractFairness {
   }
 
   #expand(image: AbstractState, state: PlainState): void {
-    const { other } = this.#check;
+    const { abstractModel: other } = this.#check;
     image.enabled = new Set();
     for (const action of other.actions) {
       if (
@@ -83,7 +83,7 @@ export class AbstractFairness {
         continue;
       for (const args of argumentsOf(other, action, state)) {
         if (!enabled(other, action, state, args)) continue;
-        const successor = this.#intern(applied(other, action, state, args));
+        const successor = this.#intern(applyAction(other, action, state, args));
         // A step that changes nothing does not count for fairness.
         if (successor === image) continue;
         const constraints = image.steps.get(successor) ?? new Set();
@@ -100,7 +100,7 @@ export class AbstractFairness {
   }
 
   #describe(constraint: number, action: ModelAction, args: Arguments): AbstractFair {
-    const { other } = this.#check;
+    const { abstractModel: other } = this.#check;
     const { kind, actions } = this.#labels.declarationOf(constraint);
     const { by } = actions.find((fair) => fair.action === action.index)!;
     const json = argumentsToJson(action, args);

@@ -1,6 +1,6 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { livenessNames } from "../../model/definition/liveness-names.ts";
-import type { Liveness, Model, Refinement } from "../../model/definition/model.ts";
+import { listLivenessNames } from "../../model/definition/liveness-names.ts";
+import type { LivenessProperty, Model, Refinement } from "../../model/definition/model.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import type { Finding, Search } from "../search.ts";
 import { AbstractFairness } from "./abstract-fairness.ts";
@@ -106,8 +106,9 @@ function* mapStates(
 }
 
 /** The values for which a property is broken. */
-const choiceToJson = (choice: NonNullable<Liveness["choice"]>): NonNullable<Finding["choice"]> =>
-  choice.map(({ domain, value }) => toJson(domain, value));
+const choiceToJson = (
+  choice: NonNullable<LivenessProperty["choice"]>,
+): NonNullable<Finding["choice"]> => choice.map(({ domain, value }) => toJson(domain, value));
 
 /** What should lead to something and held in no state; of a property for each value, for none of them. */
 const findVacuousProperties = (
@@ -120,7 +121,7 @@ const findVacuousProperties = (
 };
 
 /** Each once, though there may be one for each value. */
-const distinctNames = (liveness: readonly Liveness[]): string[] => [
+const distinctNames = (liveness: readonly LivenessProperty[]): string[] => [
   ...new Set(liveness.map(({ name }) => name)),
 ];
 
@@ -158,7 +159,7 @@ const assertNotCut = (model: Model, search: Search): void => {
   if (cut.length === 0) return;
   const [bounds, promises] = [
     cut.map(({ name }) => name).join(", "),
-    livenessNames(model).join(", "),
+    listLivenessNames(model).join(", "),
   ];
   throw new SpecError(
     `${model.target}: ${promises} cannot be decided, since ${bounds} cut the search: a run that is cut looks as if it stopped. Give liveness an instance without bounds, or select other properties by name.`,

@@ -1,6 +1,10 @@
-import type { Arguments, Fairness as Declared, Model } from "../../model/definition/model.ts";
-import { keyOfValue } from "../../model/semantics/key-of.ts";
-import { sourceSchema } from "../../model/semantics/step-text.ts";
+import type {
+  Arguments,
+  FairnessConstraint as Declared,
+  Model,
+} from "../../model/definition/model.ts";
+import { getValueKey } from "../../model/semantics/key-of.ts";
+import { getParameterSchema } from "../../model/semantics/step-text.ts";
 import { ConstraintRegistry } from "./constraints.ts";
 import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
 
@@ -33,7 +37,7 @@ export class ArgumentLabels {
   intern(action: number, args: Arguments): number {
     const { parameters } = this.#model.actions[action];
     const given = parameters.map(({ name, source }) =>
-      keyOfValue(sourceSchema(source), args[name]),
+      getValueKey(getParameterSchema(source), args[name]),
     );
     const key = [action, ...given].join("|");
     const known = this.#known.get(key);

@@ -1,6 +1,6 @@
 import type { Arguments, Model } from "../../model/definition/model.ts";
-import { keyOfValue } from "../../model/semantics/key-of.ts";
-import { sourceSchema } from "../../model/semantics/step-text.ts";
+import { getValueKey } from "../../model/semantics/key-of.ts";
+import { getParameterSchema } from "../../model/semantics/step-text.ts";
 import { ConstraintRegistry } from "./constraints.ts";
 import type { FairnessConstraints } from "./fairness.ts";
 
@@ -32,7 +32,7 @@ export class StepLabels {
       const { kind, where } = this.#model.fairness[index];
       if (where && !where(action, args)) continue;
       const choice = by
-        .map(({ name, source }) => keyOfValue(sourceSchema(source), args[name]))
+        .map(({ name, source }) => getValueKey(getParameterSchema(source), args[name]))
         .join("|");
       constraints.push(this.#constraints.intern(index, kind, choice));
     }

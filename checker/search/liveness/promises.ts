@@ -1,16 +1,16 @@
 import type { Obligation } from "../../../specs/language/property.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Liveness } from "../../model/definition/model.ts";
-import { blamed } from "../../model/semantics/blamed.ts";
-import { showAny } from "../../model/semantics/show.ts";
+import type { LivenessProperty } from "../../model/definition/model.ts";
+import { callSpec } from "../../model/semantics/blamed.ts";
+import { formatUnknown } from "../../model/semantics/show.ts";
 import { LIVENESS_KINDS, type LivenessTable } from "./question.ts";
 
 /** Writes down what each state says of each liveness property. */
 export class LivenessRecorder {
   readonly tables: readonly { -readonly [K in keyof LivenessTable]: LivenessTable[K] }[];
-  readonly #liveness: readonly Liveness[];
+  readonly #liveness: readonly LivenessProperty[];
 
-  constructor(liveness: readonly Liveness[], states: number) {
+  constructor(liveness: readonly LivenessProperty[], states: number) {
     this.#liveness = liveness;
     this.tables = liveness.map(() => ({
       kind: "eventually",
@@ -24,7 +24,7 @@ export class LivenessRecorder {
     this.#liveness.forEach(({ name, of }, i) => {
       const promised = this.tables[i];
       const asked = index === 0 ? undefined : promised.kind;
-      const { kind, raised, met } = blamed(
+      const { kind, raised, met } = callSpec(
         () => `liveness property ${name}`,
         "predicate",
         () => validateObligation(of(state), asked),
@@ -44,7 +44,7 @@ const validateObligation = (
 ): Obligation => {
   if (!LIVENESS_KINDS.includes(said?.kind))
     throw new SpecError(
-      `it returned ${showAny(said)}. Liveness is promised by eventually(p), leadsTo(p, q), infinitelyOften(p) or eventuallyAlways(p).`,
+      `it returned ${formatUnknown(said)}. Liveness is promised by eventually(p), leadsTo(p, q), infinitelyOften(p) or eventuallyAlways(p).`,
     );
   if (asked !== undefined && said.kind !== asked)
     throw new SpecError(

@@ -1,6 +1,6 @@
 // Which fairness of several actions together would leave no fair run that breaks a promise, where that of no single one does.
 import type { Model } from "../../model/definition/model.ts";
-import type { Fair } from "../../result.ts";
+import type { FairnessSuggestion } from "../../result.ts";
 import { findLasso } from "./broken-promise.ts";
 import type { FairnessKind } from "./fairness.ts";
 import type { ArgumentLabels, FairnessAssumption } from "./fine-labels.ts";
@@ -26,7 +26,7 @@ export function* findJointFairness(
   graph: StateGraph,
   labels: ArgumentLabels,
   promised: LivenessTable,
-): Generator<undefined, Fair[]> {
+): Generator<undefined, FairnessSuggestion[]> {
   const { declared } = labels;
   /** Runs that broke the promise: what leaves one of them fair need not be tried on all. */
   const cycles: Cycle[] = [];

@@ -1,6 +1,6 @@
 // Which fairness of one action would leave no fair run that breaks a promise.
 import type { Model, ModelAction } from "../../model/definition/model.ts";
-import type { Fair } from "../../result.ts";
+import type { FairnessSuggestion } from "../../result.ts";
 import { findLasso } from "./broken-promise.ts";
 import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
 import type { ArgumentLabels, FairnessAssumption } from "./fine-labels.ts";
@@ -17,10 +17,10 @@ export function* findSufficientFairness(
   graph: StateGraph,
   labels: ArgumentLabels,
   promised: LivenessTable,
-): Generator<undefined, Fair[]> {
+): Generator<undefined, FairnessSuggestion[]> {
   const { declared } = labels;
   const broken = findLasso(graph, labels.fairness(declared), promised);
-  const found: Fair[] = [];
+  const found: FairnessSuggestion[] = [];
   if (broken === undefined) return found;
   for (const action of model.actions) {
     const own = declared.filter((fair) => isOnlyAbout(fair, action));
@@ -88,7 +88,7 @@ export const rulesOut = (
 export const describeAssumption = (
   model: Model,
   { kind, actions: [{ action, by }] }: FairnessAssumption,
-): Fair => {
+): FairnessSuggestion => {
   const { name, parameters } = model.actions[action];
   return {
     action: name,

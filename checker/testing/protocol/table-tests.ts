@@ -2,7 +2,7 @@
 import { mutate } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
-import { membersOf, refuseUnknown } from "../../../specs/language/members.ts";
+import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type AnyTable, type Row, rowsOf, type Subject } from "./rows.ts";
@@ -14,7 +14,7 @@ export interface TableTest {
   readonly run: () => Promise<string | undefined>;
 }
 
-const PARTS = membersOf<AnyTable>({
+const PARTS = listMembers<AnyTable>({
   ...{
     protocol: true,
     spec: true,
@@ -45,7 +45,7 @@ export const tableTests = <W extends Schema, S, State, C, D extends AnySpec>(
   isLarge: boolean,
 ): readonly TableTest[] => {
   const table = given as unknown as AnyTable;
-  refuseUnknown("the table of conformance", table, PARTS);
+  rejectUnknownMembers("the table of conformance", table, PARTS);
   if (table.protocol === undefined)
     throw new SpecError("the table of conformance has no `protocol`.");
   const rows = rowsOf(table);

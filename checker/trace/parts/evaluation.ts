@@ -1,4 +1,4 @@
-import type { Quantified } from "../../../specs/language/quantify.ts";
+import type { QuantifierResult } from "../../../specs/language/quantify.ts";
 import type { Schema } from "../../model/definition/schema.ts";
 import type { Expression } from "./expression.ts";
 import type { Read } from "./reads.ts";
@@ -13,7 +13,7 @@ export interface Known {
 export interface Scope {
   readonly names: ReadonlyMap<string, Known>;
   /** The quantifiers that were evaluated, which tells the results of calls to them. */
-  readonly told: readonly Quantified[];
+  readonly told: readonly QuantifierResult[];
   /** What was read of the state, in this order: it tells indices that cannot be evaluated. */
   readonly reads: readonly Read[];
 }
@@ -44,7 +44,7 @@ export class Evaluation {
   }
 
   /** The quantifier that this calls, if it was evaluated. */
-  told(expression: Expression): Quantified | undefined {
+  told(expression: Expression): QuantifierResult | undefined {
     if (
       expression.kind !== "call" ||
       expression.callee.kind !== "member" ||

@@ -1,5 +1,5 @@
-import type { Quantified } from "../../../specs/language/quantify.ts";
-import type { Loose, Model } from "../../model/definition/model.ts";
+import type { QuantifierResult } from "../../../specs/language/quantify.ts";
+import type { Model, Untyped } from "../../model/definition/model.ts";
 import type { Schema } from "../../model/definition/schema.ts";
 import type { Part } from "../../result.ts";
 import { listen } from "../because.ts";
@@ -12,11 +12,11 @@ export interface Parts {
   /** Which part of the property is false. */
   readonly own: Part | undefined;
   /** The same of a quantifier's predicate, asked of one after the other, the outer ones first. */
-  readonly of: (told: Quantified) => Part | undefined;
+  readonly of: (told: QuantifierResult) => Part | undefined;
 }
 
 /** Tells which part of a property of states is false in a state, and which values are in it. */
-export const partsOf = ({ variables }: Model, holds: Loose, state: Loose): Parts => {
+export const partsOf = ({ variables }: Model, holds: Untyped, state: Untyped): Parts => {
   const reads: Read[] = [];
   const told = listen(() => holds(watched(state, reads)));
   const fields = Object.fromEntries(variables.map(({ name, schema }) => [name, schema]));
@@ -38,7 +38,7 @@ export const partsOf = ({ variables }: Model, holds: Loose, state: Loose): Parts
         ? quietly(() =>
             falsePart(one.predicate, {
               ...scope,
-              told: listen(() => (one.predicate as Loose)(one.because[0])),
+              told: listen(() => (one.predicate as Untyped)(one.because[0])),
               reads: [],
             }),
           )

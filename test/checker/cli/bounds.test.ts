@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { instanceAt, whereaboutsOf } from "../../../checker/loader/whereabouts.ts";
+import { createLocator, loadInstance } from "../../../checker/loader/whereabouts.ts";
 import { lamportMutex, two } from "../../../specs/clocks/lamport-mutex.instances.ts";
 import { instance, instancesOf } from "../../../specs/language/index.ts";
 import { start, top } from "./quorate.ts";
@@ -35,7 +35,7 @@ test("a worker makes the same bounds", async () => {
     symmetry: false,
     bounds,
   });
-  const { options } = await instanceAt(structuredClone(whereaboutsOf(made)!));
+  const { options } = await loadInstance(structuredClone(createLocator(made)!));
   const { clock } = options.within as Record<string, (s: object) => boolean>;
   expect([5, 6].map((at) => clock({ process: [{ clock: at }] }))).toEqual([true, false]);
 });

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { walk } from "../../../checker/check/walk.ts";
 import { exploreInTerminal } from "../../../checker/cli/explore/explore-in-terminal.ts";
 import { pathTo, portOf, serveWalks } from "../../../checker/cli/explore/explore-server.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { routeAlong } from "../../../checker/trace/route.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
@@ -117,7 +117,7 @@ test("the route along a run leads to its end again", () => {
     .take("rmPrepare", { rm: "rm2" })
     .take("rmPrepare", { rm: "rm1" })
     .take("tmAbort");
-  expect(routeAlong(modelOf(two, undefined, false), run.trace().steps)).toEqual({
+  expect(routeAlong(buildModel(two, undefined, false), run.trace().steps)).toEqual({
     from: 0,
     run: "rmPrepare~2.rmPrepare.tmAbort",
   });

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { usualPlaces } from "../../../checker/cli/catalogue.ts";
 import { findMutants, findTargets } from "../../../checker/cli/find-targets.ts";
 import { findExportedInstances } from "../../../checker/loader/exported-instances.ts";
-import { instanceAt, whereaboutsOf } from "../../../checker/loader/whereabouts.ts";
+import { createLocator, loadInstance } from "../../../checker/loader/whereabouts.ts";
 import { specTests } from "../../../checker/testing/spec-tests.ts";
 import { built } from "../../build.setup.ts";
 import { three, two } from "../testing/lamp.ts";
@@ -75,7 +75,7 @@ test("mutants, workers and test suites find them", async () => {
     { mutant: "no limit" },
   ]);
   const [nine] = await findTargets({ targets: ["./specs/nested.mjs#sizes[1]"] }, places);
-  expect((await instanceAt(whereaboutsOf(nine)!)).spec).toBe(nine.spec);
+  expect((await loadInstance(createLocator(nine)!)).spec).toBe(nine.spec);
   const tests = specTests(await import(pathToFileURL(join(cwd, "specs/nested.mjs")).href));
   expect([...tests.keys()]).toEqual(["counter/1", "counter/3", "counter/9"]);
 });

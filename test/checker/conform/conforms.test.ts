@@ -6,8 +6,8 @@ import {
   type Mapping,
   unobserved,
 } from "../../../checker/index.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
-import { systemOf } from "../../../checker/model/semantics/system-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { createTransitionSystem } from "../../../checker/model/semantics/system-of.ts";
 import { three } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
 import { isLarge } from "../../large.ts";
@@ -20,7 +20,7 @@ type Loose = Record<string, never>;
 
 /** The spec as an implementation of itself, its whole state in sight. */
 const itself = () => {
-  const system = systemOf(modelOf(three, [])) as unknown as ConformSystem<
+  const system = createTransitionSystem(buildModel(three, [])) as unknown as ConformSystem<
     Loose,
     { action: string; args: Loose }
   >;

@@ -24,7 +24,7 @@ import {
   variants,
 } from "../../../checker/index.ts";
 import type { Schema } from "../../../checker/model/definition/schema.ts";
-import { fieldsOf } from "../../../checker/model/semantics/conform.ts";
+import { getVariableSchemas } from "../../../checker/model/semantics/conform.ts";
 
 const Node = ids("node", 3);
 const [one, two, three] = Node.values;
@@ -254,7 +254,7 @@ test("what tells the same is the same", () => {
 });
 
 test("each part can be changed into something else that it can be", () => {
-  const fields = fieldsOf(tracker.model.variables);
+  const fields = getVariableSchemas(tracker.model.variables);
   const seen = look({
     node: (n) => ({
       up: n === one,

@@ -1,7 +1,7 @@
 import { instance as graphviz } from "@viz-js/viz";
 import { beforeAll, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { runAs } from "../../../checker/report/formats/run-as.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";
@@ -69,7 +69,10 @@ test("a run in the Informal Trace Format can be read again, whatever its names",
     [run, commitsEarly],
     [oddRun, odd],
   ] as const) {
-    const { steps } = runOfItf(JSON.parse(runAs("itf", trace, of)), modelOf(of, undefined, false));
+    const { steps } = runOfItf(
+      JSON.parse(runAs("itf", trace, of)),
+      buildModel(of, undefined, false),
+    );
     expect(steps).toEqual(trace.steps);
   }
 });
@@ -99,7 +102,7 @@ const states = [
 ];
 
 test("a run that Apalache wrote is read: types in names, variants, and steps that change nothing", () => {
-  const { steps } = runOfItf({ states }, modelOf(two, undefined, false));
+  const { steps } = runOfItf({ states }, buildModel(two, undefined, false));
   expect(steps.map(({ action, args }) => [action, args])).toEqual([
     ["init", {}],
     ["rmPrepare", { rm: "rm2" }],
@@ -109,7 +112,7 @@ test("a run that Apalache wrote is read: types in names, variants, and steps tha
 
 test("a run that the spec does not take is refused at its state", () => {
   const read = (given: readonly object[]) => () =>
-    runOfItf({ states: given as never }, modelOf(two, undefined, false));
+    runOfItf({ states: given as never }, buildModel(two, undefined, false));
   expect(read([states[1]])).toThrow("state 0 is no initial state of two-phase-commit/2.");
   expect(read([states[0], states[3]])).toThrow(
     "no step of two-phase-commit/2 leads from state 0 to state 1.",

@@ -8,7 +8,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { pathTo, portOf, serveWalks } from "../../../checker/cli/explore/explore-server.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { resultsPage } from "../../../checker/report/page/results-page.ts";
 import { runPage } from "../../../checker/report/page/run-page.ts";
 import { noSources, sourcesOfSpec } from "../../../checker/report/page/sources.ts";
@@ -34,7 +34,7 @@ const firstRun = async (of: Instance<AnySpec>, property: string): Promise<Trace>
 
 /** Steps chosen by a rule, so that the run is the same each time. */
 const longRun = (of: Instance<AnySpec>, steps: number): Trace => {
-  const walker = new Walker(modelOf(of, undefined, false), 0);
+  const walker = new Walker(buildModel(of, undefined, false), 0);
   for (let i = 0; i < steps; i++) {
     const { possible } = walker.choices();
     walker.choose(possible[(i * 7919) % possible.length]);

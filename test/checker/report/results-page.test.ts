@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { graphLayout } from "../../../checker/report/page/graph-layout.ts";
 import { resultsPage } from "../../../checker/report/page/results-page.ts";
 import { stateGraph } from "../../../checker/report/page/state-graph.ts";
@@ -9,7 +9,7 @@ import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";
 
 test("the graph of a small instance has every state and every step", async () => {
-  const graph = stateGraph(modelOf(two, undefined, false), 56)!;
+  const graph = stateGraph(buildModel(two, undefined, false), 56)!;
   const { states, generated, properties } = await check(two);
   expect(graph.states).toHaveLength(states);
   expect(graph.states.flatMap(({ steps }) => steps)).toHaveLength(generated - 1);
@@ -18,7 +18,7 @@ test("the graph of a small instance has every state and every step", async () =>
     graph.states[at].before === undefined ? 1 : 1 + depthOf(graph.states[at].before!);
   const reached = graph.states.findIndex(({ witnesses }) => witnesses.includes("everyoneCommits"));
   expect(depthOf(reached)).toBe(properties.everyoneCommits.depth);
-  expect(stateGraph(modelOf(two, undefined, false), 55)).toBeUndefined();
+  expect(stateGraph(buildModel(two, undefined, false), 55)).toBeUndefined();
   const { places, width, lines } = graphLayout(graph);
   expect(new Set(places.map(String)).size).toBe(states);
   expect(Math.max(...places.map(([x]) => x))).toBeLessThan(width);

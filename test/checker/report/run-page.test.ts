@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { Story } from "../../../checker/report/page/happened.ts";
 import { runPage } from "../../../checker/report/page/run-page.ts";
 import { processesOf, shapesOf } from "../../../checker/report/page/shape.ts";
@@ -13,7 +13,7 @@ import { sticks } from "../testing/lamp.ts";
 import { sending } from "./sending.ts";
 
 const storyOf = (trace: Trace, of: Instance<AnySpec>): Story => {
-  const model = modelOf(of, undefined, false);
+  const model = buildModel(of, undefined, false);
   return new Story(model, processesOf(trace.steps[0].state, shapesOf(model)), trace);
 };
 

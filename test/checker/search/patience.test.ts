@@ -1,9 +1,9 @@
 // A recipe or a property that goes round for ever holds the thread.
 import { expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../checker/engines/compiled/search/compiled-search.ts";
-import { referenceSearch } from "../../../checker/engines/reference/reference-search.ts";
+import { createReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { runWithWatchdog, WatchdogTimeout } from "../../../checker/search/patience.ts";
 import { runLiveness } from "../../../checker/search/run-liveness.ts";
 import { runSearch } from "../../../checker/search/run-search.ts";
@@ -51,7 +51,7 @@ const counting = (where: Where) => {
 
 const engines: [string, (model: Model) => Search][] = [
   ["compiled", createCompiledSearch],
-  ["reference", referenceSearch],
+  ["reference", createReferenceSearch],
 ];
 
 test.each(engines)(
@@ -63,7 +63,7 @@ test.each(engines)(
       ["invariant", /^counting\b/, 3],
       ["bound", /^counting\b/, 3],
     ] as const) {
-      const search = engine(modelOf(counting(where)));
+      const search = engine(buildModel(counting(where)));
       const { ending, seconds } = await runSearch(search, {}, PATIENCE);
       // The clock of the thread that ends it is another, and may be somewhat ahead.
       expect(seconds).toBeGreaterThan(0.9 * (PATIENCE / 1_000));
@@ -74,7 +74,7 @@ test.each(engines)(
       );
       expect(search.failure?.run().at(-1)).toEqual({ n: last });
     }
-    expect((await runSearch(engine(modelOf(counting("nowhere"))), {}, PATIENCE)).ending).toBe(
+    expect((await runSearch(engine(buildModel(counting("nowhere"))), {}, PATIENCE)).ending).toBe(
       "exhausted",
     );
   },
@@ -83,7 +83,7 @@ test.each(engines)(
 test.each(engines)(
   "what is promised may never come back, either: by the %s engine",
   async (_, engine) => {
-    const model = modelOf(counting("promise"));
+    const model = buildModel(counting("promise"));
     const search = engine(model);
     const { ending: searched } = await runSearch(search, {}, PATIENCE);
     // The compiled engine asks on the way, too.
@@ -118,7 +118,7 @@ test.each(engines)("a process that was suspended goes on: by the %s engine", asy
       witnesses: { corner: (s) => s.x + s.y === 18 },
       terminal: (s) => s.x + s.y === 18,
     });
-    const search = engine(modelOf(instance(() => grid, {})));
+    const search = engine(buildModel(instance(() => grid, {})));
     const { ending } = await runSearch(search, {}, LONG);
     const { states, generated, depth, taken } = search;
     return {
@@ -136,7 +136,7 @@ test.each(engines)("a process that was suspended goes on: by the %s engine", asy
 });
 
 test("a broken search may take longer to resume than a slice may", async () => {
-  const search = createCompiledSearch(modelOf(counting("nowhere")));
+  const search = createCompiledSearch(buildModel(counting("nowhere")));
   const resume = search.recover.bind(search);
   vi.spyOn(search, "advance").mockReturnValueOnce("broken");
   const resumed = vi.spyOn(search, "resume").mockImplementation(() => {

@@ -1,19 +1,19 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../checker/engines/compiled/search/compiled-search.ts";
-import { referenceSearch } from "../../../checker/engines/reference/reference-search.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { createReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { runLiveness } from "../../../checker/search/run-liveness.ts";
 import { SLICE_MS } from "../../../checker/search/run-search.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
 import { ended } from "../engines/compiled/summary.ts";
 import { named } from "./liveness/mutex.ts";
 
-const model = modelOf(named("unfair"));
+const model = buildModel(named("unfair"));
 
 /** Interrupted as soon as the graph is asked for the nth time: the first is to decide, the second to tell what would keep a promise. */
 const interruptedAt = async (nth: number) => {
-  const search = referenceSearch(model);
+  const search = createReferenceSearch(model);
   ended(search);
   const controller = new AbortController();
   let asked = 0;

@@ -1,10 +1,10 @@
 // What random runs come to, computed exactly on the reference engine: the oracle of what is drawn.
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
-import { build } from "../../../checker/model/semantics/build.ts";
-import { Judge } from "../../../checker/model/semantics/judge.ts";
-import { keyOf } from "../../../checker/model/semantics/key-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildState } from "../../../checker/model/semantics/build.ts";
+import { PropertyEvaluator } from "../../../checker/model/semantics/judge.ts";
+import { getStateKey } from "../../../checker/model/semantics/key-of.ts";
 import type { PlainState } from "../../../checker/model/semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../../../checker/model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../../../checker/model/semantics/step.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 
 interface Step {
@@ -14,10 +14,10 @@ interface Step {
 
 /** Of runs of at most `depth` actions that draw all steps alike: how likely each witness is, and how often each action is taken on average. */
 export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
-  const model = modelOf(instance);
-  const judge = new Judge(model);
+  const model = buildModel(instance);
+  const judge = new PropertyEvaluator(model);
   const steps = new Map<string, readonly Step[]>();
-  const key = (state: PlainState) => keyOf(model.variables, state);
+  const key = (state: PlainState) => getStateKey(model.variables, state);
 
   /** The steps that lead on: neither cut nor without a change. */
   const stepsFrom = (state: PlainState): readonly Step[] => {
@@ -26,10 +26,10 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
     const found = model.actions.flatMap((action) =>
       argumentsOf(model, action, state).flatMap((args): Step[] => {
         if (!enabled(model, action, state, args)) return [];
-        const to = applied(model, action, state, args);
+        const to = applyAction(model, action, state, args);
         const isCut =
-          judge.refused(state, to, { name: action.name, args }) !== undefined ||
-          judge.outside(to) !== undefined;
+          judge.findFailedAllow(state, to, { name: action.name, args }) !== undefined ||
+          judge.findFailedWithin(to) !== undefined;
         return isCut || key(to) === key(state) ? [] : [{ action: action.name, to }];
       }),
     );
@@ -48,7 +48,7 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
     { readonly state: PlainState; readonly reached: ReadonlySet<string>; chance: number }
   >;
   const add = (cloud: Cloud, state: PlainState, before: ReadonlySet<string>, chance: number) => {
-    const reached = new Set([...before, ...judge.witnessed(state)]);
+    const reached = new Set([...before, ...judge.findWitnesses(state)]);
     const place = `${key(state)} ${[...reached].sort().join()}`;
     const there = cloud.get(place);
     if (there) there.chance += chance;
@@ -57,7 +57,7 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
 
   let cloud: Cloud = new Map();
   for (const initial of model.initials)
-    add(cloud, build(model.variables, initial, "init"), new Set(), 1 / model.initials.length);
+    add(cloud, buildState(model.variables, initial, "init"), new Set(), 1 / model.initials.length);
   for (let i = 0; i < depth; i++) {
     const next: Cloud = new Map();
     for (const { state, reached, chance } of cloud.values()) {

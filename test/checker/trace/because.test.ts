@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import {
+  asSchema,
   type NetworkSchema,
   type SetSchema,
-  schemaOf,
 } from "../../../checker/model/definition/schema.ts";
-import { plainSent, plainSet } from "../../../checker/model/semantics/collections.ts";
+import { createPlainSent, createPlainSet } from "../../../checker/model/semantics/collections.ts";
 import { becauseOf } from "../../../checker/trace/because.ts";
 import { valuesByTitle } from "../../../checker/trace/values-by-title.ts";
 import {
@@ -32,7 +32,7 @@ const sample = () =>
     init: { role: "idle", votes: [], sent: [] },
     actions: { stay: { params: { term: range(0, 3) }, effect: () => undefined } },
   });
-const valueOf = valuesByTitle(modelOf(instance(sample, {})));
+const valueOf = valuesByTitle(buildModel(instance(sample, {})));
 const because = (predicate: () => unknown) =>
   becauseOf(predicate, valueOf).map(({ quantifier, over, result, values }) => [
     quantifier,
@@ -81,8 +81,12 @@ describe("the quantifiers that decided a predicate", () => {
   });
 
   test("name quorums, members of sets and messages as the domains do that they are of", () => {
-    const set = plainSet(schemaOf(votes) as SetSchema, [{ p: 1, term: 2 }]);
-    const messages = plainSent(schemaOf(sent) as NetworkSchema, [{ type: "Vote", p: 2 }], "sent");
+    const set = createPlainSet(asSchema(votes) as SetSchema, [{ p: 1, term: 2 }]);
+    const messages = createPlainSent(
+      asSchema(sent) as NetworkSchema,
+      [{ type: "Vote", p: 2 }],
+      "sent",
+    );
     expect(because(() => Quorum.some((quorum) => quorum.length === 3))).toEqual([
       ["some", "majorities(p)", true, [["p1", "p2", "p3"]]],
     ]);

@@ -18,14 +18,14 @@ import {
   subsets,
   variants,
 } from "../../../checker/index.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { runAs } from "../../../checker/report/formats/run-as.ts";
 import { actionText } from "../../../checker/report/value-text.ts";
 import { type Itf, runOfItf } from "../../../checker/trace/itf-run.ts";
 import { decodeItfValue } from "../../../checker/trace/itf-values.ts";
 
 const read = (itf: Itf, of: Instance<AnySpec>) =>
-  runOfItf(itf, modelOf(of, undefined, false), actionText);
+  runOfItf(itf, buildModel(of, undefined, false), actionText);
 const Node = ids("n", 2);
 
 describe("a loop", () => {

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
-import type { Loose } from "../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../checker/model/definition/model.ts";
 import { replayLines } from "../../../checker/report/replay-lines.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { malformed } from "../../../checker/trace/malformed.ts";
@@ -81,7 +81,7 @@ describe("a trace that was changed", () => {
       source: () => undefined,
       again: () => undefined,
     };
-    const odd = fc.constantFrom<Loose>(
+    const odd = fc.constantFrom<Untyped>(
       undefined,
       null,
       0,
@@ -107,7 +107,7 @@ describe("a trace that was changed", () => {
           expect(result.message).not.toMatch(/Cannot|not a function|not iterable|is not an/);
           if (malformed(changed) === undefined)
             expect(
-              replayLines(changed, result, { ...around, spec: of.spec } as Loose).length,
+              replayLines(changed, result, { ...around, spec: of.spec } as Untyped).length,
             ).toBeGreaterThan(2);
         },
       ),
@@ -117,7 +117,7 @@ describe("a trace that was changed", () => {
 });
 
 /** The value with another in the place to which the path leads. */
-const edited = (value: Loose, [at, ...rest]: readonly number[], instead: Loose): Loose => {
+const edited = (value: Untyped, [at, ...rest]: readonly number[], instead: Untyped): Untyped => {
   if (at === undefined || typeof value !== "object" || value === null) return instead;
   const keys = Object.keys(value);
   if (keys.length === 0) return instead;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
-import { systemOf } from "../../../checker/model/semantics/system-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { createTransitionSystem } from "../../../checker/model/semantics/system-of.ts";
 import { retrace } from "../../../checker/trace/retrace.ts";
 import { traceOf } from "../../../checker/trace/trace-of.ts";
 import { instance } from "../../../specs/language/index.ts";
@@ -11,7 +11,7 @@ const states = (...numbers: readonly number[]) => numbers.map((n) => ({ n }));
 
 describe("a run of states", () => {
   test("is retraced by the first steps in declared order", () => {
-    const { initial, steps } = retrace(modelOf(counting(6)), states(0, 2, 1, 2));
+    const { initial, steps } = retrace(buildModel(counting(6)), states(0, 2, 1, 2));
     expect(initial).toEqual({ n: 0 });
     expect(steps.map(({ action, args, after }) => [action.name, args, after])).toEqual([
       ["up", { by: 2 }, { n: 2 }],
@@ -26,7 +26,7 @@ describe("a run of states", () => {
       actions: { ...counter({ most: 6 }).actions, leap: counter({ most: 6 }).actions.up },
     });
     const of = (allow: (name: string) => boolean) =>
-      modelOf(
+      buildModel(
         instance(
           twice as typeof counter,
           { most: 6 },
@@ -46,17 +46,17 @@ describe("a run of states", () => {
   });
 
   test("that no action takes is an error of ours", () => {
-    expect(() => retrace(modelOf(counting(6)), states(0, 3))).toThrow(
+    expect(() => retrace(buildModel(counting(6)), states(0, 3))).toThrow(
       "internal error in counter/6: no action takes a step that was found.",
     );
-    expect(() => retrace(modelOf(counting(6)), states(1))).toThrow(
+    expect(() => retrace(buildModel(counting(6)), states(1))).toThrow(
       "internal error in counter/6: a run starts in no initial state.",
     );
   });
 
   test("that ends in no violation is no counterexample", () => {
     const of = (kind: "invariant" | "step", property: string) => () =>
-      traceOf(modelOf(counting(6)), states(0, 1), { verdict: "violated", kind, property });
+      traceOf(buildModel(counting(6)), states(0, 1), { verdict: "violated", kind, property });
     expect(of("step", "slow")).toThrow(
       "counter: slow says of the same values at the end of a run once yes and once no.",
     );
@@ -67,7 +67,7 @@ describe("a run of states", () => {
 describe("a trace", () => {
   const trace = (property: string, kind: "invariant" | "step" | "deadlock", most = 6) => {
     const of = counting(most);
-    return traceOf(modelOf(of, [property]), searched(of, [property]).runs[0], {
+    return traceOf(buildModel(of, [property]), searched(of, [property]).runs[0], {
       verdict: "violated",
       kind,
       property,
@@ -116,9 +116,9 @@ describe("a trace", () => {
       address: { module: "file:///specs/counter.ts" },
       mutant: "it jumps",
     };
-    const [initial] = systemOf(modelOf(of)).initial();
+    const [initial] = createTransitionSystem(buildModel(of)).initial();
     expect(
-      traceOf(modelOf(of), [initial], { verdict: "error", error: "it went wrong" }),
+      traceOf(buildModel(of), [initial], { verdict: "error", error: "it went wrong" }),
     ).toMatchObject({
       module: "file:///specs/counter.ts",
       mutant: "it jumps",

@@ -3,7 +3,7 @@
 // tlaplus/Examples: specifications/Paxos and specifications/PaxosHowToWinATuringAward.
 import { expect, test } from "vitest";
 import { searchBy } from "../../../checker/check/engine.ts";
-import { modelOf } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as voting from "../../../specs/consensus/voting.instances.ts";
 import type { AnyInstance } from "../protocol-of.ts";
@@ -32,7 +32,7 @@ const upTo = (ballots: number) => Array.from({ length: ballots }, (_, bal) => ba
 const sum = (numbers: readonly number[]) => numbers.reduce((left, right) => left + right, 0);
 
 const searched = async (instance: AnyInstance) => {
-  const search = await searchBy("reference", modelOf(instance));
+  const search = await searchBy("reference", buildModel(instance));
   expect(search.advance(60_000, { states: 10_000, bytes: 2 ** 30 })).toBe("exhausted");
   return { states: [...search.stored()], generated: search.generated, taken: search.taken };
 };

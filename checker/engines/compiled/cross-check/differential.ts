@@ -2,9 +2,9 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../../../model/semantics/step.ts";
-import { stepText } from "../../../model/semantics/step-text.ts";
-import type { Taken } from "../../../model/symmetry/symmetry-check.ts";
+import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
+import { formatStep } from "../../../model/semantics/step-text.ts";
+import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
 import { decoded } from "../state/encoding/decoded.ts";
 import { encodeChanges } from "../state/encoding/encode-changes.ts";
 import type { Layout } from "../state/encoding/layout.ts";
@@ -23,7 +23,7 @@ const PURITY_ADVICE =
 
 /** Is shown what was compared: a state with all steps from it. */
 export interface StepObserver {
-  check(state: PlainState, steps: readonly Taken[]): void;
+  check(state: PlainState, steps: readonly EnabledStep[]): void;
 }
 
 /** Compares every step from one state. So each recipe runs twice, once in each engine, and a random one is caught as well. */
@@ -130,7 +130,7 @@ export class DifferentialCheck {
     parent: Int32Array,
     words: Int32Array,
   ): PlainState {
-    const after = applied(this.#model, action, state, args);
+    const after = applyAction(this.#model, action, state, args);
     this.#words.set(parent);
     encodeChanges(this.#layout.root, state, after, this.#words);
     for (let i = 0; i < words.length; i++) {
@@ -145,10 +145,10 @@ export class DifferentialCheck {
     const differing = action.parameters.find(({ name }) => one[name] !== other[name]);
     if (differing === undefined) return true;
     if (typeof one[differing.name] !== "object") return false;
-    return stepText(this.#model, action, one) === stepText(this.#model, action, other);
+    return formatStep(this.#model, action, one) === formatStep(this.#model, action, other);
   }
 
   #disagree(action: ModelAction, args: Arguments, how: string): never {
-    throw new SpecError(`${stepText(this.#model, action, args)}: ${how}. ${PURITY_ADVICE}`);
+    throw new SpecError(`${formatStep(this.#model, action, args)}: ${how}. ${PURITY_ADVICE}`);
   }
 }

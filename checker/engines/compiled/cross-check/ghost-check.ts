@@ -1,13 +1,13 @@
 // Nothing that the protocol does may depend on its history: with that of another state it must do the same.
 // recall/checked-actions.ts decides that for every step. This sample also tries histories with which an action is never taken.
-import type { Arguments, Loose, Model, ModelAction } from "../../../model/definition/model.ts";
+import type { Arguments, Model, ModelAction, Untyped } from "../../../model/definition/model.ts";
 import type { Schema } from "../../../model/definition/schema.ts";
-import { keyOf } from "../../../model/semantics/key-of.ts";
+import { getStateKey } from "../../../model/semantics/key-of.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { plainMap } from "../../../model/semantics/plain-map.ts";
-import { plainRecord } from "../../../model/semantics/plain-record.ts";
-import { applied, argumentsOf, enabled } from "../../../model/semantics/step.ts";
-import { stepText } from "../../../model/semantics/step-text.ts";
+import { createPlainMap } from "../../../model/semantics/plain-map.ts";
+import { createPlainRecord } from "../../../model/semantics/plain-record.ts";
+import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
+import { formatStep } from "../../../model/semantics/step-text.ts";
 import { dependsOnGhost } from "../memo/checked-actions.ts";
 
 /** A step of a state as it is: the state after it, and undefined where its action is disabled. */
@@ -26,12 +26,12 @@ const hasGhosts = (schema: Schema): boolean => {
 };
 
 /** The value with the ghosts of another. */
-const replaceGhosts = (schema: Schema, value: Loose, other: Loose): Loose => {
+const replaceGhosts = (schema: Schema, value: Untyped, other: Untyped): Untyped => {
   if (schema.kind === "ghost") return other;
   if (!hasGhosts(schema)) return value;
   if (schema.kind === "record") {
     const fields = Object.entries(schema.fields);
-    return plainRecord(
+    return createPlainRecord(
       Object.fromEntries(
         fields.map(([name, of]) => [name, replaceGhosts(of, value[name], other[name])]),
       ),
@@ -39,9 +39,9 @@ const replaceGhosts = (schema: Schema, value: Loose, other: Loose): Loose => {
   }
   if (schema.kind !== "map") return value;
   const { keys, values } = schema;
-  return plainMap(
+  return createPlainMap(
     keys,
-    keys.values.map((key: Loose) => replaceGhosts(values, value[key], other[key])),
+    keys.values.map((key: Untyped) => replaceGhosts(values, value[key], other[key])),
   );
 };
 
@@ -106,7 +106,7 @@ export class GhostCheck {
         action,
         args,
         after: enabled(this.#model, action, state, args)
-          ? applied(this.#model, action, state, args)
+          ? applyAction(this.#model, action, state, args)
           : undefined,
       }));
     } catch {
@@ -120,8 +120,8 @@ export class GhostCheck {
     after: PlainState | undefined,
     again: AttemptedStep,
   ): void {
-    const step = stepText(this.#model, action, args);
-    if (again.args !== args && stepText(this.#model, action, again.args) !== step)
+    const step = formatStep(this.#model, action, args);
+    if (again.args !== args && formatStep(this.#model, action, again.args) !== step)
       this.#depends(`${step}: what it can be given`);
     if ((after === undefined) !== (again.after === undefined))
       this.#depends(`${step}: whether it is enabled`);
@@ -131,7 +131,7 @@ export class GhostCheck {
   }
 
   #keyOf(state: PlainState): string {
-    return keyOf(this.#model.variables, state);
+    return getStateKey(this.#model.variables, state);
   }
 
   #depends(what: string): never {

@@ -1,23 +1,23 @@
 // Properties asked of plain values and of words alike: one that hangs on which object stands for a value would tell them apart.
 import type { Model, Refinement } from "../../../model/definition/model.ts";
 import {
-  refinementsOf,
-  statePredicates,
-  stepPredicates,
+  listRefinements,
+  listStatePredicates,
+  listStepPredicates,
 } from "../../../model/definition/predicates.ts";
-import { variablesOf } from "../../../model/definition/variables.ts";
-import { answered } from "../../../model/semantics/answered.ts";
+import { buildVariables } from "../../../model/definition/variables.ts";
+import { tryPredicate } from "../../../model/semantics/answered.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { stepText } from "../../../model/semantics/step-text.ts";
-import { unsteady } from "../../../model/semantics/unsteady.ts";
-import type { Taken } from "../../../model/symmetry/symmetry-check.ts";
+import { formatStep } from "../../../model/semantics/step-text.ts";
+import { createNondeterministicPropertyError } from "../../../model/semantics/unsteady.ts";
+import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
 import { facesOf } from "../state/accessors/faces.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { type Layout, layoutOf } from "../state/encoding/layout.ts";
 import { BEFORE, before, CURRENT, current } from "../state/encoding/words.ts";
 
 /** A step with the plain state after it, and its words. */
-export interface ComparedStep extends Taken {
+export interface ComparedStep extends EnabledStep {
   readonly words: Int32Array;
 }
 
@@ -27,7 +27,7 @@ const SAMPLE_INTERVAL = 8;
 
 /** What a state stands for in the spec that is refined, in words. */
 const createMappingKey = ({ of, mapping }: Refinement): ((seen: unknown) => string) => {
-  const { root, words } = layoutOf(variablesOf(of.spec));
+  const { root, words } = layoutOf(buildVariables(of.spec));
   const image = new Int32Array(words);
   return (seen) => {
     encode(root, mapping(seen), image, words, "init");
@@ -37,8 +37,8 @@ const createMappingKey = ({ of, mapping }: Refinement): ((seen: unknown) => stri
 
 export class PropertyCheck {
   readonly #model: Model;
-  readonly #ofStates: ReturnType<typeof statePredicates>;
-  readonly #ofSteps: ReturnType<typeof stepPredicates>;
+  readonly #ofStates: ReturnType<typeof listStatePredicates>;
+  readonly #ofSteps: ReturnType<typeof listStepPredicates>;
   readonly #mappings: readonly { readonly name: string; readonly of: (seen: unknown) => string }[];
   readonly #view: unknown;
   readonly #viewBefore: unknown;
@@ -47,9 +47,9 @@ export class PropertyCheck {
 
   constructor(model: Model, layout: Layout) {
     this.#model = model;
-    this.#ofStates = statePredicates(model);
-    this.#ofSteps = stepPredicates(model);
-    this.#mappings = refinementsOf(model).map((refinement) => ({
+    this.#ofStates = listStatePredicates(model);
+    this.#ofSteps = listStepPredicates(model);
+    this.#mappings = listRefinements(model).map((refinement) => ({
       name: refinement.name,
       of: createMappingKey(refinement),
     }));
@@ -86,19 +86,19 @@ export class PropertyCheck {
   }
 
   #compare(name: string, holds: (seen: unknown) => unknown, state: PlainState): void {
-    if (answered(() => holds(state)) !== answered(() => holds(this.#view)))
-      throw unsteady(this.#model, name, "of a state");
+    if (tryPredicate(() => holds(state)) !== tryPredicate(() => holds(this.#view)))
+      throw createNondeterministicPropertyError(this.#model, name, "of a state");
   }
 
-  #checkStep(state: PlainState, { action, args, after }: Taken): void {
+  #checkStep(state: PlainState, { action, args, after }: EnabledStep): void {
     const step = { name: this.#model.actions[action].name, args };
     for (const { name, holds } of this.#ofSteps) {
-      const plain = answered(() => holds(state, after, step));
-      if (plain === answered(() => holds(this.#viewBefore, this.#view, step))) continue;
-      throw unsteady(
+      const plain = tryPredicate(() => holds(state, after, step));
+      if (plain === tryPredicate(() => holds(this.#viewBefore, this.#view, step))) continue;
+      throw createNondeterministicPropertyError(
         this.#model,
         name,
-        `of the step ${stepText(this.#model, this.#model.actions[action], args)}`,
+        `of the step ${formatStep(this.#model, this.#model.actions[action], args)}`,
       );
     }
   }

@@ -1,6 +1,6 @@
 // What a parameter ranges over at the state at hand, where that is no domain.
 import type { Model, Parameter } from "../../../model/definition/model.ts";
-import { positionOf } from "../../../model/definition/positions.ts";
+import { indexInDomain } from "../../../model/definition/positions.ts";
 import { Refusal } from "../state/encoding/words.ts";
 
 /** Of the faces of networks, which are made from text, what is asked here. */
@@ -33,7 +33,7 @@ export const offeredBy = (model: Model) => {
     const { name, source } = model.actions[action].parameters[parameter];
     if (source.kind !== "from") return [];
     const given = source.from(view, earlier as Readonly<Record<string, unknown>>);
-    const offered = new Set(Array.from(given, (value) => positionOf(source.of, value)));
+    const offered = new Set(Array.from(given, (value) => indexInDomain(source.of, value)));
     if (offered.has(-1))
       throw new Refusal(`parameter ${name} was offered a value outside its domain`);
     return source.of.values.filter((_, position) => offered.has(position));

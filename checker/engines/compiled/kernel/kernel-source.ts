@@ -1,5 +1,5 @@
 // The text of a kernel. kernel.ts says what each part of it does.
-import { lossyNetworksOf } from "../../../model/definition/lossy-networks.ts";
+import { listLossyNetworks } from "../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { tableSource } from "../state/store/table-source.ts";
@@ -62,7 +62,7 @@ export const kernelSource = (
   }: Table,
 ): string => {
   const { words } = layout;
-  const lossy = lossyNetworksOf(model.variables).length;
+  const lossy = listLossyNetworks(model.variables).length;
   let conditions = 0;
   const firstCondition: number[] = [];
   for (const action of model.actions) {

@@ -2,8 +2,8 @@
 // traced one is remembered together with all that they read, and every step of the search is covered.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { answered } from "../../../model/semantics/answered.ts";
-import { stepText } from "../../../model/semantics/step-text.ts";
+import { tryPredicate } from "../../../model/semantics/answered.ts";
+import { formatStep } from "../../../model/semantics/step-text.ts";
 import { GHOST_ACCESS } from "../state/accessors/ghost-stores.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
@@ -64,7 +64,7 @@ const withGhostCheck = (
       );
       if (other === undefined) continue;
       if (runner.agree(runner.outcome(), other, ghostBits)) return;
-      throw dependsOnGhost(`${stepText(model, action, args)}: what it does`);
+      throw dependsOnGhost(`${formatStep(model, action, args)}: what it does`);
     }
     if (histories.length < MAX_HISTORIES) histories.push(runner.before.slice());
   };
@@ -105,15 +105,15 @@ const withIdentityCheck = (
   });
   const refuse = (args: Arguments): never => {
     throw new SpecError(
-      `${stepText(model, action, args)} compares ${replaced.map(({ name }) => name).join(" or ")} by identity with an object from the parameter's array. The action is given the checker's own copy of that value, so compare with equal(a, b).`,
+      `${formatStep(model, action, args)} compares ${replaced.map(({ name }) => name).join(" or ")} by identity with an object from the parameter's array. The action is given the checker's own copy of that value, so compare with equal(a, b).`,
     );
   };
   const conditions = action.conditions.map(({ name, holds }) => ({
     name,
     holds: (seen: unknown, args: Arguments) => {
       if (
-        answered(() => holds(seen, withOriginals(args))) !==
-        answered(() => holds(seen, withCopies(args)))
+        tryPredicate(() => holds(seen, withOriginals(args))) !==
+        tryPredicate(() => holds(seen, withCopies(args)))
       )
         refuse(args);
       return holds(seen, args);

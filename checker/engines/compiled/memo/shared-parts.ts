@@ -1,9 +1,9 @@
 // In the reference engine a part that a step leaves alone is the same object before and after. Here it never is, and no read shows
 // that a property asked. So each new path of a property of steps is also tried with every part shared that can be on that path.
 
-import type { Loose } from "../../../model/definition/model.ts";
-import { oncePer } from "../../../model/definition/once-per.ts";
-import { answered } from "../../../model/semantics/answered.ts";
+import type { Untyped } from "../../../model/definition/model.ts";
+import { memoizeByObject } from "../../../model/definition/once-per.ts";
+import { tryPredicate } from "../../../model/semantics/answered.ts";
 import { rootPlaceOf } from "../state/accessors/faces.ts";
 import type { Place } from "../state/encoding/layout.ts";
 import { masksOf } from "../state/encoding/masks.ts";
@@ -11,7 +11,7 @@ import { BEFORE, CURRENT, MOST_WORDS } from "../state/encoding/words.ts";
 import { traced } from "../state/tracer.ts";
 import type { Asked } from "./equivariance.ts";
 
-const masksOfPlace = oncePer(masksOf);
+const masksOfPlace = memoizeByObject(masksOf);
 
 /** Whether the property, which has just given this answer over these tracing views, gives another one when they share parts. */
 export const dependsOnSharing = (
@@ -38,7 +38,7 @@ export const dependsOnSharing = (
   }
   const canShare = (place: Place) =>
     masksOfPlace(place).every(({ word, mask }) => ((conflicts.get(word) ?? 0) & mask) === 0);
-  const share = (place: Place, old: Loose, now: Loose): unknown => {
+  const share = (place: Place, old: Untyped, now: Untyped): unknown => {
     if (canShare(place)) return now;
     if (place.kind !== "record" && place.kind !== "map") return old;
     const names = place.kind === "record" ? place.names : place.keys.values.map(String);
@@ -50,7 +50,7 @@ export const dependsOnSharing = (
     return mixed;
   };
   try {
-    const answer = answered(
+    const answer = tryPredicate(
       () => traced(undefined, () => holds(share(rootPlaceOf(after), before, after), after)).result,
     );
     return answer === !result;

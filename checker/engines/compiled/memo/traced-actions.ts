@@ -3,8 +3,8 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { positionOf } from "../../../model/definition/positions.ts";
-import { stepText } from "../../../model/semantics/step-text.ts";
+import { indexInDomain } from "../../../model/definition/positions.ts";
+import { formatStep } from "../../../model/semantics/step-text.ts";
 import { forget, LOADED, writeBack } from "../state/accessors/array-faces.ts";
 import { facesOf } from "../state/accessors/faces.ts";
 import { QueueHeads, type Receivable } from "../state/accessors/queue-heads.ts";
@@ -252,7 +252,7 @@ export class TracedActions implements Recipes {
     const before = root.tree.size;
     if (!root.tree.graft(reads, leaf)) {
       throw new SpecError(
-        `${stepText(this.#model, this.#model.actions[root.action], root.step.args)}: run again on the same values, it reads others. A recipe may depend on its arguments and on the state alone.`,
+        `${formatStep(this.#model, this.#model.actions[root.action], root.step.args)}: run again on the same values, it reads others. A recipe may depend on its arguments and on the state alone.`,
       );
     }
     this.#nodes[root.action] += root.tree.size - before;
@@ -359,11 +359,11 @@ export class TracedActions implements Recipes {
       if (source.kind === "from") {
         const offered = Array.from(
           requireSync(source.from(view, Object.freeze({ ...earlier })), "from"),
-          (value) => positionOf(source.of, value),
+          (value) => indexInDomain(source.of, value),
         );
         if (offered.includes(-1))
           throw new Refusal(`parameter ${name} was offered a value outside its domain`);
-        if (!offered.includes(positionOf(source.of, args[name]))) return false;
+        if (!offered.includes(indexInDomain(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];
     }

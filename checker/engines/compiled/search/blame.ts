@@ -1,29 +1,29 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { asDeclared } from "../../../model/definition/predicates.ts";
-import { Judge } from "../../../model/semantics/judge.ts";
+import { restoreRefinements } from "../../../model/definition/predicates.ts";
+import { PropertyEvaluator } from "../../../model/semantics/judge.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { applied, argumentsOf, enabled } from "../../../model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
 
 const getMessage = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
 /** Asks of a state all that a search asks, for the sake of the error that it ends in. */
-const evaluateState = (judge: Judge, state: PlainState): void => {
-  judge.outside(state);
-  judge.state(state);
-  judge.witnessed(state);
-  judge.terminal(state);
+const evaluateState = (judge: PropertyEvaluator, state: PlainState): void => {
+  judge.findFailedWithin(state);
+  judge.checkInvariants(state);
+  judge.findWitnesses(state);
+  judge.isTerminal(state);
 };
 
 /** Takes every step from the state, likewise. */
-const evaluateSteps = (model: Model, judge: Judge, state: PlainState): void => {
+const evaluateSteps = (model: Model, judge: PropertyEvaluator, state: PlainState): void => {
   for (const action of model.actions) {
     for (const args of argumentsOf(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
-      const after = applied(model, action, state, args);
+      const after = applyAction(model, action, state, args);
       const step = { name: action.name, args };
-      judge.refused(state, after, step);
-      judge.step(state, after, step);
+      judge.findFailedAllow(state, after, step);
+      judge.checkStep(state, after, step);
       evaluateState(judge, after);
     }
   }
@@ -42,10 +42,10 @@ export const explainError = (
 ): SpecError => {
   if (error instanceof SpecError) return error;
   try {
-    const judge = new Judge(asDeclared(model));
+    const judge = new PropertyEvaluator(restoreRefinements(model));
     evaluateState(judge, state);
     if (isExpanded) evaluateSteps(model, judge, state);
-    else judge.initial(state);
+    else judge.checkInitialState(state);
   } catch (worded) {
     if (worded instanceof SpecError) return worded;
   }

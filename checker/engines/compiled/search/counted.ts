@@ -1,5 +1,5 @@
 // What a kernel has counted, by name.
-import { lossyNetworksOf } from "../../../model/definition/lossy-networks.ts";
+import { listLossyNetworks } from "../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 
@@ -17,5 +17,5 @@ export const countCuts = (
   Object.fromEntries([
     ...within.map(({ name }, i) => [name, withinCut[i] + initialCut[i]]),
     ...allow.map(({ name }, i) => [name, allowCut[i]]),
-    ...lossyNetworksOf(variables).map(({ name }, i) => [name, withinCut[within.length + i]]),
+    ...listLossyNetworks(variables).map(({ name }, i) => [name, withinCut[within.length + i]]),
   ]);

@@ -2,7 +2,7 @@
 
 import type { Model } from "../../../model/definition/model.ts";
 import { isScalar, type ScalarSchema } from "../../../model/definition/schema.ts";
-import { nameOf } from "../../../model/semantics/show.ts";
+import { formatScalar } from "../../../model/semantics/show.ts";
 import type { SearchCoverage } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, Place } from "../state/encoding/layout.ts";
@@ -25,13 +25,17 @@ const listFields = (place: Place, path: string, pattern: string): StateField[] =
   }
   if (place.kind === "map") {
     return place.items.flatMap((item, i) =>
-      listFields(item, `${path}[${nameOf(place.keys, place.keys.values[i])}]`, `${pattern}[]`),
+      listFields(
+        item,
+        `${path}[${formatScalar(place.keys, place.keys.values[i])}]`,
+        `${pattern}[]`,
+      ),
     );
   }
   if (place.kind === "array" && place.schema.kind === "map") {
     const { keys, values } = place.schema;
     return place.items.map((fields, i) => ({
-      path: `${path}[${nameOf(keys, keys.values[i])}]`,
+      path: `${path}[${formatScalar(keys, keys.values[i])}]`,
       pattern: `${pattern}[]`,
       place: { kind: "value", schema: values, codec: place.codec, fields },
     }));
@@ -110,7 +114,7 @@ const findUnseenValues = (
   return [...seen].flatMap(([pattern, { schema, ranks }]) =>
     schema.values
       .filter((_, rank) => ranks[rank] === 0)
-      .map((value) => `${pattern}: ${nameOf(schema, value)}`),
+      .map((value) => `${pattern}: ${formatScalar(schema, value)}`),
   );
 };
 

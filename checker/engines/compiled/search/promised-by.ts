@@ -1,4 +1,4 @@
-import type { Liveness } from "../../../model/definition/model.ts";
+import type { LivenessProperty } from "../../../model/definition/model.ts";
 import { LivenessRecorder } from "../../../search/liveness/promises.ts";
 import type { LivenessTable } from "../../../search/liveness/question.ts";
 import type { Kernel } from "../kernel/kernel.ts";
@@ -8,7 +8,7 @@ import { rethrowingCaught } from "../state/encoding/uncatchable.ts";
 export const buildLivenessTables = (
   kernel: Kernel,
   view: unknown,
-  liveness: readonly Liveness[],
+  liveness: readonly LivenessProperty[],
   plainAt: (state: number) => unknown,
 ): readonly LivenessTable[] => {
   const promises = new LivenessRecorder(liveness, kernel.count);

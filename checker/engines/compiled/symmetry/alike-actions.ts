@@ -1,7 +1,7 @@
 // What a recipe does, as a question that can be asked with ids swapped: in its arguments, in the state, and in what comes of it.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { stepAsymmetric } from "../../../model/symmetry/asymmetric.ts";
+import { createAsymmetricStepError } from "../../../model/symmetry/asymmetric.ts";
 import { DecisionTree, type Leaf } from "../memo/decision-tree.ts";
 import type { Recipes, Step } from "../memo/equivariance.ts";
 import type { Root } from "../memo/roots.ts";
@@ -68,7 +68,8 @@ export class ActionEquivariance {
       isSame: (one, other) =>
         one.root === other.root && changesToKey(one.changes) === changesToKey(other.changes),
       evaluate: (deed, [, after], [, written]) => this.#ask(deed, recipes, leaf, after, written),
-      createError: (said, deed) => stepAsymmetric(this.#model, action, deed.root.step.args, said),
+      createError: (said, deed) =>
+        createAsymmetricStepError(this.#model, action, deed.root.step.args, said),
     };
     return { leaf, name: action.name, question };
   }

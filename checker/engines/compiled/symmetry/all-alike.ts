@@ -1,7 +1,7 @@
 // Whether a spec treats its symmetric ids alike: answers held against those for the same states with the ids in every other order.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { saysElse } from "../../../model/symmetry/asymmetric.ts";
+import { createAsymmetricResultError } from "../../../model/symmetry/asymmetric.ts";
 import {
   type Asked,
   type AskedOfStep,
@@ -85,7 +85,7 @@ export class EquivarianceCheck implements Equivariance {
         swapSubject: identity,
         isSame,
         evaluate: () => compareAnswer(() => known.get(ask), result),
-        createError: (ids) => saysElse(name, ids),
+        createError: (ids) => createAsymmetricResultError(name, ids),
       });
       return { result, reads };
     };
@@ -121,7 +121,7 @@ export class EquivarianceCheck implements Equivariance {
           const found = compareAnswer(() => said(of), result);
           return isStepAsked === wasAsked ? found : { matches: true, reads: [] };
         },
-        createError: (ids) => saysElse(name, ids),
+        createError: (ids) => createAsymmetricResultError(name, ids),
       });
       return isStepAsked === wasAsked ? { result, reads } : undefined;
     };
@@ -148,7 +148,7 @@ export class EquivarianceCheck implements Equivariance {
         swapSubject: (image, { permutation }) => mirror.permute(image, permutation),
         isSame,
         evaluate: (image) => compareAnswer(() => known.get(ask), image),
-        createError: (ids) => saysElse(title, ids),
+        createError: (ids) => createAsymmetricResultError(title, ids),
       };
       const arrangements = new ArrangementSearch(this.#swaps, question);
       const reads = this.#dependences(name, arrangements);

@@ -1,9 +1,9 @@
 // What a recipe puts into slots or takes out, told so that it can be compared with ids swapped.
-import { messageSchema } from "../../../model/definition/message-schema.ts";
+import { getMessageSchema } from "../../../model/definition/message-schema.ts";
 import type { Schema } from "../../../model/definition/schema.ts";
-import { exchangedTextOf } from "../../../model/symmetry/exchanged-text.ts";
-import { NOBODY } from "../../../model/symmetry/permutation.ts";
-import { permutedValue } from "../../../model/symmetry/permuted-value.ts";
+import { getPermutedValueKey } from "../../../model/symmetry/exchanged-text.ts";
+import { IDENTITY_PERMUTATION } from "../../../model/symmetry/permutation.ts";
+import { permuteValue } from "../../../model/symmetry/permuted-value.ts";
 import type { Leaf, Operation } from "../memo/decision-tree.ts";
 import type { Swap } from "./swaps.ts";
 
@@ -26,7 +26,7 @@ export const listSlotChanges = ({ operations }: Leaf, words: number): readonly S
         for (const { word, mask } of writes) bits[word] |= mask;
         return {
           verb,
-          schema: schema.kind === "set" ? schema.of : messageSchema(schema),
+          schema: schema.kind === "set" ? schema.of : getMessageSchema(schema),
           value,
           losesNewest,
           bits,
@@ -36,14 +36,15 @@ export const listSlotChanges = ({ operations }: Leaf, words: number): readonly S
 export const swapChange = (change: SlotsChange, { permutation, mask }: Swap): SlotsChange => {
   const bits = new Int32Array(change.bits.length);
   mask(change.bits, bits);
-  return { ...change, value: permutedValue(change.schema, change.value, permutation), bits };
+  return { ...change, value: permuteValue(change.schema, change.value, permutation), bits };
 };
 
 /** In any order, unless the newest is lost where there is no room. */
 export const changesToKey = (changes: readonly SlotsChange[]): string => {
   if (changes.length === 0) return "";
   const texts = changes.map(
-    ({ verb, schema, value, bits }) => `${verb} ${bits} ${exchangedTextOf(schema, value, NOBODY)}`,
+    ({ verb, schema, value, bits }) =>
+      `${verb} ${bits} ${getPermutedValueKey(schema, value, IDENTITY_PERMUTATION)}`,
   );
   return (changes.some(({ losesNewest }) => losesNewest) ? texts : texts.sort()).join("; ");
 };

@@ -1,8 +1,8 @@
 import type { Arguments, Model } from "../../../model/definition/model.ts";
-import { Judge } from "../../../model/semantics/judge.ts";
+import { PropertyEvaluator } from "../../../model/semantics/judge.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { systemOf } from "../../../model/semantics/system-of.ts";
-import { asymmetric } from "../../../model/symmetry/asymmetric.ts";
+import { createTransitionSystem } from "../../../model/semantics/system-of.ts";
+import { createAsymmetricTraceError } from "../../../model/symmetry/asymmetric.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import type { Canonicalizer } from "./canonicaliser.ts";
@@ -24,11 +24,11 @@ export const findConcreteTrace = (
     canonical(words);
     return words.every((word, i) => word === representative[i]);
   };
-  const { initial, successors } = systemOf(model);
-  const judge = new Judge({ ...model, refinements: [] });
+  const { initial, successors } = createTransitionSystem(model);
+  const judge = new PropertyEvaluator({ ...model, refinements: [] });
   const find = <T>(items: Iterable<T>, isWanted: (item: T) => boolean, property?: string): T => {
     for (const item of items) if (isWanted(item)) return item;
-    throw asymmetric(model, property);
+    throw createAsymmetricTraceError(model, property);
   };
   const run = [find(initial(), (state) => isIn(state, representatives[0]))];
   for (let i = 1; i < representatives.length; i++) {
@@ -44,11 +44,14 @@ export const findConcreteTrace = (
       state: PlainState;
     }): boolean => {
       const step = { name: action, args };
-      if (!isIn(state, representatives[i]) || judge.refused(before, state, step) !== undefined)
+      if (
+        !isIn(state, representatives[i]) ||
+        judge.findFailedAllow(before, state, step) !== undefined
+      )
         return false;
       return (
         wanted === undefined ||
-        judge.step(before, state, step).some(({ property }) => property === wanted)
+        judge.checkStep(before, state, step).some(({ property }) => property === wanted)
       );
     };
     run.push(find(successors(before), isWanted, wanted).state);

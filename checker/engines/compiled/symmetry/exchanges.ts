@@ -1,7 +1,7 @@
 // All ways to exchange the ids of some domains, each as what it does to a state's bits.
 
 import type { ScalarSchema } from "../../../model/definition/schema.ts";
-import { orders } from "../../../model/symmetry/permutation.ts";
+import { listOrderings } from "../../../model/symmetry/permutation.ts";
 import type { Field } from "../state/encoding/allocator.ts";
 import {
   BitsLeaf,
@@ -52,7 +52,7 @@ const listPermutations = (
   domains.reduce(
     (ways, domain) => {
       const first = symmetric.first(domain)!;
-      const all = orders(domain.values.map((_, i) => first + i));
+      const all = listOrderings(domain.values.map((_, i) => first + i));
       const isIn = (id: number) => id >= first && id < first + domain.values.length;
       return ways.flatMap((images) =>
         all.map((order) => images.map((image, id) => (isIn(id) ? order[id - first] : image))),

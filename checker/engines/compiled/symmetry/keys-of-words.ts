@@ -1,6 +1,6 @@
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { NOBODY, type Permutation } from "../../../model/symmetry/permutation.ts";
-import type { KeyOf } from "../../../model/symmetry/symmetry-check.ts";
+import { IDENTITY_PERMUTATION, type Permutation } from "../../../model/symmetry/permutation.ts";
+import type { PermutedKeyFunction } from "../../../model/symmetry/symmetry-check.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import type { Permuter } from "./exchanger.ts";
@@ -12,7 +12,7 @@ import type { Permuter } from "./exchanger.ts";
 export const createPackedKeyer = (
   { root, words }: Layout,
   exchangerOf: (permutation: Permutation) => Permuter,
-): KeyOf => {
+): PermutedKeyFunction => {
   const known = new WeakMap<PlainState, Int32Array>();
   const exchanged = new Int32Array(words);
   const wordsOf = (state: PlainState): Int32Array => {
@@ -25,7 +25,7 @@ export const createPackedKeyer = (
   };
   return (state, permutation) => {
     const own = wordsOf(state);
-    if (permutation === NOBODY) return own.join();
+    if (permutation === IDENTITY_PERMUTATION) return own.join();
     exchangerOf(permutation)(own, exchanged);
     return exchanged.join();
   };

@@ -1,8 +1,8 @@
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { sourceSchema } from "../../../model/semantics/step-text.ts";
-import { exchangedTextOf } from "../../../model/symmetry/exchanged-text.ts";
-import { NOBODY } from "../../../model/symmetry/permutation.ts";
-import { permutedArguments } from "../../../model/symmetry/permuted-arguments.ts";
+import { getParameterSchema } from "../../../model/semantics/step-text.ts";
+import { getPermutedValueKey } from "../../../model/symmetry/exchanged-text.ts";
+import { IDENTITY_PERMUTATION } from "../../../model/symmetry/permutation.ts";
+import { permuteArguments } from "../../../model/symmetry/permuted-arguments.ts";
 import type { Step } from "../memo/equivariance.ts";
 import { SharedStep } from "../memo/shared-step.ts";
 import type { Swap } from "./swaps.ts";
@@ -35,7 +35,7 @@ export class SwappedSteps {
     return [
       name,
       ...parameters.map(({ name, source }) =>
-        exchangedTextOf(sourceSchema(source), given[name], NOBODY),
+        getPermutedValueKey(getParameterSchema(source), given[name], IDENTITY_PERMUTATION),
       ),
     ].join("|");
   }
@@ -45,7 +45,7 @@ export class SwappedSteps {
     this.#swapped.set(step, known);
     const before = known.get(swap);
     if (before) return before;
-    const args = permutedArguments(
+    const args = permuteArguments(
       this.#actions.get(step.name)!,
       step.args as Arguments,
       swap.permutation,

@@ -1,6 +1,6 @@
 // Two ids that are swapped, and what that does to a state's words and to masks of them.
 import type { ScalarSchema } from "../../../model/definition/schema.ts";
-import { exchangesOf } from "../../../model/symmetry/exchange.ts";
+import { listSwaps } from "../../../model/symmetry/exchange.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { createPermuter, type Permuter } from "./exchanger.ts";
@@ -51,7 +51,7 @@ export class Swaps {
     this.domainOf = this.#symmetric.domainOf;
     this.#places = groupLeaves(layout, this.#symmetric);
     this.#exchangerOf = exchangerOf;
-    for (const { permutation, said } of exchangesOf(domains)) {
+    for (const { permutation, description: said } of listSwaps(domains)) {
       const moved = [...this.#symmetric.toImages(permutation)].flatMap((image, id) =>
         image === id ? [] : [id],
       );

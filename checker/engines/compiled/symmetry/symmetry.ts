@@ -1,6 +1,6 @@
 import type { Model } from "../../../model/definition/model.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { SymmetryCheck, type Taken } from "../../../model/symmetry/symmetry-check.ts";
+import { type EnabledStep, SymmetryCheck } from "../../../model/symmetry/symmetry-check.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { EquivarianceCheck } from "./all-alike.ts";
 import { type Canonicalizer, createCanonicalizer } from "./canonicaliser.ts";
@@ -49,7 +49,7 @@ export class SymmetryReduction {
     const exchangerOf = createPermuterCache(layout, model.symmetric);
     const mirrors = PackedRefinementSymmetry.all(model);
     this.#check = new SymmetryCheck(model, mirrors, createPackedKeyer(layout, exchangerOf));
-    this.#check.initial();
+    this.#check.checkInitialStates();
     if (countPermutations(model) <= MAX_EXACT_PERMUTATIONS)
       this.equivariance = new EquivarianceCheck(
         model,
@@ -83,8 +83,8 @@ export class SymmetryReduction {
   }
 
   /** Has the reference engine exchange ids, too, in some of the states. */
-  check(state: PlainState, steps: readonly Taken[]): void {
-    this.#check.state(state, steps);
+  check(state: PlainState, steps: readonly EnabledStep[]): void {
+    this.#check.sampleState(state, steps);
   }
 
   /** What the reference engine was asked for, with ids exchanged. */

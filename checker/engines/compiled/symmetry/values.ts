@@ -1,10 +1,10 @@
 // Values with ids in them: what they are but for their ids, and what they become when these are exchanged.
 
-import { mentions } from "../../../model/definition/mentions.ts";
-import { positionOf } from "../../../model/definition/positions.ts";
+import { usesDomain } from "../../../model/definition/mentions.ts";
+import { indexInDomain } from "../../../model/definition/positions.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../../../model/definition/schema.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
-import { permutedValue } from "../../../model/symmetry/permuted-value.ts";
+import { permuteValue } from "../../../model/symmetry/permuted-value.ts";
 import type { Codec } from "../state/encoding/codec.ts";
 import { hashText } from "./hash-of-text.ts";
 
@@ -90,12 +90,12 @@ export class IdValues {
     this.#codec = codec;
     this.#symmetric = symmetric;
     this.isNarrow = codec.sizes.length === 1;
-    this.mentionsAny = symmetric.domains.some((domain) => mentions(schema, domain));
+    this.mentionsAny = symmetric.domains.some((domain) => usesDomain(schema, domain));
   }
 
   /** Whether any of them holds an id of this domain. */
   holdsAny(domain: ScalarSchema): boolean {
-    return mentions(this.#schema, domain);
+    return usesDomain(this.#schema, domain);
   }
 
   /** How many there are, of narrow ones. */
@@ -137,7 +137,7 @@ export class IdValues {
   }
 
   #meetImage(key: number, value: IdValue, images: Int32Array): IdValue {
-    const changed = permutedValue(
+    const changed = permuteValue(
       this.#schema,
       this.#codec.join(value.ranks, 0),
       this.#symmetric.toPermutation(images),
@@ -199,10 +199,10 @@ const formatScalarShape = (
   const first = symmetric.first(schema);
   if (first !== undefined) {
     found.roles.push(found.ids.length);
-    found.ids.push(first + positionOf(schema, value));
+    found.ids.push(first + indexInDomain(schema, value));
     return "#";
   }
-  if (schema.of === undefined || value === null) return String(positionOf(schema, value));
+  if (schema.of === undefined || value === null) return String(indexInDomain(schema, value));
   if (schema.kind === "optional") return formatShape(schema.of, value, symmetric, found);
   const role = found.ids.length;
   const text = Array.from(value, (member) =>

@@ -1,10 +1,10 @@
 import type { Model } from "../../../model/definition/model.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { saysElse } from "../../../model/symmetry/asymmetric.ts";
-import { type Exchange, neighboursOf } from "../../../model/symmetry/exchange.ts";
-import { type Mirror, Shared } from "../../../model/symmetry/mirror.ts";
+import { createAsymmetricResultError } from "../../../model/symmetry/asymmetric.ts";
+import { type IdSwap, listAdjacentSwaps } from "../../../model/symmetry/exchange.ts";
+import { type RefinementSymmetry, SharedDomains } from "../../../model/symmetry/mirror.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
-import { PlainMirror } from "../../../model/symmetry/plain-mirror.ts";
+import { PlainRefinementSymmetry } from "../../../model/symmetry/plain-mirror.ts";
 import type { Abstraction } from "../memo/refinement/abstraction.ts";
 import { RefinedStep } from "../memo/refinement/refined-by-steps.ts";
 import { decode } from "../state/encoding/decode.ts";
@@ -14,16 +14,16 @@ import { createPermuterCache, type Permuter } from "./exchanger.ts";
  * A refined spec as the search sees it, in words: what its steps are is known, or will be asked. What is amiss is worded by the
  * reference engine, which is asked the same.
  */
-export class PackedRefinementSymmetry implements Mirror {
+export class PackedRefinementSymmetry implements RefinementSymmetry {
   readonly name: string;
   readonly #abstraction: Abstraction;
-  readonly #shared: Shared;
-  readonly #exchanges: readonly Exchange[];
+  readonly #shared: SharedDomains;
+  readonly #exchanges: readonly IdSwap[];
   readonly #exchangerOf: (permutation: Permutation) => Permuter;
   readonly #exchanged: Int32Array;
   readonly #held = new Set<number>();
   readonly #known = new Map<Permutation, Map<number, number>>();
-  readonly #worded: () => PlainMirror;
+  readonly #worded: () => PlainRefinementSymmetry;
 
   static all(model: Model): readonly PackedRefinementSymmetry[] {
     return RefinedStep.among(model.steps).map(
@@ -35,25 +35,28 @@ export class PackedRefinementSymmetry implements Mirror {
     const { refinement, layout } = abstraction;
     this.name = refinement.name;
     this.#abstraction = abstraction;
-    this.#shared = new Shared(model, refinement);
+    this.#shared = new SharedDomains(model, refinement);
     // One permutation of either spec's ids for both: what is made of it is made once.
-    this.#exchanges = neighboursOf(model.symmetric)
-      .map(({ permutation, said }) => ({ permutation: this.#shared.there(permutation), said }))
+    this.#exchanges = listAdjacentSwaps(model.symmetric)
+      .map(({ permutation, description: said }) => ({
+        permutation: this.#shared.toAbstract(permutation),
+        said,
+      }))
       .filter(({ permutation }) => permutation.size > 0);
     this.#exchangerOf = createPermuterCache(layout, this.#shared.domains);
     this.#exchanged = new Int32Array(layout.words);
-    this.#worded = () => new PlainMirror(model, refinement);
+    this.#worded = () => new PlainRefinementSymmetry(model, refinement);
   }
 
-  initial(): void {
+  checkInitialStates(): void {
     const { initial } = this.#abstraction;
     const isSymmetric = this.#exchanges.every(({ permutation }) =>
       this.#areExchanged(initial, initial, permutation),
     );
-    if (!isSymmetric) this.#worded().initial();
+    if (!isSymmetric) this.#worded().checkInitialStates();
   }
 
-  state(state: PlainState): void {
+  checkState(state: PlainState): void {
     this.checkOrbit(this.#imageOf(state));
   }
 
@@ -68,7 +71,7 @@ export class PackedRefinementSymmetry implements Mirror {
   }
 
   /** The image with these ids exchanged, which must lead to the same images with these exchanged. */
-  #exchangedAlike(image: number, exchange: Exchange): number {
+  #exchangedAlike(image: number, exchange: IdSwap): number {
     const { layout, refinement } = this.#abstraction;
     try {
       const other = this.#exchange(image, exchange.permutation);
@@ -80,16 +83,19 @@ export class PackedRefinementSymmetry implements Mirror {
         )
       )
         return other;
-      throw saysElse(`${refinement.of.spec.name}, as ${this.name},`, exchange.said);
+      throw createAsymmetricResultError(
+        `${refinement.of.spec.name}, as ${this.name},`,
+        exchange.description,
+      );
     } catch (error) {
-      this.#worded().exchange(decode(layout.root, this.#abstraction.wordsOf(image)), exchange);
+      this.#worded().checkSwap(decode(layout.root, this.#abstraction.wordsOf(image)), exchange);
       throw error;
     }
   }
 
-  isSame(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean {
+  isMappingSymmetric(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean {
     return (
-      this.#exchange(this.#imageOf(state), this.#shared.there(permutation)) ===
+      this.#exchange(this.#imageOf(state), this.#shared.toAbstract(permutation)) ===
       this.#imageOf(exchanged)
     );
   }
@@ -98,7 +104,7 @@ export class PackedRefinementSymmetry implements Mirror {
     try {
       return this.#abstraction.imageOf(state);
     } catch (error) {
-      this.#worded().image(state);
+      this.#worded().mapState(state);
       throw error;
     }
   }
@@ -116,7 +122,7 @@ export class PackedRefinementSymmetry implements Mirror {
 
   /** The image with ids exchanged, given a permutation of the other spec's. */
   permute(image: number, permutation: Permutation): number {
-    return this.#exchange(image, this.#shared.there(permutation));
+    return this.#exchange(image, this.#shared.toAbstract(permutation));
   }
 
   #exchange(image: number, permutation: Permutation): number {

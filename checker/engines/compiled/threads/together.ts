@@ -1,5 +1,5 @@
 // How a search comes by other threads: it begins alone, has them made when they are worth it, and goes on meanwhile.
-import type { Alone } from "../../../result.ts";
+import type { SingleThreadReason } from "../../../result.ts";
 import { uncounted } from "../kernel/counts.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { fingerprintOf } from "../state/fingerprint.ts";
@@ -30,7 +30,7 @@ export class ParallelSearch {
   readonly #watch = new EventMonitor();
   readonly #restore: () => void;
   #stage: PoolStage = "unmade";
-  #alone: Alone = { why: "short" };
+  #alone: SingleThreadReason = { why: "short" };
   readonly #lately = new ThroughputMeter();
   readonly #outlook = new QueueForecast();
   #tried: readonly number[] = [];
@@ -62,7 +62,7 @@ export class ParallelSearch {
   }
 
   /** How many threads have searched, and why not more. */
-  get used(): { readonly threads: number; readonly alone?: Alone } {
+  get used(): { readonly threads: number; readonly alone?: SingleThreadReason } {
     return this.#windows !== undefined && this.#windows.opened > 0
       ? { threads: this.#crew.workerCount + 1 }
       : { threads: 1, alone: this.#alone };
@@ -157,7 +157,7 @@ export class ParallelSearch {
     this.#stage = "together";
   }
 
-  #stayAlone(alone: Alone): void {
+  #stayAlone(alone: SingleThreadReason): void {
     this.#alone = alone;
     this.#stage = "alone";
   }

@@ -1,9 +1,9 @@
 // Logs of random runs of a spec, as a program that keeps to it would write them.
 import type { LogEvent, Logged } from "../../../../checker/conform/logs/log-event.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { build } from "../../../../checker/model/semantics/build.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildState } from "../../../../checker/model/semantics/build.ts";
 import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/state-json.ts";
-import { applied, argumentsOf, enabled } from "../../../../checker/model/semantics/step.ts";
+import { applyAction, argumentsOf, enabled } from "../../../../checker/model/semantics/step.ts";
 import type { Json } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 
@@ -13,8 +13,8 @@ export const randomRun = (
   steps: number,
   random: (below: number) => number,
 ): LogEvent[] => {
-  const model = modelOf(instance, []);
-  let state = build(model.variables, model.initials[0], "init");
+  const model = buildModel(instance, []);
+  let state = buildState(model.variables, model.initials[0], "init");
   const events: LogEvent[] = [];
   while (events.length < steps) {
     const possible = model.actions.flatMap((action) =>
@@ -24,7 +24,7 @@ export const randomRun = (
     );
     if (possible.length === 0) break;
     const { action, args } = possible[random(possible.length)];
-    state = applied(model, action, state, args);
+    state = applyAction(model, action, state, args);
     events.push({
       does: action.name,
       args: argumentsToJson(action, args) as { readonly [name: string]: Json },

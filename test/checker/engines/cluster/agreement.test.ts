@@ -7,7 +7,7 @@ import { Database } from "../../../../checker/engines/cluster/database.ts";
 import { Expander } from "../../../../checker/engines/cluster/expander.ts";
 import type { Job } from "../../../../checker/engines/cluster/jobs.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
@@ -32,7 +32,7 @@ const commit = (resourceManagers: number) => instance(twoPhaseCommit, { resource
 test("a protocol", () => agree(withoutLiveness(commit(isLarge ? 6 : 2))));
 
 test("a worker that does a job again finds the same successors", () => {
-  const model = modelOf(commit(2), []);
+  const model = buildModel(commit(2), []);
   const initial = { words: new Expander(model).initialStates().words, ids: Float64Array.of(0) };
   for (const pace of [PACES["never compared"], BATCHED.batched]) {
     const expander = new Expander(model, pace);
@@ -42,13 +42,13 @@ test("a worker that does a job again finds the same successors", () => {
   }
 });
 
-test.runIf(isLarge)("up to symmetry", () => agree(modelOf(commit(5), undefined, true)));
+test.runIf(isLarge)("up to symmetry", () => agree(buildModel(commit(5), undefined, true)));
 
 test.for([...violations, ...refinements].filter((_, i) => isLarge || i % 16 === 0))(
   "%s",
   async ([, one, properties]) => {
-    await agree(modelOf(one, properties));
-    if (isLarge) await agree(modelOf(one, properties), true);
+    await agree(buildModel(one, properties));
+    if (isLarge) await agree(buildModel(one, properties), true);
   },
 );
 
@@ -58,7 +58,7 @@ for (const { instances, mutants } of isLarge ? await catalogued(2_000) : [])
 
 test.runIf(isLarge)("random specs", async () => {
   const agrees = fc.asyncProperty(plans, async (plan) => {
-    const model = modelOf(instanceOf(plan));
+    const model = buildModel(instanceOf(plan));
     fc.pre((await byOneThread(model, { keepGoing: true, states: 500 })).ending !== "states");
     await agree(model, true);
   });
@@ -66,10 +66,12 @@ test.runIf(isLarge)("random specs", async () => {
 });
 
 test("the limit on states ends the search after the depth that passes it", async () => {
-  expect(await byCluster(database, modelOf(commit(2)), { batch: 100, states: 2 })).toMatchObject({
-    ending: "states",
-    depth: 2,
-  });
+  expect(await byCluster(database, buildModel(commit(2)), { batch: 100, states: 2 })).toMatchObject(
+    {
+      ending: "states",
+      depth: 2,
+    },
+  );
 });
 
 test.for<[string, (file: string, other: string) => void, RegExp]>([
@@ -88,7 +90,7 @@ test.for<[string, (file: string, other: string) => void, RegExp]>([
       join(folder, "states-1", readdirSync(join(folder, "states-1"))[0]),
     );
   };
-  expect((await byCluster(database, modelOf(commit(2)), { batch: 100, beforeJob })).ending).toMatch(
-    said,
-  );
+  expect(
+    (await byCluster(database, buildModel(commit(2)), { batch: 100, beforeJob })).ending,
+  ).toMatch(said);
 });

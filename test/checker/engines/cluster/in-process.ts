@@ -10,7 +10,7 @@ import type { Job, JobResult } from "../../../../checker/engines/cluster/jobs.ts
 import { ParquetStore } from "../../../../checker/engines/cluster/store.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
+import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
 import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
 import { runSearch, type SearchOutcome } from "../../../../checker/search/run-search.ts";
@@ -19,7 +19,7 @@ import { BATCHED, PACES } from "../compiled/summary.ts";
 
 const told = (model: Model, search: SearchSummary, ending: SearchOutcome) => {
   const keys = (run: readonly PlainState[] = []) =>
-    run.map((state) => keyOf(model.variables, state));
+    run.map((state) => getStateKey(model.variables, state));
   if (typeof ending === "object")
     return { ending: String(ending.thrown), run: keys(search.failure?.run()) };
   const { states, generated, depth, cut, taken } = search;

@@ -1,6 +1,6 @@
 // The two engines step alike: on the catalogue as it is, and on specs written to hold every construct of the language.
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
@@ -27,7 +27,7 @@ const isInstance = (value: unknown): value is Instance<AnySpec> & { readonly mut
   typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";
 
 const agree = (instance: Instance<AnySpec>, most: number): void => {
-  const model = modelOf(instance, []);
+  const model = buildModel(instance, []);
   const reference = referenceGraph(model, most);
   for (const way of WAYS)
     expect({ way, ...comparable(compiledGraph(model, way, most), way) }).toEqual({

@@ -1,6 +1,6 @@
 // What recipes may do and what they may not, on both engines: what works, works alike; what is refused says why.
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { isLarge } from "../../../large.ts";
 import { COMPILED_ONLY } from "./constructs/compiled-only.ts";
 import { GUARDS, REPLACED } from "./constructs/in-place.ts";
@@ -14,7 +14,7 @@ import { byCompiled, byReference } from "./summary.ts";
 
 const STATES = isLarge ? 60 : 25;
 const limits = { states: STATES, bytes: Number.POSITIVE_INFINITY };
-const modelWith = (construct: Construct) => modelOf(serversWith(construct));
+const modelWith = (construct: Construct) => buildModel(serversWith(construct));
 
 describe("works alike", () => {
   test.for(Object.entries(WORKS))("%s", ([, construct]) => {

@@ -1,6 +1,6 @@
 // History may be written and asked about; a compiled run finds out when something that is done depends on it.
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import {
   boolean,
   ghost,
@@ -55,7 +55,7 @@ const toggles = ({ guard, effect, params }: Recipe) =>
 /** Without sampling, as in nearly all states of a large search. */
 const saying = (recipe: Recipe) =>
   byCompiled(
-    modelOf(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose),
+    buildModel(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose),
     UNCOMPARED,
   ).came;
 
@@ -134,7 +134,9 @@ describe("what is done", () => {
   });
 
   test.for(INDEPENDENT)("does not: %s", ([, recipe]) => {
-    const model = modelOf(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose);
+    const model = buildModel(
+      instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose,
+    );
     expect(byCompiled(model, undefined)).toEqual(byReference(model));
   });
 });

@@ -15,12 +15,12 @@ import {
 } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { CURRENT, current } from "../../../../checker/engines/compiled/state/encoding/words.ts";
 import type { Arguments, Model } from "../../../../checker/model/definition/model.ts";
-import { hashOf } from "../../../../checker/model/semantics/hash-of.ts";
-import { Judge } from "../../../../checker/model/semantics/judge.ts";
-import { keyOf, keyOfValue } from "../../../../checker/model/semantics/key-of.ts";
+import { hashStateKeys } from "../../../../checker/model/semantics/hash-of.ts";
+import { PropertyEvaluator } from "../../../../checker/model/semantics/judge.ts";
+import { getStateKey, getValueKey } from "../../../../checker/model/semantics/key-of.ts";
 import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
-import { sourceSchema } from "../../../../checker/model/semantics/step-text.ts";
-import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
+import { getParameterSchema } from "../../../../checker/model/semantics/step-text.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
 
 /** What engines are compared by. Hashes are sums over keys: no order, but multiplicity; steps that change nothing included. */
 export interface Graph {
@@ -55,15 +55,15 @@ class Tally {
   edge(from: string, name: string, args: Arguments, to: string): void {
     const { parameters } = this.#model.actions.find((action) => action.name === name)!;
     const given = parameters.map((parameter) =>
-      keyOfValue(sourceSchema(parameter.source), args[parameter.name]),
+      getValueKey(getParameterSchema(parameter.source), args[parameter.name]),
     );
     this.#edges.push(`${from}|${name}|${given.join("|")}|${to}`);
   }
   graph(taken: Graph["taken"]): Graph {
     return {
       states: this.#states.length,
-      stateHash: hashOf(this.#states),
-      edges: `${this.#edges.length} ${hashOf(this.#edges)}`,
+      stateHash: hashStateKeys(this.#states),
+      edges: `${this.#edges.length} ${hashStateKeys(this.#edges)}`,
       taken,
       refused: this.refused,
     };
@@ -73,12 +73,12 @@ class Tally {
 /** The graph that the reference engine finds within the bounds of the model, breadth first: the steps of so many states. */
 export const referenceGraph = (model: Model, most = Number.POSITIVE_INFINITY): Graph => {
   const tally = new Tally(model);
-  const judge = new Judge(model);
-  const system = systemOf(model);
+  const judge = new PropertyEvaluator(model);
+  const system = createTransitionSystem(model);
   const taken = Object.fromEntries(model.actions.map(({ name }) => [name, 0]));
   const known = new Map<string, PlainState>();
   const store = (key: string, state: PlainState) => {
-    if (known.has(key) || judge.outside(state) !== undefined) return;
+    if (known.has(key) || judge.findFailedWithin(state) !== undefined) return;
     known.set(key, state);
   };
   for (const state of system.initial()) store(system.key(state), state);
@@ -90,7 +90,7 @@ export const referenceGraph = (model: Model, most = Number.POSITIVE_INFINITY): G
       for (const { action, args, state } of system.successors(before)) {
         const to = system.key(state);
         tally.edge(from, action, args, to);
-        if (judge.refused(before, state, { name: action, args }) !== undefined) continue;
+        if (judge.findFailedAllow(before, state, { name: action, args }) !== undefined) continue;
         taken[action]++;
         found.push([to, state]);
       }
@@ -136,7 +136,7 @@ export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INF
   const keys = new Map<string, string>();
   const key = (words: Int32Array): string => {
     const packed = words.join();
-    const known = keys.get(packed) ?? keyOf(bare.variables, plain(words));
+    const known = keys.get(packed) ?? getStateKey(bare.variables, plain(words));
     keys.set(packed, known);
     return known;
   };

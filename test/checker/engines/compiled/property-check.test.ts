@@ -1,8 +1,8 @@
 // A property that hangs on which object holds a value is told, by a compiled run, from one that hangs on the value.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import {
   eventually,
   ids,
@@ -61,7 +61,7 @@ test.each<[string, string, object]>([
     "kept compares a list, a set or a record before and after a step by identity",
     {
       steps: {
-        kept: (b: Loose, a: Loose, { name }: Loose) =>
+        kept: (b: Untyped, a: Untyped, { name }: Untyped) =>
           name !== "tick" || b.node[one].log === a.node[one].log,
       },
     },
@@ -69,14 +69,14 @@ test.each<[string, string, object]>([
   [
     "a record before and after a step",
     "kept compares a list, a set or a record before and after a step by identity",
-    { steps: { kept: (b: Loose, a: Loose) => b.node[other].latest === a.node[other].latest } },
+    { steps: { kept: (b: Untyped, a: Untyped) => b.node[other].latest === a.node[other].latest } },
   ],
   [
     "a set before and after a step",
     "kept compares a list, a set or a record before and after a step by identity",
     {
       steps: {
-        kept: (b: Loose, a: Loose, { name }: Loose) => name !== "tick" || b.heard === a.heard,
+        kept: (b: Untyped, a: Untyped, { name }: Untyped) => name !== "tick" || b.heard === a.heard,
       },
     },
   ],
@@ -85,24 +85,25 @@ test.each<[string, string, object]>([
     "renewed compares a list, a set or a record before and after a step by identity",
     {
       steps: {
-        renewed: (b: Loose, a: Loose, { name }: Loose) => name === "write" || b.heard !== a.heard,
+        renewed: (b: Untyped, a: Untyped, { name }: Untyped) =>
+          name === "write" || b.heard !== a.heard,
       },
     },
   ],
   [
     "how a record stores a field",
     "named says of the same values at the end of a run",
-    { invariants: { named: (s: Loose) => isStoredInPlace(s.node[one].latest) } },
+    { invariants: { named: (s: Untyped) => isStoredInPlace(s.node[one].latest) } },
   ],
   [
     "a promise",
     "named says of the same values of a state",
-    { liveness: { named: eventually((s: Loose) => isStoredInPlace(s.node[one].latest)) } },
+    { liveness: { named: eventually((s: Untyped) => isStoredInPlace(s.node[one].latest)) } },
   ],
   [
     "how a record stores a field, of a witness",
     "named says of the same values of a state",
-    { witnesses: { named: (s: Loose) => isStoredInPlace(s.node[one].latest) } },
+    { witnesses: { named: (s: Untyped) => isStoredInPlace(s.node[one].latest) } },
   ],
 ])("%s is no value", async (_, says, properties) => {
   const { verdict, message } = await check(instanceWith(properties));
@@ -119,8 +120,8 @@ test.each([false, true])(
       init: { lit: 0 },
       actions: { stay: { effect: (s) => void (s.lit = 0) } },
     });
-    const named = (s: Loose) => ({ lit: isStoredInPlace(s.node[one].latest) ? 1 : 0 });
-    const refines = { lamp: refinement(instance(() => lamp, {}) as Loose, named as Loose) };
+    const named = (s: Untyped) => ({ lit: isStoredInPlace(s.node[one].latest) ? 1 : 0 });
+    const refines = { lamp: refinement(instance(() => lamp, {}) as Untyped, named as Untyped) };
     const { verdict, message } = await check(instanceWith({ symmetric: [NODE], refines }), {
       symmetry,
     });
@@ -141,20 +142,20 @@ test.each<[string, object]>([
     "by their elements",
     {
       steps: {
-        kept: (b: Loose, a: Loose, { name }: Loose) =>
+        kept: (b: Untyped, a: Untyped, { name }: Untyped) =>
           name !== "tick" || same(b.node[one].log, a.node[one].log),
       },
     },
   ],
   [
     "by what they hold, wherever it is",
-    { invariants: { alike: (s: Loose) => s.node[one].latest.n === s.node[other].latest.n } },
+    { invariants: { alike: (s: Untyped) => s.node[one].latest.n === s.node[other].latest.n } },
   ],
   [
     "an error, in both",
     {
       witnesses: {
-        early: (s: Loose) => {
+        early: (s: Untyped) => {
           if (s.time > 1) throw new RangeError("too late");
           return s.time === 1;
         },
@@ -162,6 +163,6 @@ test.each<[string, object]>([
     },
   ],
 ])("values are compared %s", (_, properties) => {
-  const model = modelOf(instanceWith(properties));
+  const model = buildModel(instanceWith(properties));
   expect(byCompiled(model, undefined, UNLIMITED)).toEqual(byReference(model, UNLIMITED));
 });

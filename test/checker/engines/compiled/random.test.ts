@@ -1,7 +1,7 @@
 // Random specs: both engines find the same graph and say the same of it, or refuse the same action at the same state.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { comparable, compiledGraph, referenceGraph, WAYS } from "./graph.ts";
@@ -15,7 +15,7 @@ const STATES = 40;
 test("both engines step alike", () => {
   fc.assert(
     fc.property(plans, (plan) => {
-      const model = modelOf(instanceOf(plan), []);
+      const model = buildModel(instanceOf(plan), []);
       const reference = referenceGraph(model, STATES);
       for (const way of WAYS) {
         expect({ way, ...comparable(compiledGraph(model, way, STATES), way) }).toEqual({
@@ -35,7 +35,7 @@ test("both searches tell the same", () => {
     instance: Instance<AnySpec>,
     properties: readonly string[],
   ): readonly string[] => {
-    const model = modelOf(instance, properties);
+    const model = buildModel(instance, properties);
     const reference = byReference(model, limits);
     for (const [how, pace] of Object.entries(PACES)) {
       expect({ how, ...byCompiled(model, pace, limits) }).toEqual({ how, ...reference });

@@ -1,6 +1,6 @@
 // The two searches tell the same, down to each run: what was found, where, in which order, and what was never seen.
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
@@ -27,7 +27,7 @@ const agree = (
   limits: typeof MOST,
 ): void => {
   // Up to symmetry each engine picks its own representatives. The tests of symmetry and of each protocol compare those counts.
-  const model = modelOf(instance, properties, false);
+  const model = buildModel(instance, properties, false);
   const reference = byReference(model, limits);
   for (const [how, pace] of Object.entries(PACES)) {
     expect({ how, ...byCompiled(model, pace, limits) }).toEqual({ how, ...reference });

@@ -1,7 +1,7 @@
 // Sizes at which something changes: bits of a word, words of the index, batches of successors, what is remembered or listed.
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import {
   boolean,
   ids,
@@ -117,7 +117,7 @@ describe("told alike", () => {
     instance(list, { most: 600 }),
   ];
   test.for(alike.map((one) => [one.target, one] as const))("%s", ([, one]) => {
-    const model = modelOf(one);
+    const model = buildModel(one);
     const reference = byReference(model);
     for (const [how, pace] of Object.entries(PACES))
       expect({ how, ...byCompiled(model, pace) }).toEqual({ how, ...reference });
@@ -126,7 +126,7 @@ describe("told alike", () => {
 
 test("what is too much to be remembered is asked anew", () => {
   const search = createCompiledSearch(
-    modelOf(instance(chain, { long: 60_000 })),
+    buildModel(instance(chain, { long: 60_000 })),
     PACES["never compared"],
   );
   expect(ended(search)).toBe("exhausted");
@@ -137,7 +137,7 @@ test("what is too much to be remembered is asked anew", () => {
 });
 
 test("arguments that are too many to be listed are compared no more often than others", () => {
-  const search = createCompiledSearch(modelOf(instance(fan, { wide: 5_000 })));
+  const search = createCompiledSearch(buildModel(instance(fan, { wide: 5_000 })));
   effects = 0;
   expect(ended(search)).toBe("exhausted");
   expect([search.states, search.generated]).toEqual([5_001, 5_002]);
@@ -145,7 +145,7 @@ test("arguments that are too many to be listed are compared no more often than o
 });
 
 test("a state wider than any is refused", () => {
-  expect(() => createCompiledSearch(modelOf(instance(list, { most: 6_000 })))).toThrow(
+  expect(() => createCompiledSearch(buildModel(instance(list, { most: 6_000 })))).toThrow(
     /a state takes \d+ bytes, more than 16384/,
   );
 });

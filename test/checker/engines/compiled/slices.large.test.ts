@@ -1,8 +1,8 @@
 // Searches run in slices, of which other searches may come in between: all models of a thread share the words of the state at hand.
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
 import { paxos } from "../../../../specs/consensus/paxos.ts";
 import { type AnySpec, type Instance, instance } from "../../../../specs/language/index.ts";
 import { counting } from "../../counter.ts";
@@ -18,7 +18,7 @@ const LIMITS = { states: 60, bytes: Number.POSITIVE_INFINITY };
 /** Each advances a little, in turn; what else can be asked of a search is asked between. */
 const interleaved = (instances: readonly Instance<AnySpec>[], pace: keyof typeof PACES) => {
   const running = instances.map((one) => {
-    const model = modelOf(one);
+    const model = buildModel(one);
     return { model, search: createCompiledSearch(model, PACES[pace]), came: "more" };
   });
   for (let round = 0; running.some(({ came }) => came === "more"); round++) {
@@ -26,7 +26,7 @@ const interleaved = (instances: readonly Instance<AnySpec>[], pace: keyof typeof
       if (one.came === "more") one.came = one.search.advance(0, LIMITS);
       if (round % 8 !== 0) continue;
       one.search.coverage();
-      for (const state of one.search.stored()) void keyOf(one.model.variables, state);
+      for (const state of one.search.stored()) void getStateKey(one.model.variables, state);
       for (const finding of one.search.findings) finding.run();
     }
   }
@@ -47,13 +47,13 @@ describe("interleaved", () => {
     ["models of all shapes", unlike],
     ["models that are held against others", [...refining, ...refining]],
   ] as const)("%s", ([, instances]) => {
-    const expected = instances.map((one) => byReference(modelOf(one), LIMITS));
+    const expected = instances.map((one) => byReference(buildModel(one), LIMITS));
     for (const pace of Object.keys(PACES)) expect(interleaved(instances, pace)).toEqual(expected);
   });
 });
 
 test("a search does not depend on how long its slices are", () => {
-  const model = modelOf(networks[4] as Instance<AnySpec>);
+  const model = buildModel(networks[4] as Instance<AnySpec>);
   const told = [0, 1, 1_000].map((slice) => {
     const search = createCompiledSearch(model);
     return summaryOf(model, search, ended(search, UNLIMITED, slice));
@@ -63,7 +63,7 @@ test("a search does not depend on how long its slices are", () => {
 });
 
 describe("limits", () => {
-  const model = modelOf(
+  const model = buildModel(
     instance(paxos, { acceptors: 3, values: 2, ballots: 2 } as never) as Instance<AnySpec>,
   );
 

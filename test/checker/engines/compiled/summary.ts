@@ -2,10 +2,10 @@
 
 import type { Pace } from "../../../../checker/engines/compiled/kernel/pace.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
-import { referenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
+import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { hashOf } from "../../../../checker/model/semantics/hash-of.ts";
-import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
+import { hashStateKeys } from "../../../../checker/model/semantics/hash-of.ts";
+import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
 import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 import { isLarge } from "../../../large.ts";
@@ -27,7 +27,7 @@ export const ended = (search: Search, limits = UNLIMITED, slice = 1_000): string
 /** What a search that threw had counted until then is its own affair, and so is what it did about the state that found no room. */
 export const summaryOf = (model: Model, search: Search, came: string) => {
   const run = (states: readonly PlainState[]) =>
-    states.map((state) => keyOf(model.variables, state));
+    states.map((state) => getStateKey(model.variables, state));
   const { states, generated, depth, queue, cut, taken } = search;
   if (came.startsWith("SpecError"))
     return { came, failure: search.failure && run(search.failure.run()) };
@@ -43,7 +43,7 @@ export const summaryOf = (model: Model, search: Search, came: string) => {
       ]),
     ),
     seen,
-    stored: hashOf(run([...search.stored()])),
+    stored: hashStateKeys(run([...search.stored()])),
   };
   if (came === "states") return stored;
   const findings = search.findings.map(({ kind, property, depth, run: runTo }) => ({
@@ -85,7 +85,7 @@ export const PACES: Readonly<Record<string, Pace | undefined>> = {
 };
 
 export const byReference = (model: Model, limits = UNLIMITED) => {
-  const search = referenceSearch(model);
+  const search = createReferenceSearch(model);
   return summaryOf(model, search, ended(search, limits));
 };
 export const byCompiled = (model: Model, pace: Pace | undefined, limits = UNLIMITED) => {

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { isLarge } from "../../../large.ts";
 import { catalogued, withoutLiveness } from "../../catalogued.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
@@ -35,7 +35,7 @@ const agree = (models: readonly Model[]) => {
 
 test("random processes that share little", () => {
   const models = Array.from({ length: isLarge ? 3_000 : 30 }, (_, seed) =>
-    modelOf(looseSpec(seed)),
+    buildModel(looseSpec(seed)),
   );
   expect(agree(models).reduced).toBeGreaterThan(models.length / 2);
 });
@@ -43,16 +43,16 @@ test("random processes that share little", () => {
 test.runIf(isLarge)("random specs of the whole language", () => {
   const instances = fc.sample(plans, { numRuns: 150, seed: 1 }).map(instanceOf);
   expect(
-    agree(instances.flatMap((one) => [modelOf(one), modelOf(one, ["deadlock"])])).reduced,
+    agree(instances.flatMap((one) => [buildModel(one), buildModel(one, ["deadlock"])])).reduced,
   ).toBeGreaterThan(5);
 });
 
 test.runIf(isLarge)("the specimens of the language", () => {
   const plain = [...values, ...sets, ...nested, ...networks, ...parameters].map((one) =>
-    modelOf(one),
+    buildModel(one),
   );
   const violated = [...violations, ...refinements].map(([, one, properties]) =>
-    modelOf(one, properties),
+    buildModel(one, properties),
   );
   expect(agree([...plain, ...violated]).proven).toBeGreaterThan(30);
 });

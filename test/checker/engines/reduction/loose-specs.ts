@@ -1,6 +1,6 @@
 // Random specs of processes that share little, so that there is something to reduce. Each has few properties: one hides the next.
 import fc from "fast-check";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
 import {
   type AnySpec,
   type Instance,
@@ -34,10 +34,10 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
   const dice = fc.sample(fc.noBias(fc.nat(999_999)), { seed, numRuns: 400 });
   const below = (n: number) => dice.pop()! % n;
   const pick = <T>(...items: T[]): T => items[below(items.length)];
-  const question = (): ((s: Loose) => boolean) => {
+  const question = (): ((s: Untyped) => boolean) => {
     const [name, v] = [pick(...NAMES), below(3)];
     if (below(6) === 0)
-      return pick<(s: Loose) => boolean>(
+      return pick<(s: Untyped) => boolean>(
         (s) => s.set.has(v),
         (s) => s.set.size === 0,
         (s) => s.list[0] === v,
@@ -46,12 +46,12 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
   };
   const both = () => {
     const [one, other] = [question(), question()];
-    return (s: Loose) => one(s) && other(s);
+    return (s: Untyped) => one(s) && other(s);
   };
   const deed = () => {
     const [name, from, v] = [pick("x", "y"), pick(...NAMES), below(3)];
-    if (below(2) === 0) return (s: Loose) => (s[name] = v);
-    return pick<(s: Loose) => unknown>(
+    if (below(2) === 0) return (s: Untyped) => (s[name] = v);
+    return pick<(s: Untyped) => unknown>(
       (s) => (s[name] = s[from]),
       (s) => (s[name] = s[from] + 1),
       (s) => s.set.add(v),
@@ -67,23 +67,23 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
       below(4) === 0 && question(),
       below(2) === 0 && deed(),
     ];
-    const effect = (s: Loose) => {
+    const effect = (s: Untyped) => {
       if (does) does(s);
       s[own] = to;
     };
     return {
       environment: below(5) === 0,
-      guard: (s: Loose) => s[own] === from && (!asks || asks(s)),
+      guard: (s: Untyped) => s[own] === from && (!asks || asks(s)),
       effect,
     };
   };
   const never = () => {
     const holds = both();
-    return (s: Loose) => !holds(s);
+    return (s: Untyped) => !holds(s);
   };
   const ofStep = () => {
     const [holds, name, step] = [question(), pick(...NAMES), `a${below(6)}`];
-    return pick<(b: Loose, a: Loose, taken: Loose) => boolean>(
+    return pick<(b: Untyped, a: Untyped, taken: Untyped) => boolean>(
       (b, a) => a[name] === b[name] || holds(b),
       (b, _, taken) => taken.name !== step || holds(b),
       (b, a) => holds(b) || holds(a),
@@ -91,13 +91,13 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
   };
   const refined = () => {
     const [high, low, from] = [pick(...NAMES), pick(...NAMES), below(5)];
-    return refinement(instance(pair, { from, to: from + pick(1, 3) }), (s: Loose) => ({
+    return refinement(instance(pair, { from, to: from + pick(1, 3) }), (s: Untyped) => ({
       n: 3 * s[high] + s[low],
     }));
   };
   const sometimes = (oneIn: number, name: string, make: () => unknown) =>
     below(oneIn) === 0 ? { [name]: make() } : {};
-  const declared: Loose = {
+  const declared: Untyped = {
     name: "loose",
     state: {
       ...Object.fromEntries(NAMES.map((name) => [name, V])),
@@ -120,8 +120,8 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
     ...sometimes(3, "deadlockAllowed", () => "it ends"),
   };
   return instance(
-    (() => spec(declared)) as Loose,
+    (() => spec(declared)) as Untyped,
     {} as never,
-    bounds as Loose,
+    bounds as Untyped,
   ) as Instance<AnySpec>;
 };

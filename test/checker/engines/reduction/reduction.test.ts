@@ -2,8 +2,8 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { jsonLine } from "../../../../checker/report/json-line.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import {
@@ -32,11 +32,11 @@ const counters = (parts: object, options: object = {}): Instance<AnySpec> => {
     init: { a: 0, b: 0, c: 0 },
     terminal: () => true,
   };
-  const declared: Loose = { ...usual, actions: { a: up("a"), b: up("b"), c: up("c") }, ...parts };
+  const declared: Untyped = { ...usual, actions: { a: up("a"), b: up("b"), c: up("c") }, ...parts };
   return instance(
-    (() => spec(declared)) as Loose,
+    (() => spec(declared)) as Untyped,
     {} as never,
-    options as Loose,
+    options as Untyped,
   ) as Instance<AnySpec>;
 };
 const reduced = (one: Instance<AnySpec>) => check(one, { partialOrder: true });
@@ -83,7 +83,7 @@ test.for<[string, string, object, object?]>([
     "a bound on steps",
     "violated",
     { invariants },
-    { allow: { other: (_b: State, _a: State, { name }: Loose) => name !== "a" } },
+    { allow: { other: (_b: State, _a: State, { name }: Untyped) => name !== "a" } },
   ],
   [
     "a step property",
@@ -93,7 +93,7 @@ test.for<[string, string, object, object?]>([
   [
     "a property of an action",
     "violated",
-    { steps: { early: (b: State, _: State, { name }: Loose) => name !== "a" || b.b === 0 } },
+    { steps: { early: (b: State, _: State, { name }: Untyped) => name !== "a" || b.b === 0 } },
   ],
   [
     "a deadlock that the environment can leave",
@@ -121,7 +121,7 @@ test.for<[string, string, object, object?]>([
 
 test("liveness is decided by a full search", async () => {
   const result = await reduced(
-    counters({ liveness: { done: eventually((s: Loose) => s.a === 2) } }),
+    counters({ liveness: { done: eventually((s: Untyped) => s.a === 2) } }),
   );
   expect(result).toMatchObject({
     states: 27,
@@ -130,7 +130,7 @@ test("liveness is decided by a full search", async () => {
 });
 
 test("a proof that is cut short is not used, and says what is too broad", () => {
-  const model = modelOf(counters({ invariants: { sum: (s: State) => s.a + s.b + s.c < 9 } }));
+  const model = buildModel(counters({ invariants: { sum: (s: State) => s.a + s.b + s.c < 9 } }));
   expect(createReducedSearch(model, {}, 30).reduction().unused).toBe(
     "the proof needs more than 30 cases, the most for sum",
   );
@@ -220,9 +220,9 @@ test("few cases that each read very much use up the proof's budget, too", () => 
   const parts = {
     state,
     init: { a: 0, b: 0, c: 0, wide: [] },
-    invariants: { few: (s: Loose) => s.a + s.wide.size < 9 },
+    invariants: { few: (s: Untyped) => s.a + s.wide.size < 9 },
   };
-  expect(createReducedSearch(modelOf(counters(parts)), {}, 100).reduction().unused).toContain(
+  expect(createReducedSearch(buildModel(counters(parts)), {}, 100).reduction().unused).toContain(
     "the most for few",
   );
 });

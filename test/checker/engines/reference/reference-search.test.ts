@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { referenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import {
   ids,
   instance,
@@ -265,7 +265,7 @@ describe("coverage", () => {
 
 describe("limits", () => {
   test("at most so many states are stored, and what was stopped goes on where it was", () => {
-    const search = referenceSearch(modelOf(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), none));
     const all = Number.POSITIVE_INFINITY;
     expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
     expect([search.states, search.queue > 0]).toEqual([4, true]);
@@ -278,19 +278,19 @@ describe("limits", () => {
   });
 
   test("exactly as many states as there are is no limit", () => {
-    const search = referenceSearch(modelOf(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), none));
     expect(search.advance(1_000, { states: 10, bytes: Number.POSITIVE_INFINITY })).toBe(
       "exhausted",
     );
   });
 
   test("memory counts", () => {
-    const search = referenceSearch(modelOf(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), none));
     expect(search.advance(1_000, { states: 100, bytes: 1_000 })).toBe("memory");
   });
 
   test("a slice ends when its time is up", () => {
-    const search = referenceSearch(modelOf(counting(9), none));
+    const search = createReferenceSearch(buildModel(counting(9), none));
     expect(search.advance(0, { states: 100, bytes: Number.POSITIVE_INFINITY })).toBe("more");
     expect(search.states).toBeLessThan(10);
   });

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { describeChange, digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
@@ -15,7 +15,7 @@ test.for(protocols)("$protocol has a digest, and a search does not change it", a
   const one = Object.values(await load()).find(
     (value) => (value as Instance<AnySpec>)?.kind === "instance",
   ) as Instance<AnySpec>;
-  const before = digestSpec(modelOf(one));
+  const before = digestSpec(buildModel(one));
   await check(one, { states: 30 });
-  expect(describeChange(before, digestSpec(modelOf(one)))).toBeUndefined();
+  expect(describeChange(before, digestSpec(buildModel(one)))).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { boolean, instance, spec } from "../../../../specs/language/index.ts";
 
 /** The digest of a spec whose invariant is returned by this code, which no compiler has rewritten. */
@@ -13,7 +13,7 @@ const digestOf = (code: string, n: number) => {
     init: { on: false },
     actions: { stay: { effect: () => {} } },
   });
-  return digestSpec(modelOf(instance(() => ({ ...made, invariants: { holds } }), {})));
+  return digestSpec(buildModel(instance(() => ({ ...made, invariants: { holds } }), {})));
 };
 
 describe("the digest depends on a value that is reached through", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
 import { loses, range, when } from "../../../../specs/language/index.ts";
 import { modelled, network } from "./sample.ts";
 
@@ -10,11 +10,11 @@ const FLAG = "expected true or false";
 const HINT = "For an optional constant write: constants.lossy ?? false.";
 
 describe("what is not of the kind that its name asks for is refused, since nothing would ask it", () => {
-  const more = (parts: Loose) => ({ more: parts });
-  const act = (parts: Loose) => ({ actions: { act: { effect, ...parts } } });
-  const init = { params: { n: range(0, 1) }, state: ({ n }: Loose) => ({ n }) };
+  const more = (parts: Untyped) => ({ more: parts });
+  const act = (parts: Untyped) => ({ actions: { act: { effect, ...parts } } });
+  const init = { params: { n: range(0, 1) }, state: ({ n }: Untyped) => ({ n }) };
 
-  test.each<[string, Loose, Loose, string]>([
+  test.each<[string, Untyped, Untyped, string]>([
     [
       "one function in place of invariants",
       more({ invariants: never }),
@@ -92,7 +92,7 @@ describe("what is not of the kind that its name asks for is refused, since nothi
     ],
     [
       "a property's when that is undefined",
-      more({ invariants: { never: when(undefined as Loose, never) } }),
+      more({ invariants: { never: when(undefined as Untyped, never) } }),
       {},
       `sample.invariants.never: when: ${FLAG}, got undefined. ${HINT}`,
     ],
@@ -164,7 +164,7 @@ describe("what is not of the kind that its name asks for is refused, since nothi
     ],
     [
       "an init that throws",
-      more({ init: { ...init, state: () => (({}) as Loose).none.n } }),
+      more({ init: { ...init, state: () => (({}) as Untyped).none.n } }),
       {},
       "sample: init: the function threw TypeError: ",
     ],

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { isEnumeration, leavesOf } from "../../../../checker/model/definition/leaves.ts";
-import { schemaOf } from "../../../../checker/model/definition/schema.ts";
-import { build } from "../../../../checker/model/semantics/build.ts";
+import { isEnumeration, listLeaves } from "../../../../checker/model/definition/leaves.ts";
+import { asSchema } from "../../../../checker/model/definition/schema.ts";
+import { buildState } from "../../../../checker/model/semantics/build.ts";
 import {
   boolean,
   ids,
@@ -27,10 +27,10 @@ const state = {
   up: setOf(P),
   mode: optional(oneOf("x")),
 };
-const variables = Object.entries(state).map(([name, type]) => ({ name, schema: schemaOf(type) }));
+const variables = Object.entries(state).map(([name, type]) => ({ name, schema: asSchema(type) }));
 
 test("are the places read as a whole, each with its path, the path that all share, and its value", () => {
-  const plain = build(
+  const plain = buildState(
     variables,
     {
       node: (p: number) => ({ role: p === 0 ? "a" : "b", log: [p], next: (i: number) => i > 1 }),
@@ -39,7 +39,7 @@ test("are the places read as a whole, each with its path, the path that all shar
     },
     "init",
   );
-  const found = leavesOf(variables).map(({ path, group, schema, read }) => [
+  const found = listLeaves(variables).map(({ path, group, schema, read }) => [
     path,
     group,
     isEnumeration(schema),

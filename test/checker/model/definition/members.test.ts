@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
 import { ids, loses, mapOf, range, record, restarts } from "../../../../specs/language/index.ts";
 import { modelled, network } from "./sample.ts";
 
@@ -7,7 +7,7 @@ const effect = () => undefined;
 const holds = () => true;
 
 describe("what stands under a misspelt name is refused, since nothing would read it", () => {
-  test.each<[string, Loose, Loose, string]>([
+  test.each<[string, Untyped, Untyped, string]>([
     [
       "of a spec",
       { more: { invariant: { good: holds } } },

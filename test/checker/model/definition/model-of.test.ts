@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import {
   boolean,
   crashes,
@@ -23,7 +23,7 @@ import { modelled, network, P, sample } from "./sample.ts";
 
 describe("a model", () => {
   test("has its optional parts settled", () => {
-    const inner = instance(sample() as Loose, {} as Loose) as Loose;
+    const inner = instance(sample() as Untyped, {} as Untyped) as Untyped;
     const { actions, invariants, steps, refinements, witnesses } = modelled({
       actions: {
         no: { when: false, effect: () => undefined },
@@ -36,7 +36,7 @@ describe("a model", () => {
           implied: when(
             true,
             implies(
-              (s: Loose) => s.n > 1,
+              (s: Untyped) => s.n > 1,
               () => true,
             ),
           ),
@@ -55,11 +55,11 @@ describe("a model", () => {
         refines: {
           twin: when(
             true,
-            refinement(inner, (s: Loose) => s),
+            refinement(inner, (s: Untyped) => s),
           ),
           none: when(
             false,
-            refinement(inner, (s: Loose) => s),
+            refinement(inner, (s: Untyped) => s),
           ),
         },
         witnesses: { seen: () => true },
@@ -90,20 +90,20 @@ describe("a model", () => {
       actions: {
         receive: { params: { m: net.any("Ping") }, effect: () => undefined },
         lose: loses(net),
-        crash: crashes(nodes, (node: Loose) => node.up, { up: false }),
+        crash: crashes(nodes, (node: Untyped) => node.up, { up: false }),
         restart: restarts(nodes, { up: true }),
       },
     });
-    const base: Loose = instance(bare as Loose, {} as Loose);
+    const base: Untyped = instance(bare as Untyped, {} as Untyped);
     const other = ordered({ between: P, messages: { Ping: {} }, atMost: 1 });
     for (const [of, discipline] of [
       [base, "unordered"],
       [
-        mutant(base, "queues", { networks: { net: other }, breaks: "deadlock" } as Loose),
+        mutant(base, "queues", { networks: { net: other }, breaks: "deadlock" } as Untyped),
         "ordered",
       ],
     ] as const) {
-      const { actions } = modelOf(of as Loose);
+      const { actions } = buildModel(of as Untyped);
       expect(actions.map(({ upon, environment }) => [upon, environment])).toEqual([
         [undefined, false],
         ["net", true],
@@ -128,7 +128,7 @@ describe("a model", () => {
   test("has an initial state for each choice, the instance's before the spec's", () => {
     const choice = {
       params: { a: oneOf("y", "x"), b: range(0, 1) },
-      state: ({ a, b }: Loose) => ({ n: (a === "x" ? 2 : 0) + b }),
+      state: ({ a, b }: Untyped) => ({ n: (a === "x" ? 2 : 0) + b }),
     };
     expect(modelled({ more: { init: choice } }).initials).toEqual([
       { n: 0 },
@@ -140,7 +140,7 @@ describe("a model", () => {
   });
 
   test("has named bounds, and looks for deadlocks unless they are allowed or others are asked for", () => {
-    const low = (s: Loose) => s.n < 2;
+    const low = (s: Untyped) => s.n < 2;
     expect(modelled({}, { within: low, allow: { rarely: () => true } })).toMatchObject({
       within: [{ name: "within", holds: low }],
       allow: [{ name: "rarely" }],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
 import {
   boolean,
   ghost,
@@ -14,12 +14,12 @@ import {
 import { modelled, P } from "./sample.ts";
 
 describe("types that would lose what they hold, or that no state has room for", () => {
-  const held = (type: Loose, init: Loose = 0) => ({ state: { x: type }, init: { x: init } });
+  const held = (type: Untyped, init: Untyped = 0) => ({ state: { x: type }, init: { x: init } });
 
-  test.each<[string, Loose, Loose, string]>([
+  test.each<[string, Untyped, Untyped, string]>([
     [
       "a variable of a name of JavaScript's own",
-      { state: { constructor: P } as Loose, init: { constructor: 0 } },
+      { state: { constructor: P } as Untyped, init: { constructor: 0 } },
       {},
       'sample.state: "constructor" is reserved by JavaScript. Choose another name.',
     ],
@@ -49,32 +49,32 @@ describe("types that would lose what they hold, or that no state has room for", 
     ],
     [
       "a ghost in a list",
-      held(listOf(ghost({ seen: boolean }) as Loose, { atMost: 1 }), []),
+      held(listOf(ghost({ seen: boolean }) as Untyped, { atMost: 1 }), []),
       {},
       "sample.state.x: an element is a ghost. It is edited in place, so a list, a set or a message cannot hold it. Use a list or subsets.",
     ],
     [
       "a set of nothing",
-      held(setOf(undefined as Loose), []),
+      held(setOf(undefined as Untyped), []),
       {},
       "sample.state.x: a member: expected a type. Declare it with oneOf, boolean, range, ids, record, mapOf, setOf, listOf or a network.",
     ],
     [
       "keys that are nothing",
-      held(mapOf(undefined as Loose, boolean), true),
+      held(mapOf(undefined as Untyped, boolean), true),
       {},
       "sample.state.x: expected ids, strings or numbers as the keys of the map.",
     ],
     [
       "a network between nobody",
-      held(unordered({ messages: { A: {} }, atMost: 1 } as Loose), []),
+      held(unordered({ messages: { A: {} }, atMost: 1 } as Untyped), []),
       {},
       'sample.state.x: between: expected a domain of processes, for example ids("node", 3).',
     ],
     [
       "a network that does something else when full",
       held(
-        unordered({ between: P, messages: { A: {} }, atMost: 1, whenFull: "lose" } as Loose),
+        unordered({ between: P, messages: { A: {} }, atMost: 1, whenFull: "lose" } as Untyped),
         [],
       ),
       {},

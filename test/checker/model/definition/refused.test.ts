@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import {
   boolean,
   crashes,
@@ -23,7 +23,7 @@ import { modelled, network, P, sample } from "./sample.ts";
 
 describe("what is wrong is told with its place and what was allowed", () => {
   const effect = () => undefined;
-  const held = (type: Loose, init: Loose = 0) => ({ state: { x: type }, init: { x: init } });
+  const held = (type: Untyped, init: Untyped = 0) => ({ state: { x: type }, init: { x: init } });
   const wide = record({ a: range(0, 999), b: range(0, 999) });
   const net = network();
   const lossy = unordered({
@@ -33,7 +33,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
     whenFull: "loseNewest",
   });
 
-  test.each<[string, Loose, Loose, string]>([
+  test.each<[string, Untyped, Untyped, string]>([
     [
       "an unknown variable in init",
       { init: { m: 1 } },
@@ -134,7 +134,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
     ],
     [
       "a list without a bound",
-      held(listOf(P, {} as Loose), []),
+      held(listOf(P, {} as Untyped), []),
       {},
       "sample.state.x: atMost of a list: expected a whole number of at least 1, got undefined.",
     ],
@@ -146,19 +146,19 @@ describe("what is wrong is told with its place and what was allowed", () => {
     ],
     [
       "queues without a bound",
-      held(ordered({ between: P, messages: { A: {} } } as Loose), []),
+      held(ordered({ between: P, messages: { A: {} } } as Untyped), []),
       {},
       "sample.state.x: atMost of the network: expected a whole number of at least 1, got undefined.",
     ],
     [
       "a set in a list",
-      held(listOf(setOf(P) as Loose, { atMost: 1 }), []),
+      held(listOf(setOf(P) as Untyped, { atMost: 1 }), []),
       {},
       "sample.state.x: an element is a set. It is edited in place, so a list, a set or a message cannot hold it. Use a list or subsets.",
     ],
     [
       "a map in a message",
-      held(sentMessages({ A: { m: mapOf(P, boolean) as Loose } }), []),
+      held(sentMessages({ A: { m: mapOf(P, boolean) as Untyped } }), []),
       {},
       "sample.state.x: the field A.m is a map. It is edited in place, so a list, a set or a message cannot hold it. Use a list or subsets.",
     ],
@@ -183,7 +183,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
     ],
     [
       "keys that are no keys",
-      held(mapOf(boolean as Loose, boolean), true),
+      held(mapOf(boolean as Untyped, boolean), true),
       {},
       "sample.state.x: expected ids, strings or numbers as the keys of the map.",
     ],
@@ -312,7 +312,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
     const parts = {
       more: {
         invariants: { good: () => true, gone: when(false, () => true) },
-        liveness: { ends: eventually((s: Loose) => s.n === 3) },
+        liveness: { ends: eventually((s: Untyped) => s.n === 3) },
       },
     };
     expect(() => modelled(parts, {}, ["god"])).toThrow(
@@ -336,6 +336,6 @@ describe("what is wrong is told with its place and what was allowed", () => {
   });
 
   test("what is no instance", () => {
-    expect(() => modelOf(sample() as Loose)).toThrow("expected an instance");
+    expect(() => buildModel(sample() as Untyped)).toThrow("expected an instance");
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { argumentsOf } from "../../../../checker/model/semantics/step.ts";
-import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
 import {
   boolean,
   ids,
@@ -16,16 +16,16 @@ import {
 import { init, P, state } from "./sample-step.ts";
 
 describe("arguments", () => {
-  const rows = (params: Loose, more: Loose = {}) => {
+  const rows = (params: Untyped, more: Untyped = {}) => {
     const sample = () =>
       spec({
         name: "sample",
         state: { ...state, ...more.state },
         init: { ...init, ...more.init },
         actions: { act: { params, effect: () => undefined } },
-      } as Loose);
-    const model = modelOf(instance(sample as Loose, {}) as Loose);
-    const [before] = systemOf(model).initial();
+      } as Untyped);
+    const model = buildModel(instance(sample as Untyped, {}) as Untyped);
+    const [before] = createTransitionSystem(model).initial();
     return argumentsOf(model, model.actions[0], before);
   };
 
@@ -41,7 +41,7 @@ describe("arguments", () => {
   });
 
   test("that the state offers stand in the domain's order and once, and know those before them", () => {
-    const offered = (_s: Loose, { a }: Loose) => new Set([2, a, 0, 2]);
+    const offered = (_s: Untyped, { a }: Untyped) => new Set([2, a, 0, 2]);
     expect(rows({ a: range(1, 2), b: { of: range(0, 2), from: offered } })).toEqual([
       { a: 1, b: 0 },
       { a: 1, b: 1 },

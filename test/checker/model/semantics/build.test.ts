@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
 import {
   type AnySpec,
   ids,
@@ -20,17 +20,17 @@ const levels = (isCounted: boolean, refines = {}): AnySpec => {
     name: "levels",
     symmetric: [Node],
     state: {
-      node: mapOf(Node, record(isCounted ? { ...level, raised: range(0, 1) } : level) as Loose),
+      node: mapOf(Node, record(isCounted ? { ...level, raised: range(0, 1) } : level) as Untyped),
       ...(isCounted ? { total: range(0, 2) } : {}),
-    } as Loose,
+    } as Untyped,
     init: (isCounted
       ? { node: { level: 0, raised: 0 }, total: 0 }
-      : { node: { level: 0 } }) as Loose,
+      : { node: { level: 0 } }) as Untyped,
     actions: {
       raise: {
         params: { n: Node },
-        guard: (s: Loose, { n }: Loose) => s.node[n].level === 0,
-        effect: (s: Loose, { n }: Loose) => {
+        guard: (s: Untyped, { n }: Untyped) => s.node[n].level === 0,
+        effect: (s: Untyped, { n }: Untyped) => {
           s.node[n].level = 1;
           if (!isCounted) return;
           s.node[n].raised++;
@@ -40,12 +40,13 @@ const levels = (isCounted: boolean, refines = {}): AnySpec => {
     },
     refines,
     terminal: () => true,
-  }) as Loose;
+  }) as Untyped;
 };
 
-const refined = (mapping: Loose) =>
+const refined = (mapping: Untyped) =>
   instance(
-    () => levels(true, { levels: refinement(instance(() => levels(false), {}) as Loose, mapping) }),
+    () =>
+      levels(true, { levels: refinement(instance(() => levels(false), {}) as Untyped, mapping) }),
     {},
   );
 
@@ -57,7 +58,7 @@ test.each(ways)(
     expect(
       (
         await check(
-          refined((s: Loose) => ({ node: (n: Loose) => s.node[n] })),
+          refined((s: Untyped) => ({ node: (n: Untyped) => s.node[n] })),
           way,
         )
       ).verdict,
@@ -67,7 +68,7 @@ test.each(ways)(
 
 test.each(ways)("but gives no fields of its own that there are not: %o", async (way) => {
   const { message } = await check(
-    refined((s: Loose) => ({ node: (n: Loose) => s.node[n], total: s.total })),
+    refined((s: Untyped) => ({ node: (n: Untyped) => s.node[n], total: s.total })),
     way,
   );
   expect(message).toContain("unknown variable total; the only variable is node.");

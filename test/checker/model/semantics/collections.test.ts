@@ -1,15 +1,15 @@
 import { Immer, isDraft } from "immer";
 import { describe, expect, test } from "vitest";
 import {
+  asSchema,
   type NetworkSchema,
   type SetSchema,
-  schemaOf,
 } from "../../../../checker/model/definition/schema.ts";
 import {
-  plainBag,
-  plainChannels,
-  plainSent,
-  plainSet,
+  createPlainBag,
+  createPlainChannels,
+  createPlainSent,
+  createPlainSet,
 } from "../../../../checker/model/semantics/collections.ts";
 import {
   ids,
@@ -22,22 +22,25 @@ import {
   tuple,
   unordered,
 } from "../../../../specs/language/index.ts";
-import { observing, type Quantified } from "../../../../specs/language/quantify.ts";
+import {
+  type QuantifierResult,
+  withQuantifierListener,
+} from "../../../../specs/language/quantify.ts";
 
 const { produce } = new Immer();
 const P = ids("p", 3);
 const shapes = { Vote: { term: range(0, 3) }, Ping: {} };
 const set = (atMost?: number) =>
-  schemaOf(setOf(tuple(P, oneOf("b", "a")), atMost === undefined ? {} : { atMost })) as SetSchema;
-const sent = schemaOf(
+  asSchema(setOf(tuple(P, oneOf("b", "a")), atMost === undefined ? {} : { atMost })) as SetSchema;
+const sent = asSchema(
   sentMessages({ Prepared: { p: P }, Commit: {} }, { atMost: 2 }),
 ) as NetworkSchema;
 const bag = (whenFull?: "loseNewest") =>
-  schemaOf(
+  asSchema(
     unordered({ between: P, messages: shapes, atMost: 3, ...(whenFull ? { whenFull } : {}) }),
   ) as NetworkSchema;
 const queues = (whenFull?: "loseNewest") =>
-  schemaOf(
+  asSchema(
     ordered({ between: P, messages: shapes, atMost: 2, ...(whenFull ? { whenFull } : {}) }),
   ) as NetworkSchema;
 
@@ -49,7 +52,7 @@ const edited = <T>(collection: T, edit: (draft: T) => void): T =>
 
 describe("a set", () => {
   test("holds its members sorted and once, whatever the order in which they came", () => {
-    const one = plainSet(set(), [
+    const one = createPlainSet(set(), [
       [2, "b"],
       [0, "a"],
       [0, "b"],
@@ -60,7 +63,7 @@ describe("a set", () => {
       [0, "a"],
       [2, "b"],
     ]);
-    const other = edited(plainSet(set(), []), (draft) => {
+    const other = edited(createPlainSet(set(), []), (draft) => {
       for (const member of [
         [0, "a"],
         [2, "b"],
@@ -79,7 +82,7 @@ describe("a set", () => {
   });
 
   test("is edited in a draft alone, and stays as it was outside", () => {
-    const before = plainSet(set(), [
+    const before = createPlainSet(set(), [
       [0, "b"],
       [1, "b"],
     ]);
@@ -104,7 +107,7 @@ describe("a set", () => {
   });
 
   test("refuses what is outside its domain, and more than its bound", () => {
-    const full = plainSet(set(1), [[0, "b"]]);
+    const full = createPlainSet(set(1), [[0, "b"]]);
     expect(() => edited(full, (draft) => draft.add([0, "c"]))).toThrow(
       /setOf\(.*\) was given .*\[1\] is "c", outside oneOf\(b, a\)\. Bound it/,
     );
@@ -112,7 +115,7 @@ describe("a set", () => {
       /is full: \(p2, b\) would be one more than its 1 members\. Raise atMost/,
     );
     expect(() =>
-      plainSet(set(1), [
+      createPlainSet(set(1), [
         [0, "b"],
         [1, "b"],
       ]),
@@ -123,7 +126,7 @@ describe("a set", () => {
 
 describe("sent messages", () => {
   test("grow, stand in declared order, and are found by their fields", () => {
-    const messages = edited(plainSent(sent, []), (draft) => {
+    const messages = edited(createPlainSent(sent, []), (draft) => {
       draft.add({ type: "Commit" });
       draft.add({ type: "Prepared", p: 1 });
       draft.add({ type: "Commit" });
@@ -138,8 +141,8 @@ describe("sent messages", () => {
   });
 
   test("elements are never made drafts of", () => {
-    const members = schemaOf(setOf(record({ p: P }))) as SetSchema;
-    edited(plainSet(members, [{ p: 1 }]), (draft) => {
+    const members = asSchema(setOf(record({ p: P }))) as SetSchema;
+    edited(createPlainSet(members, [{ p: 1 }]), (draft) => {
       for (const member of draft) expect(isDraft(member)).toBe(false);
       expect(isDraft(draft.filter(() => true)[0])).toBe(false);
     });
@@ -147,7 +150,7 @@ describe("sent messages", () => {
 });
 
 describe("a bag", () => {
-  const two = plainBag(bag(), [[vote(0, 1, 2), 2]], "network");
+  const two = createPlainBag(bag(), [[vote(0, 1, 2), 2]], "network");
 
   test("counts copies, and iterates each message once", () => {
     expect([
@@ -179,7 +182,7 @@ describe("a bag", () => {
 
   test("refuses to overflow unless it loses the newest, and to consume what is not there", () => {
     const fill = (whenFull?: "loseNewest") =>
-      edited(plainBag(bag(whenFull), [[ping(0, 1), 2]], "network"), (draft) => {
+      edited(createPlainBag(bag(whenFull), [[ping(0, 1), 2]], "network"), (draft) => {
         draft.send(ping(1, 0));
         draft.send(ping(2, 0));
       });
@@ -200,7 +203,7 @@ describe("a bag", () => {
 });
 
 describe("channels", () => {
-  const some = plainChannels(queues(), [vote(1, 0, 2), ping(0, 1), vote(1, 0, 1)], "network");
+  const some = createPlainChannels(queues(), [vote(1, 0, 2), ping(0, 1), vote(1, 0, 1)], "network");
 
   test("keep each queue's order, and yield by sender and receiver", () => {
     expect([...some]).toEqual([ping(0, 1), vote(1, 0, 2), vote(1, 0, 1)]);
@@ -214,7 +217,7 @@ describe("channels", () => {
   });
 
   test("hold a message more than once, and ask by fields for each once", () => {
-    const twice = plainChannels(queues(), [ping(0, 1), ping(0, 1)], "network");
+    const twice = createPlainChannels(queues(), [ping(0, 1), ping(0, 1)], "network");
     expect([
       [...twice].length,
       twice.copies(ping(0, 1)),
@@ -242,18 +245,18 @@ describe("channels", () => {
       vote(1, 0, 2),
       vote(1, 0, 1),
     ]);
-    const lossy = plainChannels(queues("loseNewest"), [ping(0, 1), ping(0, 1)], "network");
+    const lossy = createPlainChannels(queues("loseNewest"), [ping(0, 1), ping(0, 1)], "network");
     expect(edited(lossy, (draft) => draft.send(vote(0, 1, 0)))).toBe(lossy);
   });
 });
 
 test("quantifiers tell of themselves, under the name of the set or of the network's variable", () => {
-  const told: Quantified[] = [];
-  observing(
+  const told: QuantifierResult[] = [];
+  withQuantifierListener(
     (quantified) => void told.push(quantified),
     () => {
-      plainSet(set(), [[0, "a"]]).some(() => true);
-      plainBag(bag(), [[ping(0, 1), 1]], "network").every((m) => m.from > 0);
+      createPlainSet(set(), [[0, "a"]]).some(() => true);
+      createPlainBag(bag(), [[ping(0, 1), 1]], "network").every((m) => m.from > 0);
     },
   );
   expect(

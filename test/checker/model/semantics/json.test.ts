@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { schemaOf } from "../../../../checker/model/definition/schema.ts";
-import { build } from "../../../../checker/model/semantics/build.ts";
-import { hashOf } from "../../../../checker/model/semantics/hash-of.ts";
-import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
+import { asSchema } from "../../../../checker/model/definition/schema.ts";
+import { buildState } from "../../../../checker/model/semantics/build.ts";
+import { hashStateKeys } from "../../../../checker/model/semantics/hash-of.ts";
+import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
 import { stateFromJson, stateToJson } from "../../../../checker/model/semantics/state-json.ts";
 import {
   boolean,
@@ -40,7 +40,7 @@ const state = {
   queues: ordered({ between: P, messages: shapes, atMost: 5 }),
   past: ghost({ count: range(0, 3) }),
 };
-const variables = Object.entries(state).map(([name, type]) => ({ name, schema: schemaOf(type) }));
+const variables = Object.entries(state).map(([name, type]) => ({ name, schema: asSchema(type) }));
 const ping = { type: "Ping", from: 1, to: 0 };
 const vote = { type: "Vote", from: 0, to: 1, to2: null, list: [[1, 9]] };
 const init = {
@@ -87,7 +87,7 @@ const json = {
 };
 
 describe("a state as JSON", () => {
-  const plain = build(variables, init, "init");
+  const plain = buildState(variables, init, "init");
 
   test("has ids by name, maps by key, sets sorted, bags with their copies and queues in order", () => {
     expect(stateToJson(variables, plain)).toEqual(json);
@@ -96,7 +96,7 @@ describe("a state as JSON", () => {
   test("comes back the same through a file", () => {
     const back = stateFromJson(variables, JSON.parse(JSON.stringify(json)));
     expect(stateToJson(variables, back)).toEqual(json);
-    expect(keyOf(variables, back)).toBe(keyOf(variables, plain));
+    expect(getStateKey(variables, back)).toBe(getStateKey(variables, plain));
   });
 
   test.each([
@@ -116,7 +116,7 @@ describe("a state as JSON", () => {
 
 describe("a state's key", () => {
   const key = (change: object) =>
-    keyOf(variables, build(variables, { ...init, ...change }, "init"));
+    getStateKey(variables, buildState(variables, { ...init, ...change }, "init"));
 
   test("does not depend on the order in which members came", () => {
     expect(
@@ -145,21 +145,24 @@ describe("a hash of keys", () => {
   const keys = Array.from({ length: 3_000 }, (_, i) => `${i},(${i % 7},)`);
 
   test("does not depend on their order, and is 16 hex digits", () => {
-    expect(hashOf(keys)).toMatch(/^[0-9a-f]{16}$/);
-    expect(hashOf([...keys].reverse())).toBe(hashOf(keys));
-    expect(hashOf([])).toBe("0000000000000000");
+    expect(hashStateKeys(keys)).toMatch(/^[0-9a-f]{16}$/);
+    expect(hashStateKeys([...keys].reverse())).toBe(hashStateKeys(keys));
+    expect(hashStateKeys([])).toBe("0000000000000000");
   });
 
   test("differs when one key does, in both halves", () => {
-    const hashes = keys.map((_, i) => hashOf(keys.slice(i, i + 1)));
+    const hashes = keys.map((_, i) => hashStateKeys(keys.slice(i, i + 1)));
     expect(new Set(hashes).size).toBe(keys.length);
     expect(new Set(hashes.map((hash) => hash.slice(0, 8))).size).toBeGreaterThan(keys.length - 5);
     expect(new Set(hashes.map((hash) => hash.slice(8))).size).toBeGreaterThan(keys.length - 5);
-    expect(hashOf(keys.slice(1))).not.toBe(hashOf(keys));
+    expect(hashStateKeys(keys.slice(1))).not.toBe(hashStateKeys(keys));
   });
 
   test("carries from its lower half to its upper one", () => {
-    const sum = keys.reduce((total, key) => (total + BigInt(`0x${hashOf([key])}`)) % 2n ** 64n, 0n);
-    expect(hashOf(keys)).toBe(sum.toString(16).padStart(16, "0"));
+    const sum = keys.reduce(
+      (total, key) => (total + BigInt(`0x${hashStateKeys([key])}`)) % 2n ** 64n,
+      0n,
+    );
+    expect(hashStateKeys(keys)).toBe(sum.toString(16).padStart(16, "0"));
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { sameTwice } from "../../../../checker/model/semantics/same-twice.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { assertDeterministicStep } from "../../../../checker/model/semantics/same-twice.ts";
 import { type Recipe, refusal, step } from "./sample-step.ts";
 
 describe("an effect that breaks a rule is told which, and where", () => {
   const place = "raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)): ";
-  let kept: Loose;
+  let kept: Untyped;
   test.each<[string, Recipe, string]>([
     [
       "a value outside its domain",
@@ -116,7 +116,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
     ],
     [
       "a map of records",
-      (s) => void (s.node = s.node.map((node: Loose) => node)),
+      (s) => void (s.node = s.node.map((node: Untyped) => node)),
       "node was replaced. A map is edited in place: change what it holds, key by key.",
     ],
     [
@@ -230,7 +230,13 @@ describe("an effect that breaks a rule is told which, and where", () => {
     const random = step((s) => void (s.node[0].term = n++ % 2));
     expect(
       refusal(() =>
-        sameTwice(random.model, random.action, random.before, random.args, random.take()),
+        assertDeterministicStep(
+          random.model,
+          random.action,
+          random.before,
+          random.args,
+          random.take(),
+        ),
       ),
     ).toContain("run twice on one state, the effect led to two different states");
     const fickle = step(
@@ -240,7 +246,13 @@ describe("an effect that breaks a rule is told which, and where", () => {
     expect(fickle.ask()).toBe(true);
     expect(
       refusal(() =>
-        sameTwice(fickle.model, fickle.action, fickle.before, fickle.args, fickle.take()),
+        assertDeterministicStep(
+          fickle.model,
+          fickle.action,
+          fickle.before,
+          fickle.args,
+          fickle.take(),
+        ),
       ),
     ).toContain("the guard first held and then did not");
   });

@@ -1,7 +1,7 @@
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { applied, argumentsOf, enabled } from "../../../../checker/model/semantics/step.ts";
-import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { applyAction, argumentsOf, enabled } from "../../../../checker/model/semantics/step.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
 import {
   boolean,
   ids,
@@ -49,7 +49,7 @@ export const init = {
   network: [{ type: "Vote", from: 0, to: 1, term: 1 }],
 };
 
-export type Recipe = (s: Loose, args: Loose) => unknown;
+export type Recipe = (s: Untyped, args: Untyped) => unknown;
 /** The state before, and what one action of a spec of this state makes of it. */
 export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = () => true) => {
   const sample = () =>
@@ -58,9 +58,9 @@ export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = ()
       state,
       init,
       actions: { act: { params: { i: P, m: network.any("Vote") }, guard, effect } },
-    } as Loose);
-  const model = modelOf(instance(sample as Loose, {}) as Loose);
-  const [before] = systemOf(model).initial();
+    } as Untyped);
+  const model = buildModel(instance(sample as Untyped, {}) as Untyped);
+  const [before] = createTransitionSystem(model).initial();
   const [action] = model.actions;
   const [args] = argumentsOf(model, action, before);
   return {
@@ -68,7 +68,7 @@ export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = ()
     before,
     action,
     args,
-    take: () => applied(model, action, before, args),
+    take: () => applyAction(model, action, before, args),
     ask: () => enabled(model, action, before, args),
   };
 };

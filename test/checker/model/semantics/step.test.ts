@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
-import type { Loose } from "../../../../checker/model/definition/model.ts";
-import { schemaOf } from "../../../../checker/model/definition/schema.ts";
-import { build } from "../../../../checker/model/semantics/build.ts";
-import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
-import { applied } from "../../../../checker/model/semantics/step.ts";
+import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import { asSchema } from "../../../../checker/model/definition/schema.ts";
+import { buildState } from "../../../../checker/model/semantics/build.ts";
+import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
+import { applyAction } from "../../../../checker/model/semantics/step.ts";
 import { init, type Recipe, state, step } from "./sample-step.ts";
 
-const after = (effect: Recipe): Loose => step(effect).take();
+const after = (effect: Recipe): Untyped => step(effect).take();
 
 describe("an effect", () => {
-  test.each<[string, Recipe, (s: Loose) => unknown, unknown]>([
+  test.each<[string, Recipe, (s: Untyped) => unknown, unknown]>([
     [
       "edits fields in place",
       (s) => void (s.node[0].term += 2),
@@ -79,9 +79,9 @@ describe("an effect", () => {
 
   test("leaves untouched what it does not touch, and nothing unfrozen", () => {
     const { before, take } = step((s) => void s.node[0].log.push({ term: 2 }));
-    const next: Loose = take();
-    expect(next.node[1]).toBe((before as Loose).node[1]);
-    expect(next.network).toBe((before as Loose).network);
+    const next: Untyped = take();
+    expect(next.node[1]).toBe((before as Untyped).node[1]);
+    expect(next.network).toBe((before as Untyped).network);
     for (const part of [next, next.node, next.node[0], next.node[0].log, next.node[0].log[1]])
       expect(Object.isFrozen(part)).toBe(true);
     expect(step(() => undefined).take()).toEqual(before);
@@ -93,8 +93,8 @@ describe("an effect", () => {
       (s) => void (s.node[s.node[0].log.length === 0 ? 1 : 0].log = EMPTY),
     );
     const once = take();
-    expect(keyOf(model.variables, applied(model, action, once, args))).not.toBe(
-      keyOf(model.variables, once),
+    expect(getStateKey(model.variables, applyAction(model, action, once, args))).not.toBe(
+      getStateKey(model.variables, once),
     );
   });
 
@@ -102,10 +102,10 @@ describe("an effect", () => {
     const shared = Object.freeze([]);
     const variables = Object.entries(state).map(([name, type]) => ({
       name,
-      schema: schemaOf(type),
+      schema: asSchema(type),
     }));
     const node = { term: 0, log: shared, next: 0, votes: [] };
-    const { node: nodes }: Loose = build(variables, { ...init, node }, "init");
+    const { node: nodes }: Untyped = buildState(variables, { ...init, node }, "init");
     expect(nodes[0].log).toEqual(nodes[1].log);
     expect(nodes[0].log).not.toBe(nodes[1].log);
   });

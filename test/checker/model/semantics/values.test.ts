@@ -1,8 +1,12 @@
 import { isDraftable } from "immer";
 import { describe, expect, test } from "vitest";
-import { schemaOf } from "../../../../checker/model/definition/schema.ts";
-import { misfit } from "../../../../checker/model/semantics/misfit.ts";
-import { canonical, compareValues, isIn } from "../../../../checker/model/semantics/values.ts";
+import { asSchema } from "../../../../checker/model/definition/schema.ts";
+import { findTypeMismatch } from "../../../../checker/model/semantics/misfit.ts";
+import {
+  canonicalize,
+  compareValues,
+  isValueOf,
+} from "../../../../checker/model/semantics/values.ts";
 import {
   boolean,
   ids,
@@ -86,7 +90,7 @@ const ordered: readonly (readonly [name: string, type: AnyType, values: readonly
 
 describe("compareValues", () => {
   test.each(ordered)("%s", (_name, type, values) => {
-    const schema = schemaOf(type);
+    const schema = asSchema(type);
     const signs = values.map((a) => values.map((b) => Math.sign(compareValues(schema, a, b))));
     expect(signs).toEqual(values.map((_a, i) => values.map((_b, j) => Math.sign(i - j))));
   });
@@ -96,13 +100,13 @@ describe("isIn and canonical", () => {
   test.each(ordered)(
     "%s: the values are in it, equal to themselves, frozen and once canonical always so",
     (_name, type, values) => {
-      const schema = schemaOf(type);
+      const schema = asSchema(type);
       for (const value of values) {
-        expect(isIn(schema, value)).toBe(true);
-        const once = canonical(schema, structuredClone(value));
+        expect(isValueOf(schema, value)).toBe(true);
+        const once = canonicalize(schema, structuredClone(value));
         expect(once).toEqual(value);
         expect(Object.isFrozen(once)).toBe(true);
-        expect(canonical(schema, once)).toBe(once);
+        expect(canonicalize(schema, once)).toBe(once);
       }
     },
   );
@@ -143,31 +147,31 @@ describe("isIn and canonical", () => {
   test.each(strangers)(
     "%#: a value outside is refused at the place where it leaves",
     (type, value, path, found) => {
-      const schema = schemaOf(type);
-      expect(isIn(schema, value)).toBe(false);
-      expect(misfit(schema, value)).toMatchObject({ path, found });
-      expect(() => canonical(schema, value)).toThrow(found);
+      const schema = asSchema(type);
+      expect(isValueOf(schema, value)).toBe(false);
+      expect(findTypeMismatch(schema, value)).toMatchObject({ path, found });
+      expect(() => canonicalize(schema, value)).toThrow(found);
     },
   );
 
   test("fields stand in declared order, and others are dropped", () => {
-    expect(JSON.stringify(canonical(schemaOf(Entry), { extra: 1, by: 2, term: 1 }))).toBe(
+    expect(JSON.stringify(canonicalize(asSchema(Entry), { extra: 1, by: 2, term: 1 }))).toBe(
       '{"term":1,"by":2}',
     );
     expect(
       JSON.stringify(
-        canonical(schemaOf(Message), { to: 1, extra: 1, granted: true, type: "Vote" }),
+        canonicalize(asSchema(Message), { to: 1, extra: 1, granted: true, type: "Vote" }),
       ),
     ).toBe('{"type":"Vote","granted":true,"to":1}');
   });
 
   test("records are nothing that immer would make drafts of", () => {
-    expect(isDraftable(canonical(schemaOf(Entry), { term: 1, by: null }))).toBe(false);
-    expect(isDraftable(canonical(schemaOf(Message), { type: "Ping" }))).toBe(false);
+    expect(isDraftable(canonicalize(asSchema(Entry), { term: 1, by: null }))).toBe(false);
+    expect(isDraftable(canonicalize(asSchema(Message), { type: "Ping" }))).toBe(false);
   });
 
   test("a value that is canonical in one type is no pass to another", () => {
-    const narrow = schemaOf(record({ term: range(1, 1), by: optional(P) }));
-    expect(isIn(narrow, canonical(schemaOf(Entry), { term: 2, by: null }))).toBe(false);
+    const narrow = asSchema(record({ term: range(1, 1), by: optional(P) }));
+    expect(isValueOf(narrow, canonicalize(asSchema(Entry), { term: 2, by: null }))).toBe(false);
   });
 });

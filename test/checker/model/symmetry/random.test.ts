@@ -16,16 +16,16 @@ import { planPermutation } from "../../../../checker/engines/compiled/symmetry/e
 import { groupLeaves } from "../../../../checker/engines/compiled/symmetry/places.ts";
 import { SymmetricIds } from "../../../../checker/engines/compiled/symmetry/values.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
 import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
-import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
-import { exchangedText } from "../../../../checker/model/symmetry/exchanged-text.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
+import { getPermutedKey } from "../../../../checker/model/symmetry/exchanged-text.ts";
 import {
+  listPermutations,
   type Permutation,
-  permutationsOf,
 } from "../../../../checker/model/symmetry/permutation.ts";
-import { permuted } from "../../../../checker/model/symmetry/permuted-state.ts";
+import { permuteState } from "../../../../checker/model/symmetry/permuted-state.ts";
 import { isLarge } from "../../../large.ts";
 import { instanceOf, plans } from "./random-specs.ts";
 
@@ -33,7 +33,7 @@ const MOST_STATES = 250;
 
 /** All states, by the reference engine; undefined when they are many. */
 const statesOf = (model: Model): readonly PlainState[] | undefined => {
-  const { initial, successors, key } = systemOf(model);
+  const { initial, successors, key } = createTransitionSystem(model);
   const known = new Map(Array.from(initial(), (state) => [key(state), state]));
   for (const state of known.values()) {
     for (const { state: next } of successors(state))
@@ -62,9 +62,9 @@ const exchanger = ({ variables, symmetric }: Model) => {
     return made;
   };
   return (state: PlainState, permutation: Permutation): PlainState => {
-    const image = permuted(variables, state, permutation);
-    expect(exchangedText(variables, image, new Map())).toBe(
-      exchangedText(variables, state, permutation),
+    const image = permuteState(variables, state, permutation);
+    expect(getPermutedKey(variables, image, new Map())).toBe(
+      getPermutedKey(variables, state, permutation),
     );
     const words = new Int32Array(layout.words);
     exchangerOf(permutation)(wordsOf(state), words);
@@ -76,15 +76,15 @@ const exchanger = ({ variables, symmetric }: Model) => {
 /** How many orbits they fall into, by definition. */
 const orbitsOf = (model: Model, states: readonly PlainState[]): number => {
   const { variables, symmetric } = model;
-  const permutations = permutationsOf(symmetric);
+  const permutations = listPermutations(symmetric);
   const exchanged = exchanger(model);
   const known = new Set<string>();
   let orbits = 0;
   for (const state of states) {
-    if (known.has(keyOf(variables, state))) continue;
+    if (known.has(getStateKey(variables, state))) continue;
     orbits++;
     for (const permutation of permutations)
-      known.add(keyOf(variables, exchanged(state, permutation)));
+      known.add(getStateKey(variables, exchanged(state, permutation)));
   }
   return orbits;
 };
@@ -98,7 +98,7 @@ const representativesOf = (
   const { variables, symmetric } = model;
   const layout = layoutOf(variables);
   const canonical = made(layout, symmetric);
-  const permutations = permutationsOf(symmetric);
+  const permutations = listPermutations(symmetric);
   const found = new Map<string, PlainState>();
   for (const state of states) {
     const words = new Int32Array(layout.words);
@@ -106,10 +106,10 @@ const representativesOf = (
     canonical(words);
     if (found.has(words.join())) continue;
     found.set(words.join(), state);
-    const representative = keyOf(variables, decode(layout.root, words));
-    expect(permutations.map((one) => keyOf(variables, permuted(variables, state, one)))).toContain(
-      representative,
-    );
+    const representative = getStateKey(variables, decode(layout.root, words));
+    expect(
+      permutations.map((one) => getStateKey(variables, permuteState(variables, state, one))),
+    ).toContain(representative);
   }
   return found.size;
 };
@@ -119,7 +119,7 @@ test("random specs: as many states as the full graph has orbits, by either engin
   await fc.assert(
     fc.asyncProperty(plans, async (plan) => {
       const one = instanceOf(plan);
-      const model = modelOf(one, [], true);
+      const model = buildModel(one, [], true);
       const states = statesOf(model);
       fc.pre(states !== undefined);
       const orbits = orbitsOf(model, states);

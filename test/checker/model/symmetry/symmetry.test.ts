@@ -9,11 +9,11 @@ import {
   createCanonicalizer,
   createGeneralCanonicalizer,
 } from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
-import { keyOf } from "../../../../checker/model/semantics/key-of.ts";
-import { systemOf } from "../../../../checker/model/semantics/system-of.ts";
-import { permutationsOf } from "../../../../checker/model/symmetry/permutation.ts";
-import { permuted } from "../../../../checker/model/symmetry/permuted-state.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
+import { listPermutations } from "../../../../checker/model/symmetry/permutation.ts";
+import { permuteState } from "../../../../checker/model/symmetry/permuted-state.ts";
 import type { Result } from "../../../../checker/result.ts";
 import * as twoPhase from "../../../../specs/commit/two-phase-commit.instances.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
@@ -107,8 +107,8 @@ describe("both engines count the same orbits, the reference engine by trying eve
 
 /** Some states of the instance, reached by a random walk. */
 const walked = (one: Instance<AnySpec>, choices: readonly number[]) => {
-  const model = modelOf(one, [], true);
-  const system = systemOf(model);
+  const model = buildModel(one, [], true);
+  const system = createTransitionSystem(model);
   let [state] = system.initial();
   const states = [state];
   for (const choice of choices) {
@@ -134,10 +134,10 @@ describe("a representative", () => {
           const { model, states } = walked(one, choices);
           const layout = layoutOf(model.variables);
           const state = states[states.length - 1];
-          const orbit = permutationsOf(model.symmetric).map((permutation) =>
-            permuted(model.variables, state, permutation),
+          const orbit = listPermutations(model.symmetric).map((permutation) =>
+            permuteState(model.variables, state, permutation),
           );
-          const keys = new Set(orbit.map((member) => keyOf(model.variables, member)));
+          const keys = new Set(orbit.map((member) => getStateKey(model.variables, member)));
           for (const canonical of [createCanonicalizer, createGeneralCanonicalizer].map((made) =>
             made(layout, model.symmetric),
           )) {
@@ -147,9 +147,9 @@ describe("a representative", () => {
               canonical(words);
               return words;
             });
-            expect(keys.has(keyOf(model.variables, decode(layout.root, representatives[0])))).toBe(
-              true,
-            );
+            expect(
+              keys.has(getStateKey(model.variables, decode(layout.root, representatives[0]))),
+            ).toBe(true);
             expect(new Set(representatives.map(String)).size).toBe(1);
           }
         }),

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
-import { modelOf } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
 import { four } from "../../../../specs/commit/two-phase-commit.instances.ts";
 import {
@@ -29,7 +29,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Goes on in a new search after each few slices, and never uses what is left of the last. */
 const inPieces = (one: Instance<AnySpec>, threads: number) => {
-  const model = modelOf(one);
+  const model = buildModel(one);
   const begun = () =>
     createCompiledSearch(model, undefined, threads > 1 ? new OneThread(model, threads) : undefined);
   let pieces = 0;
@@ -65,7 +65,7 @@ describe("a search that goes on from checkpoints tells what one in one piece doe
   for (const [name, one] of Object.entries(cases)) {
     // Two threads go the same way, and are slower to set up.
     test.for(isLarge ? [1, 2] : [1])(`${name}, by %i`, (threads) => {
-      const model = modelOf(one);
+      const model = buildModel(one);
       const search = createCompiledSearch(model);
       const whole = summaryOf(model, search, ended(search));
       const { pieces, told } = inPieces(one, threads);

@@ -1,7 +1,7 @@
 // Where no one action's fairness keeps a promise, that of several may: so many as it takes, and no more.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import type { Fair } from "../../../../checker/result.ts";
+import type { FairnessSuggestion } from "../../../../checker/result.ts";
 import {
   boolean,
   eventually,
@@ -85,7 +85,7 @@ const why = async (property: string, fairness: Fairness, houses = 3) => {
   });
   return { verdict, why: violations[0]?.why };
 };
-const declared = (fair: readonly Fair[]): Fairness =>
+const declared = (fair: readonly FairnessSuggestion[]): Fairness =>
   Object.fromEntries(
     fair.map(({ action, fairness, by }) => [
       action,

@@ -1,6 +1,6 @@
 // What lies where in the memory that the WebAssembly module and JavaScript share. Addresses and offsets are in bytes.
 import { hasLiveness } from "../../../../model/definition/liveness-names.ts";
-import { lossyNetworksOf } from "../../../../model/definition/lossy-networks.ts";
+import { listLossyNetworks } from "../../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../../model/definition/model.ts";
 import type { Schema } from "../../../../model/definition/schema.ts";
 import type { DrawnRoots } from "../../memo/roots.ts";
@@ -153,7 +153,7 @@ export const planOf = (
     ...new Set(ways.flatMap((way) => (way && "drawn" in way ? [way.drawn.place] : []))),
   ];
   const slots = slotsIn(root);
-  const lossy = lossyNetworksOf(model.variables).map(({ schema }) => schema);
+  const lossy = listLossyNetworks(model.variables).map(({ schema }) => schema);
   const counters = model.actions.length + model.within.length + lossy.length + model.allow.length;
   const filterBits = Math.floor(Math.log2(FILTER_BYTES / (8 * lanes)));
   let next = LINE;

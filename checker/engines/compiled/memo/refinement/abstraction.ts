@@ -1,7 +1,7 @@
 // A spec that is refined, as the search of the other sees it: what states stand for there, and how that can step.
 import { requireSync } from "../../../../../specs/language/synchronous.ts";
 import type { Model, Refinement } from "../../../../model/definition/model.ts";
-import { modelOf } from "../../../../model/definition/model-of.ts";
+import { buildModel } from "../../../../model/definition/model-of.ts";
 import { DEAF } from "../../kernel/deaf.ts";
 import { type Kernel, kernelOf } from "../../kernel/kernel.ts";
 import { encode } from "../../state/encoding/encode.ts";
@@ -10,7 +10,7 @@ import { BEFORE, CURRENT } from "../../state/encoding/words.ts";
 
 /** The other spec without bounds or properties: only what it starts from and how it steps. */
 const bare = (refinement: Refinement): Model => ({
-  ...modelOf(refinement.of, []),
+  ...buildModel(refinement.of, []),
   invariants: [],
   steps: [],
   witnesses: [],

@@ -1,6 +1,6 @@
 // Refinements as properties of steps: a step must lead from what one state stands for to what the next does, or change nothing there.
 import type { Model, Refinement, StepProperty } from "../../../../model/definition/model.ts";
-import { build } from "../../../../model/semantics/build.ts";
+import { buildState } from "../../../../model/semantics/build.ts";
 import { RefinementCheck } from "../../../../model/semantics/refinement-check.ts";
 import { MOST_WORDS } from "../../state/encoding/words.ts";
 import { traced } from "../../state/tracer.ts";
@@ -25,7 +25,7 @@ const startsAsRefined = (model: Model): boolean =>
   model.refinements.every((refinement) => {
     const check = new RefinementCheck(model, refinement);
     return model.initials.every((initial) =>
-      check.starts(build(model.variables, initial, `${model.spec.name}: init`)),
+      check.allowsInitialState(buildState(model.variables, initial, `${model.spec.name}: init`)),
     );
   });
 

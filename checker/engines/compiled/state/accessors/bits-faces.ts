@@ -1,6 +1,6 @@
 // Sets and sent messages as one bit for each possible member: what guards read and effects write.
 import type { Schema } from "../../../../model/definition/schema.ts";
-import { missingField } from "../../../../model/definition/unknown-field.ts";
+import { findMissingField } from "../../../../model/definition/unknown-field.ts";
 import type { Codec } from "../encoding/codec.ts";
 import type { BitsPlace } from "../encoding/layout.ts";
 import { Refusal, type Store } from "../encoding/words.ts";
@@ -204,7 +204,7 @@ export const bitsFaces = (
     queries,
     isMessage:
       schema.kind === "network"
-        ? (value) => missingField(schema.shapes, value) === undefined
+        ? (value) => findMissingField(schema.shapes, value) === undefined
         : undefined,
     atMost: schema.atMost === undefined || schema.atMost >= size ? -1 : schema.atMost,
   };

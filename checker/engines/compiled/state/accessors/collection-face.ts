@@ -1,6 +1,6 @@
 // A set or a network has no properties that hold its members, so reflection would find nothing and compare all as equal.
 import { COLLECTION_KIND } from "../../../../../specs/language/equal.ts";
-import type { Loose } from "../../../../model/definition/model.ts";
+import type { Untyped } from "../../../../model/definition/model.ts";
 import type { NetworkSchema, SetSchema } from "../../../../model/definition/schema.ts";
 import { throwUncatchable } from "../encoding/uncatchable.ts";
 import { Refusal } from "../encoding/words.ts";
@@ -16,7 +16,7 @@ const refuseReflection = (): never =>
 const HANDLER: ProxyHandler<object> = { ownKeys: refuseReflection };
 
 /** What a spec is given for a set or a network: the methods of `collection`, behind a proxy that refuses reflection. */
-export const collectionFace = (collection: Loose, schema: SetSchema | NetworkSchema): object => {
+export const collectionFace = (collection: Untyped, schema: SetSchema | NetworkSchema): object => {
   const kind = schema.kind === "set" ? "set" : schema.discipline;
   const toJSON = (): unknown[] =>
     kind === "unordered"

@@ -1,5 +1,5 @@
 // Ordered networks: a queue from each process to each other, what guards read and effects write.
-import { missingField } from "../../../../model/definition/unknown-field.ts";
+import { findMissingField } from "../../../../model/definition/unknown-field.ts";
 import { readFrom, writeTo } from "../encoding/fields.ts";
 import type { QueuesPlace } from "../encoding/layout.ts";
 import { LOSSES } from "../encoding/losses.ts";
@@ -112,7 +112,7 @@ class QueuesView {
   }
   has(message: Message): boolean {
     if (this.copies(message) > 0) return true;
-    if (missingField(this.#place.schema.shapes, message) !== undefined)
+    if (findMissingField(this.#place.schema.shapes, message) !== undefined)
       throw new Refusal("a question for what is no message");
     return false;
   }

@@ -1,6 +1,6 @@
 // Sets, sent messages and bags over sorted slots: what guards read and effects write.
 import type { NetworkSchema } from "../../../../model/definition/schema.ts";
-import { missingField, unknownField } from "../../../../model/definition/unknown-field.ts";
+import { findMissingField, findUnknownField } from "../../../../model/definition/unknown-field.ts";
 import { codecOf } from "../encoding/codec-of.ts";
 import type { SlotsPlace } from "../encoding/layout.ts";
 import { LOSSES } from "../encoding/losses.ts";
@@ -143,7 +143,7 @@ export const matcherOf = (schema: NetworkSchema): MatcherOf => {
     );
   };
   return (query) => {
-    if (unknownField(schema.shapes, query) !== undefined)
+    if (findUnknownField(schema.shapes, query) !== undefined)
       throw new Refusal("a query by what no such message has");
     const type = query.type as string;
     return (message) => {
@@ -174,7 +174,7 @@ export const slotsFaces = (
   const isNetwork = schema.kind === "network";
   const matches: MatcherOf = isNetwork ? matcherOf(schema) : () => () => true;
   const isMessage = (value: unknown) =>
-    !isNetwork || missingField(schema.shapes, value) === undefined;
+    !isNetwork || findMissingField(schema.shapes, value) === undefined;
   const overflow = () => {
     if (!isNetwork || schema.whenFull !== "loseNewest") throw new Refusal("full");
     LOSSES.add(schema);

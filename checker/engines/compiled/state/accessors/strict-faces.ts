@@ -1,6 +1,6 @@
 // The prototypes of what recipes read. The reference engine words the error.
 
-import { strict } from "../../../../../specs/language/strict.ts";
+import { createStrictPrototype } from "../../../../../specs/language/strict.ts";
 import { isDense, type MapSchema } from "../../../../model/definition/schema.ts";
 import { SIZE_HINT } from "../../../../model/semantics/misread.ts";
 import { throwUncatchable } from "../encoding/uncatchable.ts";
@@ -10,14 +10,14 @@ const refuse = (name: string): never => {
   throw new Refusal(`the state was asked for ${name}, which it does not have`);
 };
 
-export const STRICT_OBJECT = strict(Object.prototype, refuse);
+export const STRICT_OBJECT = createStrictPrototype(Object.prototype, refuse);
 // Node's isDeepStrictEqual asks every array for its size. A spec that caught that error would take all maps for the same.
-const STRICT_ARRAY = strict(Array.prototype, (name) =>
+const STRICT_ARRAY = createStrictPrototype(Array.prototype, (name) =>
   name === "size"
     ? throwUncatchable(new Refusal(`a map has no key size. ${SIZE_HINT}`))
     : refuse(name),
 );
-const STRICT_RECORD = strict(Object.prototype, refuse);
+const STRICT_RECORD = createStrictPrototype(Object.prototype, refuse);
 
 /** An empty record that refuses to be asked for what it does not have. */
 export const strictRecord = (): object => Object.create(STRICT_RECORD);

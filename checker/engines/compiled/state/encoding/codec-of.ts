@@ -1,5 +1,5 @@
-import { internArray, recordInterner } from "../../../../../specs/language/intern.ts";
-import { positionOf } from "../../../../model/definition/positions.ts";
+import { createRecordInterner, internArray } from "../../../../../specs/language/intern.ts";
+import { indexInDomain } from "../../../../model/definition/positions.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../../../../model/definition/schema.ts";
 import { type Codec, narrow } from "./codec.ts";
 import { listCodec } from "./list-codec.ts";
@@ -15,7 +15,7 @@ const rankOfScalar = (schema: ScalarSchema): ((value: unknown) => number) => {
   if (values.every((value, i) => value === i))
     return (value) => (isIndex(value, values.length) ? (value as number) : -1);
   // A subset or an optional record may be given as a literal.
-  if (values.some(isObject)) return (value) => positionOf(schema, value);
+  if (values.some(isObject)) return (value) => indexInDomain(schema, value);
   const ranks = new Map(values.map((value, i) => [value, i]));
   return (value) => ranks.get(value) ?? -1;
 };
@@ -35,7 +35,7 @@ export const codecOf = (schema: Schema): Codec | undefined => {
       const fields = Object.values(schema.fields).map(codecOf);
       const names = Object.keys(schema.fields);
       return fields.every((f) => f !== undefined)
-        ? productCodec(fields, names, false, recordInterner(names))
+        ? productCodec(fields, names, false, createRecordInterner(names))
         : undefined;
     }
     case "variants":

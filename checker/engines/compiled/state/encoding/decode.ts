@@ -1,14 +1,14 @@
 // A state's words as the plain values of the reference engine.
 import type { NetworkSchema, SetSchema } from "../../../../model/definition/schema.ts";
 import {
-  plainBag,
-  plainChannels,
-  plainSent,
-  plainSet,
+  createPlainBag,
+  createPlainChannels,
+  createPlainSent,
+  createPlainSet,
 } from "../../../../model/semantics/collections.ts";
 import type { PlainState } from "../../../../model/semantics/plain.ts";
-import { plainMap } from "../../../../model/semantics/plain-map.ts";
-import { plainRecord } from "../../../../model/semantics/plain-record.ts";
+import { createPlainMap } from "../../../../model/semantics/plain-map.ts";
+import { createPlainRecord } from "../../../../model/semantics/plain-record.ts";
 import { readField } from "./fields.ts";
 import type {
   ArrayPlace,
@@ -31,7 +31,7 @@ const decodeArray = (place: ArrayPlace, W: Words): unknown => {
     ),
   );
   if (schema.kind === "list") return Object.freeze(values);
-  return plainMap(schema.keys, values);
+  return createPlainMap(schema.keys, values);
 };
 
 const bitsOf = ({ firstBit, size, codec }: BitsPlace, W: Words): unknown[] => {
@@ -66,7 +66,7 @@ const collection = (
   members: readonly unknown[],
   name: string,
 ): unknown =>
-  schema.kind === "set" ? plainSet(schema, members) : plainSent(schema, members, name);
+  schema.kind === "set" ? createPlainSet(schema, members) : createPlainSent(schema, members, name);
 
 export type Decode = (place: Place, W: Words, name: string) => unknown;
 
@@ -81,7 +81,7 @@ export const decodePlace = (place: Place, W: Words, name: string, inner: Decode)
     case "record":
       return decodeRecord(place, W, inner);
     case "map":
-      return plainMap(
+      return createPlainMap(
         place.keys,
         place.items.map((item) => inner(item, W, name)),
       );
@@ -93,7 +93,7 @@ export const decodePlace = (place: Place, W: Words, name: string, inner: Decode)
       const entries = slotsOf(place, W);
       const { schema } = place;
       if (schema.kind === "network" && schema.discipline === "unordered")
-        return plainBag(schema, entries, name);
+        return createPlainBag(schema, entries, name);
       return collection(
         schema,
         entries.map(([member]) => member),
@@ -101,12 +101,12 @@ export const decodePlace = (place: Place, W: Words, name: string, inner: Decode)
       );
     }
     case "queues":
-      return plainChannels(place.schema, queued(place, W), name);
+      return createPlainChannels(place.schema, queued(place, W), name);
   }
 };
 
 const decodeRecord = ({ names, fields }: RecordPlace, W: Words, inner: Decode): PlainState =>
-  plainRecord(Object.fromEntries(names.map((name, i) => [name, inner(fields[i], W, name)])));
+  createPlainRecord(Object.fromEntries(names.map((name, i) => [name, inner(fields[i], W, name)])));
 
 const anew: Decode = (place, W, name) => decodePlace(place, W, name, anew);
 

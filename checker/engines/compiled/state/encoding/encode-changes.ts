@@ -1,4 +1,4 @@
-import type { Loose } from "../../../../model/definition/model.ts";
+import type { Untyped } from "../../../../model/definition/model.ts";
 import type { Field } from "./allocator.ts";
 import { encodePlace } from "./encode.ts";
 import { writeField } from "./fields.ts";
@@ -38,8 +38,8 @@ const clear = (place: Place, W: Int32Array): void => {
  */
 export const encodeChanges = (
   place: Place,
-  before: Loose,
-  after: Loose,
+  before: Untyped,
+  after: Untyped,
   W: Int32Array,
   path = "",
 ): void => {

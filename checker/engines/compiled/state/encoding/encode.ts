@@ -1,6 +1,6 @@
 // Plain states, and states in the form of `init`, as words.
-import { copiesOf } from "../../../../model/definition/copies-of.ts";
-import type { Loose } from "../../../../model/definition/model.ts";
+import { createCopyCounter } from "../../../../model/definition/copies-of.ts";
+import type { Untyped } from "../../../../model/definition/model.ts";
 import type { Field } from "./allocator.ts";
 import type { Codec } from "./codec.ts";
 import { writeField } from "./fields.ts";
@@ -30,14 +30,14 @@ const put = (fields: readonly Field[], ranks: readonly number[], W: Int32Array) 
   });
 };
 
-const atKey = (value: Loose, key: unknown, form: Form): Loose => {
+const atKey = (value: Untyped, key: unknown, form: Form): Untyped => {
   if (form === "plain") return value[key as PropertyKey];
   return typeof value === "function" ? value(key) : value;
 };
 
 const encodeArray = (
   { schema, codec, length, items }: ArrayPlace,
-  value: Loose,
+  value: Untyped,
   W: Int32Array,
   form: Form,
   path: string,
@@ -61,11 +61,11 @@ const compareRows = (one: readonly number[], other: readonly number[]) => {
 
 const encodeSlots = (
   { codec, slots, counted }: SlotsPlace,
-  value: Loose,
+  value: Untyped,
   W: Int32Array,
   path: string,
 ) => {
-  const entries = tally(value, copiesOf(value), codec, path);
+  const entries = tally(value, createCopyCounter(value), codec, path);
   const rows = entries.map(([member, copies]) => [
     ...ranksOf(codec, member, path),
     ...(counted ? [copies - 1] : []),
@@ -80,7 +80,7 @@ const encodeSlots = (
 
 const encodeBits = (
   { schema, codec, firstBit }: BitsPlace,
-  value: Loose,
+  value: Untyped,
   W: Int32Array,
   path: string,
 ) => {
@@ -111,7 +111,7 @@ const tally = (
 
 const encodeQueues = (
   { schema, codec, queued, queues }: QueuesPlace,
-  value: Loose,
+  value: Untyped,
   W: Int32Array,
   path: string,
 ) => {
@@ -134,7 +134,7 @@ const isLiteral = (value: object) => Object.getPrototypeOf(value) === Object.pro
 
 export const encodePlace = (
   place: Place,
-  value: Loose,
+  value: Untyped,
   W: Int32Array,
   form: Form,
   path: string,
@@ -172,7 +172,7 @@ export const encodePlace = (
 /** Writes a state over the words, all of which are first set to zero. */
 export const encode = (
   root: RecordPlace,
-  state: Loose,
+  state: Untyped,
   W: Int32Array,
   words: number,
   form: Form,

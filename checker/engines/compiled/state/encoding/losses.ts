@@ -1,4 +1,4 @@
-import { lossyNetworksOf } from "../../../../model/definition/lossy-networks.ts";
+import { listLossyNetworks } from "../../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../../model/definition/model.ts";
 import type { Schema } from "../../../../model/definition/schema.ts";
 
@@ -16,7 +16,7 @@ export const lossCounter = (
   counts: Float64Array,
   offset: number,
 ): (() => void) => {
-  const networks = lossyNetworksOf(variables);
+  const networks = listLossyNetworks(variables);
   return () => {
     if (LOSSES.size === 0) return;
     for (let i = 0; i < networks.length; i++)

@@ -1,4 +1,4 @@
-import { variantInterner } from "../../../../../specs/language/intern.ts";
+import { createVariantInterner } from "../../../../../specs/language/intern.ts";
 import type { Schema } from "../../../../model/definition/schema.ts";
 import { type Codec, MOST_RANKS, narrow } from "./codec.ts";
 import { productCodec } from "./product-codec.ts";
@@ -18,7 +18,7 @@ export const variantCodecs = (shapes: Shapes, codecOf: (schema: Schema) => Codec
     });
     return {
       tag,
-      codec: productCodec(codecs, Object.keys(fields), false, variantInterner(shapes, tag)),
+      codec: productCodec(codecs, Object.keys(fields), false, createVariantInterner(shapes, tag)),
     };
   });
 

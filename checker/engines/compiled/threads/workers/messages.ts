@@ -1,13 +1,13 @@
 // What a search and its workers say to each other, beside what lies on the board.
 
 import type { SpecStamp } from "../../../../loader/digest/spec-stamp.ts";
-import type { Whereabouts } from "../../../../loader/whereabouts.ts";
+import type { InstanceLocator } from "../../../../loader/whereabouts.ts";
 import type { JoinRequest } from "../crew.ts";
 import type { SerializedMemory } from "./sent-memory.ts";
 
 /** What a worker is to build. */
 export interface WorkerTask {
-  readonly where: Whereabouts;
+  readonly where: InstanceLocator;
   readonly properties: readonly string[] | undefined;
   readonly symmetry: boolean | undefined;
   readonly stamp?: SpecStamp | undefined;

@@ -2,8 +2,8 @@
 import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { compareWithStamp } from "../../../../loader/digest/spec-stamp.ts";
-import { instanceAt } from "../../../../loader/whereabouts.ts";
-import { modelOf } from "../../../../model/definition/model-of.ts";
+import { loadInstance } from "../../../../loader/whereabouts.ts";
+import { buildModel } from "../../../../model/definition/model-of.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/patience.ts";
 import { PACE } from "../../kernel/pace.ts";
 import type { Memory } from "../../kernel/window-kernel.ts";
@@ -23,7 +23,7 @@ const build = async ({
   stamp,
 }: WorkerTask): Promise<SearchWorker | undefined> => {
   try {
-    const model = modelOf(await instanceAt(where), properties, symmetry);
+    const model = buildModel(await loadInstance(where), properties, symmetry);
     const difference = compareWithStamp(model, stamp);
     if (difference !== undefined)
       throw new Error(`a worker imported the spec again, and ${difference}`);

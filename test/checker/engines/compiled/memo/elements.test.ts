@@ -6,7 +6,7 @@ import { TracedActions } from "../../../../../checker/engines/compiled/memo/trac
 import { encode } from "../../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
-import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import {
   type AnySpec,
   type Instance,
@@ -57,7 +57,7 @@ const entries = () =>
   });
 
 const runsOf = (made: Instance<AnySpec>) => {
-  const model = modelOf(made);
+  const model = buildModel(made);
   const layout = layoutOf(model.variables);
   const kernel = kernelOf(model, layout, DEAF, { isIndexed: false });
   const traced = new TracedActions(model, layout, kernel);

@@ -4,7 +4,7 @@ import { PACE, type Pace } from "../../../../../checker/engines/compiled/kernel/
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
 import { ended, summaryOf, UNLIMITED } from "../summary.ts";
 import { AT_ONCE, OneThread } from "./one-thread.ts";
@@ -74,7 +74,7 @@ describe.each([
     ["WebAssembly", { ...TRUSTING, batchedFrom: 1 }],
   ])("expanded in %s", (_, pace) => {
     const agree = (bad?: string, limits = UNLIMITED) => {
-      const model = modelOf(instance(() => counters(beside, bad), {}));
+      const model = buildModel(instance(() => counters(beside, bad), {}));
       expect(layoutOf(model.variables).words).toBe(words);
       const crew = new OneThread(model, 2, WINDOWS, pace, 0.7);
       const told = searched(model, pace, crew, limits);

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/crew.ts";
-import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
 import { ended, PACES, summaryOf, UNLIMITED } from "../summary.ts";
 import { AT_ONCE, OneThread } from "./one-thread.ts";
@@ -49,7 +49,7 @@ type Limits = typeof UNLIMITED;
 type Way = readonly [how: keyof typeof PACES, pace: Partial<PoolTuning>];
 
 const searched = (
-  model: ReturnType<typeof modelOf>,
+  model: ReturnType<typeof buildModel>,
   threads: number,
   [how, pace]: Way,
   limits: Limits,
@@ -70,7 +70,7 @@ const textsOf = (states: Iterable<object>) =>
   );
 
 const agree = (constants: Grid, way: Way, limits = UNLIMITED) => {
-  const model = modelOf(instance(grid, constants));
+  const model = buildModel(instance(grid, constants));
   const alone = searched(model, 1, way, limits).told;
   expect(searched(model, 2, way, limits, 0.7).told).toEqual(alone);
   const { search, told } = searched(model, 2, way, limits);
@@ -125,7 +125,7 @@ describe("windows in which far more is new than was stored before", () => {
     terminal: () => true,
   });
   const way: Way = ["as it is", { statesPerChunk: 64, firstWindow: 4_096, maxCandidates: 300_000 }];
-  const model = modelOf(instance(() => fan, {}));
+  const model = buildModel(instance(() => fan, {}));
 
   test("find an index that becomes too full on the way, and are dealt with all the same", () => {
     const alone = searched(model, 1, way, UNLIMITED).told;
@@ -181,7 +181,7 @@ describe("an index that becomes larger while threads search, and of which each f
     { words: 2, beside: 2 ** 10, slot: 2 },
     { words: 3, beside: 2 ** 15, slot: 1 },
   ])("of $words words", ({ words, beside, slot }) => {
-    const model = modelOf(instance(() => counters(beside), {}));
+    const model = buildModel(instance(() => counters(beside), {}));
     expect(layoutOf(model.variables).words).toBe(words);
     for (const [threads, share] of [
       [2, 1],
@@ -217,7 +217,7 @@ describe("an error in a window is told when the search has come to it, with the 
 
   test("and takes back nothing that was found before it", () => {
     const all = textsOf(
-      searched(modelOf(instance(grid, five)), 1, ways[1], UNLIMITED).search.stored(),
+      searched(buildModel(instance(grid, five)), 1, ways[1], UNLIMITED).search.stored(),
     );
     const search = agree({ ...five, bad: all[all.indexOf("12333") - 5], worse: "12333" }, ways[1]);
     expect(search.findings).toHaveLength(1);
@@ -257,13 +257,13 @@ describe("a thread that takes other steps, found out by a state that is the last
     for (const odd of [6, 7]) {
       times = 0;
       const crew = new OneThread(
-        modelOf(instance(() => rows({ most, odd }), {})),
+        buildModel(instance(() => rows({ most, odd }), {})),
         2,
         AT_ONCE,
         pace,
       );
       const search = createCompiledSearch(
-        modelOf(instance(() => rows({ most, odd: -1 }), {})),
+        buildModel(instance(() => rows({ most, odd: -1 }), {})),
         pace,
         crew,
       );

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
-import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { ended, UNLIMITED } from "../summary.ts";
 import { AT_ONCE, OneThread } from "./one-thread.ts";
 
-const model = modelOf(instance(twoPhaseCommit, { resourceManagers: 3 }), ["consistent"]);
+const model = buildModel(instance(twoPhaseCommit, { resourceManagers: 3 }), ["consistent"]);
 
 test.for([
   [20, 2],

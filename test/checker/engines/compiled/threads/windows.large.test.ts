@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
 import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/crew.ts";
-import { modelOf } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../../specs/language/index.ts";
 import { instanceOf, plans } from "../random/plan.ts";
@@ -35,7 +35,7 @@ const WAYS: readonly (readonly [threads: number, pace: PoolTuning, share?: numbe
 type Limits = typeof UNLIMITED;
 
 const together = (
-  model: ReturnType<typeof modelOf>,
+  model: ReturnType<typeof buildModel>,
   [threads, pace, share]: (typeof WAYS)[number],
   limits: Limits,
   how?: keyof typeof PACES,
@@ -55,7 +55,7 @@ const agree = (
   limits: Limits,
   ways = WAYS,
 ): readonly unknown[] => {
-  const model = modelOf(instance, properties);
+  const model = buildModel(instance, properties);
   const alone = byCompiled(model, undefined, limits);
   return ways.map((way) => {
     const { used, ...told } = together(model, way, limits);
@@ -75,7 +75,7 @@ describe("the catalogue", () => {
     const ways = isSmall(one) ? WAYS : [WAYS[i % WAYS.length]];
     // Threads join after the first few states are expanded, which in a wide search finds hundreds.
     const states =
-      modelOf(one).initials.length + ((one.options.expect?.depth ?? 0) > 3 ? 250 : 2_000);
+      buildModel(one).initials.length + ((one.options.expect?.depth ?? 0) > 3 ? 250 : 2_000);
     const used = agree(one, undefined, { ...UNLIMITED, states }, ways);
     if ((one.options.expect?.states ?? 0) > 100)
       expect(used).toEqual(ways.map(([threads]) => threads));
@@ -118,7 +118,7 @@ describe("limits", () => {
     agree(two, undefined, { ...UNLIMITED, states });
   });
   test.for([300_000, 400_000, 600_000, 2_000_000])("%i bytes: none more is allocated", (bytes) => {
-    const model = modelOf(two);
+    const model = buildModel(two);
     const search = createCompiledSearch(model, undefined, new OneThread(model, 2));
     const came = ended(search, { ...UNLIMITED, bytes }, 0);
     if (came === "memory") expect(search.states).toBeLessThan(1_568);
@@ -139,7 +139,7 @@ test("random specs", { timeout: 3_600_000 }, () => {
         const instance = instanceOf(plan);
         // What is violated at once hides what is violated later.
         for (const names of [undefined, [], instance.spec.properties.slice(1)]) {
-          const model = modelOf(instance, names);
+          const model = buildModel(instance, names);
           const { used: _, ...told } = together(model, way, limits, how);
           expect(told).toEqual(byCompiled(model, PACES[how], limits));
         }

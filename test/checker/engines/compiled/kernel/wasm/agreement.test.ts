@@ -8,7 +8,7 @@ import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/w
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { hashOfWords } from "../../../../../../checker/engines/compiled/state/encoding/hash-of-words.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { catalogue } from "../../../../../../specs/index.ts";
 import {
@@ -51,7 +51,7 @@ const grid = (properties: object, bounds: object = {}, top = 12): Model => {
       terminal: () => true,
       ...properties,
     });
-  return modelOf(instance(walk, {}, bounds));
+  return buildModel(instance(walk, {}, bounds));
 };
 const isAt = (x: number, y: number) => (s: Point) => s.x === x && s.y === y;
 const isThere = isAt(9, 8);
@@ -105,8 +105,8 @@ test.for(networks.map((one) => [one.target, one] as const))(
   "%s takes the same steps from each state",
   ([, one]) => {
     const limits = { ...UNLIMITED, states: 40 };
-    expect(byCompiled(modelOf(one), BATCHED["batched and compared"], limits)).toEqual(
-      byReference(modelOf(one), limits),
+    expect(byCompiled(buildModel(one), BATCHED["batched and compared"], limits)).toEqual(
+      byReference(buildModel(one), limits),
     );
   },
 );
@@ -234,7 +234,7 @@ test("WebAssembly begins once enough states are stored, though fewer are expande
 
 test("WebAssembly goes on at once after a table has grown", () => {
   const search = createCompiledSearch(
-    modelOf(instance(twoPhaseCommit, { resourceManagers: 6 }), ["consistent"]),
+    buildModel(instance(twoPhaseCommit, { resourceManagers: 6 }), ["consistent"]),
     BATCHED.batched,
   );
   expect(ended(search)).toBe("exhausted");
@@ -277,11 +277,11 @@ describe.runIf(isLarge)("the catalogue with its mutants, batched and compressed"
     ([, , one]) => {
       const limits = { ...UNLIMITED, states: 10_000 };
       const { told } = searched(
-        modelOf(one),
+        buildModel(one),
         { ...BATCHED.batched, askedOnTrial: 200, rowsFrom: 0, isCompressed: true },
         limits,
       );
-      expect(told).toEqual(searched(modelOf(one), UNCOMPARED, limits).told);
+      expect(told).toEqual(searched(buildModel(one), UNCOMPARED, limits).told);
     },
   );
 });

@@ -2,10 +2,10 @@
 import { describe, expect, test, vi } from "vitest";
 import { Expander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
-import { referenceSearch } from "../../../../../../checker/engines/reference/reference-search.ts";
+import { createReferenceSearch } from "../../../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
-import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
-import { stepText } from "../../../../../../checker/model/semantics/step-text.ts";
+import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
+import { formatStep } from "../../../../../../checker/model/semantics/step-text.ts";
 import type { Search } from "../../../../../../checker/search/search.ts";
 import { eventually, instance, range, spec } from "../../../../../../specs/language/index.ts";
 import { isLarge } from "../../../../../large.ts";
@@ -20,7 +20,7 @@ const graphBy = (model: Model, search: Search, atPause = () => {}) => {
   const batched = search.batched?.() ?? 0;
   const texts: string[] = [];
   const building = search.buildGraph(
-    (action, args) => texts.push(stepText(model, model.actions[action], args)) - 1,
+    (action, args) => texts.push(formatStep(model, model.actions[action], args)) - 1,
   );
   let step = building.next();
   for (; !step.done; step = building.next()) atPause();
@@ -38,7 +38,7 @@ const graphBy = (model: Model, search: Search, atPause = () => {}) => {
 
 const TOP = 16;
 const walk = (ways: number, properties: object = {}): Model =>
-  modelOf(
+  buildModel(
     instance(
       () =>
         spec({
@@ -73,7 +73,7 @@ const WALKS = {
 
 describe.for(Object.entries(WALKS))("%s", ([, model]) => {
   test("by one thread, by two, and from compressed states", () => {
-    const expected = graphBy(model, referenceSearch(model)).graph;
+    const expected = graphBy(model, createReferenceSearch(model)).graph;
     for (const search of [
       createCompiledSearch(model, BATCHED.batched),
       createCompiledSearch(model, { ...BATCHED.batched, isCompressed: true }),
@@ -91,7 +91,7 @@ describe.for(Object.entries(WALKS))("%s", ([, model]) => {
 });
 
 test("steps keep their labels when the memos are made anew, and give them other tags", () => {
-  const model = modelOf(
+  const model = buildModel(
     instance(
       () =>
         spec({
@@ -111,16 +111,16 @@ test("steps keep their labels when the memos are made anew, and give them other 
   const again = vi.spyOn(Expander.prototype, "expandAgain");
   const regroup = () => (again.mock.contexts[0] as Expander).regroup();
   const { graph } = graphBy(model, createCompiledSearch(model, BATCHED.batched), regroup);
-  expect(graph).toEqual(graphBy(model, referenceSearch(model)).graph);
+  expect(graph).toEqual(graphBy(model, createReferenceSearch(model)).graph);
 });
 
 const live = (await catalogued(isLarge ? 20_000 : 120))
   .flatMap(({ instances }) => instances)
-  .map((one) => modelOf(one))
+  .map((one) => buildModel(one))
   .filter(({ liveness }) => liveness.length > 0);
 
 test.for(live.map((model) => [model.target, model] as const))("%s", ([, model]) => {
   expect(graphBy(model, createCompiledSearch(model, BATCHED.batched)).graph).toEqual(
-    graphBy(model, referenceSearch(model)).graph,
+    graphBy(model, createReferenceSearch(model)).graph,
   );
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
-import type { Loose } from "../../../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../../../checker/model/definition/model.ts";
 import {
   type AnySpec,
   ids,
@@ -18,8 +18,8 @@ const job = { type: "Job", from: node, to: node } as const;
 
 /** From two messages they are taken one by one, where there may be so many copies. */
 const jobs = (
-  net: Loose,
-  init: Loose,
+  net: Untyped,
+  init: Untyped,
   mayTake: (copies: number) => boolean,
   refines = {},
 ): AnySpec =>
@@ -30,15 +30,15 @@ const jobs = (
     actions: {
       take: {
         params: { m: net.any("Job") },
-        guard: (s: Loose, { m }: Loose) => mayTake(s.net.copies(m)),
-        effect: (s: Loose, { m }: Loose) => {
+        guard: (s: Untyped, { m }: Untyped) => mayTake(s.net.copies(m)),
+        effect: (s: Untyped, { m }: Untyped) => {
           s.net.consume(m);
         },
       },
     },
     refines,
     terminal: () => true,
-  }) as Loose;
+  }) as Untyped;
 
 const ENDS = { between: Node, atMost: 2 };
 const bag = () => unordered({ ...ENDS, messages: { Job: {} } });
@@ -58,7 +58,7 @@ test.each([
     return instance(
       () =>
         jobs(net(), init, () => true, {
-          other: refinement(other as Loose, ((s: Loose) => s) as Loose),
+          other: refinement(other as Untyped, ((s: Untyped) => s) as Untyped),
         }),
       {},
     );

@@ -6,7 +6,7 @@ import {
   packed,
   unpack,
 } from "../../../../../../checker/engines/compiled/state/store/packed-block.ts";
-import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../../specs/language/index.ts";
 import { ended, UNCOMPARED } from "../../summary.ts";
@@ -37,7 +37,7 @@ const five = instance(twoPhaseCommit, { resourceManagers: 5 });
 
 test("a compressed search stores the same states with the same parents, in less memory", () => {
   const [plain, compressed] = [false, true].map((isCompressed) => {
-    const search = createCompiledSearch(modelOf(five), { ...UNCOMPARED, isCompressed });
+    const search = createCompiledSearch(buildModel(five), { ...UNCOMPARED, isCompressed });
     const came = ended(search);
     return {
       bytes: search.bytes,

@@ -7,8 +7,8 @@ import { check } from "../../../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import type { PoolTuning } from "../../../../../../checker/engines/compiled/threads/crew.ts";
 import { ThreadPool } from "../../../../../../checker/engines/compiled/threads/workers/thread-crew.ts";
-import { whereaboutsOf } from "../../../../../../checker/loader/whereabouts.ts";
-import { modelOf } from "../../../../../../checker/model/definition/model-of.ts";
+import { createLocator } from "../../../../../../checker/loader/whereabouts.ts";
+import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
 import type { Search } from "../../../../../../checker/search/search.ts";
 import {
   commitsEarly,
@@ -55,7 +55,7 @@ const crewOf = (
 ) =>
   new ThreadPool(
     threads - 1,
-    { where: whereaboutsOf(one)!, properties, symmetry: undefined },
+    { where: createLocator(one)!, properties, symmetry: undefined },
     pace,
     patience,
   );
@@ -68,7 +68,7 @@ class Awaited extends ThreadPool {
   constructor(one: Instance<AnySpec>, patience: number, replaced: (crew: Awaited) => void) {
     super(
       1,
-      { where: whereaboutsOf(one)!, properties: undefined, symmetry: undefined },
+      { where: createLocator(one)!, properties: undefined, symmetry: undefined },
       EARLY,
       patience,
     );
@@ -109,7 +109,7 @@ const advanced = (search: Search, milliseconds: number, limits: typeof UNLIMITED
 /** The search waits for the threads when it has just begun. */
 const searched = async (one: Instance<AnySpec>, threads: number, options: Options = {}) => {
   const { limits = UNLIMITED, properties } = options;
-  const model = modelOf(one, properties);
+  const model = buildModel(one, properties);
   const crew = crewOf(one, threads, options);
   const search = createCompiledSearch(model, undefined, crew);
   let came = "more";
@@ -138,7 +138,7 @@ interface Options {
 }
 
 const agree = async (one: Instance<AnySpec>, threads: number, options: Options = {}) => {
-  const alone = byCompiled(modelOf(one, options.properties), undefined, options.limits);
+  const alone = byCompiled(buildModel(one, options.properties), undefined, options.limits);
   expect(await searched(one, threads, options)).toEqual({ ...alone, threads: { threads } });
 };
 
@@ -196,7 +196,7 @@ describe("threads that fail", () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-first-"));
     process.env.FIRST_WORKER = join(folder, "worker");
     const crews: Awaited[] = [new Awaited(grids.holdingOnce, 5_000, (crew) => crews.push(crew))];
-    const search = createCompiledSearch(modelOf(grids.holdingOnce), undefined, crews[0]);
+    const search = createCompiledSearch(buildModel(grids.holdingOnce), undefined, crews[0]);
     try {
       let came = "more";
       while (came === "more") {
