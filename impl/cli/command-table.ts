@@ -1,6 +1,6 @@
 // How commands and their options are declared. The services' command line and the checker's share this.
 import { type Command, InvalidArgumentError } from "commander";
-import { flagOf } from "../kit/flags.ts";
+import { flagName } from "../kit/flags.ts";
 import type { FieldTypes } from "../kit/schema.ts";
 
 /** A command of `quorate`. Its code is loaded only when it runs: help must be quick. */
@@ -71,7 +71,7 @@ export const addFields = (command: Command, fields: FieldTypes): Command => {
     const says = type.description ?? "";
     const help =
       success && data !== undefined ? `${says} (default: ${formatDefault(data)})`.trim() : says;
-    command.option(`${flagOf(field)} <value>`, help);
+    command.option(`${flagName(field)} <value>`, help);
   }
   return command;
 };

@@ -3,11 +3,11 @@
 import type { Command } from "commander";
 import { type ClientOptions, connect } from "../kit/client.ts";
 import { withoutClock } from "../kit/clock.ts";
-import { flagOf, valuesOf } from "../kit/flags.ts";
-import { nodeOptions } from "../kit/node-options.ts";
+import { flagName, parseFlags } from "../kit/flags.ts";
+import { buildNodeOptions } from "../kit/node-options.ts";
 import type { Protocol } from "../kit/protocol.ts";
 import type { FieldTypes, Schema, Tagged, Variants } from "../kit/schema.ts";
-import { sameNodes } from "../runtime/server/settings.ts";
+import { fixedPeers } from "../runtime/server/settings.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
 import { asFlags } from "./as-flags.ts";
 import { addFields, addOptions, type OptionTable } from "./command-table.ts";
@@ -94,7 +94,7 @@ export const installRun = (
       const { self, nodes, peers, listen } = membersOf(flags);
       const data = required(flags.data, `--data data/${self}`);
       const options = asFlags(() =>
-        nodeOptions(protocol, {
+        buildNodeOptions(protocol, {
           ...{ self, peers, listen, data },
           cluster: flags.cluster ?? CLUSTER,
           initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
@@ -102,17 +102,17 @@ export const installRun = (
           join: flags.join ?? false,
           config: {
             ...(flags.redis !== undefined && KEPT),
-            ...valuesOf(protocol.schema.config, flags),
+            ...parseFlags(protocol.schema.config, flags),
           },
         }),
       );
       const config = options.config as Readonly<Record<string, unknown>>;
       const kept = Object.entries(fixed).map(([field, why]) => [
-        flagOf(field),
+        flagName(field),
         { value: String(config[field]), why },
       ]);
       // Where members can change, the log says who they are.
-      const members = protocol.members ? {} : sameNodes(nodes);
+      const members = protocol.members ? {} : fixedPeers(nodes);
       const settings = { ...members, ...Object.fromEntries(kept) };
       const joining = { ...options, isJoining: flags.join ?? false };
       if (flags.redis === undefined) return done(await serve(joining, settings, flags));
@@ -138,7 +138,7 @@ Exit status:
 
 /** What a request says, as its options: `--key --value`. */
 const fieldsOf = (fields: FieldTypes): string =>
-  Object.keys(withoutClock(fields)).map(flagOf).join(" ");
+  Object.keys(withoutClock(fields)).map(flagName).join(" ");
 
 export const installAsk = (asking: Command, name: string, service: Service, done: Done): void => {
   const all = addOptions(
@@ -156,7 +156,7 @@ export const installAsk = (asking: Command, name: string, service: Service, done
       ...machine,
     }).action(async () => {
       const flags = command.opts<AskFlags & Texts>();
-      const given = asFlags(() => valuesOf(fields, flags));
+      const given = asFlags(() => parseFlags(fields, flags));
       done(await ask(service, type, given, flags));
     });
   }

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { Command } from "commander";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { protocolsIn } from "../kit/protocols-in.ts";
+import { findProtocols } from "../kit/protocols-in.ts";
 import type { AnyStateMachine } from "../kit/replicated.ts";
 import type { LoadModule } from "./command-table.ts";
 import type { Fixed, Service } from "./kit-commands.ts";
@@ -181,7 +181,7 @@ const others: Readonly<
 /** `quorate run ./vote.ts` */
 const ownRow = (path: string, loadModule: LoadModule): Readonly<Record<string, Row>> => {
   const load = async (): Promise<unknown> => {
-    const found = protocolsIn(await loadModule(resolve(path), process.cwd()));
+    const found = findProtocols(await loadModule(resolve(path), process.cwd()));
     if (found.length === 1) return found[0];
     throw new SpecError(
       `${path} exports ${found.length} protocols, made by protocol(); expected one`,

@@ -5,9 +5,9 @@ import { raft } from "../consensus/raft/raft.ts";
 import { zab } from "../consensus/zab/zab.ts";
 import { type ClientOptions, connect } from "../kit/client.ts";
 import type { Address } from "../runtime/tcp/address.ts";
-import { askStatus } from "../runtime/tcp/ask-status.ts";
+import { requestStatus } from "../runtime/tcp/ask-status.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
-import type { Security } from "../runtime/tcp/security.ts";
+import type { TlsCredentials } from "../runtime/tcp/security.ts";
 import { keyValue } from "../services/key-value/key-value.ts";
 import { bytesOf, isText } from "../services/key-value/texts.ts";
 import { requireText } from "./given-text.ts";
@@ -33,10 +33,10 @@ const connected = (name: keyof typeof logs, options: ClientOptions) =>
 const protocolAt = async (
   addresses: readonly Address[],
   timeoutMs: number,
-  security?: Security,
+  security?: TlsCredentials,
 ): Promise<keyof typeof logs> => {
   const status = await Promise.any(
-    addresses.map((address) => askStatus(address, timeoutMs, security)),
+    addresses.map((address) => requestStatus(address, timeoutMs, security)),
   ).catch(() => undefined);
   return PROTOCOLS.find((name) => status?.protocol === `${name}-${keyValue.name}`) ?? "raft";
 };

@@ -3,7 +3,7 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { NodeId } from "../runtime/core.ts";
-import { type Address, addressOf, addressText, quoteAddress } from "../runtime/tcp/address.ts";
+import { type Address, formatAddress, parseAddress, quoteAddress } from "../runtime/tcp/address.ts";
 import type { RunFlags } from "./node-options.ts";
 import { required } from "./required.ts";
 
@@ -51,10 +51,10 @@ const peersIn = (text: string): Map<NodeId, Address> => {
       );
     if (all.has(name))
       throw new SpecError(`--peers: ${name} is listed twice; each node needs its own name`);
-    const there = [...all].find(([, other]) => addressText(other) === addressText(address));
+    const there = [...all].find(([, other]) => formatAddress(other) === formatAddress(address));
     if (there !== undefined)
       throw new SpecError(
-        `--peers: ${there[0]} and ${name} have the same address ${addressText(address)}; each node needs its own`,
+        `--peers: ${there[0]} and ${name} have the same address ${formatAddress(address)}; each node needs its own`,
       );
     all.set(name, address);
   }
@@ -72,7 +72,7 @@ const nameIn = (where: string, text: string): NodeId => {
 
 export const addressIn = (where: string, text: string): Address => {
   try {
-    return addressOf(text);
+    return parseAddress(text);
   } catch (error) {
     throw new SpecError(`${where}: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -1,6 +1,6 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { valuesOf } from "../kit/flags.ts";
-import { nodeOptions } from "../kit/node-options.ts";
+import { parseFlags } from "../kit/flags.ts";
+import { buildNodeOptions } from "../kit/node-options.ts";
 import type { FieldTypes } from "../kit/schema.ts";
 import {
   type QuorumStoreConfig,
@@ -10,7 +10,7 @@ import {
 import { store } from "../replication/quorum-store/store.ts";
 import { words } from "../replication/quorum-store/words.ts";
 import type { NodeId } from "../runtime/core.ts";
-import { sameNodes } from "../runtime/server/settings.ts";
+import { fixedPeers } from "../runtime/server/settings.ts";
 import { asFlags } from "./as-flags.ts";
 import { CLUSTER, membersOf } from "./members.ts";
 import type { RunStoreFlags } from "./node-options.ts";
@@ -37,7 +37,7 @@ export const runQuorumStore = async (
       "--replace: there is no other node to get the lost values from; start anew with --initialise",
     );
   const initialise = replace || (flags.initialise ?? false);
-  const options = nodeOptions(store, {
+  const options = buildNodeOptions(store, {
     config,
     cluster,
     self,
@@ -47,7 +47,7 @@ export const runQuorumStore = async (
     initialise,
     replace,
   });
-  return serve(options, sameNodes(nodes), flags);
+  return serve(options, fixedPeers(nodes), flags);
 };
 
 /** So that a value fits into a frame. */
@@ -59,7 +59,7 @@ const configOf = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreCo
   const texts = Object.fromEntries(
     Object.entries(flags).map(([name, value]) => [name, String(value)]),
   );
-  const given: Partial<QuorumStoreOptions> = asFlags(() => valuesOf(storeFields, texts));
+  const given: Partial<QuorumStoreOptions> = asFlags(() => parseFlags(storeFields, texts));
   const longest = maxValue ?? given.limits?.value;
   if (longest !== undefined && longest > LONGEST_VALUE) {
     const flag = maxValue === undefined ? "--limits" : "--max-value";

@@ -4,8 +4,8 @@ import { replaceableCoordinator, replaceableStore } from "../commit/two-phase-co
 import { commitConfig } from "../commit/two-phase-commit/config.ts";
 import { commitSettings } from "../commit/two-phase-commit/embedded.ts";
 import { commitSchema } from "../commit/two-phase-commit/words.ts";
-import { valuesOf } from "../kit/flags.ts";
-import { nodeOptions } from "../kit/node-options.ts";
+import { parseFlags } from "../kit/flags.ts";
+import { buildNodeOptions } from "../kit/node-options.ts";
 import type { FieldTypes } from "../kit/schema.ts";
 import { asFlags } from "./as-flags.ts";
 import { CLUSTER, membersOf } from "./members.ts";
@@ -38,7 +38,7 @@ export const runTwoPhaseCommit = async (
     );
   const config = asFlags(() =>
     commitConfig({
-      ...valuesOf(commitFields, texts),
+      ...parseFlags(commitFields, texts),
       coordinator,
       participants,
       ...(flags.takeOver === undefined ? {} : { takesOverAfter: flags.takeOver }),
@@ -48,7 +48,7 @@ export const runTwoPhaseCommit = async (
   const replace = flags.replace ?? false;
   const initialise = replace || (flags.initialise ?? false);
   const protocol = self === coordinator ? replaceableCoordinator : replaceableStore;
-  const options = nodeOptions(protocol, {
+  const options = buildNodeOptions(protocol, {
     config,
     cluster,
     self,

@@ -1,5 +1,9 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { type Security, securityOf, type TlsOptions } from "../runtime/tcp/security.ts";
+import {
+  loadTlsCredentials,
+  type TlsCredentials,
+  type TlsOptions,
+} from "../runtime/tcp/security.ts";
 import { asFlags } from "./as-flags.ts";
 import type { TlsFlags } from "./node-options.ts";
 
@@ -23,7 +27,7 @@ export const tlsIn = ({
 };
 
 /** @throws SpecError when one of them cannot be used, as well. */
-export const securityIn = (flags: TlsFlags): Security | undefined => {
+export const securityIn = (flags: TlsFlags): TlsCredentials | undefined => {
   const { tls } = tlsIn(flags);
-  return tls && asFlags(() => securityOf(tls, NAMES));
+  return tls && asFlags(() => loadTlsCredentials(tls, NAMES));
 };

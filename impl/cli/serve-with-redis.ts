@@ -1,12 +1,12 @@
 // A node that also serves clients of Redis.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { type Calls, callsOf } from "../kit/calls.ts";
+import { type Calls, createCalls } from "../kit/calls.ts";
 import type { Protocol } from "../kit/protocol.ts";
 import type { Schema } from "../kit/schema.ts";
 import type { Protocol as RuntimeProtocol } from "../runtime/core.ts";
 import type { RunOptions } from "../runtime/server/run-node.ts";
-import { addressText } from "../runtime/tcp/address.ts";
+import { formatAddress } from "../runtime/tcp/address.ts";
 import { keyValue } from "../services/key-value/key-value.ts";
 import { startRedis } from "../services/key-value/redis/start-redis.ts";
 import type { KeyValueNode } from "../services/key-value/redis/store.ts";
@@ -37,12 +37,12 @@ export const serveWithRedis = async <P extends RuntimeProtocol>(
   const server = await startRedis({ run: asked("run"), read: asked("read") } as KeyValueNode, {
     listen,
   }).catch((error) => {
-    throw new SpecError(`--redis: cannot listen at ${addressText(listen)}: ${error.message}`);
+    throw new SpecError(`--redis: cannot listen at ${formatAddress(listen)}: ${error.message}`);
   });
-  process.stdout.write(`clients of Redis are served at ${addressText(server.address)}\n`);
+  process.stdout.write(`clients of Redis are served at ${formatAddress(server.address)}\n`);
   try {
     return await serve(options, settings, flags, (node) =>
-      begin(callsOf(protocol, (command) => node.request(command as never))),
+      begin(createCalls(protocol, (command) => node.request(command as never))),
     );
   } finally {
     await server.close();

@@ -1,7 +1,7 @@
 import type { Protocol } from "../runtime/core.ts";
-import { type RunOptions, runNode, STATUS } from "../runtime/server/run-node.ts";
+import { NODE_EXIT_STATUS, type RunOptions, runNode } from "../runtime/server/run-node.ts";
 import type { RunningNode } from "../runtime/server/start-node.ts";
-import { addressText } from "../runtime/tcp/address.ts";
+import { formatAddress } from "../runtime/tcp/address.ts";
 import { LogError } from "../runtime/wal/log-error.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
 import { readiness } from "./readiness.ts";
@@ -55,13 +55,13 @@ export const serve = async <P extends Protocol>(
     tuneForServing();
     if (metrics !== undefined) void measure(node, metrics);
     keep(data, settings);
-    at = addressText(node.address);
+    at = formatAddress(node.address);
     started(node);
     announce();
     state.listening(PATIENCE_MS);
   });
   // As with every other command, what went wrong is 2.
-  return status === STATUS.failed ? 2 : status;
+  return status === NODE_EXIT_STATUS.failed ? 2 : status;
 };
 
 /** A port that is taken is no reason for a node to stop. */

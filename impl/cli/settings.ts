@@ -2,15 +2,18 @@
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import {
-  requireSame as require,
-  type Settings,
+  type FixedSettings,
+  requireSameSettings as require,
   SettingsError,
 } from "../runtime/server/settings.ts";
 
-export { keep, type Settings } from "../runtime/server/settings.ts";
+export {
+  type FixedSettings as Settings,
+  saveSettings as keep,
+} from "../runtime/server/settings.ts";
 
 /** @throws SpecError when the node was started with other settings before. */
-export const requireSame = (data: string, settings: Settings): void => {
+export const requireSame = (data: string, settings: FixedSettings): void => {
   try {
     require(data, settings);
   } catch (error) {

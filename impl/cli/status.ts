@@ -1,6 +1,6 @@
 // How nodes are: the same for every protocol.
 import type { NodeStatus } from "../runtime/status.ts";
-import { askStatus } from "../runtime/tcp/ask-status.ts";
+import { requestStatus } from "../runtime/tcp/ask-status.ts";
 import { addressIn } from "./members.ts";
 import type { StatusFlags } from "./node-options.ts";
 import { required } from "./required.ts";
@@ -14,7 +14,7 @@ export const statusCommand = async (_: readonly string[], flags: StatusFlags): P
     .split(",")
     .map((one) => addressIn("--at", one.trim()));
   const answers = await Promise.allSettled(
-    addresses.map((address) => askStatus(address, timeout * 1000, security)),
+    addresses.map((address) => requestStatus(address, timeout * 1000, security)),
   );
   const told = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
   if (json) for (const status of told) process.stdout.write(`${JSON.stringify(status)}\n`);

@@ -1,20 +1,20 @@
 // The disks of the nodes, seen as specs/clocks/lamport-mutex.ts. A letter is on its way until its receiver has it on disk.
 import type { lamportMutex as specOf } from "../../specs/clocks/lamport-mutex.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { Words } from "../kit/core-of.ts";
-import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type LamportMutexState, lamportMutex } from "./lamport-mutex.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof lamportMutex.schema, LamportMutexState>;
+type Types = RuntimeTypes<typeof lamportMutex.schema, LamportMutexState>;
 
 export const lamportMutexMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.process.keys.values;
-  const statesOf = onDisks(lamportMutex, nodes);
+  const statesOf = durableStates(lamportMutex, nodes);
   return {
     view: (cluster) => {
       const all = statesOf(cluster).map(({ process }) => process);

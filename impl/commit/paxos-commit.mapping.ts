@@ -2,20 +2,20 @@
 import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { type Ballot, ZERO_BALLOT } from "../consensus/ballot.ts";
-import type { Words } from "../kit/core-of.ts";
-import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type PaxosCommitState, paxosCommit } from "./paxos-commit.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof paxosCommit.schema, PaxosCommitState>;
+type Types = RuntimeTypes<typeof paxosCommit.schema, PaxosCommitState>;
 
 export const paxosCommitMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.rm.keys.values;
-  const statesOf = onDisks(paxosCommit, nodes);
+  const statesOf = durableStates(paxosCommit, nodes);
   const numberOf = ({ round, leader }: Ballot) =>
     round === 0 ? 0 : (round - 1) * nodes.length + nodes.indexOf(leader) + 1;
   return {

@@ -2,20 +2,20 @@
 // values are "0" and "1".
 import type { byzantineBroadcast as specOf } from "../../specs/consensus/byzantine-broadcast.ts";
 import { type Instance, ids as idsOf, type Mapping } from "../../specs/language/index.ts";
-import type { Words } from "../kit/core-of.ts";
-import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type ByzantineBroadcastState, byzantineBroadcast } from "./byzantine-broadcast.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof byzantineBroadcast.schema, ByzantineBroadcastState>;
+type Types = RuntimeTypes<typeof byzantineBroadcast.schema, ByzantineBroadcastState>;
 
 export const byzantineBroadcastMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.node.keys.values;
-  const statesOf = onDisks(byzantineBroadcast, nodes);
+  const statesOf = durableStates(byzantineBroadcast, nodes);
   const { values } = idsOf("value", 2);
   const setOf = (value: string | null | undefined) => values.filter((_, i) => String(i) === value);
   return {

@@ -3,21 +3,21 @@
 import type { casPaxos as paxosSpec } from "../../specs/consensus/cas-paxos.ts";
 import type { casPaxosReplacement } from "../../specs/consensus/cas-paxos-replacement.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { Words } from "../kit/core-of.ts";
-import { byNode } from "../runtime/by-node.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { actionsByNode } from "../runtime/by-node.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { emptyDisk } from "../runtime/host.ts";
 import type { CasPaxosState, casPaxos } from "./cas-paxos.ts";
 
 type Spec = ReturnType<typeof casPaxosReplacement>;
-type Types = Words<(typeof casPaxos)["schema"], CasPaxosState>;
-type Replacement = Mapping<Spec, Cluster<Types>, Event<Types>>;
+type Types = RuntimeTypes<(typeof casPaxos)["schema"], CasPaxosState>;
+type Replacement = Mapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
 
 /** `paxos` is the mapping without a loss. `proposers` are the nodes of the spec's operations, one each; `lost` is none of them. */
 export const replacementMapping = (
   { spec }: Instance<Spec>,
-  paxos: Mapping<ReturnType<typeof paxosSpec>, Cluster<Types>, Event<Types>>,
+  paxos: Mapping<ReturnType<typeof paxosSpec>, Cluster<Types>, ClusterEvent<Types>>,
   proposers: readonly NodeId[],
   lost: NodeId,
 ): Replacement => {
@@ -46,23 +46,25 @@ export const replacementMapping = (
         },
       };
     },
-    actions: byNode<Types, ReturnType<Replacement["actions"]["sync"]>>((node, before, after) => {
-      if (phaseOf(before) !== phaseOf(after))
-        return phaseOf(after) === "joined" ? "join" : "loseDisk";
-      const leaves = (type: string): boolean => {
-        const [was, is] = [before, after].map(
-          ({ network }) => network.filter(({ message }) => message.type === type).length,
-        );
-        return is > was;
-      };
-      const op = spec.state.proposal.keys.values[proposers.indexOf(node)];
-      // An answer may be a repeated one, or never be heard.
-      if (leaves("Recalled"))
-        return [{ action: "tell", args: { node: idOf(after, node) } }, "stutter"];
-      return leaves("Fenced") && op !== undefined
-        ? [{ action: "fence", args: { op } }, "stutter"]
-        : "stutter";
-    }),
+    actions: actionsByNode<Types, ReturnType<Replacement["actions"]["sync"]>>(
+      (node, before, after) => {
+        if (phaseOf(before) !== phaseOf(after))
+          return phaseOf(after) === "joined" ? "join" : "loseDisk";
+        const leaves = (type: string): boolean => {
+          const [was, is] = [before, after].map(
+            ({ network }) => network.filter(({ message }) => message.type === type).length,
+          );
+          return is > was;
+        };
+        const op = spec.state.proposal.keys.values[proposers.indexOf(node)];
+        // An answer may be a repeated one, or never be heard.
+        if (leaves("Recalled"))
+          return [{ action: "tell", args: { node: idOf(after, node) } }, "stutter"];
+        return leaves("Fenced") && op !== undefined
+          ? [{ action: "fence", args: { op } }, "stutter"]
+          : "stutter";
+      },
+    ),
     hidden: ["prepare", "retry", "accept", "finish", "promise", "accepted"],
     maxHidden: 6,
   };

@@ -8,14 +8,14 @@
 
 import type { casPaxos as specOf } from "../../specs/consensus/cas-paxos.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { Words } from "../kit/core-of.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
 import { onDisk } from "../kit/on-disk.ts";
-import type { Cluster, Event, HappeningName } from "../runtime/cluster.ts";
+import type { Cluster, ClusterActionName, ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { type CasPaxosState, casPaxos } from "./cas-paxos.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<(typeof casPaxos)["schema"], CasPaxosState>;
+type Types = RuntimeTypes<(typeof casPaxos)["schema"], CasPaxosState>;
 
 /** What each client asks for, in the order of the spec's operations; the value that it writes names it. */
 export interface PlannedOperation {
@@ -31,7 +31,7 @@ export const casPaxosMapping =
     plan: readonly PlannedOperation[],
     rounds?: readonly number[],
   ) =>
-  ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
     const operations = spec.state.proposal.keys.values;
     const writerOf = (value: string | null) =>
       value === null ? null : operations[plan.findIndex((one) => one.value === value)];
@@ -48,7 +48,7 @@ export const casPaxosMapping =
           proposers.indexOf(proposer) +
           1;
     const step = (): typeof unobserved => unobserved;
-    const steps: Record<HappeningName, typeof step> = {
+    const steps: Record<ClusterActionName, typeof step> = {
       ...{ request: step, deliver: step, lose: step, duplicate: step, timer: step },
       ...{ choice: step, sync: step, crash: step, restart: step },
     };

@@ -6,23 +6,23 @@ import {
   type Mapping,
   unobserved,
 } from "../../specs/language/index.ts";
-import type { Words } from "../kit/core-of.ts";
-import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type Ballot, ZERO_BALLOT } from "./ballot.ts";
 import { type PaxosState, paxos } from "./paxos.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof paxos.schema, PaxosState>;
+type Types = RuntimeTypes<typeof paxos.schema, PaxosState>;
 
 /** The spec has a value for each node. Clients propose their numbers: "0", "1". */
 export const paxosMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.acceptor.keys.values;
   const { values } = idsOf("value", nodes.length);
-  const statesOf = onDisks(paxos, nodes);
+  const statesOf = durableStates(paxos, nodes);
   const numberOf = ({ round, leader }: Ballot) =>
     round === 0 ? -1 : (round - 1) * nodes.length + nodes.indexOf(leader);
   return {

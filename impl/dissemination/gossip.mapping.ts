@@ -1,22 +1,22 @@
 // The disks of the nodes, for one key, seen as specs/dissemination/gossip.ts. Clients write at the times 1, 2, …: the spec's versions.
 import type { gossip as specOf } from "../../specs/dissemination/gossip.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { Words } from "../kit/core-of.ts";
-import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type GossipState, getItem, gossip } from "./gossip.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof gossip.schema, GossipState>;
+type Types = RuntimeTypes<typeof gossip.schema, GossipState>;
 
 export const gossipMapping =
   (key: string) =>
   (
     { spec }: Instance<Spec>,
     nodes: readonly string[],
-  ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  ): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
     const ids = spec.state.node.keys.values;
-    const statesOf = onDisks(gossip, nodes);
+    const statesOf = durableStates(gossip, nodes);
     return {
       view: (cluster) => {
         const versions = statesOf(cluster).map((state) => getItem(state, key)?.time ?? 0);

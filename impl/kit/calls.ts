@@ -12,30 +12,30 @@ export type Given<F extends FieldTypes> = {
     | undefined;
 };
 
-type Asked = Pick<Schema, "commands" | "results">;
-type Answer<W extends Asked> = Promise<Union<W["results"]> | Refused>;
+type ClientSchema = Pick<Schema, "commands" | "results">;
+type CallResult<W extends ClientSchema> = Promise<Union<W["results"]> | Refused>;
 
 /** `put({ key, value })`. Rejects with `RequestFailed` when there is no answer; its `outcome` says whether it may have happened. */
-export type Calls<W extends Asked> = Each<W> &
-  (W extends { readonly beside: infer B extends Asked } ? Each<B> : unknown);
+export type Calls<W extends ClientSchema> = CommandMethods<W> &
+  (W extends { readonly beside: infer B extends ClientSchema } ? CommandMethods<B> : unknown);
 
-type Each<W extends Asked> = {
+type CommandMethods<W extends ClientSchema> = {
   readonly [T in keyof W["commands"]]: Record<never, never> extends Given<W["commands"][T]>
-    ? (command?: Given<W["commands"][T]>) => Answer<W>
-    : (command: Given<W["commands"][T]>) => Answer<W>;
+    ? (command?: Given<W["commands"][T]>) => CallResult<W>
+    : (command: Given<W["commands"][T]>) => CallResult<W>;
 };
 
 /** A spread with a new field after it would make a hidden class for each command. */
-const tagged = (type: string, fields: object): { readonly type: string } =>
+const withType = (type: string, fields: object): { readonly type: string } =>
   Object.assign({ type }, fields, { type });
 
-export const callsOf = <W extends Asked>(
+export const createCalls = <W extends ClientSchema>(
   { schema }: { readonly schema: W },
   request: (command: { readonly type: string }) => Promise<unknown>,
 ): Calls<W> => {
   const calls = Object.keys(schema.commands).map((type) => [
     type,
-    (fields: object = {}) => request(tagged(type, fields)),
+    (fields: object = {}) => request(withType(type, fields)),
   ]);
   return Object.fromEntries(calls) as Calls<W>;
 };

@@ -1,11 +1,11 @@
 // A client of a protocol that is declared with the kit.
 import { z } from "zod";
-import { type Address, type Place, placesOf } from "../runtime/tcp/address.ts";
+import { type Address, type AddressLike, toAddresses } from "../runtime/tcp/address.ts";
 import { connect as connectTo } from "../runtime/tcp/client.ts";
-import { LIMITS } from "../runtime/tcp/limits.ts";
-import { securityOf, type TlsOptions } from "../runtime/tcp/security.ts";
-import { type Calls, callsOf } from "./calls.ts";
-import type { Words } from "./core-of.ts";
+import { DEFAULT_LIMITS } from "../runtime/tcp/limits.ts";
+import { loadTlsCredentials, type TlsOptions } from "../runtime/tcp/security.ts";
+import { type Calls, createCalls } from "./calls.ts";
+import type { RuntimeTypes } from "./core-of.ts";
 import type { Protocol } from "./protocol.ts";
 import { compiledUnionOf, type Schema, type Tagged } from "./schema.ts";
 
@@ -14,7 +14,7 @@ export type Client<W extends Schema> = Calls<W> & { readonly close: () => Promis
 
 export interface ClientOptions {
   /** Nodes of the cluster: `"127.0.0.1:7601,127.0.0.1:7602"`, or a list. One is asked at a time; when it is gone, the next one. */
-  readonly at: string | readonly Place[];
+  readonly at: string | readonly AddressLike[];
   readonly cluster?: string;
   /** How long a request waits for its answer: 10,000. */
   readonly timeoutMs?: number;
@@ -27,15 +27,15 @@ export const connect = <W extends Schema, S>(
   options: ClientOptions,
 ): Client<W> => {
   const { at, cluster = "quorate", timeoutMs, tls } = options;
-  const addresses: readonly Address[] = placesOf(at);
+  const addresses: readonly Address[] = toAddresses(at);
   const { checks, repeats } = protocol;
   const results = compiledUnionOf(protocol.schema.results);
-  const client = connectTo<Words<W, S>>({
+  const client = connectTo<RuntimeTypes<W, S>>({
     ...{ addresses, cluster, protocol: protocol.name, version: protocol.version },
     ...(timeoutMs !== undefined && { timeoutMs }),
     // Only the node knows its limit.
-    ...(protocol.longestCommand && { limits: { requestBytes: LIMITS.frameBytes } }),
-    security: tls && securityOf(tls),
+    ...(protocol.longestCommand && { limits: { requestBytes: DEFAULT_LIMITS.frameBytes } }),
+    security: tls && loadTlsCredentials(tls),
     isResult: (value): value is never =>
       checks?.isResult(value) ??
       ((value as Tagged | null)?.type === "refused" || z.validate(results, value)),
@@ -44,7 +44,7 @@ export const connect = <W extends Schema, S>(
   // A node that restarts has forgotten what it was asked, and would do it again, unless the protocol remembers.
   const isOnce = (command: Tagged): boolean =>
     repeats?.isOnce(command as never) ?? !protocol.repeatable;
-  const calls = callsOf(protocol, (command) =>
+  const calls = createCalls(protocol, (command) =>
     client.request(command as never, { once: isOnce(command) }),
   );
   return { ...calls, close: client.close };

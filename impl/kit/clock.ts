@@ -14,7 +14,7 @@ export const withoutClock = (fields: FieldTypes): FieldTypes =>
   Object.fromEntries(Object.entries(fields).filter(([, type]) => type !== clock));
 
 /** Fills in the time of requests as they arrive. */
-export const timed = <P extends RuntimeProtocol>(
+export const withRequestTime = <P extends RuntimeProtocol>(
   core: Core<P>,
   commands: Variants,
   now: () => number = Date.now,

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { node } from "./fields.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
-import { faultsIn, type Schema } from "./schema.ts";
+import { formatIssues, type Schema } from "./schema.ts";
 
 /** The configuration of a protocol's nodes, with the defaults filled in. Throws a RangeError that names what is wrong. */
-export const configOf = <W extends Schema, S>(
+export const resolveConfig = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   given: object,
 ): ConfigOf<W> => {
@@ -15,6 +15,6 @@ export const configOf = <W extends Schema, S>(
     ...protocol.schema.config,
   });
   const { success, data, error } = type.safeParse(given);
-  if (!success) throw new RangeError(`${protocol.name}: ${faultsIn(error, given)}`);
+  if (!success) throw new RangeError(`${protocol.name}: ${formatIssues(error, given)}`);
   return data as unknown as ConfigOf<W>;
 };

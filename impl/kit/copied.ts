@@ -1,13 +1,15 @@
 /** Plain data of its own, to be edited or kept, whatever becomes of the original. What is frozen never changes, and stays. */
-export const copied = <T>(value: T): T =>
-  typeof value !== "object" || value === null || Object.isFrozen(value) ? value : copyOf(value);
+export const copyUnlessFrozen = <T>(value: T): T =>
+  typeof value !== "object" || value === null || Object.isFrozen(value)
+    ? value
+    : copyContainer(value);
 
 /** The same, but of frozen data, too. */
-export const thawed = <T>(value: T): T => {
+export const deepCopy = <T>(value: T): T => {
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(thawed) as T;
+  if (Array.isArray(value)) return value.map(deepCopy) as T;
   const copy = { ...value };
-  for (const name in copy) if (typeof copy[name] === "object") copy[name] = thawed(copy[name]);
+  for (const name in copy) if (typeof copy[name] === "object") copy[name] = deepCopy(copy[name]);
   return copy;
 };
 
@@ -26,20 +28,21 @@ export const isJson = (value: unknown): boolean => {
 };
 
 /** Plain data that never changes from here on, all the way down. Nobody need copy it any more: for what passes through many hands. */
-export const constant = <T>(value: T): T => {
+export const freezeDeeply = <T>(value: T): T => {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
-  if (Array.isArray(value)) value.forEach(constant);
-  else for (const name in value) if (typeof value[name] === "object") constant(value[name]);
+  if (Array.isArray(value)) value.forEach(freezeDeeply);
+  else for (const name in value) if (typeof value[name] === "object") freezeDeeply(value[name]);
   return Object.freeze(value);
 };
 
 /** In place of a copy, for what nobody edits. */
-export const itself = <T>(value: T): T => value;
+export const noCopy = <T>(value: T): T => value;
 
-const copyOf = <T extends object>(value: T): T => {
-  if (Array.isArray(value)) return value.map(copied) as unknown as T;
+const copyContainer = <T extends object>(value: T): T => {
+  if (Array.isArray(value)) return value.map(copyUnlessFrozen) as unknown as T;
   // Most fields are no objects: they are copied at once.
   const copy = { ...value };
-  for (const name in copy) if (typeof copy[name] === "object") copy[name] = copied(copy[name]);
+  for (const name in copy)
+    if (typeof copy[name] === "object") copy[name] = copyUnlessFrozen(copy[name]);
   return copy;
 };

@@ -3,18 +3,18 @@
 import { current, isDraft, produce } from "immer";
 import type { z } from "zod";
 import type { Core, Durable, NodeId, Protocol as RuntimeProtocol, Step } from "../runtime/core.ts";
-import { copied, itself, thawed } from "./copied.ts";
+import { copyUnlessFrozen, deepCopy, noCopy } from "./copied.ts";
 import { joinRecords } from "./large-records.ts";
-import { type Memory, noRequests } from "./memory.ts";
+import { createRequestCache, type NodeMemory } from "./memory.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
 import { type AnyHandlers, Runner } from "./runner.ts";
-import { compiledUnionOf, faultsIn, type Schema, type Tagged, type Union } from "./schema.ts";
+import { compiledUnionOf, formatIssues, type Schema, type Tagged, type Union } from "./schema.ts";
 import { guardHandlers } from "./synchronous.ts";
 
 /** The types of a protocol by role, as the runtime wants them. */
-export interface Words<W extends Schema, S> extends RuntimeProtocol {
+export interface RuntimeTypes<W extends Schema, S> extends RuntimeProtocol {
   readonly config: ConfigOf<W>;
-  readonly state: Memory<S>;
+  readonly state: NodeMemory<S>;
   readonly message: Union<W["messages"]>;
   readonly record: Union<W["records"]>;
   readonly command: Union<W["commands"]>;
@@ -39,52 +39,52 @@ export interface CoreOptions {
 }
 
 /** A pure core: it never changes the state that it is given. For the explorer and the simulator. */
-export const coreOf = <W extends Schema, S>(
+export const createPureCore = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   options: CoreOptions = {},
-): Core<Words<W, S>> => {
-  const handlers = handlersOf(protocol);
-  const step = (memory: Memory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
+): Core<RuntimeTypes<W, S>> => {
+  const handlers = prepareHandlers(protocol);
+  const step = (memory: NodeMemory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
     let effects: Step<RuntimeProtocol>["effects"] = [];
     const state = produce(memory, (draft) => {
-      const runner = new Runner(handlers, draft as Memory<S>, plain, options);
+      const runner = new Runner(handlers, draft as NodeMemory<S>, copyFromDraft, options);
       run(runner);
       effects = runner.effects;
     });
     return { state, effects };
   };
   return {
-    ...outlineOf(protocol),
+    ...coreMetadata(protocol),
     boot: (config, self, disk) =>
-      step(recovered(handlers, config, self, disk), (runner) => runner.start(disk.records)),
+      step(replayLog(handlers, config, self, disk), (runner) => runner.start(disk.records)),
     step: (state, input) => step(state, (runner) => runner.take(input as never)),
-  } as Core<Words<W, S>>;
+  } as Core<RuntimeTypes<W, S>>;
 };
 
 /**
  * A core that edits its state in place: for servers, where nobody looks at an earlier state, and a copy for each step would cost more
  * than the protocol itself.
  */
-export const liveCoreOf = <W extends Schema, S>(
+export const createLiveCore = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   options: CoreOptions = {},
-): Core<Words<W, S>> => {
-  const handlers = handlersOf(protocol);
-  const copy = protocol.shares ? itself : copied;
-  const step = (state: Memory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
+): Core<RuntimeTypes<W, S>> => {
+  const handlers = prepareHandlers(protocol);
+  const copy = protocol.shares ? noCopy : copyUnlessFrozen;
+  const step = (state: NodeMemory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
     const runner = new Runner(handlers, state, copy, options);
     run(runner);
     return { state, effects: runner.effects };
   };
   return {
-    ...outlineOf(protocol),
+    ...coreMetadata(protocol),
     boot: (config, self, disk) =>
-      step(recovered(handlers, config, self, disk), (runner) => runner.start(disk.records)),
+      step(replayLog(handlers, config, self, disk), (runner) => runner.start(disk.records)),
     step: (state, input) => step(state, (runner) => runner.take(input as never)),
-  } as Core<Words<W, S>>;
+  } as Core<RuntimeTypes<W, S>>;
 };
 
-export const outlineOf = <W extends Schema, S>(protocol: Protocol<W, S>) => {
+export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
   const {
     name,
     version,
@@ -104,25 +104,25 @@ export const outlineOf = <W extends Schema, S>(protocol: Protocol<W, S>) => {
     ...(missed && { missed }),
     ...(isRedundant && { isRedundant }),
     ...(ifLost && { ifLost }),
-    ...(members && { members: ({ state }: Memory<S>) => members(state) }),
-    ...(isServing && { isServing: ({ state }: Memory<S>) => isServing(state) }),
+    ...(members && { members: ({ state }: NodeMemory<S>) => members(state) }),
+    ...(isServing && { isServing: ({ state }: NodeMemory<S>) => isServing(state) }),
     ...(stopping && {
       stopping: {
         message: stopping.message,
-        isDone: ({ state }: Memory<S>) => stopping.isDone(state),
+        isDone: ({ state }: NodeMemory<S>) => stopping.isDone(state),
       },
     }),
-    ...(standing && { standing: ({ state }: Memory<S>) => standing(state) }),
+    ...(standing && { standing: ({ state }: NodeMemory<S>) => standing(state) }),
   };
 };
 
-export const handlersOf = <W extends Schema, S>(protocol: Protocol<W, S>): AnyHandlers<S> => {
+export const prepareHandlers = <W extends Schema, S>(protocol: Protocol<W, S>): AnyHandlers<S> => {
   let commands: z.ZodType<Tagged> | undefined;
   const read: AnyHandlers<S>["read"] = (command) => {
     if (protocol.checks) return { command };
     commands ??= compiledUnionOf(protocol.schema.commands);
     const { data, error } = commands.safeParse(command);
-    return error === undefined ? { command: data } : { why: faultsIn(error, command) };
+    return error === undefined ? { command: data } : { why: formatIssues(error, command) };
   };
   return {
     ...(guardHandlers(protocol.name, protocol) as unknown as Omit<AnyHandlers<S>, "read">),
@@ -131,15 +131,15 @@ export const handlersOf = <W extends Schema, S>(protocol: Protocol<W, S>): AnyHa
 };
 
 /** What a node knows once its log has been replayed. */
-export const recovered = <S>(
+export const replayLog = <S>(
   handlers: AnyHandlers<S>,
   config: unknown,
   self: NodeId,
   { lsn, records }: Pick<Durable<RuntimeProtocol>, "lsn" | "records">,
-): Memory<S> => {
+): NodeMemory<S> => {
   const state = handlers.initial(config, self);
   for (const record of joinRecords(records))
-    handlers.apply[record.type](state, handlers.shares ? record : thawed(record));
+    handlers.apply[record.type](state, handlers.shares ? record : deepCopy(record));
   const discarded = lsn - records.length;
   return {
     config,
@@ -151,19 +151,19 @@ export const recovered = <S>(
     checkpoint: 0,
     rewriting: null,
     toItself: [],
-    requests: noRequests(),
+    requests: createRequestCache(),
   };
 };
 
 /** As it is now: what a handler takes from a draft changes later, and dies with the handler. */
-const plain = <T>(value: T): T => {
+const copyFromDraft = <T>(value: T): T => {
   if (typeof value !== "object" || value === null) return value;
   if (isDraft(value)) return current(value as object) as T;
-  if (Array.isArray(value)) return value.map(plain) as T;
-  return mapped(value, plain);
+  if (Array.isArray(value)) return value.map(copyFromDraft) as T;
+  return mapValues(value, copyFromDraft);
 };
 
-const mapped = <T extends object>(value: T, each: (part: unknown) => unknown): T => {
+const mapValues = <T extends object>(value: T, each: (part: unknown) => unknown): T => {
   const copy: Record<string, unknown> = {};
   for (const name in value) copy[name] = each(value[name]);
   return copy as T;

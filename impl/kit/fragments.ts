@@ -1,5 +1,5 @@
 // Splits plain data of any size into fragments of bounded size, and joins them again.
-import { sizeOf } from "./size-of.ts";
+import { estimateSize } from "./size-of.ts";
 
 /** Largest record or fragment, as `sizeOf` counts. Its encoding is at most three times as long, or six times as JSON. */
 export const MAX_FRAGMENT_SIZE = 2 ** 24;
@@ -34,11 +34,11 @@ function* splitContainer(container: Container, maxSize: number, path: Path): Ite
   let [groupLength, groupSize] = [0, 0];
   for (const key of isArray ? container.keys() : Object.keys(container)) {
     let child = container[key];
-    let size = sizeOf(child);
+    let size = estimateSize(child);
     if (size > maxSize && isSplittable(child)) {
       oversized.push([key, child]);
       child = null;
-      size = sizeOf(null);
+      size = estimateSize(null);
     }
     size += typeof key === "string" ? key.length : 1;
     if (groupLength > 0 && groupSize + size > maxSize) {

@@ -2,7 +2,7 @@
 // connections and one log on disk, so that a sync serves them all.
 import type { Lsn, Member, NodeId } from "../runtime/core.ts";
 import { natural } from "./fields.ts";
-import type { ConfigOf, Node, Protocol, RequestId, When } from "./protocol.ts";
+import type { ConfigOf, Node, Protocol, RequestId, SendTiming } from "./protocol.ts";
 import { type FieldTypes, type Schema, type Tagged, unionOf, type Variants } from "./schema.ts";
 
 type AnyProtocol = Protocol<Schema, unknown>;
@@ -10,7 +10,7 @@ export type AnyNode = Node<Schema, unknown>;
 type Members = readonly Member[];
 
 /** What concerns one group: the one with number `of` among those of this kind, from 0. */
-interface Within extends Tagged {
+interface GroupEnvelope extends Tagged {
   readonly of: number;
 }
 
@@ -18,13 +18,13 @@ interface Within extends Tagged {
 export type Groups<K extends string, S> = Record<K, S[]>;
 
 /** Any protocol with this state: its own words do not matter here. */
-interface Carried<S> {
+interface GroupProtocol<S> {
   readonly schema: Schema;
   readonly initial: (config: never, self: NodeId) => S;
 }
 
 /** A command for one of the groups. */
-interface Asked<K> {
+interface GroupCommand<K> {
   readonly type: K;
   readonly of: number;
   readonly command: Tagged;
@@ -37,15 +37,15 @@ export interface GroupsOptions<K extends string, F extends FieldTypes, S> {
   readonly version: number;
   readonly config: F;
   /** The protocol of each kind of group. A request that comes twice is done once by each of them. */
-  readonly kinds: Readonly<Record<K, Carried<S>>>;
+  readonly kinds: Readonly<Record<K, GroupProtocol<S>>>;
   /** How many there are of each kind. */
   readonly count: (config: Config<F>) => Readonly<Record<K, number>>;
   /** What each node asks the groups whenever it starts. It must not matter how often it is done. */
-  readonly asks: (config: Config<F>) => readonly Asked<K>[];
+  readonly asks: (config: Config<F>) => readonly GroupCommand<K>[];
 }
 
 /** The node as one of its groups sees it. A class, since one is made for each message. */
-export class Group implements AnyNode {
+export class GroupNode implements AnyNode {
   readonly #node: AnyNode;
   readonly #type: string;
   readonly #of: number;
@@ -73,15 +73,15 @@ export class Group implements AnyNode {
   append(record: Tagged): Lsn {
     return this.#node.append({ type: this.#type, of: this.#of, record } as never);
   }
-  send(to: NodeId, message: Tagged, options?: When): void {
+  send(to: NodeId, message: Tagged, options?: SendTiming): void {
     this.#node.send(to, { type: this.#type, of: this.#of, message } as never, options);
   }
   sendAll(to: readonly NodeId[], message: Tagged): void {
     for (const node of to) this.send(node, message);
   }
-  reply(request: RequestId, result: Tagged, options?: When): void {
+  reply(request: RequestId, result: Tagged, options?: SendTiming): void {
     // Nobody waits for what the node itself has asked.
-    if (request.session !== sessionOf(this.self))
+    if (request.session !== ownSession(this.self))
       this.#node.reply(request, { type: this.#type, result } as never, options);
   }
   expireIn(timer: Tagged, milliseconds: readonly [number, number]): void {
@@ -92,10 +92,10 @@ export class Group implements AnyNode {
   }
 }
 
-export const sessionOf = (self: NodeId): string => `node ${self}`;
+export const ownSession = (self: NodeId): string => `node ${self}`;
 
 /** Commands and results are those of the groups, in an envelope: `{ type: "shard", of: 2, command }` and `{ type: "shard", result }`. */
-export const groups = <K extends string, F extends FieldTypes, S>({
+export const combineGroups = <K extends string, F extends FieldTypes, S>({
   name,
   version,
   config,
@@ -115,7 +115,7 @@ export const groups = <K extends string, F extends FieldTypes, S>({
   /** Undefined if there is no such group here. */
   const within = (node: AnyNode, type: K, of: number): AnyNode | undefined => {
     const state = (node.state as Groups<K, S>)[type][of];
-    return state === undefined ? undefined : new Group(node, state, type, of);
+    return state === undefined ? undefined : new GroupNode(node, state, type, of);
   };
 
   /** Lists of the groups' members, with what they are together: it has to be the same list as long as they are. */
@@ -134,7 +134,11 @@ export const groups = <K extends string, F extends FieldTypes, S>({
     return all;
   };
 
-  const serve = (node: AnyNode, { type, of, command }: Asked<K>, request: RequestId): void => {
+  const serve = (
+    node: AnyNode,
+    { type, of, command }: GroupCommand<K>,
+    request: RequestId,
+  ): void => {
     const group = within(node, type, of);
     const { serve } = kinds[type];
     if (group === undefined)
@@ -154,12 +158,16 @@ export const groups = <K extends string, F extends FieldTypes, S>({
           (_, of) => void kinds[kind].start?.(within(node, kind, of)!),
         );
       asks(node.config as Config<F>).forEach((asked, seq) =>
-        serve(node, asked, { session: sessionOf(node.self), seq }),
+        serve(node, asked, { session: ownSession(node.self), seq }),
       );
     },
     apply: each(
       (kind, { apply }) =>
-        (state: Groups<K, S>, { of, record }: Within & { readonly record: Tagged }, at?: Lsn) => {
+        (
+          state: Groups<K, S>,
+          { of, record }: GroupEnvelope & { readonly record: Tagged },
+          at?: Lsn,
+        ) => {
           if (state[kind][of] === undefined)
             throw new RangeError(
               `the log has a ${kind} ${of}, and fewer are configured; start the node as before`,
@@ -174,7 +182,11 @@ export const groups = <K extends string, F extends FieldTypes, S>({
     },
     receive: each(
       (kind, { receive }) =>
-        (node: AnyNode, { of, message }: Within & { readonly message: Tagged }, from: NodeId) => {
+        (
+          node: AnyNode,
+          { of, message }: GroupEnvelope & { readonly message: Tagged },
+          from: NodeId,
+        ) => {
           const group = within(node, kind, of);
           if (group !== undefined) receive[message.type](group, message as never, from);
         },
@@ -182,7 +194,7 @@ export const groups = <K extends string, F extends FieldTypes, S>({
     serve,
     expire: each(
       (kind, { expire }) =>
-        (node: AnyNode, { of, timer }: Within & { readonly timer: Tagged }) => {
+        (node: AnyNode, { of, timer }: GroupEnvelope & { readonly timer: Tagged }) => {
           const group = within(node, kind, of);
           if (group !== undefined) expire[timer.type](group, timer as never);
         },
@@ -206,5 +218,5 @@ export const groups = <K extends string, F extends FieldTypes, S>({
     early: [],
     ...(canChange && { members }),
   };
-  return { ...identity, ...handlers } as unknown as ReturnType<typeof groups<K, F, S>>;
+  return { ...identity, ...handlers } as unknown as ReturnType<typeof combineGroups<K, F, S>>;
 };

@@ -5,7 +5,7 @@ import type { RequestId } from "./protocol.ts";
 import type { Tagged } from "./schema.ts";
 
 /** What a node knows of requests, so that one that comes twice is served once. */
-export interface Requests {
+export interface RequestCache {
   /** Being served, by name. */
   pending: Record<string, true>;
   /** Answered since the last start: the latest, in two generations, of which the older is forgotten as a whole. */
@@ -15,7 +15,7 @@ export interface Requests {
   count: number;
 }
 
-export interface Memory<S> {
+export interface NodeMemory<S> {
   readonly config: unknown;
   readonly self: NodeId;
   state: S;
@@ -35,38 +35,38 @@ export interface Memory<S> {
   } | null;
   /** Messages to itself that wait for the log. */
   toItself: { readonly message: Tagged; readonly after: Lsn }[];
-  requests: Requests;
+  requests: RequestCache;
 }
 
 /** Answers that are remembered, in each generation. */
-const MOST = 10_000;
+const MAX_RESULTS_PER_GENERATION = 10_000;
 
-export const noRequests = (): Requests => ({
+export const createRequestCache = (): RequestCache => ({
   pending: dictionary(),
   young: dictionary(),
   old: dictionary(),
   count: 0,
 });
 
-const nameOf = ({ session, seq }: RequestId): string => `${seq} ${session}`;
+const cacheKey = ({ session, seq }: RequestId): string => `${seq} ${session}`;
 
 /** `new`, `pending`, or what was answered before. */
-export const known = (
-  { pending, young, old }: Requests,
+export const lookUpRequest = (
+  { pending, young, old }: RequestCache,
   request: RequestId,
 ): "new" | "pending" | Tagged => {
-  const name = nameOf(request);
+  const name = cacheKey(request);
   return young[name] ?? old[name] ?? (name in pending ? "pending" : "new");
 };
 
-export const served = (requests: Requests, request: RequestId): void => {
-  requests.pending[nameOf(request)] = true;
+export const markPending = (requests: RequestCache, request: RequestId): void => {
+  requests.pending[cacheKey(request)] = true;
 };
 
-export const answered = (requests: Requests, request: RequestId, result: Tagged): void => {
-  const name = nameOf(request);
+export const cacheResult = (requests: RequestCache, request: RequestId, result: Tagged): void => {
+  const name = cacheKey(request);
   delete requests.pending[name];
-  if (requests.count === MOST)
+  if (requests.count === MAX_RESULTS_PER_GENERATION)
     Object.assign(requests, { old: requests.young, young: dictionary(), count: 0 });
   requests.young[name] = result;
   requests.count++;

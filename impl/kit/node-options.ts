@@ -1,20 +1,20 @@
 // What `startNode` and `runNode` need to run a protocol that is declared with the kit.
 import { z } from "zod";
 import type { NodeOptions } from "../runtime/server/start-node.ts";
-import { addressText } from "../runtime/tcp/address.ts";
-import { roomFor } from "../runtime/tcp/limits.ts";
-import { timed } from "./clock.ts";
-import { configOf } from "./config-of.ts";
-import { liveCoreOf, type Words } from "./core-of.ts";
+import { formatAddress } from "../runtime/tcp/address.ts";
+import { limitsForText } from "../runtime/tcp/limits.ts";
+import { withRequestTime } from "./clock.ts";
+import { resolveConfig } from "./config-of.ts";
+import { createLiveCore, type RuntimeTypes } from "./core-of.ts";
 import type { Protocol } from "./protocol.ts";
 import { compiledUnionOf, type Schema } from "./schema.ts";
 
-type Place<W extends Schema, S> = Pick<
-  NodeOptions<Words<W, S>>,
+type NodePlacement<W extends Schema, S> = Pick<
+  NodeOptions<RuntimeTypes<W, S>>,
   "self" | "peers" | "data" | "listen" | "initialise" | "replace" | "security" | "onEvent"
 >;
 
-export interface KitOptions<W extends Schema, S> extends Place<W, S> {
+export interface KitNodeOptions<W extends Schema, S> extends NodePlacement<W, S> {
   readonly cluster?: string;
   /** The protocol's own settings. What is left out has its default. */
   readonly config?: object;
@@ -26,17 +26,20 @@ export interface KitOptions<W extends Schema, S> extends Place<W, S> {
 const SLACK_BYTES = 2 ** 24;
 
 /** Throws a RangeError that names what is wrong with the configuration. */
-export const nodeOptions = <W extends Schema, S>(
+export const buildNodeOptions = <W extends Schema, S>(
   protocol: Protocol<W, S>,
-  { cluster = "quorate", config, join = false, ...place }: KitOptions<W, S>,
-): NodeOptions<Words<W, S>> => {
+  { cluster = "quorate", config, join = false, ...place }: KitNodeOptions<W, S>,
+): NodeOptions<RuntimeTypes<W, S>> => {
   const messages = compiledUnionOf(protocol.schema.messages);
   if (join && !protocol.members)
     throw new RangeError(`join: the members of ${protocol.name} are fixed when it is initialised`);
   const nodes = Object.keys(place.peers).filter((id) => !join || id !== place.self);
   if (nodes.length === 0) throw new RangeError("join: peers: none of the nodes that run is named");
-  const addresses = Object.entries(place.peers).map(([id, address]) => [id, addressText(address)]);
-  const configured = configOf(protocol, {
+  const addresses = Object.entries(place.peers).map(([id, address]) => [
+    id,
+    formatAddress(address),
+  ]);
+  const configured = resolveConfig(protocol, {
     ...config,
     nodes,
     addresses: Object.fromEntries(addresses),
@@ -44,12 +47,12 @@ export const nodeOptions = <W extends Schema, S>(
   return {
     ...place,
     cluster,
-    core: timed(
-      liveCoreOf(protocol, { gathers: true, slackBytes: SLACK_BYTES }),
+    core: withRequestTime(
+      createLiveCore(protocol, { gathers: true, slackBytes: SLACK_BYTES }),
       protocol.schema.commands,
     ),
     config: configured,
-    ...(protocol.longestCommand && { limits: roomFor(protocol.longestCommand(configured)) }),
+    ...(protocol.longestCommand && { limits: limitsForText(protocol.longestCommand(configured)) }),
     isMessage: (value): value is never => z.validate(messages, value),
     // Whoever asks for something that makes no sense is told so by the core.
     isCommand: (value): value is never =>

@@ -1,26 +1,26 @@
 // For mappings that observe what is on disk. Anything else can still be lost, and nobody was told of it.
 import { type Unobserved, unobserved } from "../../specs/language/mapping.ts";
-import type { Cluster, HappeningName } from "../runtime/cluster.ts";
+import type { Cluster, ClusterActionName } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
-import type { Words } from "./core-of.ts";
+import type { RuntimeTypes } from "./core-of.ts";
 import { onDisk } from "./on-disk.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Schema } from "./schema.ts";
 
 /** Gives what each of the nodes would know if it started now. */
-export const onDisks = <W extends Schema, S>(
+export const durableStates = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   nodes: readonly NodeId[],
 ) => {
   const stateOf = onDisk(protocol);
-  return (cluster: Cluster<Words<W, S>>): S[] => nodes.map((node) => stateOf(cluster, node));
+  return (cluster: Cluster<RuntimeTypes<W, S>>): S[] => nodes.map((node) => stateOf(cluster, node));
 };
 
 const stutter = (): "stutter" => "stutter";
-const any = (): Unobserved => unobserved;
+const anyAction = (): Unobserved => unobserved;
 
 /** The spec moves when records reach a disk. Several can do so at once: the mapping allows for that with hidden steps. */
-export const diskSteps: Readonly<Record<HappeningName, () => "stutter" | Unobserved>> = {
+export const diskSteps: Readonly<Record<ClusterActionName, () => "stutter" | Unobserved>> = {
   ...{
     request: stutter,
     deliver: stutter,
@@ -29,5 +29,5 @@ export const diskSteps: Readonly<Record<HappeningName, () => "stutter" | Unobser
     timer: stutter,
     choice: stutter,
   },
-  ...{ restart: stutter, sync: any, crash: any },
+  ...{ restart: stutter, sync: anyAction, crash: anyAction },
 };

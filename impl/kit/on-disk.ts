@@ -1,8 +1,8 @@
 import type { Cluster } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
-import { configOf } from "./config-of.ts";
-import { thawed } from "./copied.ts";
-import type { Words } from "./core-of.ts";
+import { resolveConfig } from "./config-of.ts";
+import { deepCopy } from "./copied.ts";
+import type { RuntimeTypes } from "./core-of.ts";
 import { joinRecords } from "./large-records.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
 import type { Schema } from "./schema.ts";
@@ -10,12 +10,12 @@ import type { Schema } from "./schema.ts";
 /** For mappings: what a node would know if it started now. What is not on disk can still be lost, so a spec should not see it. */
 export const onDisk = <W extends Schema, S>(protocol: Protocol<W, S>, given: object = {}) => {
   let config: ConfigOf<W> | undefined;
-  return ({ nodes }: Cluster<Words<W, S>>, node: NodeId): S => {
+  return ({ nodes }: Cluster<RuntimeTypes<W, S>>, node: NodeId): S => {
     const all = Object.keys(nodes);
-    config ??= configOf(protocol, { nodes: all, ...given });
+    config ??= resolveConfig(protocol, { nodes: all, ...given });
     const state = protocol.initial({ ...config, nodes: all }, node);
     for (const record of joinRecords(nodes[node].disk.records))
-      protocol.apply[record.type](state, thawed(record));
+      protocol.apply[record.type](state, deepCopy(record));
     return state;
   };
 };

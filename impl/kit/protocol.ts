@@ -1,7 +1,7 @@
 // How a protocol's implementation is declared. `core-of.ts` makes it run on `impl/runtime`.
 
 import type { Member as ClusterMember, Lsn, NodeId } from "../runtime/core.ts";
-import type { Standing } from "../runtime/status.ts";
+import type { CoreStatus } from "../runtime/status.ts";
 import type { Member, Schema, Shape, Union } from "./schema.ts";
 import { rejectAsyncFunctions } from "./synchronous.ts";
 
@@ -24,15 +24,17 @@ export type ConfigOf<W extends Schema> = Shape<W["config"]> & {
 };
 
 /** When a message or result leaves, if not after all records so far: at once, or when the log is on disk up to this record. */
-export type When = { readonly early: true } | { readonly after: Lsn };
+export type SendTiming = { readonly early: true } | { readonly after: Lsn };
 
 export const EARLY = { early: true } as const;
 
 /** The types of a protocol, as its handlers see them. */
-export type Roles = Readonly<Record<"config" | "record" | "message" | "result" | "timer", unknown>>;
+export type HandlerTypes = Readonly<
+  Record<"config" | "record" | "message" | "result" | "timer", unknown>
+>;
 
 /** A node that handles one input. What it is told to do happens after the handler has returned, in the same order. */
-export interface NodeOf<R extends Roles, S> {
+export interface NodeOf<R extends HandlerTypes, S> {
   readonly self: NodeId;
   readonly config: R["config"];
   /** Edit it in place, as in the effects of specs. */
@@ -46,17 +48,17 @@ export interface NodeOf<R extends Roles, S> {
    * The message leaves once everything appended so far is on disk, unless `when` says otherwise. What a node sends to itself
    * arrives before any other input.
    */
-  send(to: NodeId, message: R["message"], when?: When): void;
+  send(to: NodeId, message: R["message"], when?: SendTiming): void;
   sendAll(to: readonly NodeId[], message: R["message"]): void;
   /** Waits for the log as messages do, unless the result is `unknown`. */
-  reply(request: RequestId, result: R["result"], when?: When): void;
+  reply(request: RequestId, result: R["result"], when?: SendTiming): void;
   /** Tells the operator that a message made no sense. */
   reject(from: NodeId, why: string): void;
   expireIn(timer: R["timer"], milliseconds: readonly [least: number, most: number]): void;
   cancel(timer: R["timer"]): void;
 }
 
-interface RolesOf<W extends Schema> {
+interface HandlerTypesOf<W extends Schema> {
   readonly config: ConfigOf<W>;
   readonly record: Union<W["records"]>;
   readonly message: Union<W["messages"]>;
@@ -64,7 +66,7 @@ interface RolesOf<W extends Schema> {
   readonly timer: Union<W["timers"]>;
 }
 
-export interface Node<W extends Schema, S> extends NodeOf<RolesOf<W>, S> {}
+export interface Node<W extends Schema, S> extends NodeOf<HandlerTypesOf<W>, S> {}
 
 /**
  * A state of many parts of which each has records of its own, such as registers by key. Its checkpoint is written a few parts at a time,
@@ -170,7 +172,7 @@ export interface Handlers<W extends Schema, S> {
   /** How many UTF-16 units of text a command may hold, where a request of one MiB is not enough. */
   readonly longestCommand?: (config: ConfigOf<W>) => number;
   /** What the state says to an operator, by `quorate status`. */
-  readonly standing?: (state: S) => Standing;
+  readonly standing?: (state: S) => CoreStatus;
   /** Who belongs to the cluster, where nodes can join and leave: the same list until that changes. */
   readonly members?: (state: S) => readonly ClusterMember[];
   /** Whether it can serve clients now, as far as it knows: if not for some time, they are sent to other nodes. */
@@ -183,7 +185,7 @@ export interface Handlers<W extends Schema, S> {
 }
 
 /** What few protocols need to say. */
-export interface Particulars {
+export interface ProtocolOptions {
   /** Checks settings that depend on each other, and fills in their defaults. Throws a RangeError. */
   readonly configure?: (given: never) => object;
   /** In place of the schema's strict checks, where fields were added within a version. Then `serve` judges commands itself. */
@@ -198,7 +200,7 @@ export interface Particulars {
   readonly ifLost?: string;
 }
 
-export interface Protocol<W extends Schema, S> extends Handlers<W, S>, Particulars {
+export interface Protocol<W extends Schema, S> extends Handlers<W, S>, ProtocolOptions {
   readonly name: string;
   /** Of messages and records. Nodes of different versions do not talk to each other. */
   readonly version: number;
@@ -214,7 +216,7 @@ export interface Protocol<W extends Schema, S> extends Handlers<W, S>, Particula
 export const protocol = <W extends Schema, S>(
   identity: Pick<Protocol<W, S>, "name" | "version" | "schema"> &
     Partial<Pick<Protocol<W, S>, "repeatable" | "opens">> &
-    Particulars,
+    ProtocolOptions,
   handlers: Handlers<W, S>,
 ): Protocol<W, S> => {
   const declared = { repeatable: false, opens: [], ...identity, ...handlers, early: [] };

@@ -4,7 +4,7 @@ import type { Schema } from "./schema.ts";
 type AnyProtocol = Protocol<Schema, unknown>;
 
 /** What a module exports that was made by `protocol`. */
-export const protocolsIn = (module: object): readonly AnyProtocol[] => [
+export const findProtocols = (module: object): readonly AnyProtocol[] => [
   ...new Set(Object.values(module).filter(isProtocol)),
 ];
 

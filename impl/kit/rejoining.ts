@@ -6,7 +6,7 @@
 import type { NodeId } from "../runtime/core.ts";
 import { natural, z } from "./fields.ts";
 import type { Member, Union } from "./schema.ts";
-import { sizeOf } from "./size-of.ts";
+import { estimateSize } from "./size-of.ts";
 
 export interface Keyed {
   readonly key: string;
@@ -32,10 +32,13 @@ export const rejoiningWords = <T extends Keyed>(key: z.ZodString, told: z.ZodTyp
   timers: { join: {} },
 });
 
-type Words<T extends Keyed = Keyed> = ReturnType<typeof rejoiningWords<T>>;
-type Message<Type extends keyof Words["messages"]> = Member<Words["messages"], Type>;
+type RejoiningSchema<T extends Keyed = Keyed> = ReturnType<typeof rejoiningWords<T>>;
+type Message<Type extends keyof RejoiningSchema["messages"]> = Member<
+  RejoiningSchema["messages"],
+  Type
+>;
 type Recalled<T> = Omit<Message<"Recalled">, "registers"> & { registers: T[] };
-type Logged = Union<Words["records"]>;
+type RejoiningRecord = Union<RejoiningSchema["records"]>;
 
 /** A node that asks all others for what it has forgotten. */
 export interface Joining {
@@ -55,11 +58,11 @@ export interface Rejoining<Register = unknown> {
 }
 
 /** Any node with these words, whatever else it says and knows. */
-export interface Joiner<T = never> {
+export interface RejoiningNode<T = never> {
   readonly self: NodeId;
   readonly config: { readonly nodes: readonly NodeId[]; readonly retry: readonly [number, number] };
   readonly state: Rejoining;
-  readonly append: (record: Logged) => unknown;
+  readonly append: (record: RejoiningRecord) => unknown;
   readonly send: (
     to: NodeId,
     message: Message<"Fence"> | Message<"Fenced"> | Message<"Recall"> | Recalled<T>,
@@ -69,7 +72,7 @@ export interface Joiner<T = never> {
 }
 
 /** What only the protocol knows. */
-export interface Registers<N, T> {
+export interface RegisterHooks<N, T> {
   /** Stops counting the answers of the lost node. Gives the latest round that it, or this node, may have used. */
   readonly fence: (node: N, lost: NodeId) => number;
   readonly tell: (node: N, key: string) => T;
@@ -78,36 +81,39 @@ export interface Registers<N, T> {
 }
 
 /** In one message, but for one register at least. */
-const KEYS = 1_000;
-const SIZE = 1_000_000;
+const MAX_KEYS_PER_MESSAGE = 1_000;
+const MAX_MESSAGE_SIZE = 1_000_000;
 
 /** Each part goes into the protocol's handler of the same name; `handlers` go beside them. */
-export const rejoining = <T extends Keyed, N extends Joiner<T>>({
+export const rejoining = <T extends Keyed, N extends RejoiningNode<T>>({
   fence,
   tell,
   learn,
-}: Registers<N, T>) => ({
+}: RegisterHooks<N, T>) => ({
   initial: { start: 0, fence: 0, joining: null },
   handlers: {
-    start: askOthers,
-    replacing: (start: number): Logged => ({ type: "Joining", start }),
+    start: sendRequests,
+    replacing: (start: number): RejoiningRecord => ({ type: "Joining", start }),
     standing: ({ registers, joining }: Rejoining) => ({
       role: joining === null ? "replica" : "joining",
       also: { keys: Object.keys(registers).length },
     }),
   },
   apply: {
-    Joining: (state: Rejoining, { start }: Member<Words["records"], "Joining">): void => {
+    Joining: (state: Rejoining, { start }: Member<RejoiningSchema["records"], "Joining">): void => {
       state.start = start;
       state.joining = { fenced: {}, told: {} };
     },
-    Joined: (state: Rejoining, { start, round }: Member<Words["records"], "Joined">): void => {
+    Joined: (
+      state: Rejoining,
+      { start, round }: Member<RejoiningSchema["records"], "Joined">,
+    ): void => {
       state.start = start;
       state.fence = round;
       state.joining = null;
     },
   },
-  *checkpoint({ start, fence, joining }: Rejoining): Iterable<Logged> {
+  *checkpoint({ start, fence, joining }: Rejoining): Iterable<RejoiningRecord> {
     if (joining !== null) yield { type: "Joining", start };
     else if (start > 0) yield { type: "Joined", start, round: fence };
   },
@@ -123,10 +129,10 @@ export const rejoining = <T extends Keyed, N extends Joiner<T>>({
       const keys = Object.keys(node.state.registers).filter((key) => after === null || key > after);
       const registers: T[] = [];
       let size = 0;
-      for (const key of keys.sort().slice(0, KEYS)) {
+      for (const key of keys.sort().slice(0, MAX_KEYS_PER_MESSAGE)) {
         registers.push(tell(node, key));
-        size += sizeOf(registers.at(-1));
-        if (size >= SIZE) break;
+        size += estimateSize(registers.at(-1));
+        if (size >= MAX_MESSAGE_SIZE) break;
       }
       node.send(from, {
         type: "Recalled",
@@ -146,21 +152,21 @@ export const rejoining = <T extends Keyed, N extends Joiner<T>>({
       for (const told of registers) learn(node, told);
       const last = isLast ? true : (registers.at(-1)?.key ?? true);
       joining.told[from] = last;
-      if (last === true) joinIfTold(node, joining);
+      if (last === true) joinIfCaughtUp(node, joining);
       else node.send(from, { type: "Recall", after: last });
     },
   },
-  expire: { join: askOthers },
+  expire: { join: sendRequests },
 });
 
-const othersOf = ({ config, self }: Joiner): string[] =>
+const otherNodes = ({ config, self }: RejoiningNode): string[] =>
   config.nodes.filter((node) => node !== self);
 
 /** At the start, and again as long as somebody has not answered, or is joining itself. */
-const askOthers = (node: Joiner): void => {
+const sendRequests = (node: RejoiningNode): void => {
   const { joining } = node.state;
   if (joining === null) return;
-  const others = othersOf(node);
+  const others = otherNodes(node);
   const isFenced = others.every((one) => joining.fenced[one] !== undefined);
   for (const one of others) {
     const told = joining.told[one] ?? null;
@@ -170,14 +176,18 @@ const askOthers = (node: Joiner): void => {
   node.expireIn({ type: "join" }, node.config.retry);
 };
 
-const onFenced = (node: Joiner, { round, isWhole }: Message<"Fenced">, from: string): void => {
+const onFenced = (
+  node: RejoiningNode,
+  { round, isWhole }: Message<"Fenced">,
+  from: string,
+): void => {
   const { joining } = node.state;
   if (joining === null || joining.fenced[from]?.isWhole) return;
   joining.fenced[from] = { round: Math.max(round, joining.fenced[from]?.round ?? 0), isWhole };
-  if (othersOf(node).every((one) => joining.fenced[one] !== undefined)) askOthers(node);
+  if (otherNodes(node).every((one) => joining.fenced[one] !== undefined)) sendRequests(node);
 };
 
-const joinIfTold = (node: Joiner, joining: Joining): void => {
+const joinIfCaughtUp = (node: RejoiningNode, joining: Joining): void => {
   const { nodes } = node.config;
   const majority = Math.floor(nodes.length / 2) + 1;
   // Each majority that it was part of has one of these.

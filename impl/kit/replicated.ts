@@ -1,7 +1,7 @@
 // What a replicated log carries: any deterministic state machine.
 
 import { z } from "zod";
-import { NotPlain, pack } from "../runtime/pack.ts";
+import { EncodeError, pack } from "../runtime/pack.ts";
 import { type SavedState, type Snapshot, withState } from "./saved-state.ts";
 import {
   type Member,
@@ -29,7 +29,10 @@ export interface StateMachine<Q extends Variants, A extends Variants, S> {
 // biome-ignore lint/suspicious/noExplicitAny: each machine takes its own commands only, so no other type fits all of them.
 export type AnyStateMachine = StateMachine<any, any, any>;
 
-type Declared<Q extends Variants, A extends Variants, S> = Omit<StateMachine<Q, A, S>, "reads"> &
+type MachineDeclaration<Q extends Variants, A extends Variants, S> = Omit<
+  StateMachine<Q, A, S>,
+  "reads"
+> &
   Partial<Pick<StateMachine<Q, A, S>, "reads">>;
 
 /**
@@ -40,7 +43,7 @@ export const replicated = <const Q extends Variants, const A extends Variants, S
   snapshot,
   reads = [],
   ...machine
-}: Declared<Q, A, S> & { readonly snapshot?: Snapshot<S, Saved> }): StateMachine<
+}: MachineDeclaration<Q, A, S> & { readonly snapshot?: Snapshot<S, Saved> }): StateMachine<
   Q,
   A,
   [Saved] extends [never] ? S : SavedState<Saved>
@@ -48,12 +51,12 @@ export const replicated = <const Q extends Variants, const A extends Variants, S
   rejectAsyncFunctions(machine.name, { ...machine, snapshot });
   const whole = { ...machine, reads } as AnyStateMachine;
   const carried =
-    snapshot === undefined ? whole : saving(whole, guardHandlers(machine.name, snapshot));
-  requirePlain(carried);
+    snapshot === undefined ? whole : withSnapshots(whole, guardHandlers(machine.name, snapshot));
+  requirePlainState(carried);
   return carried as never;
 };
 
-const saving = <S, Saved>(
+const withSnapshots = <S, Saved>(
   machine: AnyStateMachine,
   snapshot: Snapshot<S, Saved>,
 ): AnyStateMachine => {
@@ -72,11 +75,11 @@ const saving = <S, Saved>(
 };
 
 /** Else it would show only after the first snapshot, when the state is lost. */
-const requirePlain = ({ name, initial }: AnyStateMachine): void => {
+const requirePlainState = ({ name, initial }: AnyStateMachine): void => {
   try {
     pack(requireSync(initial(), `${name}: initial`), 64);
   } catch (error) {
-    if (!(error instanceof NotPlain)) throw error;
+    if (!(error instanceof EncodeError)) throw error;
     const allowed =
       "A state is plain JSON, or snapshot: { save, load } turns it into plain JSON and back.";
     throw new TypeError(`${name}: state${error.where} ${error.message}. ${allowed}`);
@@ -87,7 +90,7 @@ const requirePlain = ({ name, initial }: AnyStateMachine): void => {
  * What a command does. A read that throws is refused. Any other command may have changed half of the state by then, so the node has
  * to stop.
  */
-export const resultOf = (machine: AnyStateMachine, state: unknown, command: Tagged): Tagged => {
+export const applyCommand = (machine: AnyStateMachine, state: unknown, command: Tagged): Tagged => {
   try {
     return requireSync(machine.apply[command.type](state, command), "apply") as Tagged;
   } catch (cause) {
@@ -104,11 +107,11 @@ export const resultOf = (machine: AnyStateMachine, state: unknown, command: Tagg
 };
 
 /** A field that holds what `resultOf` gives. */
-export const answerOf = (results: Variants): z.ZodType<Tagged> =>
+export const resultSchema = (results: Variants): z.ZodType<Tagged> =>
   z.union([unionOf(results), unionOf({ refused: { why: z.string() } })]);
 
 /** The words of a protocol that carries a state machine with these commands and results. */
-export type Carrying<Q extends Variants, A extends Variants> = Omit<
+export type MachineSchema<Q extends Variants, A extends Variants> = Omit<
   Schema,
   "commands" | "results"
 > & {

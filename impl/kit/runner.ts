@@ -3,10 +3,10 @@
 import type { Effect, Input, Lsn, NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
 import { MAX_FRAGMENT_SIZE } from "./fragments.ts";
 import { splitRecord } from "./large-records.ts";
-import { answered, known, type Memory, served } from "./memory.ts";
-import { type Pages, type Parts, type RequestId, SOON, type When } from "./protocol.ts";
+import { cacheResult, lookUpRequest, markPending, type NodeMemory } from "./memory.ts";
+import { type Pages, type Parts, type RequestId, type SendTiming, SOON } from "./protocol.ts";
 import type { Tagged } from "./schema.ts";
-import { sizeOf } from "./size-of.ts";
+import { estimateSize } from "./size-of.ts";
 
 type Handler<S, Args extends unknown[]> = (node: Runner<S>, ...args: Args) => void;
 type Serve<S> = Handler<S, [command: Tagged, request: RequestId]>;
@@ -32,18 +32,18 @@ export interface AnyHandlers<S> {
   readonly read: (command: Tagged) => { readonly command: Tagged } | { readonly why: string };
 }
 
-type Milliseconds = readonly [least: number, most: number];
+type IntervalMs = readonly [least: number, most: number];
 
 /** Records that a log may hold beyond twice its checkpoint, before it is written anew. */
-const SLACK = 10_000;
+const DEFAULT_SLACK_RECORDS = 10_000;
 
 /** Of a checkpoint, in one step. */
-const PARTS = 64;
+const PARTS_PER_STEP = 64;
 
 /** This is the node that handlers are given. */
 export class Runner<S> {
   readonly #handlers: AnyHandlers<S>;
-  readonly #memory: Memory<S>;
+  readonly #memory: NodeMemory<S>;
   /** Makes a copy of what leaves: the state that it was taken from may change before it has left. */
   readonly #copy: <T>(value: T) => T;
   readonly #slack: number;
@@ -58,9 +58,14 @@ export class Runner<S> {
 
   constructor(
     handlers: AnyHandlers<S>,
-    memory: Memory<S>,
+    memory: NodeMemory<S>,
     copy: <T>(value: T) => T,
-    { slack = SLACK, slackBytes = 0, gathers = false, maxRecordSize = MAX_FRAGMENT_SIZE } = {},
+    {
+      slack = DEFAULT_SLACK_RECORDS,
+      slackBytes = 0,
+      gathers = false,
+      maxRecordSize = MAX_FRAGMENT_SIZE,
+    } = {},
   ) {
     this.#maxRecordSize = maxRecordSize;
     this.#gathers = gathers;
@@ -86,7 +91,7 @@ export class Runner<S> {
 
   start(replayed: readonly Tagged[]): void {
     if (this.#slackBytes > 0 && !this.#handlers.isLong)
-      this.#memory.bytes = { log: sizeOf(replayed), checkpoint: 0 };
+      this.#memory.bytes = { log: estimateSize(replayed), checkpoint: 0 };
     this.#handlers.start?.(this);
     this.#finish();
   }
@@ -112,7 +117,7 @@ export class Runner<S> {
     return lsn;
   }
 
-  send(to: NodeId, message: Tagged, when?: When): void {
+  send(to: NodeId, message: Tagged, when?: SendTiming): void {
     const after = this.#handlers.early.includes(message.type) ? 0 : this.#after(when);
     const copy = this.#copy(message);
     if (to !== this.self) this.effects.push({ kind: "send", to, message: copy, after });
@@ -124,10 +129,10 @@ export class Runner<S> {
     for (const node of to) this.send(node, message);
   }
 
-  reply(request: RequestId, result: Tagged, when?: When): void {
+  reply(request: RequestId, result: Tagged, when?: SendTiming): void {
     const { session, seq } = request;
     const copy = this.#copy(result);
-    if (!this.#handlers.repeatable) answered(this.#memory.requests, request, copy);
+    if (!this.#handlers.repeatable) cacheResult(this.#memory.requests, request, copy);
     // `unknown` promises nothing, and is most needed when the disk stalls.
     const after = result.type === "unknown" ? 0 : this.#after(when);
     this.effects.push({ kind: "reply", session, seq, result: copy, after });
@@ -137,7 +142,7 @@ export class Runner<S> {
     this.effects.push({ kind: "reject", from, why });
   }
 
-  expireIn(timer: Tagged, milliseconds: Milliseconds): void {
+  expireIn(timer: Tagged, milliseconds: IntervalMs): void {
     if (milliseconds === SOON && !this.#gathers) {
       this.#soon = (this.#soon ?? new Set<string>()).add(this.nameOf(timer));
       return;
@@ -160,7 +165,7 @@ export class Runner<S> {
     return JSON.parse(name) as Tagged;
   }
 
-  #after(when: When | undefined): Lsn {
+  #after(when: SendTiming | undefined): Lsn {
     if (when !== undefined && "after" in when) return when.after;
     return when?.early === true ? 0 : this.#memory.lsn;
   }
@@ -174,7 +179,7 @@ export class Runner<S> {
   #serve({ session, seq }: RequestId, asked: Tagged): void {
     const { repeatable, serve, read } = this.#handlers;
     const { requests, lsn } = this.#memory;
-    const before = repeatable ? "new" : known(requests, { session, seq });
+    const before = repeatable ? "new" : lookUpRequest(requests, { session, seq });
     if (before === "pending") return;
     if (before !== "new") {
       this.effects.push({ kind: "reply", session, seq, result: this.#copy(before), after: lsn });
@@ -192,7 +197,7 @@ export class Runner<S> {
       return;
     }
     const { command } = checked;
-    if (!repeatable) served(requests, { session, seq });
+    if (!repeatable) markPending(requests, { session, seq });
     if (typeof serve === "function") serve(this, command, { session, seq });
     else serve[command.type](this, command, { session, seq });
   }
@@ -211,7 +216,7 @@ export class Runner<S> {
   protected log(records: Iterable<Tagged>): void {
     for (const record of records) {
       const copy = this.#copy(record);
-      const size = sizeOf(copy);
+      const size = estimateSize(copy);
       if (this.#memory.bytes) this.#memory.bytes.log += size;
       if (size <= this.#maxRecordSize) this.#write(copy);
       else for (const fragment of splitRecord(copy, this.#maxRecordSize)) this.#write(fragment);
@@ -258,7 +263,8 @@ export class Runner<S> {
     const first = isNew ? ((parts ?? pages)?.first ?? checkpoint)(this.state) : [];
     const { records = [], next = null } = pages?.page(this.state, after) ?? {};
     this.log(pages ? [...first, ...records] : first);
-    for (const name of left.splice(-PARTS).reverse()) this.log(parts?.part(this.state, name) ?? []);
+    for (const name of left.splice(-PARTS_PER_STEP).reverse())
+      this.log(parts?.part(this.state, name) ?? []);
     if (next !== null) memory.rewriting = { upTo, after: next };
     if (next !== null || left.length > 0) return;
     memory.rewriting = null;

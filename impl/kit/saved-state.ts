@@ -1,7 +1,7 @@
 // Protocols copy and write a machine's state as plain data. A state that is none stands behind a getter, which saves it when they look.
 import { isDraft } from "immer";
-import { plain } from "../runtime/plain.ts";
-import { thawed } from "./copied.ts";
+import { undraft } from "../runtime/plain.ts";
+import { deepCopy } from "./copied.ts";
 
 export interface Snapshot<S, Saved> {
   /** Gives plain data. */
@@ -13,7 +13,7 @@ export interface SavedState<Saved> {
   saved: Saved;
 }
 
-const loaded = new WeakMap<object, unknown>();
+const loadedStates = new WeakMap<object, unknown>();
 
 /** Lets `use` edit the state that this stands for. */
 export const withState = <S, Saved, T>(
@@ -21,16 +21,16 @@ export const withState = <S, Saved, T>(
   holder: SavedState<Saved>,
   use: (state: S) => T,
 ): T => {
-  if (loaded.has(holder)) return use(loaded.get(holder) as S);
+  if (loadedStates.has(holder)) return use(loadedStates.get(holder) as S);
   // A search keeps earlier states, so each step loads and saves.
   if (isDraft(holder)) {
-    const state = load(thawed(plain(holder).saved));
+    const state = load(deepCopy(undraft(holder).saved));
     const result = use(state);
     holder.saved = save(state);
     return result;
   }
-  const state = load(thawed(holder.saved));
-  loaded.set(holder, state);
+  const state = load(deepCopy(holder.saved));
+  loadedStates.set(holder, state);
   Object.defineProperty(holder, "saved", { enumerable: true, get: () => save(state) });
   return use(state);
 };

@@ -86,27 +86,29 @@ export const compiledUnionOf = (variants: Variants): z.ZodType<Tagged> =>
   z.compile(unionOf(variants));
 
 /** Faults that are told, and characters of a value that are shown. */
-const [FAULTS, SHOWN] = [10, 40];
+const [MAX_ISSUES, MAX_PREVIEW_LENGTH] = [10, 40];
 
 /** Enough to find the end of a password that starts among the characters that are shown. */
 const MAX_REDACTED_LENGTH = 1_000;
 
 /** What is wrong with a value, in a line: `lease: Too small: expected number to be >=1 (got 0)`. */
-export const faultsIn = ({ issues }: z.ZodError, given?: unknown): string => {
+export const formatIssues = ({ issues }: z.ZodError, given?: unknown): string => {
   const textOf = ({ path, message }: z.core.$ZodIssue): string => {
     if (path.length === 0) return message;
     const value = path.reduce((part: unknown, name) => Object(part)[name], given);
-    return `${path.join(".")}: ${message}${value === undefined ? "" : ` (got ${shown(value)})`}`;
+    return `${path.join(".")}: ${message}${value === undefined ? "" : ` (got ${previewValue(value)})`}`;
   };
   return [
-    ...issues.slice(0, FAULTS).map(textOf),
-    ...(issues.length > FAULTS ? [`${issues.length - FAULTS} more`] : []),
+    ...issues.slice(0, MAX_ISSUES).map(textOf),
+    ...(issues.length > MAX_ISSUES ? [`${issues.length - MAX_ISSUES} more`] : []),
   ].join("; ");
 };
 
-const shown = (value: unknown): string => {
+const previewValue = (value: unknown): string => {
   if (Array.isArray(value)) return `a list of ${value.length}`;
   if (typeof value !== "string") return value === Object(value) ? "an object" : String(value);
-  const start = JSON.stringify(redactSecrets(value.slice(0, MAX_REDACTED_LENGTH)).slice(0, SHOWN));
-  return value.length > SHOWN ? `${start}…, ${value.length} characters` : start;
+  const start = JSON.stringify(
+    redactSecrets(value.slice(0, MAX_REDACTED_LENGTH)).slice(0, MAX_PREVIEW_LENGTH),
+  );
+  return value.length > MAX_PREVIEW_LENGTH ? `${start}…, ${value.length} characters` : start;
 };

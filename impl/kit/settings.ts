@@ -2,27 +2,27 @@
 import { z } from "zod";
 import type { FieldTypes, Shape } from "./schema.ts";
 
-const notWhole = (value: unknown, least: number, most?: number): string =>
+const formatRangeError = (value: unknown, least: number, most?: number): string =>
   `${value} is not a whole number, ${least} ${most === undefined ? "or more" : `to ${most}`}`;
 
-export const whole = (least: number, most?: number): z.ZodInt =>
+export const wholeNumber = (least: number, most?: number): z.ZodInt =>
   z
-    .int({ error: ({ input }) => notWhole(input, least, most) })
+    .int({ error: ({ input }) => formatRangeError(input, least, most) })
     .min(least)
     .max(most ?? Number.MAX_SAFE_INTEGER);
 
 /** Milliseconds, drawn from an interval. */
-export const between = (least: number, most: number) =>
+export const intervalSetting = (least: number, most: number) =>
   z
-    .tuple([whole(1), whole(1)])
+    .tuple([wholeNumber(1), wholeNumber(1)])
     .superRefine(([from, to], context) => {
       if (from > to)
-        context.addIssue({ code: "custom", path: [0], message: notWhole(from, 1, to) });
+        context.addIssue({ code: "custom", path: [0], message: formatRangeError(from, 1, to) });
     })
     .default([least, most]);
 
 /** Names of nodes, each once. */
-export const distinct = (ifNone: string) =>
+export const distinctNodes = (ifNone: string) =>
   z
     .array(z.string())
     .min(1, ifNone)
@@ -33,7 +33,7 @@ export const distinct = (ifNone: string) =>
     });
 
 /** With the defaults filled in. @throws RangeError that names the first field that is wrong. */
-export const settingsOf = <F extends FieldTypes>(fields: F, given: object): Shape<F> => {
+export const parseSettings = <F extends FieldTypes>(fields: F, given: object): Shape<F> => {
   const { data, error } = z.object(fields).safeParse(given);
   if (error === undefined) return data as Shape<F>;
   const [{ path, message }] = error.issues;

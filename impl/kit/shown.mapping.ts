@@ -1,12 +1,12 @@
 import type { AnySpec, Mapping } from "../../specs/language/index.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import type { Protocol } from "../runtime/core.ts";
 
 /** A mapping of the same nodes, for one that looks at their states in another form. */
-export const shownTo = <D extends AnySpec, P extends Protocol, Q extends Protocol>(
-  mapping: Mapping<D, Cluster<Q>, Event<Q>>,
+export const mappingWithStateView = <D extends AnySpec, P extends Protocol, Q extends Protocol>(
+  mapping: Mapping<D, Cluster<Q>, ClusterEvent<Q>>,
   show: (state: P["state"]) => Q["state"],
-): Mapping<D, Cluster<P>, Event<P>> => {
+): Mapping<D, Cluster<P>, ClusterEvent<P>> => {
   const seen = (cluster: Cluster<P>): Cluster<Q> => {
     const { nodes, network, requests, replies } = cluster;
     const hosts = Object.entries(nodes).map(([id, host]) => [

@@ -2,28 +2,28 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { NodeId } from "../runtime/core.ts";
-import { eventText } from "../runtime/server/node-event.ts";
-import { sameNodes, withSettings } from "../runtime/server/settings.ts";
+import { formatNodeEvent } from "../runtime/server/node-event.ts";
+import { fixedPeers, withSettings } from "../runtime/server/settings.ts";
 import { type RunningNode, startNode } from "../runtime/server/start-node.ts";
-import { type Place, placeOf } from "../runtime/tcp/address.ts";
-import { securityOf, type TlsOptions } from "../runtime/tcp/security.ts";
+import { type AddressLike, toAddress } from "../runtime/tcp/address.ts";
+import { loadTlsCredentials, type TlsOptions } from "../runtime/tcp/security.ts";
 import { IDENTITY_FILE } from "../runtime/wal/identity.ts";
-import { type Calls, callsOf, type Given } from "./calls.ts";
-import type { Words } from "./core-of.ts";
-import { nodeOptions } from "./node-options.ts";
+import { type Calls, createCalls, type Given } from "./calls.ts";
+import type { RuntimeTypes } from "./core-of.ts";
+import { buildNodeOptions } from "./node-options.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Schema } from "./schema.ts";
 
 /** Where a node stands, whatever protocol it runs. */
-export interface Standing {
+export interface CommonStartOptions {
   /** The folder of its log. */
   readonly data: string;
   /** The name of this node, one of `peers`: "a" for one that is alone. */
   readonly id?: NodeId;
   /** All nodes of the cluster, this one included, as `{ a: "10.0.0.1:7601", … }`. Without it, the node is alone. */
-  readonly peers?: Readonly<Record<NodeId, Place>>;
+  readonly peers?: Readonly<Record<NodeId, AddressLike>>;
   /** Where it listens, if not at its address in `peers`. Port 0 lets the system choose. */
-  readonly listen?: Place;
+  readonly listen?: AddressLike;
   readonly cluster?: string;
   /**
    * Whether the folder is that of a node which never ran before. If this is left out, a folder without a log is: should it be
@@ -42,7 +42,7 @@ export interface Standing {
   readonly log?: (line: string) => void;
 }
 
-export interface StartOptions<W extends Schema> extends Standing {
+export interface StartOptions<W extends Schema> extends CommonStartOptions {
   /** The protocol's own settings. What is left out has its default. */
   readonly config?: Given<W["config"]>;
 }
@@ -52,7 +52,7 @@ export type Started<W extends Schema, S> = Calls<W> & {
   /** Stops the node. What was answered stays on disk. */
   readonly close: () => Promise<void>;
   /** The node itself: its address, its state, and when it ends. */
-  readonly node: RunningNode<Words<W, S>>;
+  readonly node: RunningNode<RuntimeTypes<W, S>>;
 };
 
 /** Rejects when the node cannot start: with a `LogError` if its log cannot be opened, or with the system's error if it cannot listen. */
@@ -60,22 +60,24 @@ export const start = async <W extends Schema, S>(
   protocol: Protocol<W, S>,
   options: StartOptions<W>,
 ): Promise<Started<W, S>> => {
-  const place = placed(options);
+  const place = resolveStartOptions(options);
   // Where members can change, the log says who they are.
-  const settings = protocol.members ? {} : sameNodes(Object.keys(place.peers));
-  const all = nodeOptions(protocol, { ...place, config: options.config ?? {} });
+  const settings = protocol.members ? {} : fixedPeers(Object.keys(place.peers));
+  const all = buildNodeOptions(protocol, { ...place, config: options.config ?? {} });
   const node = await withSettings(
     place.data,
     settings,
     () => startNode(all),
     (started) => started.stop(),
   );
-  const calls = callsOf(protocol, (command) => node.request(command as never, options.timeoutMs));
+  const calls = createCalls(protocol, (command) =>
+    node.request(command as never, options.timeoutMs),
+  );
   return { ...calls, close: node.stop, node };
 };
 
 /** What `startNode` wants to know of it. */
-export const placed = (standing: Standing) => {
+export const resolveStartOptions = (standing: CommonStartOptions) => {
   const {
     data,
     id,
@@ -88,9 +90,9 @@ export const placed = (standing: Standing) => {
     tls,
     log,
   } = standing;
-  const at = listen === undefined ? undefined : placeOf(listen);
+  const at = listen === undefined ? undefined : toAddress(listen);
   const all = Object.fromEntries(
-    Object.entries(peers ?? {}).map(([node, place]) => [node, placeOf(place)]),
+    Object.entries(peers ?? {}).map(([node, place]) => [node, toAddress(place)]),
   );
   const self = id ?? (Object.keys(all).length === 0 ? "a" : undefined);
   if (self === undefined || (peers !== undefined && !(self in all)))
@@ -103,9 +105,9 @@ export const placed = (standing: Standing) => {
     ...(at !== undefined && { listen: at }),
     initialise: replace || (initialise ?? !existsSync(join(data, IDENTITY_FILE))),
     replace,
-    security: tls && securityOf(tls),
-    onEvent: (event: Parameters<typeof eventText>[0]) => {
-      const text = log && eventText(event);
+    security: tls && loadTlsCredentials(tls),
+    onEvent: (event: Parameters<typeof formatNodeEvent>[0]) => {
+      const text = log && formatNodeEvent(event);
       if (text !== undefined) log?.(text);
     },
   };

@@ -1,26 +1,26 @@
 // Checks for a protocol that has gained fields within one version: fields that are not declared pass.
 import { z } from "zod";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
-import { callsOf } from "./calls.ts";
-import { faultsIn, type Schema, unionOf } from "./schema.ts";
+import { createCalls } from "./calls.ts";
+import { formatIssues, type Schema, unionOf } from "./schema.ts";
 
-const LIMITS: readonly string[] = ["too_small", "too_big"];
+const RANGE_ISSUE_CODES: readonly string[] = ["too_small", "too_big"];
 
 /** Numbers of the wrong size are left to the protocol, which knows its limits and answers `refused`. */
-const isOfSize = (issue: z.core.$ZodIssue): boolean =>
-  LIMITS.includes(issue.code) ||
+const isRangeIssue = (issue: z.core.$ZodIssue): boolean =>
+  RANGE_ISSUE_CODES.includes(issue.code) ||
   (issue.code === "invalid_type" && (issue.expected === "int" || "received" in issue));
 
-export const wireOf = (words: Pick<Schema, "messages" | "commands" | "results">) => {
+export const createLenientChecks = (words: Pick<Schema, "messages" | "commands" | "results">) => {
   const [messages, commands, results] = [words.messages, words.commands, words.results].map((all) =>
     z.compile(unionOf(all, z.object)),
   );
   /** Why the value is no command, if it is none. */
   const malformed = (value: unknown): string | undefined => {
     const { error } = commands.safeParse(value);
-    return error === undefined || error.issues.every(isOfSize)
+    return error === undefined || error.issues.every(isRangeIssue)
       ? undefined
-      : `not a command: ${faultsIn(error, value)}`;
+      : `not a command: ${formatIssues(error, value)}`;
   };
   return {
     malformed,
@@ -28,7 +28,7 @@ export const wireOf = (words: Pick<Schema, "messages" | "commands" | "results">)
     isResult: (value: unknown): boolean => results.safeParse(value).success,
     /** A method for each command. A node turns a malformed one away without details, so these are added here. */
     calls: (request: (command: never) => Promise<unknown>): object =>
-      callsOf({ schema: words }, (command) =>
+      createCalls({ schema: words }, (command) =>
         request(command as never).catch((error: unknown) => {
           const why = malformed(command);
           const isRefused =

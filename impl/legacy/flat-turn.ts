@@ -1,19 +1,21 @@
 // The quorum store and two-phase commit export cores with a flat state. `exports` in package.json gives the modules of `impl/legacy/`
 // the paths that programs import.
-import { itself } from "../kit/copied.ts";
+import { noCopy } from "../kit/copied.ts";
 import { MAX_FRAGMENT_SIZE } from "../kit/fragments.ts";
 import { splitRecord } from "../kit/large-records.ts";
-import { type Memory, noRequests } from "../kit/memory.ts";
+import { createRequestCache, type NodeMemory } from "../kit/memory.ts";
 import { type AnyHandlers, Runner } from "../kit/runner.ts";
 import type { Tagged } from "../kit/schema.ts";
-import { sizeOf } from "../kit/size-of.ts";
+import { estimateSize } from "../kit/size-of.ts";
 import type { Effect, Input, Lsn, Protocol } from "../runtime/core.ts";
 
-type Flat = Readonly<Pick<Memory<unknown>, "config" | "self" | "lsn" | "durable" | "discarded">>;
+type Flat = Readonly<
+  Pick<NodeMemory<unknown>, "config" | "self" | "lsn" | "durable" | "discarded">
+>;
 export type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** Both protocols remember requests themselves, so this stays empty. */
-const requests = noRequests();
+const requests = createRequestCache();
 
 /**
  * The kit's runner on a flat state: one object, with the protocol's fields and the kit's. The state that is given stays as it is,
@@ -21,7 +23,7 @@ const requests = noRequests();
  */
 export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runner<Writable<S>> {
   declare readonly effects: Effect<P>[];
-  protected readonly memory: Memory<Writable<S>>;
+  protected readonly memory: NodeMemory<Writable<S>>;
   readonly #before: S;
   readonly #tables: readonly (keyof S)[];
 
@@ -41,7 +43,7 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
       toItself: [],
       requests,
     };
-    super(handlers as AnyHandlers<Writable<S>>, memory, itself);
+    super(handlers as AnyHandlers<Writable<S>>, memory, noCopy);
     this.memory = memory;
     this.#before = before;
     this.#tables = tables ?? [];
@@ -76,7 +78,7 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
   /** Each call is an effect of its own. */
   override log(given: Iterable<Tagged>): void {
     const records = [...given].flatMap((record) =>
-      sizeOf(record) > MAX_FRAGMENT_SIZE ? splitRecord(record, MAX_FRAGMENT_SIZE) : record,
+      estimateSize(record) > MAX_FRAGMENT_SIZE ? splitRecord(record, MAX_FRAGMENT_SIZE) : record,
     );
     if (records.length > 0) this.effects.push({ kind: "append", lsn: this.lsn + 1, records });
     this.lsn += records.length;

@@ -9,7 +9,7 @@
  *         "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, section 4.7, for its use. The hash does not withstand somebody
  *         who looks for collisions.
  */
-import { hashed } from "../runtime/hashed.ts";
+import { fingerprintText } from "../runtime/hashed.ts";
 
 /** Levels below the root. */
 const DEPTH = 3;
@@ -19,7 +19,7 @@ const DIGITS = [..."0123456789abcdef"];
 export type DigestTree = Record<string, [number, number]>;
 
 /** The leaf of a key. */
-export const leafOf = (key: string): string => hashed(key).slice(0, DEPTH);
+export const leafOf = (key: string): string => fingerprintText(key).slice(0, DEPTH);
 export const isLeaf = (path: string): boolean => path.length === DEPTH;
 
 /** A key had the first content, and has the second one now; undefined stands for none. */
@@ -31,7 +31,7 @@ export const change = (
 ): void => {
   for (const content of [before, after]) {
     if (content === undefined) continue;
-    const digest = hashed(JSON.stringify([key, content]));
+    const digest = fingerprintText(JSON.stringify([key, content]));
     const leaf = leafOf(key);
     for (let length = 0; length <= DEPTH; length++) add(tree, leaf.slice(0, length), digest);
   }

@@ -2,20 +2,20 @@
 
 import type { Instance, Mapping } from "../../specs/language/index.ts";
 import type { multiLeader as specOf } from "../../specs/replication/multi-leader.ts";
-import type { Words } from "../kit/core-of.ts";
-import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type MultiLeaderState, multiLeader } from "./multi-leader.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof multiLeader.schema, MultiLeaderState>;
+type Types = RuntimeTypes<typeof multiLeader.schema, MultiLeaderState>;
 
 export const multiLeaderMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.replica.keys.values;
-  const statesOf = onDisks(multiLeader, nodes);
+  const statesOf = durableStates(multiLeader, nodes);
   return {
     view: (cluster) => {
       const states = statesOf(cluster);

@@ -2,7 +2,7 @@
 // of all names is long. The buckets stand in rows for the same reason.
 import type { Draft } from "immer";
 import { fnv1a } from "./fnv1a.ts";
-import { plain } from "./plain.ts";
+import { undraft } from "./plain.ts";
 
 /** A name as a property's. With the sign in front none is `__proto__`, or a number that would be sorted. */
 type Slot = `=${string}`;
@@ -15,47 +15,47 @@ const BUCKETS = ROWS * ROWS;
 const SLOTS: readonly Slot[] = Array.from({ length: ROWS }, (_, i): Slot => `=${i}`);
 
 /** FNV-1a of the name's UTF-16 units: the same at every node. */
-const numberOf = (name: string): number => fnv1a(name) % BUCKETS;
+const bucketIndex = (name: string): number => fnv1a(name) % BUCKETS;
 
-const bucketOf = <V>(buckets: Buckets<V>, number: number): Slots<V> | undefined =>
+const bucketAt = <V>(buckets: Buckets<V>, number: number): Slots<V> | undefined =>
   buckets[SLOTS[Math.floor(number / ROWS)]]?.[SLOTS[number % ROWS]];
 
-export const find = <V>(buckets: Buckets<V>, name: string): V | undefined => {
-  const found = bucketOf(buckets, numberOf(name))?.[`=${name}`];
-  return found === undefined ? undefined : plain(found);
+export const getValue = <V>(buckets: Buckets<V>, name: string): V | undefined => {
+  const found = bucketAt(buckets, bucketIndex(name))?.[`=${name}`];
+  return found === undefined ? undefined : undraft(found);
 };
 
-export const put = <V>(buckets: Draft<Buckets<V>>, name: string, value: V): void => {
+export const setValue = <V>(buckets: Draft<Buckets<V>>, name: string, value: V): void => {
   const rows = buckets as Record<Slot, Record<Slot, Record<Slot, V>>>;
-  const number = numberOf(name);
+  const number = bucketIndex(name);
   const [row, slot] = [SLOTS[Math.floor(number / ROWS)], SLOTS[number % ROWS]];
   rows[row] ??= {};
   rows[row][slot] ??= {};
   rows[row][slot][`=${name}`] = value;
 };
 
-export const bucketsOf = <V>(all: Iterable<readonly [name: string, value: V]>): Buckets<V> => {
+export const createBuckets = <V>(all: Iterable<readonly [name: string, value: V]>): Buckets<V> => {
   const buckets: Buckets<V> = {};
-  for (const [name, value] of all) put(buckets as Draft<Buckets<V>>, name, value);
+  for (const [name, value] of all) setValue(buckets as Draft<Buckets<V>>, name, value);
   return buckets;
 };
 
 /** The map with this value as well: a copy of what is on the way to it, and else the same. */
-export const having = <V>(buckets: Buckets<V>, name: string, value: V): Buckets<V> => {
-  const number = numberOf(name);
+export const copyWithValue = <V>(buckets: Buckets<V>, name: string, value: V): Buckets<V> => {
+  const number = bucketIndex(name);
   const [row, slot] = [SLOTS[Math.floor(number / ROWS)], SLOTS[number % ROWS]];
   const slots = buckets[row];
   return { ...buckets, [row]: { ...slots, [slot]: { ...slots?.[slot], [`=${name}`]: value } } };
 };
 
 /** As `having`, but the map itself is changed. */
-export const holding: typeof having = (buckets, name, value) => {
-  put(buckets as Draft<typeof buckets>, name, value);
+export const setValueInPlace: typeof copyWithValue = (buckets, name, value) => {
+  setValue(buckets as Draft<typeof buckets>, name, value);
   return buckets;
 };
 
-export const entries = <V>(buckets: Buckets<V>): (readonly [name: string, value: V])[] =>
-  Object.values(plain(buckets))
+export const bucketEntries = <V>(buckets: Buckets<V>): (readonly [name: string, value: V])[] =>
+  Object.values(undraft(buckets))
     .flatMap((row) => Object.values(row))
     .flatMap((bucket) =>
       Object.entries(bucket).map(([slot, value]) => [slot.slice(1), value] as const),
@@ -71,9 +71,9 @@ export const namesAfter = (
   most: number,
 ): string[] => {
   const found: string[] = [];
-  const first = after === null ? 0 : numberOf(after);
+  const first = after === null ? 0 : bucketIndex(after);
   for (let bucket = first; bucket < BUCKETS && found.length < most; bucket++) {
-    const names = namesIn(bucketOf(buckets, bucket));
+    const names = sortedNames(bucketAt(buckets, bucket));
     found.push(
       ...(after !== null && bucket === first ? names.filter((name) => name > after) : names),
     );
@@ -81,7 +81,7 @@ export const namesAfter = (
   return found.slice(0, most);
 };
 
-const namesIn = (bucket: Slots<unknown> | undefined): string[] =>
+const sortedNames = (bucket: Slots<unknown> | undefined): string[] =>
   Object.keys(bucket ?? {})
     .map((slot) => slot.slice(1))
     .sort();

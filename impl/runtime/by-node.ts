@@ -1,20 +1,20 @@
-import type { Cluster, Envelope, Event } from "./cluster.ts";
+import type { Cluster, ClusterEvent, Envelope } from "./cluster.ts";
 import type { NodeId, Protocol } from "./core.ts";
 
-type At<P extends Protocol, H> = (
+type NodeAction<P extends Protocol, H> = (
   node: NodeId,
   before: Cluster<P>,
   after: Cluster<P>,
-  step: Event<P>,
+  step: ClusterEvent<P>,
 ) => H;
 
 /** A mapping's actions where the spec's steps are those of a node: what the network does to messages, and a choice, are none. */
-export const byNode = <P extends Protocol, H>(at: At<P, H>) => {
+export const actionsByNode = <P extends Protocol, H>(at: NodeAction<P, H>) => {
   const ofNode = (
     { node }: { readonly node: NodeId },
-    ...seen: [Cluster<P>, Cluster<P>, Event<P>]
+    ...seen: [Cluster<P>, Cluster<P>, ClusterEvent<P>]
   ) => at(node, ...seen);
-  const ofReceiver = ({ to }: Envelope<P>, ...seen: [Cluster<P>, Cluster<P>, Event<P>]) =>
+  const ofReceiver = ({ to }: Envelope<P>, ...seen: [Cluster<P>, Cluster<P>, ClusterEvent<P>]) =>
     at(to, ...seen);
   const nothing = () => "stutter" as const;
   return {

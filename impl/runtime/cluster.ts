@@ -24,7 +24,7 @@ export interface Reply<P extends Protocol> extends Request<P> {
 }
 
 /** What happens to a cluster, by its name; each is a step. */
-export interface Happenings<P extends Protocol> {
+export interface ActionArgs<P extends Protocol> {
   /** A client's request reaches a node. */
   readonly request: { readonly node: NodeId } & Request<P>;
   /** A message reaches its node. */
@@ -44,12 +44,14 @@ export interface Happenings<P extends Protocol> {
   readonly restart: { readonly node: NodeId; readonly forgotten: Lsn };
 }
 
-export type HappeningName = keyof Happenings<never>;
+export type ClusterActionName = keyof ActionArgs<never>;
 
 /** One of them: a union by `action`. */
-export type Happening<P extends Protocol> = {
-  [Name in HappeningName]: { readonly action: Name; readonly args: Happenings<P>[Name] };
-}[HappeningName];
+export type ClusterAction<P extends Protocol> = {
+  [Name in ClusterActionName]: { readonly action: Name; readonly args: ActionArgs<P>[Name] };
+}[ClusterActionName];
 
 /** A step, and all that the core wanted in it, whether it happens at once or waits for the disk. */
-export type Event<P extends Protocol> = Happening<P> & { readonly effects: readonly Effect<P>[] };
+export type ClusterEvent<P extends Protocol> = ClusterAction<P> & {
+  readonly effects: readonly Effect<P>[];
+};

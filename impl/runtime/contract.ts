@@ -3,7 +3,7 @@ import type { Effect, Lsn, NodeId, Protocol } from "./core.ts";
 import type { Choice } from "./host.ts";
 
 /** What a host knows when a core wants something. */
-export interface Standing {
+export interface EffectContext {
   readonly core: string;
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
@@ -14,15 +14,18 @@ export interface Standing {
 }
 
 /** @throws ContractError for an effect that makes no sense. */
-export const requireSense = <P extends Protocol>(effect: Effect<P>, standing: Standing): void => {
-  const why = senselessIn(effect, standing);
+export const validateEffect = <P extends Protocol>(
+  effect: Effect<P>,
+  standing: EffectContext,
+): void => {
+  const why = findEffectError(effect, standing);
   if (why !== undefined)
     throw new ContractError(standing.core, standing.self, `the effect \`${effect.kind}\` ${why}.`);
 };
 
-const senselessIn = <P extends Protocol>(
+const findEffectError = <P extends Protocol>(
   effect: Effect<P>,
-  { nodes, last, choice }: Standing,
+  { nodes, last, choice }: EffectContext,
 ): string | undefined => {
   switch (effect.kind) {
     case "append":
@@ -32,13 +35,13 @@ const senselessIn = <P extends Protocol>(
     case "send":
       if (!nodes.includes(effect.to))
         return `goes to "${effect.to}", who is none of the nodes ${nodes.join(", ")}`;
-      return tooLate(effect.after, last);
+      return findAfterError(effect.after, last);
     case "reply":
-      return tooLate(effect.after, last);
+      return findAfterError(effect.after, last);
     case "discard":
       if (!(effect.upTo <= effect.after))
         return `discards up to ${effect.upTo}, beyond its \`after\` ${effect.after}, where it stands again`;
-      return tooLate(effect.after, last);
+      return findAfterError(effect.after, last);
     case "setTimer": {
       const [least, most] = effect.milliseconds;
       if (least >= 0 && most >= least && most < Number.POSITIVE_INFINITY) return undefined;
@@ -57,7 +60,7 @@ const senselessIn = <P extends Protocol>(
   }
 };
 
-const tooLate = (after: Lsn, last: Lsn): string | undefined =>
+const findAfterError = (after: Lsn, last: Lsn): string | undefined =>
   after >= 0 && after <= last
     ? undefined
     : `waits for record ${after}, but the last one appended before it is ${last}`;

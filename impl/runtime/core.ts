@@ -1,6 +1,6 @@
 // What a protocol's core is: a pure function of state and input. Everything outside it (network, disk, time, chance) is data.
 
-import type { Standing } from "./status.ts";
+import type { CoreStatus } from "./status.ts";
 
 /** Which of the cluster's nodes, as its operator calls it. */
 export type NodeId = string;
@@ -128,7 +128,7 @@ export interface Core<P extends Protocol> {
   /** Without `replacing`: what an operator can do about a lost disk. */
   readonly ifLost?: string;
   /** What its state says to an operator. */
-  standing?(state: P["state"]): Standing;
+  standing?(state: P["state"]): CoreStatus;
   /** Who belongs to the cluster, where that can change: the same list until it does. */
   members?(state: P["state"]): readonly Member[];
   /** Whether it can serve clients now, as far as it knows: if not for some time, they are sent to other nodes. */

@@ -12,7 +12,7 @@ for (let at = 0; at < table.length; at++) {
   table[at] = sum;
 }
 
-export const viewOf = (bytes: Uint8Array): DataView =>
+export const toDataView = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
 /** As a signed number. The seed is the checksum of what goes before. */

@@ -5,13 +5,13 @@ export interface Deadlines {
   cancel(): void;
 }
 
-export interface Timed {
+export interface HasDeadline {
   readonly deadline: number;
   late(): void;
 }
 
 /** `pending` gives the requests that are not settled. */
-export const deadlines = (pending: () => Iterable<Timed>): Deadlines => {
+export const createDeadlines = (pending: () => Iterable<HasDeadline>): Deadlines => {
   let timer: NodeJS.Timeout | undefined;
   let due = Number.POSITIVE_INFINITY;
 

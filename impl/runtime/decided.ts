@@ -2,7 +2,11 @@
  * A choice that depends on one field of a union alone, made once for each value of it. ts-pattern chooses, and says at compile time
  * that none was forgotten; to match each message anew takes longer than what most handlers do.
  */
-export const decided = <F extends string, T extends { readonly [field in F]: string }, Chosen>(
+export const memoizeByField = <
+  F extends string,
+  T extends { readonly [field in F]: string },
+  Chosen,
+>(
   field: F,
   choose: (one: T) => Chosen,
 ): ((one: T) => Chosen) => {

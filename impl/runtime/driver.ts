@@ -1,7 +1,7 @@
 import { ContractError } from "./contract-error.ts";
 import type { Core, Durable, Input, NodeId, Protocol, Step } from "./core.ts";
 import type { Configs } from "./host.ts";
-import { deepFreeze, isSame, textOf } from "./plain-data.ts";
+import { canonicalText, deepFreeze, isDeepEqual } from "./plain-data.ts";
 
 /** How a host calls its core. */
 export interface Driver<P extends Protocol> {
@@ -12,7 +12,10 @@ export interface Driver<P extends Protocol> {
 }
 
 /** Calls the core, and believes it to be pure. */
-export const plainDriver = <P extends Protocol>(core: Core<P>, configs: Configs<P>): Driver<P> => ({
+export const createDirectDriver = <P extends Protocol>(
+  core: Core<P>,
+  configs: Configs<P>,
+): Driver<P> => ({
   name: core.name,
   nodes: Object.keys(configs),
   boot: (node, disk) => core.boot(configs[node], node, disk),
@@ -23,38 +26,40 @@ export const plainDriver = <P extends Protocol>(core: Core<P>, configs: Configs<
  * Calls the core twice with frozen arguments, and compares what it returns, which has to be plain data and is frozen too.
  * @throws ContractError when the core changes its arguments, depends on anything but them, or returns more than plain data.
  */
-export const checkedDriver = <P extends Protocol>(
+export const createCheckedDriver = <P extends Protocol>(
   core: Core<P>,
   configs: Configs<P>,
 ): Driver<P> => ({
   name: core.name,
   nodes: Object.keys(configs),
   boot: (node, disk) =>
-    twice(core, node, "boot", () => core.boot(deepFreeze(configs[node]), node, deepFreeze(disk))),
+    callTwice(core, node, "boot", () =>
+      core.boot(deepFreeze(configs[node]), node, deepFreeze(disk)),
+    ),
   step: (node, state, input) =>
-    twice(core, node, input, () => core.step(deepFreeze(state), deepFreeze(input))),
+    callTwice(core, node, input, () => core.step(deepFreeze(state), deepFreeze(input))),
 });
 
-const twice = <P extends Protocol>(
+const callTwice = <P extends Protocol>(
   core: Core<P>,
   node: NodeId,
   what: "boot" | Input<P>,
   run: () => Step<P>,
 ): Step<P> => {
-  const [first, second] = [attempt(core, node, what, run), attempt(core, node, what, run)];
-  if (!isSame(first, second)) {
-    const [a, b] = [asText(core, node, what, first), asText(core, node, what, second)];
+  const [first, second] = [callFrozen(core, node, what, run), callFrozen(core, node, what, run)];
+  if (!isDeepEqual(first, second)) {
+    const [a, b] = [formatStep(core, node, what, first), formatStep(core, node, what, second)];
     const hint = "a core may depend on nothing else: no clock, no chance, no variable outside";
     throw new ContractError(
       core.name,
       node,
-      `${inWords(what)} gave two results for the same arguments, ${a} and ${b}; ${hint}`,
+      `${describeCall(what)} gave two results for the same arguments, ${a} and ${b}; ${hint}`,
     );
   }
   return deepFreeze(first);
 };
 
-const attempt = <P extends Protocol>(
+const callFrozen = <P extends Protocol>(
   core: Core<P>,
   node: NodeId,
   what: "boot" | Input<P>,
@@ -72,28 +77,28 @@ const attempt = <P extends Protocol>(
     throw new ContractError(
       core.name,
       node,
-      `${inWords(what)} changes what it was given (${error.message}); ${hint}`,
+      `${describeCall(what)} changes what it was given (${error.message}); ${hint}`,
     );
   }
 };
 
-const asText = <P extends Protocol>(
+const formatStep = <P extends Protocol>(
   core: Core<P>,
   node: NodeId,
   what: "boot" | Input<P>,
   step: Step<P>,
 ): string => {
   try {
-    return textOf(step);
+    return canonicalText(step);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     throw new ContractError(
       core.name,
       node,
-      `${inWords(what)} returned something else than plain data: ${error.message}`,
+      `${describeCall(what)} returned something else than plain data: ${error.message}`,
     );
   }
 };
 
-const inWords = (what: "boot" | Input<Protocol>): string =>
-  what === "boot" ? what : `step on ${textOf(what)}`;
+const describeCall = (what: "boot" | Input<Protocol>): string =>
+  what === "boot" ? what : `step on ${canonicalText(what)}`;

@@ -2,54 +2,54 @@
 import type { Input, Lsn, NodeId, Protocol } from "./core.ts";
 import type { Driver } from "./driver.ts";
 import {
+  type ArmedTimers,
   type Disk,
   type DownHost,
   firstLsn,
   type Host,
+  type HostStep,
   lastLsn,
-  type Moved,
-  type Timers,
   type UpHost,
 } from "./host.ts";
-import { perform } from "./perform.ts";
+import { performEffects } from "./perform.ts";
 
-const noTimers: Timers<never> = Object.freeze({});
-const nothing: readonly [] = Object.freeze([]);
+const NO_TIMERS: ArmedTimers<never> = Object.freeze({});
+const EMPTY: readonly [] = Object.freeze([]);
 
 /** Boots a node from its disk, which hands over its records except those up to `forgotten`, which must have been discarded. */
-export const start = <P extends Protocol>(
+export const bootHost = <P extends Protocol>(
   driver: Driver<P>,
   node: NodeId,
   disk: Disk<P>,
   forgotten: Lsn = 0,
-): Moved<P> => {
+): HostStep<P> => {
   if (forgotten > disk.discarded)
     throw new Error(
       `Records up to ${forgotten} are not all discarded: ${disk.discarded} is the last.`,
     );
-  const kept = forget(disk, forgotten);
+  const kept = dropRecords(disk, forgotten);
   const booted = driver.boot(node, { lsn: kept.lsn, records: kept.records });
-  const timers: Timers<P> = noTimers;
-  return perform(
+  const timers: ArmedTimers<P> = NO_TIMERS;
+  return performEffects(
     driver,
     node,
-    { up: true, core: booted.state, disk: kept, held: nothing, timers, choice: undefined },
+    { up: true, core: booted.state, disk: kept, held: EMPTY, timers, choice: undefined },
     booted,
   );
 };
 
 /** Hands an input to the core. A timer has to be armed, and is not any more; a choice has to have been asked for. */
-export const handle = <P extends Protocol>(
+export const handleInput = <P extends Protocol>(
   driver: Driver<P>,
   node: NodeId,
   host: UpHost<P>,
   input: Exclude<Input<P>, { kind: "durable" }>,
-): Moved<P> => {
-  const ready = awaiting(node, host, input);
-  return perform(driver, node, ready, driver.step(node, host.core, input));
+): HostStep<P> => {
+  const ready = consumeInput(node, host, input);
+  return performEffects(driver, node, ready, driver.step(node, host.core, input));
 };
 
-const awaiting = <P extends Protocol>(
+const consumeInput = <P extends Protocol>(
   node: NodeId,
   host: UpHost<P>,
   input: Input<P>,
@@ -88,12 +88,12 @@ const awaiting = <P extends Protocol>(
 };
 
 /** What was pending up to `lsn` is durable: what waited for it leaves, and then the core hears of it. */
-export const sync = <P extends Protocol>(
+export const syncHost = <P extends Protocol>(
   driver: Driver<P>,
   node: NodeId,
   host: UpHost<P>,
   lsn: Lsn,
-): Moved<P> => {
+): HostStep<P> => {
   const { disk } = host;
   if (host.choice !== undefined)
     throw new Error(`Node ${node} waits for the choice "${host.choice.label}", and cannot sync.`);
@@ -104,11 +104,11 @@ export const sync = <P extends Protocol>(
   const synced = {
     up: true,
     core: host.core,
-    disk: durableUpTo(disk, lsn),
+    disk: markDurable(disk, lsn),
     held: host.held,
     timers: host.timers,
   } as const;
-  return perform(
+  return performEffects(
     driver,
     node,
     { ...synced, choice: undefined },
@@ -117,38 +117,38 @@ export const sync = <P extends Protocol>(
 };
 
 /** The node stops. Its disk keeps what was pending up to `lsn`, and nothing of what follows. */
-export const crash = <P extends Protocol>(host: Host<P>, lsn: Lsn): DownHost<P> => {
+export const crashHost = <P extends Protocol>(host: Host<P>, lsn: Lsn): DownHost<P> => {
   const { disk } = host;
   if (!host.up) throw new Error("A node that is down cannot crash.");
   if (!(lsn >= disk.lsn && lsn <= lastLsn(disk)))
     throw new Error(
       `A crash keeps what is durable, up to ${disk.lsn}, and at most what was appended, up to ${lastLsn(disk)}; not up to ${lsn}.`,
     );
-  const kept = { ...durableUpTo(disk, lsn), pending: nothing };
+  const kept = { ...markDurable(disk, lsn), pending: EMPTY };
   return {
     up: false,
     core: undefined,
     disk: kept,
-    held: nothing,
-    timers: noTimers as Timers<P>,
+    held: EMPTY,
+    timers: NO_TIMERS as ArmedTimers<P>,
     choice: undefined,
   };
 };
 
-const durableUpTo = <P extends Protocol>(disk: Disk<P>, lsn: Lsn): Disk<P> => {
+const markDurable = <P extends Protocol>(disk: Disk<P>, lsn: Lsn): Disk<P> => {
   const count = lsn - disk.lsn;
   if (count === 0) return disk;
   const whole = count === disk.pending.length;
   return {
     lsn,
     records: disk.records.concat(whole ? disk.pending : disk.pending.slice(0, count)),
-    pending: whole ? nothing : disk.pending.slice(count),
+    pending: whole ? EMPTY : disk.pending.slice(count),
     discarded: disk.discarded,
   };
 };
 
 /** Drops the durable records up to a number. */
-export const forget = <P extends Protocol>(disk: Disk<P>, upTo: Lsn): Disk<P> => {
+export const dropRecords = <P extends Protocol>(disk: Disk<P>, upTo: Lsn): Disk<P> => {
   const first = firstLsn(disk);
   if (upTo < first) return disk;
   return {

@@ -9,9 +9,9 @@ export interface UpHost<P extends Protocol> {
   readonly core: P["state"];
   readonly disk: Disk<P>;
   /** Sends, replies and discards whose `after` is not durable yet, in the order in which they were wanted. */
-  readonly held: readonly Held<P>[];
+  readonly held: readonly DeferredEffect<P>[];
   /** The armed timers, with their intervals in milliseconds. */
-  readonly timers: Timers<P>;
+  readonly timers: ArmedTimers<P>;
   /** The question that has to be answered before anything else is handed to the core. */
   readonly choice: Choice | undefined;
 }
@@ -22,7 +22,7 @@ export interface DownHost<P extends Protocol> {
   readonly core: undefined;
   readonly disk: Disk<P>;
   readonly held: readonly [];
-  readonly timers: Timers<P>;
+  readonly timers: ArmedTimers<P>;
   readonly choice: undefined;
 }
 
@@ -37,7 +37,7 @@ export interface Disk<P extends Protocol> {
   readonly discarded: Lsn;
 }
 
-export type Timers<P extends Protocol> = Readonly<
+export type ArmedTimers<P extends Protocol> = Readonly<
   Partial<Record<P["timer"], readonly [least: number, most: number]>>
 >;
 
@@ -46,19 +46,19 @@ export interface Choice {
   readonly of: number;
 }
 
-export type Send<P extends Protocol> = Extract<Effect<P>, { readonly kind: "send" }>;
-export type Answer<P extends Protocol> = Extract<Effect<P>, { readonly kind: "reply" }>;
-export type Discard<P extends Protocol> = Extract<Effect<P>, { readonly kind: "discard" }>;
+export type SendEffect<P extends Protocol> = Extract<Effect<P>, { readonly kind: "send" }>;
+export type ReplyEffect<P extends Protocol> = Extract<Effect<P>, { readonly kind: "reply" }>;
+export type DiscardEffect<P extends Protocol> = Extract<Effect<P>, { readonly kind: "discard" }>;
 /** What may have to wait for the disk. */
-export type Held<P extends Protocol> = Send<P> | Answer<P> | Discard<P>;
+export type DeferredEffect<P extends Protocol> = SendEffect<P> | ReplyEffect<P> | DiscardEffect<P>;
 /** What leaves the node. */
-export type Leaving<P extends Protocol> = Send<P> | Answer<P>;
+export type OutgoingEffect<P extends Protocol> = SendEffect<P> | ReplyEffect<P>;
 
 /** What a step made of a node. */
-export interface Moved<P extends Protocol> {
+export interface HostStep<P extends Protocol> {
   readonly host: UpHost<P>;
   /** What leaves the node now, held back before or not, in order. */
-  readonly leaving: readonly Leaving<P>[];
+  readonly leaving: readonly OutgoingEffect<P>[];
   /** All that the core wanted in this step, whether it happens now or waits for the disk. */
   readonly effects: readonly Effect<P>[];
 }

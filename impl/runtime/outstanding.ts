@@ -3,11 +3,11 @@
 // made a busy client's collections five times as long. A new Map starts young again.
 
 /** Entries that are added to one Map, at least. */
-const LIFE = 1_024;
+const MIN_ADDS_PER_MAP = 1_024;
 
-export class Outstanding<T> {
+export class RequestTable<T> {
   #all = new Map<number, T>();
-  #left = LIFE;
+  #left = MIN_ADDS_PER_MAP;
 
   get size(): number {
     return this.#all.size;
@@ -21,7 +21,7 @@ export class Outstanding<T> {
   add(seq: number, request: T): void {
     if (--this.#left < 0) {
       this.#all = new Map(this.#all);
-      this.#left = Math.max(LIFE, 4 * this.#all.size);
+      this.#left = Math.max(MIN_ADDS_PER_MAP, 4 * this.#all.size);
     }
     this.#all.set(seq, request);
   }

@@ -1,14 +1,14 @@
-import { requireSense } from "./contract.ts";
+import { validateEffect } from "./contract.ts";
 import type { Effect, NodeId, Protocol, Step } from "./core.ts";
 import type { Driver } from "./driver.ts";
 import {
+  type ArmedTimers,
   type Choice,
+  type DeferredEffect,
   type Disk,
-  type Held,
-  type Leaving,
+  type HostStep,
   lastLsn,
-  type Moved,
-  type Timers,
+  type OutgoingEffect,
   type UpHost,
 } from "./host.ts";
 
@@ -16,13 +16,13 @@ import {
  * Does what a core wants, in the order in which it wants it, as far as the disk allows; what was held back before goes first.
  * @throws ContractError for an effect that makes no sense.
  */
-export const perform = <P extends Protocol>(
+export const performEffects = <P extends Protocol>(
   driver: Driver<P>,
   node: NodeId,
   host: UpHost<P>,
   step: Step<P>,
-): Moved<P> => {
-  const work = new Work(driver, node, host);
+): HostStep<P> => {
+  const work = new EffectRunner(driver, node, host);
   for (const effect of step.effects) work.perform(effect);
   const { disk, held, timers, choice, leaving } = work;
   return {
@@ -32,14 +32,14 @@ export const perform = <P extends Protocol>(
   };
 };
 
-const none: readonly never[] = Object.freeze([]);
+const SHARED_EMPTY: readonly never[] = Object.freeze([]);
 
-class Work<P extends Protocol> {
+class EffectRunner<P extends Protocol> {
   disk: Disk<P>;
-  held: readonly Held<P>[];
-  timers: Timers<P>;
+  held: readonly DeferredEffect<P>[];
+  timers: ArmedTimers<P>;
   choice: Choice | undefined;
-  leaving: readonly Leaving<P>[] = none;
+  leaving: readonly OutgoingEffect<P>[] = SHARED_EMPTY;
   private readonly driver: Driver<P>;
   private readonly node: NodeId;
 
@@ -48,13 +48,13 @@ class Work<P extends Protocol> {
     this.node = node;
     this.disk = host.disk;
     this.timers = host.timers;
-    this.held = none;
+    this.held = SHARED_EMPTY;
     for (const effect of host.held) this.whenDurable(effect);
   }
 
   perform(effect: Effect<P>): void {
     const { driver, node, disk, choice } = this;
-    requireSense(effect, {
+    validateEffect(effect, {
       core: driver.name,
       self: node,
       nodes: driver.nodes,
@@ -84,9 +84,9 @@ class Work<P extends Protocol> {
     this.disk = { lsn: disk.lsn, records: disk.records, pending, discarded: disk.discarded };
   }
 
-  private whenDurable(effect: Held<P>): void {
-    if (effect.after > this.disk.lsn) this.held = added(this.held, effect);
-    else if (effect.kind !== "discard") this.leaving = added(this.leaving, effect);
+  private whenDurable(effect: DeferredEffect<P>): void {
+    if (effect.after > this.disk.lsn) this.held = pushOrCreate(this.held, effect);
+    else if (effect.kind !== "discard") this.leaving = pushOrCreate(this.leaving, effect);
     else if (effect.upTo > this.disk.discarded)
       this.disk = { ...this.disk, discarded: effect.upTo };
   }
@@ -95,12 +95,12 @@ class Work<P extends Protocol> {
   private cancel(timer: P["timer"]): void {
     if (this.timers[timer] === undefined) return;
     const { [timer]: _, ...timers } = this.timers;
-    this.timers = timers as Timers<P>;
+    this.timers = timers as ArmedTimers<P>;
   }
 }
 
-const added = <T>(list: readonly T[], item: T): readonly T[] => {
-  if (list === none) return [item];
+const pushOrCreate = <T>(list: readonly T[], item: T): readonly T[] => {
+  if (list === SHARED_EMPTY) return [item];
   (list as T[]).push(item);
   return list;
 };

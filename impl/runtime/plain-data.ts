@@ -5,7 +5,7 @@
  * The text of plain data: two values have the same exactly when they are equal, whatever the order of their fields.
  * @throws TypeError naming the place of what is not plain data.
  */
-export const textOf = (value: unknown): string => {
+export const canonicalText = (value: unknown): string => {
   switch (typeof value) {
     case "string":
       return JSON.stringify(value);
@@ -18,45 +18,47 @@ export const textOf = (value: unknown): string => {
       return String(value);
     case "object":
       if (value === null) return "null";
-      return Array.isArray(value) ? textOfArray(value) : textOfObject(value);
+      return Array.isArray(value) ? arrayText(value) : objectText(value);
     default:
-      throw notPlain(value);
+      throw notPlainDataError(value);
   }
 };
 
-const textOfArray = (array: readonly unknown[]): string => {
+const arrayText = (array: readonly unknown[]): string => {
   let text = "[";
   for (let i = 0; i < array.length; i++) {
     if (i > 0) text += ",";
-    text += textOfPart(array[i], i);
+    text += childText(array[i], i);
   }
   return `${text}]`;
 };
 
-const textOfObject = (object: object): string => {
-  if (!isPlainObject(object)) throw notPlain(object);
+const objectText = (object: object): string => {
+  if (!isPlainObject(object)) throw notPlainDataError(object);
   const names = Object.keys(object);
   for (let i = 1; i < names.length; i++) if (names[i] < names[i - 1]) names.sort();
   let text = "{";
   for (const name of names) {
     if (text.length > 1) text += ",";
-    text += `${quoted(name)}:${textOfPart((object as Record<string, unknown>)[name], name)}`;
+    text += `${quoteName(name)}:${childText((object as Record<string, unknown>)[name], name)}`;
   }
   return `${text}}`;
 };
 
-const textOfPart = (part: unknown, name: string | number): string => {
+const childText = (part: unknown, name: string | number): string => {
   try {
-    return textOf(part);
+    return canonicalText(part);
   } catch (error) {
-    throw error instanceof NotPlain ? new NotPlain(error.kind, [name, ...error.path]) : error;
+    throw error instanceof NotPlainDataError
+      ? new NotPlainDataError(error.kind, [name, ...error.path])
+      : error;
   }
 };
 
 const quotedNames = new Map<string, string>();
 
 /** The names of fields come again and again, unless they are data themselves. */
-const quoted = (name: string): string => {
+const quoteName = (name: string): string => {
   let text = quotedNames.get(name);
   if (text === undefined) {
     text = JSON.stringify(name);
@@ -66,17 +68,19 @@ const quoted = (name: string): string => {
 };
 
 /** Whether both are plain data and equal. */
-export const isSame = (a: unknown, b: unknown): boolean => {
+export const isDeepEqual = (a: unknown, b: unknown): boolean => {
   if (typeof a !== "object" || a === null || typeof b !== "object" || b === null)
     return Object.is(a, b) && typeof a !== "function";
   if (Array.isArray(a))
-    return Array.isArray(b) && a.length === b.length && a.every((item, i) => isSame(item, b[i]));
+    return (
+      Array.isArray(b) && a.length === b.length && a.every((item, i) => isDeepEqual(item, b[i]))
+    );
   if (!isPlainObject(a) || !isPlainObject(b)) return false;
   const names = Object.keys(a);
   if (names.length !== Object.keys(b).length) return false;
   for (const name of names) {
     if (!Object.hasOwn(b, name)) return false;
-    if (!isSame((a as Record<string, unknown>)[name], (b as Record<string, unknown>)[name]))
+    if (!isDeepEqual((a as Record<string, unknown>)[name], (b as Record<string, unknown>)[name]))
       return false;
   }
   return true;
@@ -87,7 +91,7 @@ const isPlainObject = (object: object): boolean => {
   return prototype === Object.prototype || prototype === null;
 };
 
-class NotPlain extends TypeError {
+class NotPlainDataError extends TypeError {
   readonly kind: string;
   readonly path: readonly (string | number)[];
 
@@ -101,8 +105,8 @@ class NotPlain extends TypeError {
   }
 }
 
-const notPlain = (value: unknown): NotPlain =>
-  new NotPlain(
+const notPlainDataError = (value: unknown): NotPlainDataError =>
+  new NotPlainDataError(
     typeof value === "object"
       ? `a ${value?.constructor?.name ?? "strange object"}`
       : `a ${typeof value}`,

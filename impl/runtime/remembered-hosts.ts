@@ -1,34 +1,34 @@
 import type { Input, Lsn, NodeId, Protocol } from "./core.ts";
 import type { Driver } from "./driver.ts";
-import type { Disk, DownHost, Host, Moved, UpHost } from "./host.ts";
-import { crash, forget, handle, start, sync } from "./host-steps.ts";
+import type { Disk, DownHost, Host, HostStep, UpHost } from "./host.ts";
+import { bootHost, crashHost, dropRecords, handleInput, syncHost } from "./host-steps.ts";
 import { deepFreeze } from "./plain-data.ts";
-import type { Texts } from "./texts.ts";
+import type { Interner } from "./texts.ts";
 
 /**
  * What can happen to nodes, each thing computed once: in the states of a system the same few hosts come again and again, and a core
  * is a function. Equal hosts are one object.
  */
-export class RememberedHosts<P extends Protocol> {
+export class HostCache<P extends Protocol> {
   private readonly driver: Driver<P>;
-  private readonly texts: Texts;
+  private readonly texts: Interner;
   private readonly keepsDiscarded: boolean;
   private readonly hosts = new Map<string, Host<P>>();
-  private readonly moves = new WeakMap<Host<P>, Map<string, Moved<P>>>();
+  private readonly moves = new WeakMap<Host<P>, Map<string, HostStep<P>>>();
 
-  constructor(driver: Driver<P>, texts: Texts, keepsDiscarded: boolean) {
+  constructor(driver: Driver<P>, texts: Interner, keepsDiscarded: boolean) {
     this.driver = driver;
     this.texts = texts;
     this.keepsDiscarded = keepsDiscarded;
   }
 
-  boot(node: NodeId, disk: Disk<P>): Moved<P> {
-    return this.tidy(start(this.driver, node, disk));
+  boot(node: NodeId, disk: Disk<P>): HostStep<P> {
+    return this.tidy(bootHost(this.driver, node, disk));
   }
 
-  restart(node: NodeId, host: DownHost<P>, forgotten: Lsn): Moved<P> {
+  restart(node: NodeId, host: DownHost<P>, forgotten: Lsn): HostStep<P> {
     return this.remember(node, host, `restart ${forgotten}`, () =>
-      start(this.driver, node, host.disk, forgotten),
+      bootHost(this.driver, node, host.disk, forgotten),
     );
   }
 
@@ -38,20 +38,20 @@ export class RememberedHosts<P extends Protocol> {
     host: UpHost<P>,
     name: string,
     input: Exclude<Input<P>, { kind: "durable" }>,
-  ): Moved<P> {
-    return this.remember(node, host, name, () => handle(this.driver, node, host, input));
+  ): HostStep<P> {
+    return this.remember(node, host, name, () => handleInput(this.driver, node, host, input));
   }
 
-  sync(node: NodeId, host: UpHost<P>, lsn: Lsn): Moved<P> {
-    return this.remember(node, host, `sync ${lsn}`, () => sync(this.driver, node, host, lsn));
+  sync(node: NodeId, host: UpHost<P>, lsn: Lsn): HostStep<P> {
+    return this.remember(node, host, `sync ${lsn}`, () => syncHost(this.driver, node, host, lsn));
   }
 
   crash(host: UpHost<P>, lsn: Lsn): Host<P> {
-    return this.canonical(crash(host, lsn));
+    return this.canonical(crashHost(host, lsn));
   }
 
   /** Nodes may be configured differently, so what happens to one need not happen to an equal other. */
-  private remember(node: NodeId, host: Host<P>, name: string, run: () => Moved<P>): Moved<P> {
+  private remember(node: NodeId, host: Host<P>, name: string, run: () => HostStep<P>): HostStep<P> {
     let known = this.moves.get(host);
     if (known === undefined) this.moves.set(host, (known = new Map()));
     const key = `${node} ${name}`;
@@ -60,11 +60,11 @@ export class RememberedHosts<P extends Protocol> {
     return moved;
   }
 
-  private tidy(moved: Moved<P>): Moved<P> {
+  private tidy(moved: HostStep<P>): HostStep<P> {
     const { host } = moved;
     const kept = this.keepsDiscarded
       ? host
-      : { ...host, disk: forget(host.disk, host.disk.discarded) };
+      : { ...host, disk: dropRecords(host.disk, host.disk.discarded) };
     return {
       host: this.canonical(kept) as UpHost<P>,
       leaving: moved.leaving,

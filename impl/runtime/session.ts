@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 
 /** Tells sessions of this release from earlier ones, which were UUIDs: logs that hold those must replay as they did. */
-const MARK = "~";
+const SESSION_PREFIX = "~";
 
 /** Short, since each entry of a log names it. */
-export const newSession = (): string => MARK + randomBytes(15).toString("base64url");
+export const createSessionId = (): string => SESSION_PREFIX + randomBytes(15).toString("base64url");
 
 /** Whether a log may drop a request of this session that comes far later than those after it. */
-export const dropsLate = (session: string): boolean => session.startsWith(MARK);
+export const mayDropLateRequests = (session: string): boolean => session.startsWith(SESSION_PREFIX);

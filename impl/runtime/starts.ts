@@ -3,21 +3,21 @@
 import type { Lsn } from "./core.ts";
 
 /** A node's last runs, oldest first: each with a random name, and the end of the log when it started. */
-export type Starts = readonly (readonly [run: string, after: Lsn])[];
+export type RunHistory = readonly (readonly [run: string, after: Lsn])[];
 
 /** They must fit into a hello. */
-const MOST = 64;
+const MAX_RUNS = 64;
 
-export const areStarts = (value: unknown): value is Starts =>
+export const isRunHistory = (value: unknown): value is RunHistory =>
   Array.isArray(value) &&
   value.every(
     (one) => Array.isArray(one) && typeof one[0] === "string" && Number.isSafeInteger(one[1]),
   );
 
 /** Runs that wrote nothing are dropped, so that a node which fails again and again does not push out the others. */
-export const withStart = (starts: Starts, run: string, after: Lsn): Starts =>
-  [...starts.filter(([, lsn]) => lsn < after), [run, after] as const].slice(-MOST);
+export const appendRun = (starts: RunHistory, run: string, after: Lsn): RunHistory =>
+  [...starts.filter(([, lsn]) => lsn < after), [run, after] as const].slice(-MAX_RUNS);
 
 /** Undefined if the record is older than all of them. */
-export const writerOf = (starts: Starts | undefined, lsn: Lsn): string | undefined =>
+export const findWritingRun = (starts: RunHistory | undefined, lsn: Lsn): string | undefined =>
   starts?.findLast(([, after]) => after < lsn)?.[0];

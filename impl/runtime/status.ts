@@ -1,7 +1,7 @@
 // How a node is, for whoever operates it.
 
 /** What a core can say of its state. */
-export interface Standing {
+export interface CoreStatus {
   /** What the node does in its cluster, in a word: leader, follower, replica. */
   readonly role: string;
   /** By how many entries or keys other nodes are behind, as far as this node knows. */
@@ -23,7 +23,7 @@ export interface PeerStatus {
   readonly silentSeconds?: number;
 }
 
-export interface NodeStatus extends Partial<Standing> {
+export interface NodeStatus extends Partial<CoreStatus> {
   readonly schema: 1;
   readonly node: string;
   readonly protocol: string;

@@ -1,4 +1,4 @@
-import type { Event } from "./cluster.ts";
+import type { ClusterEvent } from "./cluster.ts";
 import type { Core, NodeId, Protocol, Request } from "./core.ts";
 import type { Configs } from "./host.ts";
 import type { SystemState } from "./system-state.ts";
@@ -35,4 +35,6 @@ export interface ClientRequest<P extends Protocol> extends Request<P> {
 }
 
 /** A step from a state: what happened, what the core wanted, and the state after it. */
-export type SystemTransition<P extends Protocol> = Event<P> & { readonly state: SystemState<P> };
+export type SystemTransition<P extends Protocol> = ClusterEvent<P> & {
+  readonly state: SystemState<P>;
+};

@@ -1,17 +1,17 @@
 import type { Cluster, Envelope, Reply } from "./cluster.ts";
 import { ContractError } from "./contract-error.ts";
 import type { NodeId, Protocol, Request } from "./core.ts";
-import type { Host, Leaving } from "./host.ts";
+import type { Host, OutgoingEffect } from "./host.ts";
 import { deepFreeze } from "./plain-data.ts";
-import type { Texts } from "./texts.ts";
+import type { Interner } from "./texts.ts";
 
 /** A cluster, and how much may still happen to it. */
 export interface SystemState<P extends Protocol> extends Cluster<P> {
-  readonly left: Left;
+  readonly left: Budgets;
 }
 
 /** How often each may still happen; `timers` counts those that fire. */
-export interface Left {
+export interface Budgets {
   /** For each request of the options, how often its client may still ask. */
   readonly requests: readonly number[];
   readonly crashes: number;
@@ -21,35 +21,35 @@ export interface Left {
 }
 
 /** What keeps states canonical: bags in the order of their texts. */
-export interface Canon {
+export interface Canonicalizer {
   readonly core: string;
-  readonly texts: Texts;
+  readonly texts: Interner;
   /** At most so many equal messages are in flight. */
   readonly copies: number;
 }
 
 /** The state after a node has become `host` and let out what leaves it. */
 export const withHost = <P extends Protocol>(
-  canon: Canon,
+  canon: Canonicalizer,
   state: SystemState<P>,
   node: NodeId,
   host: Host<P>,
-  leaving: readonly Leaving<P>[],
-  left: Left = state.left,
+  leaving: readonly OutgoingEffect<P>[],
+  left: Budgets = state.left,
 ): SystemState<P> => {
   let { network, requests, replies } = state;
   for (const effect of leaving) {
     if (effect.kind === "send")
-      network = sent(
+      network = addMessage(
         canon,
         network,
         deepFreeze({ from: node, to: effect.to, message: effect.message }),
       );
     else {
-      const reply = answerTo(canon, { requests, replies }, node, effect);
+      const reply = buildReply(canon, { requests, replies }, node, effect);
       if (!replies.some((other) => canon.texts.of(other) === canon.texts.of(reply)))
         replies = canon.texts.with(replies, reply);
-      requests = Object.freeze(requests.filter((request) => !isOf(request, effect)));
+      requests = Object.freeze(requests.filter((request) => !isSameRequest(request, effect)));
     }
   }
   const nodes = Object.freeze({ ...state.nodes, [node]: host });
@@ -57,8 +57,8 @@ export const withHost = <P extends Protocol>(
 };
 
 /** A further equal message beyond the bound is as if the network had lost it. */
-const sent = <P extends Protocol>(
-  { texts, copies }: Canon,
+const addMessage = <P extends Protocol>(
+  { texts, copies }: Canonicalizer,
   network: readonly Envelope<P>[],
   envelope: Envelope<P>,
 ) => {
@@ -67,25 +67,25 @@ const sent = <P extends Protocol>(
   return copiesNow < copies ? texts.with(network, envelope) : network;
 };
 
-export const isOf = (
+export const isSameRequest = (
   a: { session: string; seq: number },
   b: { session: string; seq: number },
 ): boolean => a.session === b.session && a.seq === b.seq;
 
-const answerTo = <P extends Protocol>(
-  canon: Canon,
+const buildReply = <P extends Protocol>(
+  canon: Canonicalizer,
   { requests, replies }: Pick<Cluster<P>, "requests" | "replies">,
   node: NodeId,
-  { session, seq, result }: Extract<Leaving<P>, { kind: "reply" }>,
+  { session, seq, result }: Extract<OutgoingEffect<P>, { kind: "reply" }>,
 ): Reply<P> => {
   const asked: Request<P> | undefined =
-    requests.find((request) => isOf(request, { session, seq })) ??
-    replies.find((reply) => isOf(reply, { session, seq }));
-  if (asked === undefined) throw neverAsked(canon.core, node, session, seq);
+    requests.find((request) => isSameRequest(request, { session, seq })) ??
+    replies.find((reply) => isSameRequest(reply, { session, seq }));
+  if (asked === undefined) throw unrequestedReplyError(canon.core, node, session, seq);
   return deepFreeze({ session, seq, command: asked.command, result });
 };
 
-export const neverAsked = (
+export const unrequestedReplyError = (
   core: string,
   node: NodeId,
   session: string,

@@ -1,4 +1,4 @@
-import type { Happening } from "./cluster.ts";
+import type { ClusterAction } from "./cluster.ts";
 import type { NodeId, Protocol } from "./core.ts";
 import type { Driver } from "./driver.ts";
 import {
@@ -6,41 +6,41 @@ import {
   emptyDisk,
   firstLsn,
   type Host,
+  type HostStep,
   lastLsn,
-  type Moved,
   type UpHost,
 } from "./host.ts";
 import { deepFreeze } from "./plain-data.ts";
-import { RememberedHosts } from "./remembered-hosts.ts";
+import { HostCache } from "./remembered-hosts.ts";
 import type { ClientRequest, SystemOptions, SystemTransition } from "./system-options.ts";
 import {
-  type Canon,
-  isOf,
-  type Left,
+  type Budgets,
+  type Canonicalizer,
+  isSameRequest,
   type SystemState,
   withHost,
   withoutMessage,
 } from "./system-state.ts";
-import { Texts } from "./texts.ts";
+import { Interner } from "./texts.ts";
 
 type Transitions<P extends Protocol> = Generator<SystemTransition<P>, void>;
 
-const noEffects: readonly [] = Object.freeze([]);
+const NO_EFFECTS: readonly [] = Object.freeze([]);
 
 /** All that can happen in a state, in a fixed order: what clients and cores do first, then the faults. */
 export class Successors<P extends Protocol> {
   private readonly options: SystemOptions<P>;
   private readonly requests: readonly ClientRequest<P>[];
   private readonly nodes: readonly NodeId[];
-  private readonly hosts: RememberedHosts<P>;
-  private readonly texts = new Texts();
-  private readonly canon: Canon;
+  private readonly hosts: HostCache<P>;
+  private readonly texts = new Interner();
+  private readonly canon: Canonicalizer;
 
   constructor(options: SystemOptions<P>, driver: Driver<P>) {
     this.options = options;
     this.requests = options.requests ?? [];
     this.nodes = driver.nodes;
-    this.hosts = new RememberedHosts(driver, this.texts, options.keepsDiscarded ?? false);
+    this.hosts = new HostCache(driver, this.texts, options.keepsDiscarded ?? false);
     this.canon = {
       core: driver.name,
       texts: this.texts,
@@ -103,7 +103,7 @@ export class Successors<P extends Protocol> {
         ...state.left,
         requests: Object.freeze(state.left.requests.with(i, state.left.requests[i] - 1)),
       };
-      const isKnown = state.requests.some((other) => isOf(other, request));
+      const isKnown = state.requests.some((other) => isSameRequest(other, request));
       const requests = isKnown
         ? state.requests
         : this.texts.with(state.requests, deepFreeze({ session, seq, command }));
@@ -129,7 +129,8 @@ export class Successors<P extends Protocol> {
   /** It has no answer yet, and all before it in its session have. */
   private isTurnOf({ replies }: SystemState<P>, i: number): boolean {
     const next = this.requests[i];
-    const isAnswered = (request: ClientRequest<P>) => replies.some((reply) => isOf(reply, request));
+    const isAnswered = (request: ClientRequest<P>) =>
+      replies.some((reply) => isSameRequest(reply, request));
     return (
       !isAnswered(next) &&
       this.requests
@@ -161,11 +162,11 @@ export class Successors<P extends Protocol> {
       if (left.losses > 0)
         yield this.step(
           { action: "lose", args: envelope },
-          { ...without, left: spent(left, "losses") },
+          { ...without, left: spend(left, "losses") },
         );
       if (left.duplicates > 0) {
         const twice = this.texts.with(network, envelope);
-        const after = { ...state, network: twice, left: spent(left, "duplicates") };
+        const after = { ...state, network: twice, left: spend(left, "duplicates") };
         yield this.step({ action: "duplicate", args: envelope }, after);
       }
     }
@@ -173,7 +174,7 @@ export class Successors<P extends Protocol> {
 
   private *own(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
     if (state.left.timers > 0) {
-      const left = spent(state.left, "timers");
+      const left = spend(state.left, "timers");
       for (const timer of Object.keys(host.timers).sort() as P["timer"][]) {
         const moved = this.hosts.handle(node, host, `timer ${timer}`, { kind: "timer", timer });
         yield this.step(
@@ -211,7 +212,7 @@ export class Successors<P extends Protocol> {
 
   private *crashes(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
     if (state.left.crashes === 0) return;
-    const left = spent(state.left, "crashes");
+    const left = spend(state.left, "crashes");
     for (let lsn = host.disk.lsn; lsn <= lastLsn(host.disk); lsn++)
       yield this.step(
         { action: "crash", args: { node, lsn } },
@@ -238,24 +239,29 @@ export class Successors<P extends Protocol> {
   private moved(
     state: SystemState<P>,
     node: NodeId,
-    { host, leaving }: Moved<P>,
-    left?: Left,
+    { host, leaving }: HostStep<P>,
+    left?: Budgets,
   ): SystemState<P> {
     return withHost(this.canon, state, node, host, leaving, left);
   }
 
-  private hosted(state: SystemState<P>, node: NodeId, host: Host<P>, left: Left): SystemState<P> {
-    return withHost(this.canon, state, node, host, noEffects, left);
+  private hosted(
+    state: SystemState<P>,
+    node: NodeId,
+    host: Host<P>,
+    left: Budgets,
+  ): SystemState<P> {
+    return withHost(this.canon, state, node, host, NO_EFFECTS, left);
   }
 
   private step(
-    happening: Happening<P>,
+    happening: ClusterAction<P>,
     state: SystemState<P>,
-    moved?: Moved<P>,
+    moved?: HostStep<P>,
   ): SystemTransition<P> {
-    return { ...happening, effects: moved?.effects ?? noEffects, state: Object.freeze(state) };
+    return { ...happening, effects: moved?.effects ?? NO_EFFECTS, state: Object.freeze(state) };
   }
 }
 
-const spent = (left: Left, kind: "crashes" | "losses" | "duplicates" | "timers"): Left =>
+const spend = (left: Budgets, kind: "crashes" | "losses" | "duplicates" | "timers"): Budgets =>
   Object.freeze({ ...left, [kind]: left[kind] - 1 });

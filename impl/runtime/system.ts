@@ -1,7 +1,7 @@
 // A protocol's cores with their clients, their network and their disks as a transition system: everything that can happen to
 // them, at any time and in any order, within bounds.
 import type { Protocol } from "./core.ts";
-import { checkedDriver, plainDriver } from "./driver.ts";
+import { createCheckedDriver, createDirectDriver } from "./driver.ts";
 import type { SystemOptions, SystemTransition } from "./system-options.ts";
 import type { SystemState } from "./system-state.ts";
 import { Successors } from "./system-steps.ts";
@@ -27,9 +27,12 @@ export interface System<P extends Protocol> {
  * step to the others.
  * @throws RangeError for bounds that make no sense. While it is explored: ContractError when the core breaks its contract.
  */
-export const system = <P extends Protocol>(options: SystemOptions<P>): System<P> => {
-  validate(options);
-  const driver = (options.unchecked ? plainDriver : checkedDriver)(options.core, options.nodes);
+export const createSystem = <P extends Protocol>(options: SystemOptions<P>): System<P> => {
+  validateOptions(options);
+  const driver = (options.unchecked ? createDirectDriver : createCheckedDriver)(
+    options.core,
+    options.nodes,
+  );
   const steps = new Successors(options, driver);
   const bounds = Object.entries(options.within ?? {});
   const { inFlight = Number.POSITIVE_INFINITY } = options;
@@ -43,7 +46,7 @@ export const system = <P extends Protocol>(options: SystemOptions<P>): System<P>
   };
 };
 
-const validate = <P extends Protocol>(options: SystemOptions<P>): void => {
+const validateOptions = <P extends Protocol>(options: SystemOptions<P>): void => {
   const nodes = Object.keys(options.nodes);
   if (nodes.length === 0)
     throw new RangeError("A system needs at least one node: `nodes` is empty.");

@@ -1,7 +1,7 @@
-import { textOf } from "./plain-data.ts";
+import { canonicalText } from "./plain-data.ts";
 
 /** The texts of frozen values, each written once, and short names for them. */
-export class Texts {
+export class Interner {
   private readonly texts = new WeakMap<object, string>();
   private readonly names = new Map<string, string>();
   private readonly named = new WeakMap<object, string>();
@@ -9,7 +9,7 @@ export class Texts {
   /** `textOf`, remembered; the value must never change. */
   of(value: object): string {
     let text = this.texts.get(value);
-    if (text === undefined) this.texts.set(value, (text = textOf(value)));
+    if (text === undefined) this.texts.set(value, (text = canonicalText(value)));
     return text;
   }
 
@@ -25,7 +25,7 @@ export class Texts {
     let name = this.named.get(value);
     if (name !== undefined) return name;
     const parts = Object.values(value).map((part) =>
-      typeof part === "object" && part !== null ? this.nameOf(part) : `=${textOf(part)}`,
+      typeof part === "object" && part !== null ? this.nameOf(part) : `=${canonicalText(part)}`,
     );
     this.named.set(value, (name = this.short(parts.join())));
     return name;

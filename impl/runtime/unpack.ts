@@ -3,13 +3,13 @@
 import { isUtf8 } from "node:buffer";
 
 /** Its message goes on from a subject, such as "a payload". */
-export class Unreadable extends Error {}
+export class DecodeError extends Error {}
 
 /** One whole value. @throws Unreadable */
 export const unpack = (bytes: Uint8Array, depth: number): unknown => {
   const reader = new Reader(bytes, depth);
   const value = reader.value(depth);
-  if (reader.left > 0) throw new Unreadable(`has ${reader.left} bytes after its value`);
+  if (reader.left > 0) throw new DecodeError(`has ${reader.left} bytes after its value`);
   return value;
 };
 
@@ -22,10 +22,10 @@ export const unpackAll = (bytes: Uint8Array, depth = 64): unknown[] => {
 };
 
 /** Names of fields, types and sessions come again and again: the last ASCII text of each hash is kept. */
-const SHORT = 40;
-const SLOTS = 4_096;
-const texts: string[] = Array.from({ length: SLOTS }, () => "");
-const spellings = new Uint8Array(SLOTS * SHORT);
+const MAX_CACHED_LENGTH = 40;
+const CACHE_SLOTS = 4_096;
+const cachedStrings: string[] = Array.from({ length: CACHE_SLOTS }, () => "");
+const cachedBytes = new Uint8Array(CACHE_SLOTS * MAX_CACHED_LENGTH);
 
 class Reader {
   private readonly bytes: Buffer;
@@ -57,13 +57,13 @@ class Reader {
     if (head >= 0xca && head <= 0xd3) return this.number(head);
     if (head === 0xc0) return null;
     if (head === 0xc2 || head === 0xc3) return head === 0xc3;
-    throw new Unreadable(`holds what JSON cannot say (0x${head.toString(16)})`);
+    throw new DecodeError(`holds what JSON cannot say (0x${head.toString(16)})`);
   }
 
   /** Gives where the next so many bytes start, and goes past them. */
   private skip(count: number): number {
     const { at } = this;
-    if (count > this.bytes.length - at) throw endsEarly();
+    if (count > this.bytes.length - at) throw truncatedError();
     this.at = at + count;
     return at;
   }
@@ -85,33 +85,33 @@ class Reader {
     if (head >= 0xcc) return this.natural(size);
     const value =
       head === 0xca ? bytes.readFloatBE(this.skip(4)) : bytes.readDoubleBE(this.skip(8));
-    if (!Number.isFinite(value)) throw new Unreadable("holds a number that is not finite");
+    if (!Number.isFinite(value)) throw new DecodeError("holds a number that is not finite");
     return value;
   }
 
   private text(length: number): string {
     const { bytes } = this;
     const start = this.skip(length);
-    if (length === 0 || length > SHORT) return textIn(bytes, start, length);
+    if (length === 0 || length > MAX_CACHED_LENGTH) return decodeString(bytes, start, length);
     const slot =
       (((length * 31 + bytes[start]) * 31 + bytes[start + (length >> 1)]) * 31 +
         bytes[start + length - 1]) %
-      SLOTS;
-    const place = slot * SHORT;
+      CACHE_SLOTS;
+    const place = slot * MAX_CACHED_LENGTH;
     let same = 0;
-    while (same < length && spellings[place + same] === bytes[start + same]) same++;
-    if (same === length && texts[slot].length === length) return texts[slot];
-    const text = textIn(bytes, start, length);
+    while (same < length && cachedBytes[place + same] === bytes[start + same]) same++;
+    if (same === length && cachedStrings[slot].length === length) return cachedStrings[slot];
+    const text = decodeString(bytes, start, length);
     if (text.length !== length) return text;
-    texts[slot] = text;
-    for (let i = 0; i < length; i++) spellings[place + i] = bytes[start + i];
+    cachedStrings[slot] = text;
+    for (let i = 0; i < length; i++) cachedBytes[place + i] = bytes[start + i];
     return text;
   }
 
   /** Each value has a byte at least. */
   private requireRoom(values: number, levels: number): void {
-    if (values > this.left) throw endsEarly();
-    if (values > 0 && levels === 0) throw new Unreadable(`nests deeper than ${this.depth}`);
+    if (values > this.left) throw truncatedError();
+    if (values > 0 && levels === 0) throw new DecodeError(`nests deeper than ${this.depth}`);
   }
 
   private list(length: number, levels: number): unknown[] {
@@ -126,20 +126,20 @@ class Reader {
     const map: Record<string, unknown> = {};
     for (let i = 0; i < length; i++) {
       const key = this.value(levels - 1);
-      if (typeof key !== "string") throw new Unreadable("has a key that is no text");
-      if (key === "__proto__") throw new Unreadable("has a key __proto__");
+      if (typeof key !== "string") throw new DecodeError("has a key that is no text");
+      if (key === "__proto__") throw new DecodeError("has a key __proto__");
       map[key] = this.value(levels - 1);
     }
     return map;
   }
 }
 
-const endsEarly = (): Unreadable => new Unreadable("ends before its value does");
+const truncatedError = (): DecodeError => new DecodeError("ends before its value does");
 
-const textIn = (bytes: Buffer, start: number, length: number): string => {
+const decodeString = (bytes: Buffer, start: number, length: number): string => {
   const text = bytes.toString(undefined, start, start + length);
   // Node puts this character for what is not UTF-8, but it may also stand there by right.
   if (text.includes("\ufffd") && !isUtf8(bytes.subarray(start, start + length)))
-    throw new Unreadable("holds a text that is not Unicode");
+    throw new DecodeError("holds a text that is not Unicode");
   return text;
 };

@@ -1,5 +1,5 @@
 // The first bytes of each disk: to which array it belongs, and which disk the array has lost.
-import { checksum, hexOf } from "../runtime/wal/checksum.ts";
+import { checksum, formatChecksum } from "../runtime/wal/checksum.ts";
 import type { Disk } from "./disks.ts";
 import type { RaidLevel } from "./raid-layout.ts";
 
@@ -24,7 +24,7 @@ export const HEADER_BYTES = 4096;
 export const writeHeader = async (disk: Disk, header: RaidHeader): Promise<void> => {
   const text = JSON.stringify(header);
   const slot = Buffer.alloc(HEADER_SLOT_BYTES);
-  slot.write(`${MAGIC} ${hexOf(checksum(Buffer.from(text)))} ${text}\n`);
+  slot.write(`${MAGIC} ${formatChecksum(checksum(Buffer.from(text)))} ${text}\n`);
   await disk.write(slot, (header.generation % 2) * HEADER_SLOT_BYTES);
   await disk.sync();
 };
@@ -35,7 +35,8 @@ export const readHeader = async (disk: Disk): Promise<RaidHeader | undefined> =>
     const bytes = Buffer.from(await disk.read(slot * HEADER_SLOT_BYTES, HEADER_SLOT_BYTES));
     const [magic, sum, ...rest] = bytes.toString("utf8").split("\n", 1)[0].split(" ");
     const text = rest.join(" ");
-    if (magic === MAGIC && sum === hexOf(checksum(Buffer.from(text)))) found.push(JSON.parse(text));
+    if (magic === MAGIC && sum === formatChecksum(checksum(Buffer.from(text))))
+      found.push(JSON.parse(text));
   }
   return found.sort((a, b) => b.generation - a.generation)[0];
 };

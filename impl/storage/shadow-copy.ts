@@ -5,7 +5,7 @@ import { basename, dirname, resolve } from "node:path";
 import { requireSupportedPlatform } from "../runtime/platform.ts";
 import type { Files } from "../runtime/wal/files.ts";
 import { realFiles } from "../runtime/wal/real-files.ts";
-import { replaceFile as replaceIn, UNFINISHED } from "../runtime/wal/replace-file.ts";
+import { replaceFile as replaceIn, UNFINISHED_SUFFIX } from "../runtime/wal/replace-file.ts";
 
 /** The latest save of each file that is being written. Two at once would write to the same second file. */
 const pendingSaves = new Map<string, Promise<void>>();
@@ -53,6 +53,6 @@ const copyPermissions = async (path: string): Promise<void> => {
   const old = await stat(path).catch(() => undefined);
   if (old === undefined) return;
   const mode = old.mode & 0o777;
-  await writeFile(path + UNFINISHED, "", { mode });
-  await chmod(path + UNFINISHED, mode);
+  await writeFile(path + UNFINISHED_SUFFIX, "", { mode });
+  await chmod(path + UNFINISHED_SUFFIX, mode);
 };

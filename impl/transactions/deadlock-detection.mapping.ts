@@ -3,22 +3,22 @@
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { deadlockDetection as specOf } from "../../specs/transactions/deadlock-detection.ts";
 import type { Txn } from "../../specs/transactions/programs.ts";
-import type { Words } from "../kit/core-of.ts";
-import { diskSteps, onDisks } from "../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../runtime/cluster.ts";
+import type { RuntimeTypes } from "../kit/core-of.ts";
+import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type DeadlockDetectionState, deadlockDetection } from "./deadlock-detection.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof deadlockDetection.schema, DeadlockDetectionState>;
+type Types = RuntimeTypes<typeof deadlockDetection.schema, DeadlockDetectionState>;
 
 export const deadlockDetectionMapping =
   (detection: "probes" | "central") =>
   (
     { spec }: Instance<Spec>,
     nodes: readonly string[],
-  ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  ): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
     const nameOf = (t: Txn) => `t${spec.state.txn.keys.values.indexOf(t) + 1}`;
-    const statesOf = onDisks(deadlockDetection, nodes);
+    const statesOf = durableStates(deadlockDetection, nodes);
     return {
       view: (cluster) => {
         const records = nodes.flatMap((node) => cluster.nodes[node].disk.records);

@@ -1,7 +1,7 @@
 // Compares our MessagePack and CRC-32C with the libraries that do the same jobs, on what a Raft node sends and stores.
 import { Decoder, Encoder } from "@msgpack/msgpack";
 import crcLibrary from "crc-32/crc32c.js";
-import { crc32c, viewOf } from "../../impl/runtime/crc32c.ts";
+import { crc32c, toDataView } from "../../impl/runtime/crc32c.ts";
 import { pack } from "../../impl/runtime/pack.ts";
 import { unpack } from "../../impl/runtime/unpack.ts";
 import { table } from "./table.ts";
@@ -61,7 +61,7 @@ export const benchCodecs = (): string => {
     // A frame is a range of a larger buffer, and the library needs a view of that range.
     const chunk = new Uint8Array(length + 8);
     chunk.set(bytes, 8);
-    const view = viewOf(chunk);
+    const view = toDataView(chunk);
     return [
       name,
       String(length),

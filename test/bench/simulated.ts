@@ -3,7 +3,7 @@ import type { TwoPhaseCommit } from "../../impl/commit/two-phase-commit/protocol
 import type { QuorumStore } from "../../impl/replication/quorum-store/protocol.ts";
 import type { Protocol } from "../../impl/runtime/core.ts";
 import type { Simulation } from "../../impl/runtime/simulator/simulation.ts";
-import type { Draw } from "../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../impl/runtime/simulator/tape.ts";
 import { followed } from "../impl/replication/quorum-store/followed.ts";
 import { runOf, shapeOf } from "../impl/replication/quorum-store/simulated.ts";
 import { built } from "./built.ts";
@@ -34,7 +34,7 @@ const store = (): Simulation<QuorumStore> => {
   const nodes = ["a", "b", "c"];
   const config = quorumStoreConfig({ nodes, write: 2, read: 2 });
   let writes = 0;
-  const command = (draw: Draw): QuorumStore["command"] => {
+  const command = (draw: Chooser): QuorumStore["command"] => {
     const key = `k${draw.choose(20)}`;
     return draw.choose(2) === 1
       ? { type: "get", key }

@@ -1,12 +1,12 @@
 // Every interleaving of a protocol of the kit, or random ones, followed step by step in its spec.
 
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf, type Words } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
-import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
-import { system } from "../../../impl/runtime/system.ts";
+import { createSystem } from "../../../impl/runtime/system.ts";
 import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../../impl/runtime/system-state.ts";
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
@@ -20,7 +20,7 @@ import { nodesOf, type Sized } from "./trials.ts";
 
 export interface Followed<W extends Schema, S, C>
   extends Pick<Sized, "nodes" | "config">,
-    Pick<SystemOptions<Words<W, S>>, "crashes" | "losses" | "duplicates" | "timers"> {
+    Pick<SystemOptions<RuntimeTypes<W, S>>, "crashes" | "losses" | "duplicates" | "timers"> {
   /** Of the spec. */
   readonly constants: C;
   /** What each client asks of the node of that name, one request after the other. */
@@ -28,19 +28,22 @@ export interface Followed<W extends Schema, S, C>
   /** So many random runs, where there are too many interleavings. */
   readonly walks?: number;
   /** Leaves out steps that the protocol assumes not to happen. */
-  readonly allows?: (step: Event<Words<W, S>>, before: Cluster<Words<W, S>>) => boolean;
+  readonly allows?: (
+    step: ClusterEvent<RuntimeTypes<W, S>>,
+    before: Cluster<RuntimeTypes<W, S>>,
+  ) => boolean;
   /** Actions of the spec that some run must take. */
   readonly takes: readonly string[];
   /** Takes more than seconds. */
   readonly large?: true;
 }
 
-type Types = Words<Schema, unknown>;
+type Types = RuntimeTypes<Schema, unknown>;
 type Row = Followed<Schema, unknown, object>;
 type Runs = ReturnType<typeof runsOf>;
 interface Specified {
   readonly target: Instance<AnySpec>;
-  readonly mapped: Mapping<AnySpec, Cluster<Types>, Event<Types>>;
+  readonly mapped: Mapping<AnySpec, Cluster<Types>, ClusterEvent<Types>>;
 }
 /** How a run left the spec, or else the actions that none took. */
 type Outcome = string | readonly string[];
@@ -86,10 +89,10 @@ export const follow = async (
 const runsOf = (protocol: Protocol<Schema, unknown>, row: Row) => {
   const { config, crashes = 0, losses = 0, duplicates = 0, timers = 0, allows = () => true } = row;
   const { nodes, requests } = clientScene(row);
-  const whole = system({
-    core: coreOf(protocol),
+  const whole = createSystem({
+    core: createPureCore(protocol),
     nodes: Object.fromEntries(
-      nodes.map((node) => [node, configOf(protocol, { nodes, ...config })]),
+      nodes.map((node) => [node, resolveConfig(protocol, { nodes, ...config })]),
     ),
     ...{ requests, crashes, losses, duplicates, timers },
   });

@@ -2,7 +2,7 @@
 
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
-import { textOf } from "../../../impl/runtime/plain-data.ts";
+import { canonicalText } from "../../../impl/runtime/plain-data.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { Budget } from "../../history/budget.ts";
 import { createMachine } from "../../history/machines.ts";
@@ -95,7 +95,7 @@ export const wrongHistory = <State>(
 /** Whether the operations can be put in an order that time allows, and in which the object gives these answers. */
 const isExplained = <State>(operations: readonly Seen[], model: Model<State>): boolean => {
   const results = operations.map(({ result }) =>
-    result === undefined ? undefined : textOf(result),
+    result === undefined ? undefined : canonicalText(result),
   );
   // An operation without an answer may take effect at any later time, so nothing has to wait for it.
   const answered = new Map(
@@ -109,16 +109,18 @@ const isExplained = <State>(operations: readonly Seen[], model: Model<State>): b
     initial: model.initial,
     step: (state, i) => {
       const next = requireSync(model.apply(state, operations[i].call), "the model's apply");
-      return results[i] === undefined || results[i] === textOf(next.result) ? next : undefined;
+      return results[i] === undefined || results[i] === canonicalText(next.result)
+        ? next
+        : undefined;
     },
     isReadOnly: () => false,
-    stateKey: textOf,
+    stateKey: canonicalText,
   });
   const problem = {
     size: operations.length,
     order: buildOrder(operations.length, edges),
     optionalKind: (i: number) =>
-      results[i] === undefined ? textOf(operations[i].call) : undefined,
+      results[i] === undefined ? canonicalText(operations[i].call) : undefined,
     rank: (i: number) => i,
   };
   return findOrder(problem, machine, Budget.unlimited()).kind === "order";
@@ -170,5 +172,5 @@ export const withHistory = <State extends Cluster<Protocol>>(
       };
   },
   key: ({ state, history }) =>
-    `${system.key(state)} ${history.map(({ id, result, after }) => `${id}:${result === undefined ? "" : textOf(result)}:${[...after].sort()}`).sort()}`,
+    `${system.key(state)} ${history.map(({ id, result, after }) => `${id}:${result === undefined ? "" : canonicalText(result)}:${[...after].sort()}`).sort()}`,
 });

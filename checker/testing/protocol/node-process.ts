@@ -1,6 +1,6 @@
 // The program of a node that `process-cluster.ts` starts. Its argument says what to run; it sends a message when it listens.
 import { type Mistake, mutate } from "../../../impl/kit/protocol.ts";
-import { protocolsIn } from "../../../impl/kit/protocols-in.ts";
+import { findProtocols } from "../../../impl/kit/protocols-in.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { type StartOptions, start } from "../../../impl/kit/start.ts";
 import { importModule } from "../../loader/import-module.ts";
@@ -18,7 +18,7 @@ if (!process.connected) process.exit();
 const { module, name, mutant, ...options } = JSON.parse(process.argv[2]) as Program &
   StartOptions<Schema>;
 const loaded = await importModule(module);
-const [right, ...others] = protocolsIn(loaded).filter((one) => one.name === name);
+const [right, ...others] = findProtocols(loaded).filter((one) => one.name === name);
 if (right === undefined || others.length > 0)
   throw new Error(`${module} must export exactly one protocol "${name}"`);
 const mutants = loaded.mutants as

@@ -1,11 +1,11 @@
 // Runs in which a test says what happens next: for faults that random runs seldom find.
 
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf, type Words } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Tagged, Union } from "../../../impl/kit/schema.ts";
 import type { Envelope } from "../../../impl/runtime/cluster.ts";
-import { type System, system } from "../../../impl/runtime/system.ts";
+import { createSystem, type System } from "../../../impl/runtime/system.ts";
 import type { SystemTransition } from "../../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../../impl/runtime/system-state.ts";
 import { requireSync, synchronous } from "../../../specs/language/synchronous.ts";
@@ -18,7 +18,7 @@ export interface Scripted<W extends Schema, S> extends Sized {
   readonly script: (run: Script<W, S>) => void;
 }
 
-type Types<W extends Schema, S> = Words<W, S>;
+type Types<W extends Schema, S> = RuntimeTypes<W, S>;
 export type Said = Tagged & { readonly [field: string]: unknown };
 type Wanted = (envelope: {
   readonly from: string;
@@ -151,9 +151,13 @@ export const played = <W extends Schema, S, State>(
   { config, model, wrong = () => undefined }: Tried<S, State>,
   { nodes, joining = 0, config: own, requests, script, gathers }: Scripted<W, S>,
 ): string | undefined => {
-  const all = configOf(protocol, { nodes: names.slice(0, nodes - joining), ...config, ...own });
-  const whole = system<Types<W, S>>({
-    core: coreOf(protocol, { gathers: gathers ?? false }),
+  const all = resolveConfig(protocol, {
+    nodes: names.slice(0, nodes - joining),
+    ...config,
+    ...own,
+  });
+  const whole = createSystem<Types<W, S>>({
+    core: createPureCore(protocol, { gathers: gathers ?? false }),
     nodes: Object.fromEntries(names.slice(0, nodes).map((node) => [node, all])),
     ...{ crashes: 100, losses: 10_000, unchecked: true },
     requests: requests.map(([to, command], i) => ({ session: `client${i}`, seq: 1, command, to })),

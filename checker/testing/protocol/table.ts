@@ -1,8 +1,8 @@
 // All tests of a protocol that is declared with the kit, as one table.
-import type { Words } from "../../../impl/kit/core-of.ts";
+import type { RuntimeTypes } from "../../../impl/kit/core-of.ts";
 import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
-import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
 import type { Followed } from "./followed.ts";
@@ -53,7 +53,10 @@ export interface Table<W extends Schema, S, State, C = never, D extends AnySpec 
   readonly model?: Model<State, NoInfer<Union<W["commands"]>>>;
   readonly spec?: (constants: C) => D;
   readonly mapping?: NoInfer<
-    (target: Instance<D>, scene: Scene<W>) => Mapping<D, Cluster<Words<W, S>>, Event<Words<W, S>>>
+    (
+      target: Instance<D>,
+      scene: Scene<W>,
+    ) => Mapping<D, Cluster<RuntimeTypes<W, S>>, ClusterEvent<RuntimeTypes<W, S>>>
   >;
   /** Every interleaving. A row with `constants` is held against the spec, too. */
   readonly explored?: NoInfer<Rows<Explored<W> & { readonly constants?: C }>>;

@@ -1,13 +1,13 @@
 // The ways in which a protocol of the kit is tried: every interleaving at a small size, and random runs with faults.
 
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf, type Words } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Faults } from "../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
-import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
-import { system } from "../../../impl/runtime/system.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
+import { createSystem } from "../../../impl/runtime/system.ts";
 import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../../impl/runtime/system-state.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
@@ -27,7 +27,7 @@ export interface Sized {
 
 export interface Bounded<W extends Schema>
   extends Sized,
-    Pick<SystemOptions<Words<W, unknown>>, "crashes" | "losses" | "timers" | "inFlight"> {
+    Pick<SystemOptions<RuntimeTypes<W, unknown>>, "crashes" | "losses" | "timers" | "inFlight"> {
   /** Each is a client's only request, and goes to the node of that number, from 0. */
   readonly requests: readonly (readonly [to: number, command: Union<W["commands"]>])[];
   /** Takes more than seconds. */
@@ -41,7 +41,7 @@ export interface Explored<W extends Schema> extends Bounded<W> {
 
 export interface Simulated<W extends Schema> extends Sized {
   /** The next command, of a client that has asked so many before. */
-  readonly next: (draw: Draw, count: number, history: readonly Seen[]) => Union<W["commands"]>;
+  readonly next: (draw: Chooser, count: number, history: readonly Seen[]) => Union<W["commands"]>;
   /** The node that a command is for, where not every node serves it. */
   readonly to?: (command: Union<W["commands"]>) => string;
   readonly seeds: number;
@@ -96,12 +96,16 @@ const harsh: Partial<Faults> = {
 export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
   const { config, model, wrong = () => undefined, unsettled = () => undefined } = tried;
   const configsOf = (protocol: Protocol<W, S>, { nodes, joining = 0, config: own }: Sized) => {
-    const all = configOf(protocol, { nodes: names.slice(0, nodes - joining), ...config, ...own });
+    const all = resolveConfig(protocol, {
+      nodes: names.slice(0, nodes - joining),
+      ...config,
+      ...own,
+    });
     return Object.fromEntries(nodesOf({ nodes }).map((node) => [node, all]));
   };
-  const statesOf = (hosts: SystemState<Words<W, S>>["nodes"]) =>
+  const statesOf = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
     Object.values(hosts).flatMap(({ core }) => (core === undefined ? [] : [core.state]));
-  const wrongStates = (hosts: SystemState<Words<W, S>>["nodes"]) =>
+  const wrongStates = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
     requireSync(wrong(statesOf(hosts)), "wrong");
 
   const systemOf = (protocol: Protocol<W, S>, size: Bounded<W>) => {
@@ -111,8 +115,8 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
       ...(losses && { losses }),
       ...(inFlight && { inFlight }),
     };
-    return system({
-      core: coreOf(protocol, { gathers: size.gathers ?? false }),
+    return createSystem({
+      core: createPureCore(protocol, { gathers: size.gathers ?? false }),
       nodes: configsOf(protocol, size),
       timers,
       ...bounds,
@@ -123,7 +127,7 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
   const searched = (protocol: Protocol<W, S>, size: Bounded<W>) => {
     const whole = systemOf(protocol, size);
     return explore(
-      withHistory(whole as unknown as TransitionSystem<SystemState<Words<W, S>>, unknown>),
+      withHistory(whole as unknown as TransitionSystem<SystemState<RuntimeTypes<W, S>>, unknown>),
       {
         states: MOST_STATES,
         wrongState: ({ state, history }) =>
@@ -141,9 +145,9 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
     const { nodes, next, faults, requests = 6 } = kind;
     let history: readonly Seen[] = [];
     let count = 0;
-    const { failure } = simulate<Words<W, S>>(
+    const { failure } = simulate<RuntimeTypes<W, S>>(
       {
-        core: coreOf(protocol, { slack: 6, gathers: kind.gathers ?? false }),
+        core: createPureCore(protocol, { slack: 6, gathers: kind.gathers ?? false }),
         nodes: configsOf(protocol, kind),
         workload: {
           clients: 3,

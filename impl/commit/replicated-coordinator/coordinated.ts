@@ -1,11 +1,13 @@
 // Runs two-phase commit over resource managers. It keeps nothing itself: if its process dies, any other finishes its transactions.
 import type { Calls } from "../../kit/calls.ts";
-import type { Carrying } from "../../kit/replicated.ts";
+import type { MachineSchema } from "../../kit/replicated.ts";
 import type { ResourceManager } from "../two-phase-commit/resource.ts";
 import type { coordinator } from "./coordinator.ts";
 
 /** A client of `raft(coordinator)`, or one of its nodes. */
-export type Coordinator = Calls<Carrying<typeof coordinator.commands, typeof coordinator.results>>;
+export type Coordinator = Calls<
+  MachineSchema<typeof coordinator.commands, typeof coordinator.results>
+>;
 
 export interface Outcome {
   readonly type: "committed" | "aborted";

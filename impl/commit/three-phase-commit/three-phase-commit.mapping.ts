@@ -1,21 +1,21 @@
 // The disks of the sites, for one transaction, seen as specs/commit/three-phase-commit/. There the first site has no vote of its own.
 import type { threePhaseCommit as specOf } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { threePhaseCommit } from "./three-phase-commit.ts";
 import type { ThreePhaseCommitState, threePhaseCommitSchema } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof threePhaseCommitSchema, ThreePhaseCommitState>;
+type Types = RuntimeTypes<typeof threePhaseCommitSchema, ThreePhaseCommitState>;
 
 export const threePhaseCommitMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.site.keys.values;
-  const statesOf = onDisks(threePhaseCommit, nodes);
+  const statesOf = durableStates(threePhaseCommit, nodes);
   return {
     view: (cluster) => {
       const states = statesOf(cluster).map(

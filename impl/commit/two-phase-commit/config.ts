@@ -1,6 +1,6 @@
 // How coordinator and stores are set up, and what is wrong with a set-up. All of them are given the same.
 import type { Frozen, Shape } from "../../kit/schema.ts";
-import { settingsOf } from "../../kit/settings.ts";
+import { parseSettings } from "../../kit/settings.ts";
 import { commitSchema } from "./words.ts";
 
 export type CommitConfig = Frozen<Shape<typeof commitSchema.config>>;
@@ -14,7 +14,7 @@ export type CommitOptions = Pick<CommitConfig, "coordinator" | "participants"> &
 
 /** @throws RangeError that says what is wrong, and what was allowed. */
 export const commitConfig = (options: CommitOptions): CommitConfig => {
-  const config = settingsOf(commitSchema.config, options);
+  const config = parseSettings(commitSchema.config, options);
   const { coordinator, participants } = config;
   if (!participants.includes(coordinator)) return config;
   throw new RangeError(

@@ -1,4 +1,4 @@
-import { hashed } from "../../runtime/hashed.ts";
+import { fingerprintText } from "../../runtime/hashed.ts";
 import type { AccountRef, Transfer } from "./messages.ts";
 
 /** What tells transfers apart, in whatever order their fields stand: a client that has given two the same id by mistake finds out. */
@@ -10,7 +10,7 @@ export const digestTransfer = ({
   provided = [],
   work,
 }: Transfer): string =>
-  hashed(
+  fingerprintText(
     JSON.stringify([
       ...[toPair(from), toPair(to), amount],
       also.map((paid) => [...toPair(paid), paid.amount]),

@@ -1,11 +1,11 @@
 // Coordinator and stores inside a program, and clients of those elsewhere. All are asked alike; which node can answer its role decides.
 
 import { type ClientOptions, connect } from "../../kit/client.ts";
-import { nodeOptions } from "../../kit/node-options.ts";
-import { shown } from "../../kit/shown.ts";
-import { placed, type Standing } from "../../kit/start.ts";
+import { buildNodeOptions } from "../../kit/node-options.ts";
+import { withStateView } from "../../kit/shown.ts";
+import { type CommonStartOptions, resolveStartOptions } from "../../kit/start.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { type Settings, withSettings } from "../../runtime/server/settings.ts";
+import { type FixedSettings, withSettings } from "../../runtime/server/settings.ts";
 import { type NodeOptions, type RunningNode, startNode } from "../../runtime/server/start-node.ts";
 import { commit, replaceableCoordinator, replaceableStore } from "./commit.ts";
 import { type CommitConfig, type CommitOptions, commitConfig } from "./config.ts";
@@ -42,8 +42,8 @@ export interface Transactions {
   readonly close: () => Promise<void>;
 }
 
-export interface CommitNodeOptions extends Omit<Standing, "replace"> {
-  readonly peers: NonNullable<Standing["peers"]>;
+export interface CommitNodeOptions extends Omit<CommonStartOptions, "replace"> {
+  readonly peers: NonNullable<CommonStartOptions["peers"]>;
   /** For a node whose disk was lost, on a folder without a log. A store starts without accounts, a coordinator without ids. */
   readonly replace?: boolean;
   /** Which of `peers` coordinates. All others are stores. */
@@ -60,7 +60,7 @@ export interface StartedCommitNode extends Transactions {
 }
 
 /** What all starts of a node have in common. */
-export const commitSettings = ({ coordinator, presumed }: CommitConfig): Settings => ({
+export const commitSettings = ({ coordinator, presumed }: CommitConfig): FixedSettings => ({
   "--coordinator": {
     value: coordinator,
     why: "Transactions that are not decided would be asked for elsewhere.",
@@ -74,10 +74,10 @@ export const commitSettings = ({ coordinator, presumed }: CommitConfig): Setting
 /** Rejects with a `LogError`, or the system's error, when the node cannot start, or with what `resource.recover` threw. */
 export const startCommitNode = async (options: CommitNodeOptions): Promise<StartedCommitNode> => {
   const { coordinator, resource: manager, log = () => undefined, timeoutMs } = options;
-  const place = placed(options);
+  const place = resolveStartOptions(options);
   const participants = Object.keys(place.peers).filter((node) => node !== coordinator);
   const config = commitConfig({ ...options.config, coordinator, participants });
-  const usual = nodeOptions(
+  const usual = buildNodeOptions(
     place.self === coordinator ? replaceableCoordinator : replaceableStore,
     {
       ...place,
@@ -95,7 +95,7 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
     const node = await started(usual);
     return {
       ...createCalls((command) => node.request(command, timeoutMs), node.stop),
-      node: shown(node, flattenState),
+      node: withStateView(node, flattenState),
     };
   }
   if (place.self === coordinator)
@@ -133,7 +133,7 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
   }
   return {
     ...createCalls((command) => node.request(command, timeoutMs), close),
-    node: shown(node, flattenState),
+    node: withStateView(node, flattenState),
   };
 };
 

@@ -1,5 +1,5 @@
 // What a store does for a coordinator that replaces a lost one: it stops obeying the lost one, and reports all that it knows.
-import { find } from "../../runtime/buckets.ts";
+import { getValue } from "../../runtime/buckets.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Message } from "./messages.ts";
 import type { ParticipantNode } from "./node.ts";
@@ -27,7 +27,7 @@ export const onFence = (node: ParticipantNode, from: NodeId, question: Transacti
     changes: (state === "prepared" ? redo : []).map(({ account, balance }) => ({
       store: node.self,
       account,
-      add: balance - (find(accounts, account)?.balance ?? 0),
+      add: balance - (getValue(accounts, account)?.balance ?? 0),
     })),
   }));
   node.send(from, {

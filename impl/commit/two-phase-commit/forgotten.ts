@@ -1,6 +1,6 @@
 // Transfers that are too old for the coordinator to know what they came to. It still knows that there were such, so that none is done
 // twice: of each id a hash is kept, in 16 bytes, for ever. Should a new id have the hash of an old one, it is refused, which is safe.
-import { hashed } from "../../runtime/hashed.ts";
+import { fingerprintText } from "../../runtime/hashed.ts";
 import type { ForgottenIds } from "./state.ts";
 
 const HASH_DIGITS = 16;
@@ -21,14 +21,14 @@ const bucketContains = (text: string, rest: string): boolean => {
 
 export const isForgotten = ({ size, hashes }: ForgottenIds, id: string): boolean => {
   if (size === 0) return false;
-  const hash = hashed(id);
+  const hash = fingerprintText(id);
   return bucketContains(hashes[bucketKey(hash)] ?? "", hash.slice(BUCKET_DIGITS));
 };
 
 export const addForgottenIds = (known: ForgottenIds, ids: Iterable<string>): ForgottenIds =>
   addHashes(
     known,
-    Array.from(ids, (id) => hashed(id)),
+    Array.from(ids, (id) => fingerprintText(id)),
   );
 
 const addHashes = (known: ForgottenIds, more: readonly string[]): ForgottenIds => {

@@ -11,8 +11,8 @@ import {
   unobserved,
   type View,
 } from "../../../specs/language/index.ts";
-import { byNode } from "../../runtime/by-node.ts";
-import type { Event } from "../../runtime/cluster.ts";
+import { actionsByNode } from "../../runtime/by-node.ts";
+import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { coordinatorChoices } from "./coordinator.mapping.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
@@ -36,13 +36,15 @@ export { commitConstants, type TrackedTransfer as Looked } from "./sight.mapping
 
 export const twoPhaseCommitMapping =
   (looked: TrackedTransfer) =>
-  (instance: Instance<CommitSpec>): Mapping<CommitSpec, CommitCluster, Event<TwoPhaseCommit>> => {
+  (
+    instance: Instance<CommitSpec>,
+  ): Mapping<CommitSpec, CommitCluster, ClusterEvent<TwoPhaseCommit>> => {
     const names = createSpecNames(instance, looked);
     const at = (
       node: NodeId,
       before: CommitCluster,
       after: CommitCluster,
-      step: Event<TwoPhaseCommit>,
+      step: ClusterEvent<TwoPhaseCommit>,
     ) => {
       const sight = { names, node, before, after, step };
       if (node === names.coordinator) return toHints(coordinatorChoices(sight));
@@ -50,7 +52,7 @@ export const twoPhaseCommitMapping =
     };
     return {
       view: (sites) => viewCluster(names, sites),
-      actions: byNode(at),
+      actions: actionsByNode(at),
     };
   };
 

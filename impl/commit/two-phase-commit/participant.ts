@@ -1,6 +1,6 @@
 // A store in a transaction: it prepares or refuses, and carries out what is decided.
-import { withValue } from "../../kit/keyed.ts";
-import { find } from "../../runtime/buckets.ts";
+import { setValueCopyOnWrite } from "../../kit/keyed.ts";
+import { getValue } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { AbortReason, Message, Operation, Redo } from "./messages.ts";
 import { cancelTimer, getRules, getVariant, type ParticipantNode, setTimer } from "./node.ts";
@@ -94,7 +94,7 @@ const evaluateOperations = (
       if (rules.takesWork(operation.work)) continue;
       return "refused";
     }
-    const account = find(accounts, operation.account);
+    const account = getValue(accounts, operation.account);
     if (account === undefined) return "unknown account";
     if (!rules.isFree(account.lock, toKey(tx))) return "locked";
     const before = balances.get(operation.account) ?? account.balance;
@@ -165,7 +165,7 @@ export const applyDecision = (
 ): void => {
   putEntry(node, { ...entry, state: decision === "commit" ? "committed" : "aborted" });
   for (const { account, balance } of entry.redo) {
-    const before = find(node.state.accounts, account);
+    const before = getValue(node.state.accounts, account);
     if (before === undefined) continue;
     const isHeld = before.lock === toKey(entry.tx);
     const after = decision === "commit" ? { ...before, balance, at: entry.at } : before;
@@ -179,7 +179,7 @@ export const lockAccounts = (
   key: TransactionKey,
 ): void => {
   for (const { account } of redo) {
-    const before = find(node.state.accounts, account);
+    const before = getValue(node.state.accounts, account);
     if (before !== undefined) putAccount(node, account, { ...before, lock: key });
   }
 };
@@ -189,7 +189,7 @@ export const putAccount = (
   name: string,
   account: Account,
 ): void => {
-  state.accounts = withValue(state.accounts, name, account);
+  state.accounts = setValueCopyOnWrite(state.accounts, name, account);
 };
 
 export const getEntry = (

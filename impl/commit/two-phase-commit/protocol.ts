@@ -1,5 +1,5 @@
 // Two-phase commit's types by role, as every protocol's core has them.
-import type { Memory } from "../../kit/memory.ts";
+import type { NodeMemory } from "../../kit/memory.ts";
 import type { Protocol } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
 import type { Command, CommitRecord, Message, Result, Timer } from "./messages.ts";
@@ -17,6 +17,6 @@ export interface TwoPhaseCommit extends Protocol {
 
 /** The same, as the kit runs it. */
 export interface KitTwoPhaseCommit extends Omit<TwoPhaseCommit, "state" | "timer"> {
-  readonly state: Memory<Site>;
+  readonly state: NodeMemory<Site>;
   readonly timer: string;
 }

@@ -1,5 +1,5 @@
 // What each record of the log means, and which records say the same as a whole log.
-import { entries } from "../../runtime/buckets.ts";
+import { bucketEntries } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { dropTransaction, putTransaction } from "./coordinator.ts";
 import { addEncodedIds, encodeForgottenIds } from "./forgotten.ts";
@@ -183,7 +183,7 @@ export const storeCheckpoint = (
   ...(state.joining !== undefined && { joining: state.joining }),
   ...(state.since !== undefined && { since: state.since }),
   ...(state.term !== undefined && { term: state.term }),
-  accounts: entries(state.accounts).map(([account, { opened, balance }]) => ({
+  accounts: bucketEntries(state.accounts).map(([account, { opened, balance }]) => ({
     account,
     opened,
     balance,

@@ -1,7 +1,7 @@
 // What transfers came to, for clients that ask again. The latest alone: they are kept in two generations. Of the others the
 // coordinator knows that there were such.
-import { withValue } from "../../kit/keyed.ts";
-import { entries, find } from "../../runtime/buckets.ts";
+import { setValueCopyOnWrite } from "../../kit/keyed.ts";
+import { bucketEntries, getValue } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { digestTransfer } from "./digest.ts";
 import { addForgottenIds } from "./forgotten.ts";
@@ -14,7 +14,7 @@ type Generations = CoordinatorState["remembered"];
 export const findOutcome = (
   { young, old }: Generations,
   id: string,
-): RememberedOutcome | undefined => find(young, id) ?? find(old, id);
+): RememberedOutcome | undefined => getValue(young, id) ?? getValue(old, id);
 
 export const rememberOutcome = (
   { state }: Pick<CoordinatorNode, "state">,
@@ -22,10 +22,10 @@ export const rememberOutcome = (
 ): void => {
   const { id } = one;
   const { young, size, old, gone } = state.remembered;
-  const isKnown = find(young, id) !== undefined;
+  const isKnown = getValue(young, id) !== undefined;
   const isFull = !isKnown && size >= state.config.limits.results;
   state.remembered = {
-    young: withValue(isFull ? {} : young, id, one),
+    young: setValueCopyOnWrite(isFull ? {} : young, id, one),
     size: isFull ? 1 : isKnown ? size : size + 1,
     old: isFull ? young : old,
     gone: isFull ? addForgottenIds(gone, listIds(old)) : gone,
@@ -48,8 +48,8 @@ interface DecidedTransfer {
 }
 
 const listIds = (generation: Generations["old"]): readonly string[] =>
-  entries(generation).map(([id]) => id);
+  bucketEntries(generation).map(([id]) => id);
 
 /** The older generation first. */
 export const listRemembered = ({ young, old }: Generations): readonly RememberedOutcome[] =>
-  [old, young].flatMap((generation) => entries(generation)).map(([, one]) => one);
+  [old, young].flatMap((generation) => bucketEntries(generation)).map(([, one]) => one);

@@ -4,8 +4,8 @@ import type { twoPhaseCommitReplacement } from "../../../specs/commit/two-phase-
 import { type Id, type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../specs/language/mapping.ts";
-import { byNode } from "../../runtime/by-node.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import { actionsByNode } from "../../runtime/by-node.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
 import type { CommitRecord } from "./messages.ts";
@@ -69,7 +69,7 @@ export const replacementMapping = (
   { spec }: Instance<Spec>,
   { coordinator, participants }: CommitConfig,
   id: string,
-): Mapping<Spec, Sites, Event<TwoPhaseCommit>> => {
+): Mapping<Spec, Sites, ClusterEvent<TwoPhaseCommit>> => {
   const stores = spec.state.log.keys.values;
   return {
     view: (sites) => ({
@@ -84,8 +84,8 @@ export const replacementMapping = (
       report: unobserved,
       done: unobserved,
     }),
-    actions: byNode(
-      (node: NodeId, before: Sites, after: Sites, { effects }: Event<TwoPhaseCommit>) => {
+    actions: actionsByNode(
+      (node: NodeId, before: Sites, after: Sites, { effects }: ClusterEvent<TwoPhaseCommit>) => {
         const [was, is] = [before, after].map(({ nodes }) => nodes[node].disk.records);
         const kept = isReplaced(was) === isReplaced(is) ? was.length : 0;
         const inOrder = is

@@ -1,7 +1,7 @@
 // What clients ask: whether it makes sense here, and whether it was asked before.
 
 import { EARLY } from "../../kit/protocol.ts";
-import { find } from "../../runtime/buckets.ts";
+import { getValue } from "../../runtime/buckets.ts";
 import type { Request } from "../../runtime/core.ts";
 import { validateCommand } from "./complaint.ts";
 import { beginAttempt, beginTransfer, putTransaction } from "./coordinator.ts";
@@ -99,7 +99,7 @@ export const onStoreRequest = (node: ParticipantNode, request: Request<TwoPhaseC
   if (command.type === "inDoubt" || command.type === "resolve")
     return refuse(`a store does not know what the others know; ask ${config.coordinator}`);
 
-  const account = find(node.state.accounts, command.account);
+  const account = getValue(node.state.accounts, command.account);
   if (command.type === "open") return openAccount(node, request, command, account);
   if (account === undefined)
     return refuse(`${JSON.stringify(command.account)} is no account of this store`);

@@ -1,6 +1,6 @@
 // What the coordinator knows, and what a participant does.
 
-import type { Memory } from "../../kit/memory.ts";
+import type { NodeMemory } from "../../kit/memory.ts";
 import type { Buckets } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
@@ -161,7 +161,7 @@ export const flattenState = ({
   lsn,
   durable,
   discarded,
-}: Memory<Site>): CoordinatorState | ParticipantState => ({
+}: NodeMemory<Site>): CoordinatorState | ParticipantState => ({
   ...state,
   self,
   lsn,

@@ -1,6 +1,6 @@
 // What the spec may have done while something happened at a site: at a participant here, at the coordinator in its own file.
 import type { Mapping } from "../../../specs/language/index.ts";
-import type { Event } from "../../runtime/cluster.ts";
+import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Message } from "./messages.ts";
 import type { TwoPhaseCommit } from "./protocol.ts";
@@ -15,7 +15,7 @@ import {
 } from "./sight.mapping.ts";
 
 export type Hints = ReturnType<
-  Mapping<CommitSpec, CommitCluster, Event<TwoPhaseCommit>>["actions"]["sync"]
+  Mapping<CommitSpec, CommitCluster, ClusterEvent<TwoPhaseCommit>>["actions"]["sync"]
 >;
 type ActionSequence = Extract<Hints, { readonly inOrder: unknown }>["inOrder"];
 /** What happens next, in one of some ways. */
@@ -27,7 +27,7 @@ export interface NodeStep {
   readonly node: NodeId;
   readonly before: CommitCluster;
   readonly after: CommitCluster;
-  readonly step: Event<TwoPhaseCommit>;
+  readonly step: ClusterEvent<TwoPhaseCommit>;
 }
 
 export const toHints = (slots: readonly Choice[]): Hints => {

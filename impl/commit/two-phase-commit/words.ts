@@ -1,7 +1,7 @@
 // What the nodes of two-phase commit say, keep, are asked and answer, and how they are set up.
 import { natural, z } from "../../kit/fields.ts";
 import type { Schema } from "../../kit/schema.ts";
-import { between, distinct, whole } from "../../kit/settings.ts";
+import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/settings.ts";
 import { PRESUMED } from "./variants.ts";
 
 const text = z.string();
@@ -83,29 +83,29 @@ const presumed = z.enum(PRESUMED, {
 });
 const milliseconds = z.object({
   /** How long the coordinator waits for votes. */
-  votes: between(500, 1_000),
+  votes: intervalSetting(500, 1_000),
   /** After which it tells a decision again to those who have not acknowledged it. */
-  again: between(200, 400),
+  again: intervalSetting(200, 400),
   /** After which a transfer that met a lock is tried again; each time twice as long, up to sixteen times. */
-  locked: between(10, 20),
+  locked: intervalSetting(10, 20),
   /** After which a store that is in doubt asks, and asks again. */
-  inDoubt: between(300, 600),
+  inDoubt: intervalSetting(300, 600),
 });
 const limits = z.object({
   /** Of an account's name and of a transfer's id, in UTF-16 units. */
-  name: whole(1).default(256),
+  name: wholeNumber(1).default(256),
   /** How many transactions the coordinator has under way at a time. */
-  transactions: whole(1).default(1_000),
+  transactions: wholeNumber(1).default(1_000),
   /** What so many transfers came to is remembered at least: one that is asked for again after more is refused. */
-  results: whole(1).default(10_000),
+  results: wholeNumber(1).default(10_000),
   /** After so many records the log starts over with what is known. */
-  log: whole(1).default(10_000),
+  log: wholeNumber(1).default(10_000),
 });
 
 export const commitSchema = {
   config: {
     coordinator: text.describe("the node that coordinates; all others are stores"),
-    participants: distinct("there must be one store at least"),
+    participants: distinctNodes("there must be one store at least"),
     presumed: presumed
       .default("abort")
       .describe(
@@ -115,13 +115,13 @@ export const commitSchema = {
       .boolean()
       .default(true)
       .describe("whether a store in doubt also asks the other stores"),
-    takesOverAfter: whole(0)
+    takesOverAfter: wholeNumber(0)
       .nullable()
       .default(3)
       .describe(
         "number of unanswered questions after which a store in doubt takes over coordination; null for never",
       ),
-    lockedTries: whole(0)
+    lockedTries: wholeNumber(0)
       .default(20)
       .describe("how often a transfer that meets a lock is retried before its client is told"),
     milliseconds: milliseconds.prefault({}).describe("timeouts and retry intervals, as JSON"),

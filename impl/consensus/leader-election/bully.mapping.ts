@@ -2,21 +2,21 @@
 // specs/consensus/leader-election/asynchronous-bully.ts.
 import type { asynchronousBully } from "../../../specs/consensus/leader-election/asynchronous-bully.ts";
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, Envelope, Event } from "../../runtime/cluster.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent, Envelope } from "../../runtime/cluster.ts";
 import { type BullyState, bullyElection } from "./bully.ts";
 
 type Spec = ReturnType<typeof asynchronousBully>;
-type Types = Words<typeof bullyElection.schema, BullyState>;
+type Types = RuntimeTypes<typeof bullyElection.schema, BullyState>;
 
 export const bullyMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.node.keys.values;
   const idOf = (node: string) => ids[nodes.indexOf(node)];
-  const statesOf = onDisks(bullyElection, nodes);
+  const statesOf = durableStates(bullyElection, nodes);
   const sent = ({ from, to, message }: Envelope<Types>) => {
     if (message.type === "Follows") return { ...message, from: idOf(from), to: idOf(to) };
     return message.type === "Follow" || message.type === "Lead"

@@ -2,18 +2,18 @@
 // and nothing is sent again.
 import type { ringElection as specOf } from "../../../specs/consensus/leader-election/ring.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { Words } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
 import { diskSteps } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { RingState, ringElection } from "./ring.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof ringElection.schema, RingState>;
+type Types = RuntimeTypes<typeof ringElection.schema, RingState>;
 
 export const ringMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.node.keys.values;
   const idOf = (node: string) => ids[nodes.indexOf(node)];
   const stateOf = (cluster: Cluster<Types>, node: string) => cluster.nodes[node].core!.state;

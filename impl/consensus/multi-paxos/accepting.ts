@@ -1,7 +1,7 @@
 // Phase 2: acceptors vote, and the leader counts. Requests that arrive together share their messages, but each has its own slot.
-import { constant, thawed } from "../../kit/copied.ts";
-import { nameOf } from "../../kit/log/answers.ts";
-import { fitting } from "../../kit/log/batch.ts";
+import { deepCopy, freezeDeeply } from "../../kit/copied.ts";
+import { requestKey } from "../../kit/log/answers.ts";
+import { limitToMessageSize } from "../../kit/log/batch.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { SOON } from "../../kit/protocol.ts";
 import { type Ballot, isSame } from "../ballot.ts";
@@ -11,7 +11,7 @@ import { type Entry, isMajority, type MultiPaxosNode } from "./words.ts";
 /** The leader is asked. It proposes once it has read all that has arrived. */
 export const addToBatch = (node: MultiPaxosNode, { request, command }: PendingRequest): void => {
   const { state } = node;
-  const name = nameOf(request);
+  const name = requestKey(request);
   if (
     state.role !== "leader" ||
     state.answered[request.session]?.[request.seq] !== undefined ||
@@ -30,17 +30,17 @@ export const proposeBatch = (node: MultiPaxosNode): void => {
   // The next leader is asked again.
   if (state.role !== "leader") return;
   while (left.length > 0) {
-    const entries = fitting(left);
+    const entries = limitToMessageSize(left);
     left = left.slice(entries.length);
     if (entries.length === 1) {
       propose(node, entries[0]);
       continue;
     }
-    const message = constant({
+    const message = freezeDeeply({
       type: "AcceptAll",
-      ballot: thawed(state.promised),
+      ballot: deepCopy(state.promised),
       slot: state.next,
-      entries: thawed(entries),
+      entries: deepCopy(entries),
     } as const);
     for (const entry of entries) state.proposals[state.next++] = { entry, accepted: [] };
     for (const id of config.nodes) node.send(id, message, { early: true });
@@ -56,7 +56,7 @@ export const acceptEntry = (
   const { votes, base } = node.state;
   const before = votes[slot];
   if (slot > base && (before === undefined || !isSame(before.ballot, ballot)))
-    node.append(constant({ type: "Accepted", ballot, slot, entry }));
+    node.append(freezeDeeply({ type: "Accepted", ballot, slot, entry }));
 };
 
 /** A node has voted in `count` slots, from `first` on. */

@@ -1,9 +1,9 @@
 // Every node executes what is chosen, slot by slot, and answers its own clients.
 
 import { dictionary } from "../../kit/fields.ts";
-import { applied, nameOf } from "../../kit/log/answers.ts";
+import { applyOnce, requestKey } from "../../kit/log/answers.ts";
 import { answerIfKnown, type LogNode, logForwarder } from "../../kit/log/forwarding.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
+import { restorePrototypes } from "../../kit/log/prototypes.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { type Ballot, isSame } from "../ballot.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "./words.ts";
@@ -25,10 +25,10 @@ export const executeChosen = (
     state.executed++;
     const { request, command } = vote.entry;
     if (request === undefined || command === undefined) continue;
-    applied(state, machine, request, command);
+    applyOnce(state, machine, request, command);
     // Looking up a name costs as much as executing, and mostly only the leader knows any.
     if (state.role !== "leader" && !state.asksAgain) continue;
-    const name = nameOf(request);
+    const name = requestKey(request);
     delete state.proposed[name];
     answerIfKnown(node, name);
   }
@@ -50,7 +50,7 @@ export const applyLearned = (
   state.learned = upTo;
   while (state.executed < upTo && state.executed + 1 in state.votes) {
     const { request, command } = state.votes[++state.executed].entry;
-    if (request !== undefined && command !== undefined) applied(state, machine, request, command);
+    if (request !== undefined && command !== undefined) applyOnce(state, machine, request, command);
   }
 };
 
@@ -75,8 +75,8 @@ export const installSnapshot = (
 ): void => {
   Object.assign(state, {
     executed,
-    machine: likewise(initial(), machine),
-    answered: likewise(dictionary(), answered),
+    machine: restorePrototypes(initial(), machine),
+    answered: restorePrototypes(dictionary(), answered),
   });
   dropVotesUpTo(state, executed);
 };

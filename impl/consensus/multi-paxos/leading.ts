@@ -1,7 +1,7 @@
 // Who leads, and what a leader proposes.
-import { constant, thawed } from "../../kit/copied.ts";
+import { deepCopy, freezeDeeply } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
-import { nameOf } from "../../kit/log/answers.ts";
+import { requestKey } from "../../kit/log/answers.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Ballot, isBefore } from "../ballot.ts";
 import { createSnapshot } from "./executing.ts";
@@ -72,12 +72,12 @@ export const propose = (node: MultiPaxosNode, entry: Entry): void => {
   const { state, config } = node;
   const slot = state.next++;
   state.proposals[slot] = { entry, accepted: [] };
-  if (entry.request !== undefined) state.proposed[nameOf(entry.request)] = true;
-  const message = constant({
+  if (entry.request !== undefined) state.proposed[requestKey(entry.request)] = true;
+  const message = freezeDeeply({
     type: "Accept",
-    ballot: thawed(state.promised),
+    ballot: deepCopy(state.promised),
     slot,
-    entry: thawed(entry),
+    entry: deepCopy(entry),
   } as const);
   for (const id of config.nodes) node.send(id, message, early);
 };

@@ -4,16 +4,16 @@
  */
 import type { multiPaxos as specOf } from "../../../specs/consensus/multi-paxos.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { Words } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
 import type { Protocol } from "../../kit/protocol.ts";
 import type { Schema, Tagged } from "../../kit/schema.ts";
-import type { Cluster, Event, HappeningName } from "../../runtime/cluster.ts";
+import type { Cluster, ClusterActionName, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Ballot } from "../ballot.ts";
 import type { Entry, MultiPaxosState } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<Schema, MultiPaxosState>;
+type Types = RuntimeTypes<Schema, MultiPaxosState>;
 
 /** `sessions` are the clients, each with one request: the spec's commands, in this order. */
 export const multiPaxosMapping =
@@ -22,7 +22,7 @@ export const multiPaxosMapping =
     nodes: readonly NodeId[],
     sessions: readonly string[],
   ) =>
-  ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
     const acceptors = spec.state.acceptor.keys.values;
     const replicas = spec.state.replica.keys.values;
     const { cmd } = spec.state.acceptor.values.fields.vote.values.fields as unknown as {
@@ -61,7 +61,7 @@ export const multiPaxosMapping =
     };
     // What the spec does meanwhile is hidden: it follows from what is seen.
     const step = () => "stutter" as const;
-    const steps: Record<HappeningName, typeof step> = {
+    const steps: Record<ClusterActionName, typeof step> = {
       ...{ request: step, deliver: step, lose: step, duplicate: step, timer: step },
       ...{ choice: step, sync: step, crash: step, restart: step },
     };
@@ -75,5 +75,5 @@ export const multiPaxosMapping =
       actions: steps,
       hidden: ["phase1a", "phase1b", "phase2a", "phase2b", "execute"],
       maxHidden: 3,
-    } as unknown as Mapping<Spec, Cluster<Types>, Event<Types>>;
+    } as unknown as Mapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
   };

@@ -12,7 +12,7 @@
 import { dictionary } from "../../kit/fields.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import { isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 import { acceptEntry, addToBatch, countVotes, proposeBatch } from "./accepting.ts";
@@ -195,5 +195,5 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
 /** Multi-Paxos that carries this state machine. */
 export const multiPaxos = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Carrying<Q, A>, MultiPaxosState> =>
-  createMultiPaxos(machine) as unknown as Protocol<Carrying<Q, A>, MultiPaxosState>;
+): Protocol<MachineSchema<Q, A>, MultiPaxosState> =>
+  createMultiPaxos(machine) as unknown as Protocol<MachineSchema<Q, A>, MultiPaxosState>;

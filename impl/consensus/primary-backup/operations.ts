@@ -1,6 +1,6 @@
 // What clients ask for. The primary does nothing, not even a read, before its backup has.
 
-import { nameOf } from "../../kit/log/answers.ts";
+import { requestKey } from "../../kit/log/answers.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { isForgotten } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
@@ -16,7 +16,7 @@ const MAX_RESENT_OPERATIONS = 1_000;
 // Any node.
 
 export const submitRequest = (node: ServerNode, command: Tagged, request: RequestId): void => {
-  node.state.waiting[nameOf(request)] = { request, command };
+  node.state.waiting[requestKey(request)] = { request, command };
   sendToPrimary(node, { request, command });
 };
 
@@ -35,7 +35,7 @@ export const resendRequests = (node: ServerNode): void => {
 };
 
 export const deliverResult = (node: ServerNode, request: RequestId, result: Tagged): void => {
-  const name = nameOf(request);
+  const name = requestKey(request);
   if (!(name in node.state.waiting)) return;
   delete node.state.waiting[name];
   node.reply(request, result as never);
@@ -61,7 +61,7 @@ export const acceptRequest = (
 ): void => {
   const { state } = node;
   if (!isServingPrimary(state)) return;
-  const name = nameOf(request);
+  const name = requestKey(request);
   const before = state.answered[request.session]?.[request.seq];
   if (before !== undefined) return sendResult(node, via, request, before);
   if (isForgotten(state, request)) return;
@@ -93,7 +93,7 @@ export const executeUpTo = (node: ServerNode, upTo: number): void => {
     const { request, command, via } = state.forwarded[at];
     node.append({ type: "Operation", request, command });
     delete state.forwarded[at];
-    delete state.numbers[nameOf(request)];
+    delete state.numbers[requestKey(request)];
     if (!isForgotten(state, request))
       sendResult(node, via, request, state.answered[request.session][request.seq]);
   }

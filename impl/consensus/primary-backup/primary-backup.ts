@@ -12,10 +12,10 @@
  * Simplified: The nodes are fixed. Reads are operations like all others.
  */
 import { dictionary } from "../../kit/fields.ts";
-import { applied } from "../../kit/log/answers.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
+import { applyOnce } from "../../kit/log/answers.ts";
+import { restorePrototypes } from "../../kit/log/prototypes.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Tagged, Variants } from "../../kit/schema.ts";
 import {
   acceptRequest,
@@ -88,13 +88,16 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           Object.assign(state, {
             view,
             done: snapshot.done,
-            machine: likewise(machine.initial(), snapshot.machine),
+            machine: restorePrototypes(machine.initial(), snapshot.machine),
           });
-          state.answered = likewise(dictionary(), snapshot.answered) as ServerState["answered"];
+          state.answered = restorePrototypes(
+            dictionary(),
+            snapshot.answered,
+          ) as ServerState["answered"];
         },
         Operation: (state, { request, command }) => {
           state.done++;
-          applied(state, machine, request, command);
+          applyOnce(state, machine, request, command);
         },
       },
       *checkpoint(state) {
@@ -173,5 +176,5 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
 /** A primary and its backup that carry this state machine. */
 export const primaryBackup = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Carrying<Q, A>, ServerState> =>
-  createPrimaryBackup(machine) as unknown as Protocol<Carrying<Q, A>, ServerState>;
+): Protocol<MachineSchema<Q, A>, ServerState> =>
+  createPrimaryBackup(machine) as unknown as Protocol<MachineSchema<Q, A>, ServerState>;

@@ -1,6 +1,6 @@
 // How a server comes into a view, and what it does for the next.
 import { dictionary } from "../../kit/fields.ts";
-import { type AnyNode, Group, sessionOf } from "../../kit/groups.ts";
+import { type AnyNode, GroupNode, ownSession } from "../../kit/groups.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { resendRequests, resendToBackup } from "./operations.ts";
 import { nextView, type View } from "./view-server.ts";
@@ -8,11 +8,11 @@ import { getViewServerState, type ServerNode, type ServerState, viewGroup } from
 
 /** The node as its member of the view group sees it. */
 export const asViewGroupNode = (node: ServerNode): never =>
-  new Group(node as unknown as AnyNode, node.state.views, "views", 0) as never;
+  new GroupNode(node as unknown as AnyNode, node.state.views, "views", 0) as never;
 
 /** As long as nothing has changed, it is the same request: the view server does it once. */
 const submitToViewServer = (node: ServerNode, command: Tagged): void => {
-  const request = { session: sessionOf(node.self), seq: node.state.views.commitIndex };
+  const request = { session: ownSession(node.self), seq: node.state.views.commitIndex };
   const { serve } = viewGroup;
   if (typeof serve === "function") serve(asViewGroupNode(node), command as never, request);
 };

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import type { Node } from "../../kit/protocol.ts";
-import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
+import { type AnyStateMachine, resultSchema } from "../../kit/replicated.ts";
 import { type FieldTypes, schema, type Tagged, unionOf } from "../../kit/schema.ts";
 import type { RaftState } from "../raft/raft.ts";
 import { wordsOf as groupWords, raft } from "../raft/raft.ts";
@@ -47,7 +47,7 @@ export const createPrimaryBackupSchema = ({ commands, results }: AnyStateMachine
 
       /** A client's request, from the node that it asked to the primary, and the answer back. */
       Ask: { request, command },
-      Answer: { request, result: answerOf(results) },
+      Answer: { request, result: resultSchema(results) },
     },
     records: {
       views: groupEnvelope({ record: unionOf(group.records) }),

@@ -1,11 +1,11 @@
 // Requests that arrive together share one entry, as JSON. A text is sent, written and kept in one piece, while objects would be walked
 // at each of these steps, and by the garbage collector.
 import { z } from "zod";
-import { isJson, thawed } from "../../kit/copied.ts";
+import { deepCopy, isJson } from "../../kit/copied.ts";
 import { natural } from "../../kit/fields.ts";
-import type { Entry, Requested } from "../../kit/log/log.ts";
+import type { Entry, RequestEntry } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { sizeOf } from "../../kit/size-of.ts";
+import { estimateSize } from "../../kit/size-of.ts";
 
 /** Requests of one session that follow one another. */
 type SessionRun = readonly [session: string, requests: (readonly [seq: number, command: Tagged])[]];
@@ -14,11 +14,11 @@ type SessionRun = readonly [session: string, requests: (readonly [seq: number, c
 const MAX_BUNDLE_CHARACTERS = 2 ** 16;
 
 /** Entries that say the same, each with `most` requests at most. All are of one term. */
-export const packIntoBundles = (entries: readonly Requested[], most: number): Entry[] => {
-  const groups: Requested[][] = [];
+export const packIntoBundles = (entries: readonly RequestEntry[], most: number): Entry[] => {
+  const groups: RequestEntry[][] = [];
   let room = 0;
   for (const entry of entries) {
-    const size = sizeOf(entry.command);
+    const size = estimateSize(entry.command);
     if (size > room || groups[groups.length - 1].length >= most) {
       groups.push([]);
       room = MAX_BUNDLE_CHARACTERS;
@@ -29,7 +29,7 @@ export const packIntoBundles = (entries: readonly Requested[], most: number): En
   return groups.map((group) => (group.length === 1 ? group[0] : createBundle(group)));
 };
 
-const createBundle = (entries: readonly Requested[]): Entry => {
+const createBundle = (entries: readonly RequestEntry[]): Entry => {
   const runs: SessionRun[] = [];
   let run: SessionRun | undefined;
   for (const { request, command } of entries) {
@@ -74,7 +74,7 @@ const ensureOwned = (one: CachedBundle): SessionRun[] => {
 
 const copyRun = ([session, requests]: SessionRun): SessionRun => [
   session,
-  requests.map((request) => [request[0], thawed(request[1])]),
+  requests.map((request) => [request[0], deepCopy(request[1])]),
 ];
 
 /** The caller may keep and edit them. */

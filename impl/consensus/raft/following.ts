@@ -1,6 +1,6 @@
 // What a follower does with the log of its leader.
 
-import { beforeConflict, type Entry, termAt } from "../../kit/log/log.ts";
+import { type Entry, indexBeforeConflict, termAt } from "../../kit/log/log.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { createEntriesRecord } from "./bundle.ts";
@@ -41,7 +41,7 @@ export const onAppendEntries = (
   // What was dropped is committed, and so the same everywhere.
   const known = Math.max(0, log.base.index - prevLogIndex);
   if (known === 0 && termAt(log, prevLogIndex) !== prevLogTerm)
-    return answer(false, beforeConflict(log, prevLogIndex));
+    return answer(false, indexBeforeConflict(log, prevLogIndex));
   // A late message may tell less than is known already: only what differs is written, and drops what followed.
   const fresh = entries.findIndex(
     (entry, i) => i >= known && termAt(log, prevLogIndex + i + 1) !== entry.term,

@@ -1,8 +1,8 @@
 // What a leader does when it is answered, and at each heartbeat.
-import { thawed } from "../../kit/copied.ts";
-import { isForCluster } from "../../kit/log/cluster-words.ts";
+import { deepCopy } from "../../kit/copied.ts";
+import { isClusterCommand } from "../../kit/log/cluster-words.ts";
 import { termAt } from "../../kit/log/log.ts";
-import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
+import { type AnyStateMachine, applyCommand } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { becomeFollower } from "./election.ts";
 import { advanceMembership, describeMembers, hasLeft } from "./membership.ts";
@@ -20,9 +20,9 @@ export const advanceLeader = (node: RaftNode, machine: AnyStateMachine): void =>
   serveReads(
     node,
     ({ command }): Tagged =>
-      isForCluster(machine, command)
+      isClusterCommand(machine, command)
         ? describeMembers(node)
-        : thawed(resultOf(machine, state.machine, thawed(command))),
+        : deepCopy(applyCommand(machine, state.machine, deepCopy(command))),
   );
   advanceMembership(node);
   if (hasLeft(node)) return leaveCluster(node);

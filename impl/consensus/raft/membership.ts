@@ -1,10 +1,10 @@
 // How nodes join and leave: one at a time, so that any majority before meets any after (section 4.1 of Ongaro's thesis). Whoever joins
 // has no vote until it has caught up.
 
-import { nameOf } from "../../kit/log/answers.ts";
+import { requestKey } from "../../kit/log/answers.ts";
 import type { ClusterCommand, ClusterResult } from "../../kit/log/cluster-words.ts";
 import { indexBefore, lastIndex } from "../../kit/log/log.ts";
-import { answerTo } from "../../kit/log/sessions.ts";
+import { findResult } from "../../kit/log/sessions.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { sendResult } from "./answers.ts";
 import { latestConfiguration, listVoters, type Member } from "./configuration.ts";
@@ -22,8 +22,8 @@ export const requestMembershipChange = (node: RaftNode, asked: AcceptedRequest):
   // Where several groups share their nodes, nobody could connect a new one.
   if (node.config.addresses === undefined)
     return sendClusterResult(node, asked, { type: "refused", why: "the members are fixed here" });
-  const name = nameOf(asked.request);
-  state.changes = [...state.changes.filter(({ request }) => nameOf(request) !== name), asked];
+  const name = requestKey(asked.request);
+  state.changes = [...state.changes.filter(({ request }) => requestKey(request) !== name), asked];
   advanceMembership(node);
 };
 
@@ -74,7 +74,7 @@ const advanceChange = (node: RaftNode, asked: AcceptedRequest): boolean => {
   const joining = members.find(
     ({ id }) => id === (command.type === "replace-member" ? command.by : command.id),
   );
-  const hasBegun = answerTo(state.answered, asked.request) !== undefined;
+  const hasBegun = findResult(state.answered, asked.request) !== undefined;
   const next = hasBegun
     ? undefined
     : computeMembers(membersWithAddresses(node), command, lastIndex(state.log) + 1);

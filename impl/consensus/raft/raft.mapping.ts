@@ -7,15 +7,15 @@
  */
 import type { raft as specOf } from "../../../specs/consensus/raft/raft.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { Words } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
 import type { Entry } from "../../kit/log/log.ts";
 import type { Schema } from "../../kit/schema.ts";
-import type { Cluster, Event, HappeningName } from "../../runtime/cluster.ts";
+import type { Cluster, ClusterActionName, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { RaftState } from "./state.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<Schema, RaftState>;
+type Types = RuntimeTypes<Schema, RaftState>;
 
 interface Fields {
   readonly value: { readonly values: readonly unknown[] };
@@ -24,7 +24,7 @@ interface Fields {
 /** `sessions` are the clients, each with one request; its value is the one after that of entries without a command. */
 export const raftMapping =
   (nodes: readonly NodeId[], sessions: readonly string[]) =>
-  ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
     const servers = spec.state.server.keys.values;
     const { of: entry } = spec.state.server.values.fields.log as unknown as {
       readonly of: { readonly fields: Fields };
@@ -35,7 +35,7 @@ export const raftMapping =
     const entryOf = (entry: Entry) => ({ term: entry.term, value: valueOf(entry) });
     // What the spec does meanwhile is hidden: it follows from what is seen.
     const step = () => "stutter" as const;
-    const steps: Record<HappeningName, typeof step> = {
+    const steps: Record<ClusterActionName, typeof step> = {
       ...{ request: step, deliver: step, lose: step, duplicate: step, timer: step },
       ...{ choice: step, sync: step, crash: step, restart: step },
     };
@@ -73,5 +73,5 @@ export const raftMapping =
         ...(spec.actions.restart.when === false ? [] : ["restart"]),
       ],
       maxHidden: 3,
-    } as unknown as Mapping<Spec, Cluster<Types>, Event<Types>>;
+    } as unknown as Mapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
   };

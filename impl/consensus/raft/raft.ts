@@ -10,13 +10,13 @@ import { dictionary } from "../../kit/fields.ts";
 import {
   type clusterCommands,
   type clusterResults,
-  isForCluster,
+  isClusterCommand,
 } from "../../kit/log/cluster-words.ts";
-import { entriesFrom, entryAt, lastIndex, putAfter } from "../../kit/log/log.ts";
+import { entriesFrom, entryAt, lastIndex, replaceAfter } from "../../kit/log/log.ts";
 import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
-import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import type { Standing } from "../../runtime/status.ts";
+import type { CoreStatus } from "../../runtime/status.ts";
 import { deliverResult } from "./answers.ts";
 import { createEntriesRecord, prefetchBundle } from "./bundle.ts";
 import {
@@ -77,7 +77,7 @@ const describeStatus = ({
   commitIndex,
   log,
   peers,
-}: RaftState): Standing => ({
+}: RaftState): CoreStatus => ({
   role,
   ...(role === "leader" && {
     behind: Object.fromEntries(
@@ -119,8 +119,8 @@ const createRaft = (machine: AnyStateMachine) =>
         Members: ({ log }, { members }) => {
           log.configurations = [{ index: 0, members }];
         },
-        Entries: ({ log }, { prevLogIndex, entries }) => putAfter(log, prevLogIndex, entries),
-        Bundles: ({ log }, { prevLogIndex, entries }) => putAfter(log, prevLogIndex, entries),
+        Entries: ({ log }, { prevLogIndex, entries }) => replaceAfter(log, prevLogIndex, entries),
+        Bundles: ({ log }, { prevLogIndex, entries }) => replaceAfter(log, prevLogIndex, entries),
         Piece: (state, piece) => applySnapshotChunk(state, piece),
         Installed: (state, snapshot) => installSnapshot(state, machine, snapshot),
         Snapshot: (state, { snapshot }) =>
@@ -217,7 +217,7 @@ const createRaft = (machine: AnyStateMachine) =>
             first === undefined ? { request, command, via } : { request, command, via, first };
           if (node.state.role !== "leader") return;
           if (isRead(machine, command)) acceptRead(node, taken);
-          else if (!isForCluster(machine, command)) acceptWrite(node, taken);
+          else if (!isClusterCommand(machine, command)) acceptWrite(node, taken);
           else if (command.type === "transfer-leadership") requestTransfer(node, taken);
           else requestMembershipChange(node, taken);
         },
@@ -257,7 +257,7 @@ const recordResponse = (
   return peer;
 };
 
-type RaftSchema<Q extends Variants, A extends Variants> = Carrying<Q, A> & {
+type RaftSchema<Q extends Variants, A extends Variants> = MachineSchema<Q, A> & {
   /** What is asked of the cluster has answers of its own. Only the types are apart. */
   readonly beside: {
     readonly commands: typeof clusterCommands;

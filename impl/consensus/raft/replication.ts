@@ -1,13 +1,13 @@
 // The leader sends its log to the others, and commits what a majority has on disk.
-import { constant, itself, thawed } from "../../kit/copied.ts";
-import { applied } from "../../kit/log/answers.ts";
+import { deepCopy, freezeDeeply, noCopy } from "../../kit/copied.ts";
+import { applyOnce } from "../../kit/log/answers.ts";
 import { batchFrom } from "../../kit/log/batch.ts";
 import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "../../kit/log/log.ts";
 import { useRing, withoutRings } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { plain } from "../../runtime/plain.ts";
+import { undraft } from "../../runtime/plain.ts";
 import { markChangeStarted, sendResult } from "./answers.ts";
 import { hasBundles, unpackBundle } from "./bundle.ts";
 import { removeRequest } from "./by-request.ts";
@@ -83,7 +83,7 @@ const createAppendEntries = (
 ): AppendEntriesRequest => {
   const { currentTerm: term, log, commitIndex, round } = state;
   const prevLogTerm = termAt(log, prevLogIndex);
-  const entries = batchFrom(log, prevLogIndex + 1, most).map(plain);
+  const entries = batchFrom(log, prevLogIndex + 1, most).map(undraft);
   const message: AppendEntriesRequest = {
     type: "AppendEntriesRequest",
     term,
@@ -93,7 +93,7 @@ const createAppendEntries = (
     entries,
     commitIndex,
   };
-  return constant(hasBundles(entries) ? Object.assign(message, { bundles: true }) : message);
+  return freezeDeeply(hasBundles(entries) ? Object.assign(message, { bundles: true }) : message);
 };
 
 /** Gives the last message with entries, `sent` until now: nodes that are equally far get the same one, which is encoded once. */
@@ -140,7 +140,7 @@ export const commit = (node: RaftNode, machine: AnyStateMachine, index: number):
     }
     state.kept += entry?.count ?? 1;
     if (entry?.command !== undefined && entry.request !== undefined)
-      applyCommand(node, machine, entry.request, thawed(entry.command));
+      applyCommand(node, machine, entry.request, deepCopy(entry.command));
     if (entry?.bundle !== undefined)
       for (const [session, requests] of unpackBundle(entry.bundle)) {
         if (requests.length >= MIN_REQUESTS_FOR_RING) useRing(state.answered, session);
@@ -158,7 +158,7 @@ const applyCommand = (
   command: Tagged,
 ): void => {
   const { state } = node;
-  const result = applied(state, machine, request, command, itself);
+  const result = applyOnce(state, machine, request, command, noCopy);
   if (state.role !== "leader") return;
   const via = removeRequest(state.underWay, request);
   if (via !== undefined && result !== undefined) sendResult(node, via, request, result);

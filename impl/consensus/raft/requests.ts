@@ -1,12 +1,12 @@
 // Clients may ask any node: it passes their requests on to the leader, again when the leader changes.
 
-import { isForCluster } from "../../kit/log/cluster-words.ts";
+import { isClusterCommand } from "../../kit/log/cluster-words.ts";
 import { createForwarder } from "../../kit/log/forwarding.ts";
-import { lastIndex, type Requested } from "../../kit/log/log.ts";
-import { answerTo, isForgotten } from "../../kit/log/sessions.ts";
+import { lastIndex, type RequestEntry } from "../../kit/log/log.ts";
+import { findResult, isForgotten } from "../../kit/log/sessions.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
-import { plain } from "../../runtime/plain.ts";
+import { undraft } from "../../runtime/plain.ts";
 import { sendResult } from "./answers.ts";
 import { createEntriesRecord, packIntoBundles } from "./bundle.ts";
 import { listRequests, putRequest, removeRequest } from "./by-request.ts";
@@ -51,7 +51,7 @@ export const resendRequests: (node: RaftNode) => void = forwarder.resendAll;
 /** Drops the writes whose outcome the log has forgotten, and retries the other requests. */
 export const retryRequests = (node: RaftNode, machine: AnyStateMachine): void => {
   for (const { request, command } of listRequests(node.state.waiting)) {
-    const isWrite = !isRead(machine, command) && !isForCluster(machine, command);
+    const isWrite = !isRead(machine, command) && !isClusterCommand(machine, command);
     if (isWrite && isForgotten(node.state, request)) removeRequest(node.state.waiting, request);
   }
   forwarder.retry(node);
@@ -60,7 +60,7 @@ export const retryRequests = (node: RaftNode, machine: AnyStateMachine): void =>
 /** The leader is asked to change something, by itself or by another node. */
 export const acceptWrite = (node: RaftNode, { request, command, via }: AcceptedRequest): void => {
   const { state } = node;
-  const before = answerTo(state.answered, request);
+  const before = findResult(state.answered, request);
   if (before !== undefined) return sendResult(node, via, request, before);
   // The next leader is asked as soon as it is known.
   if (state.transfer !== null) return;
@@ -68,7 +68,7 @@ export const acceptWrite = (node: RaftNode, { request, command, via }: AcceptedR
     ensureBatch(node).push({ term: state.currentTerm, request, command });
 };
 
-const ensureBatch = (node: RaftNode): Requested[] => {
+const ensureBatch = (node: RaftNode): RequestEntry[] => {
   if (node.state.gathered === null) {
     node.state.gathered = [];
     node.expireIn({ type: "flush" }, SOON);
@@ -83,7 +83,7 @@ const MAX_ENTRIES_PER_RECORD = 64;
 export const flushBatch = (node: RaftNode): void => {
   const { state } = node;
   if (state.gathered === null) return;
-  const entries = packIntoBundles(plain(state.gathered), node.config.batch);
+  const entries = packIntoBundles(undraft(state.gathered), node.config.batch);
   state.gathered = null;
   for (let at = 0; at < entries.length; at += MAX_ENTRIES_PER_RECORD)
     node.append(

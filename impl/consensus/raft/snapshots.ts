@@ -1,7 +1,7 @@
 // A node that lacks entries which are gone gets the state instead, in pieces: each is on disk before the next is sent.
 import { dictionary } from "../../kit/fields.ts";
 import { entriesFrom, indexBefore, termAt } from "../../kit/log/log.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
+import { restorePrototypes } from "../../kit/log/prototypes.ts";
 import { withoutRings } from "../../kit/log/sessions.ts";
 import {
   appendSlice,
@@ -104,7 +104,7 @@ export const installSnapshot = (
   state.received = null;
   restoreFromSnapshot(
     state,
-    { index, term, machine: likewise(machine.initial(), held), answered },
+    { index, term, machine: restorePrototypes(machine.initial(), held), answered },
     { index, members },
   );
 };
@@ -128,7 +128,7 @@ export const restoreFromSnapshot = (
   state.commitIndex = index;
   state.kept = 0;
   state.machine = machine;
-  state.answered = likewise(dictionary(), answered) as RaftState["answered"];
+  state.answered = restorePrototypes(dictionary(), answered) as RaftState["answered"];
 };
 
 // The log on disk.
@@ -167,4 +167,4 @@ function* chunkRecords(
 }
 
 // Earlier releases exported this from here.
-export { likewise };
+export { restorePrototypes as likewise };

@@ -1,6 +1,6 @@
 // What a node of Raft knows.
 
-import type { Log, Requested } from "../../kit/log/log.ts";
+import type { Log, RequestEntry } from "../../kit/log/log.ts";
 import type { LongJson } from "../../kit/long-json.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
@@ -102,7 +102,7 @@ export interface RaftState {
   unheard: number;
   reads: ReadIndex[];
   /** Entries of requests that arrive together, until they are appended together. Null if nothing waits for that. */
-  gathered: Requested[] | null;
+  gathered: RequestEntry[] | null;
   /** Of this leader's first entry. Until it is committed, a leader does not know what others have committed. */
   firstIndex: number;
   /** Requests whose entries are not committed, by name, with the node that the client asked. */

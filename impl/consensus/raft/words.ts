@@ -1,8 +1,8 @@
 // What Raft's nodes say and keep, for a given state machine.
 import { z } from "zod";
 import { interval, natural, node } from "../../kit/fields.ts";
-import { withCluster } from "../../kit/log/cluster-words.ts";
-import { type AnyStateMachine, answerOf } from "../../kit/replicated.ts";
+import { withClusterCommands } from "../../kit/log/cluster-words.ts";
+import { type AnyStateMachine, resultSchema } from "../../kit/replicated.ts";
 import { schema, unionOf } from "../../kit/schema.ts";
 import { bundleField } from "./bundle.ts";
 
@@ -18,7 +18,7 @@ const member = z.object({
 const members = z.array(member).readonly();
 
 export const createRaftSchema = (machine: AnyStateMachine) => {
-  const { commands, results } = withCluster(machine);
+  const { commands, results } = withClusterCommands(machine);
   const command = unionOf(commands);
   /** A leader's first entry has neither command nor members. */
   const entry = z.object({
@@ -81,7 +81,7 @@ export const createRaftSchema = (machine: AnyStateMachine) => {
       Resign: {},
       /** A client's request, from the node that it asked to the leader, and the answer back. `first`: another was asked before. */
       Ask: { request, command, first: node.optional() },
-      Answer: { request, result: answerOf(results) },
+      Answer: { request, result: resultSchema(results) },
     },
     records: {
       Term: { term, votedFor: node.nullable() },

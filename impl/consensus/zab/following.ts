@@ -1,8 +1,8 @@
 // What every node does with the history of its leader. The leader is one of them.
 import { dictionary } from "../../kit/fields.ts";
-import { applied, nameOf } from "../../kit/log/answers.ts";
+import { applyOnce, requestKey } from "../../kit/log/answers.ts";
 import { answerIfKnown, logForwarder } from "../../kit/log/forwarding.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
+import { restorePrototypes } from "../../kit/log/prototypes.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
@@ -107,9 +107,9 @@ export const deliver = (node: ZabNode, machine: AnyStateMachine, upTo: number): 
   );
   for (const { request, command } of committed) {
     state.delivered++;
-    applied(state, machine, request, command);
-    delete state.proposed[nameOf(request)];
-    answerIfKnown(node, nameOf(request));
+    applyOnce(state, machine, request, command);
+    delete state.proposed[requestKey(request)];
+    answerIfKnown(node, requestKey(request));
   }
   if (state.delivered - history.base.at > 2 * config.keep)
     dropUpTo(history, state.delivered - config.keep);
@@ -130,6 +130,9 @@ export const installSnapshot = (
 ): void => {
   state.history = { base: last, transactions };
   state.delivered = last.at;
-  state.machine = likewise(machine.initial(), held.machine);
-  state.answered = likewise(dictionary(), held.answered) as Record<string, Record<number, Tagged>>;
+  state.machine = restorePrototypes(machine.initial(), held.machine);
+  state.answered = restorePrototypes(dictionary(), held.answered) as Record<
+    string,
+    Record<number, Tagged>
+  >;
 };

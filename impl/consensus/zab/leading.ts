@@ -1,8 +1,8 @@
 // Who leads, and what a leader does: it begins an epoch, gives the others its history, and then broadcasts transactions.
-import { constant } from "../../kit/copied.ts";
+import { freezeDeeply } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
-import { nameOf } from "../../kit/log/answers.ts";
-import { fitting } from "../../kit/log/batch.ts";
+import { requestKey } from "../../kit/log/answers.ts";
+import { limitToMessageSize } from "../../kit/log/batch.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, isSame } from "../ballot.ts";
 import { createSnapshot } from "./following.ts";
@@ -124,7 +124,7 @@ const sendMissing = (node: ZabNode, id: string): void => {
   const most = follower.isSynchronised
     ? config.batch
     : Math.min(config.batch, Math.max(0, start - after));
-  const transactions = fitting(transactionsAfter(history, after, most));
+  const transactions = limitToMessageSize(transactionsAfter(history, after, most));
   follower.sent += transactions.length;
   if (!follower.isSynchronised)
     node.send(id, { type: "NewLeader", epoch, start, after, transactions });
@@ -164,8 +164,12 @@ export const propose = (node: ZabNode, { request, command }: PendingRequest): vo
   const { state, self } = node;
   const epoch = { ...state.acceptedEpoch };
   const { at: after } = lastZxid(state.history);
-  state.proposed[nameOf(request)] = true;
-  node.append({ type: "History", after, transactions: [constant({ epoch, request, command })] });
+  state.proposed[requestKey(request)] = true;
+  node.append({
+    type: "History",
+    after,
+    transactions: [freezeDeeply({ epoch, request, command })],
+  });
   node.send(self, { type: "Ack", epoch, upTo: after + 1 });
   for (const [id, { isSynchronised, sent }] of Object.entries(state.followers))
     if (id !== self && isSynchronised && sent === after) sendMissing(node, id);

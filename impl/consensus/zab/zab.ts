@@ -10,10 +10,10 @@
  * Simplified: The members are fixed. Reads are transactions, too.
  */
 import { dictionary } from "../../kit/fields.ts";
-import { nameOf } from "../../kit/log/answers.ts";
+import { requestKey } from "../../kit/log/answers.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine, Carrying, StateMachine } from "../../kit/replicated.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import { isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 import {
@@ -124,7 +124,8 @@ const createZab = (machine: AnyStateMachine) =>
           const { answered, proposed, phase } = node.state;
           const { request } = asked;
           const isKnown =
-            answered[request.session]?.[request.seq] !== undefined || nameOf(request) in proposed;
+            answered[request.session]?.[request.seq] !== undefined ||
+            requestKey(request) in proposed;
           if (phase === "broadcast" && isEpochLeader(node) && !isKnown) propose(node, asked);
         },
         Propose: (node, { epoch, after, transactions }, from) => {
@@ -175,5 +176,5 @@ const createZab = (machine: AnyStateMachine) =>
 /** Zab that carries this state machine. */
 export const zab = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Carrying<Q, A>, ZabState> =>
-  createZab(machine) as unknown as Protocol<Carrying<Q, A>, ZabState>;
+): Protocol<MachineSchema<Q, A>, ZabState> =>
+  createZab(machine) as unknown as Protocol<MachineSchema<Q, A>, ZabState>;

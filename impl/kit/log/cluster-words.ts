@@ -1,13 +1,13 @@
 // What a client can ask of the cluster itself, whatever state machine it carries.
 import { z } from "zod";
-import { addressOf } from "../../runtime/tcp/address.ts";
+import { parseAddress } from "../../runtime/tcp/address.ts";
 import { node } from "../fields.ts";
 import type { AnyStateMachine } from "../replicated.ts";
 import type { Tagged, Union, Variants } from "../schema.ts";
 
 const isAddress = (text: string): boolean => {
   try {
-    return addressOf(text).port > 0;
+    return parseAddress(text).port > 0;
   } catch {
     return false;
   }
@@ -48,21 +48,21 @@ export type ClusterCommand = Union<typeof clusterCommands>;
 export type ClusterResult = Union<typeof clusterResults>;
 
 /** A state machine that uses one of these names itself keeps it, and goes without these commands. */
-const isFree = ({ commands, results }: AnyStateMachine): boolean =>
+const hasNoNameClash = ({ commands, results }: AnyStateMachine): boolean =>
   !Object.keys(clusterCommands).some((type) => type in commands) &&
   !Object.keys(clusterResults).some((type) => type in results);
 
-export const withCluster = (
+export const withClusterCommands = (
   machine: AnyStateMachine,
 ): { readonly commands: Variants; readonly results: Variants } =>
-  isFree(machine)
+  hasNoNameClash(machine)
     ? {
         commands: { ...machine.commands, ...clusterCommands },
         results: { ...machine.results, ...clusterResults },
       }
     : machine;
 
-export const isForCluster = (
+export const isClusterCommand = (
   machine: AnyStateMachine,
   command: Tagged,
 ): command is ClusterCommand => !(command.type in machine.commands);

@@ -6,8 +6,8 @@
 // clients.
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
-import { nameOf } from "./answers.ts";
-import { type Answered, isForgotten } from "./sessions.ts";
+import { requestKey } from "./answers.ts";
+import { isForgotten, type SessionTable } from "./sessions.ts";
 
 /** A client's request that has no answer yet. */
 export interface PendingRequest {
@@ -94,7 +94,7 @@ interface WaitingNode {
 /** Stores pending requests in `state.waiting`, keyed by `nameOf`. */
 export const waitingByName = {
   add: (node: WaitingNode, pending: PendingRequest): void => {
-    node.state.waiting[nameOf(pending.request)] = pending;
+    node.state.waiting[requestKey(pending.request)] = pending;
   },
   list: (node: WaitingNode): PendingRequest[] => Object.values(node.state.waiting),
 };
@@ -105,7 +105,8 @@ const early = { early: true } as const;
 /** A node that applies the log itself, and so learns the results of its clients' requests. */
 export interface LogNode extends ForwardingNode {
   readonly config: { readonly askAgain: IntervalMs };
-  readonly state: ForwardingNode["state"] & WaitingNode["state"] & { readonly answered: Answered };
+  readonly state: ForwardingNode["state"] &
+    WaitingNode["state"] & { readonly answered: SessionTable };
   send(to: string, message: { readonly type: "Ask" } & PendingRequest, options: typeof early): void;
   reply(request: RequestId, result: never, options: typeof early): void;
 }
@@ -130,6 +131,6 @@ export const logForwarder: Forwarder<LogNode, PendingRequest> = createForwarder<
   ...waitingByName,
   send: (node, leader, { request, command }) =>
     node.send(leader, { type: "Ask", request, command }, early),
-  settle: (node, { request }) => answerIfKnown(node, nameOf(request)),
+  settle: (node, { request }) => answerIfKnown(node, requestKey(request)),
   retryMs: (node) => node.config.askAgain,
 });

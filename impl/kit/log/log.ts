@@ -29,7 +29,7 @@ export interface Entry {
 }
 
 /** The entry of one request. */
-export interface Requested extends Entry {
+export interface RequestEntry extends Entry {
   readonly request: RequestId;
   readonly command: Tagged;
 }
@@ -68,7 +68,7 @@ export const indexBefore = (log: Log, end: number, count: number): number => {
 };
 
 /** Puts entries after `prevLogIndex`. Whatever followed it is gone. */
-export const putAfter = (log: Log, prevLogIndex: number, entries: readonly Entry[]): void => {
+export const replaceAfter = (log: Log, prevLogIndex: number, entries: readonly Entry[]): void => {
   log.entries.length = Math.max(0, prevLogIndex - log.base.index);
   while (
     log.configurations.length > 1 &&
@@ -89,7 +89,7 @@ export const dropUpTo = (log: Log, index: number): void => {
 };
 
 /** The entry before all those of the term that is wrong here, so that one refusal is enough for each term. */
-export const beforeConflict = (log: Log, index: number): number => {
+export const indexBeforeConflict = (log: Log, index: number): number => {
   if (index > lastIndex(log)) return lastIndex(log);
   const wrong = termAt(log, index);
   let at = index;

@@ -1,4 +1,4 @@
-import { recovered } from "../../kit/core-of.ts";
+import { replayLog } from "../../kit/core-of.ts";
 import type { QuorumStoreConfig } from "../../replication/quorum-store/config.ts";
 import type { QuorumStore } from "../../replication/quorum-store/protocol.ts";
 import type { QuorumRules } from "../../replication/quorum-store/rules.ts";
@@ -13,6 +13,6 @@ export const bootState = (
   self: NodeId,
   { lsn, records }: Durable<QuorumStore>,
 ): StoreState => ({
-  ...flat(recovered(handlersWith(rules), config, self, { lsn, records: rules.recalled(records) })),
+  ...flat(replayLog(handlersWith(rules), config, self, { lsn, records: rules.recalled(records) })),
   discarded: lsn - records.length,
 });

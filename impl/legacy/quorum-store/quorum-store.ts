@@ -1,5 +1,5 @@
 // The store as a core of the runtime, with a flat state.
-import { outlineOf } from "../../kit/core-of.ts";
+import { coreMetadata } from "../../kit/core-of.ts";
 import type { QuorumStore } from "../../replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../replication/quorum-store/rules.ts";
 import { store } from "../../replication/quorum-store/store.ts";
@@ -15,7 +15,7 @@ export const quorumStore = (rules: QuorumRules = quorumRules): Core<QuorumStore>
 export const liveQuorumStore = (): Core<QuorumStore> => coreWith(quorumRules, true);
 
 const coreWith = (rules: QuorumRules, isInPlace: boolean): Core<QuorumStore> => ({
-  ...(outlineOf(store) as Pick<Core<QuorumStore>, "name" | "version">),
+  ...(coreMetadata(store) as Pick<Core<QuorumStore>, "name" | "version">),
   standing: store.standing!,
   boot: (config, self, disk) => {
     const turn = new Turn(bootState(rules, config, self, disk), rules, true);

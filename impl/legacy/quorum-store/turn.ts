@@ -1,6 +1,6 @@
 // One step of a node of the store. It is a node of the kit, so the store's handlers take it.
-import { handlersOf } from "../../kit/core-of.ts";
-import { withValue } from "../../kit/keyed.ts";
+import { prepareHandlers } from "../../kit/core-of.ts";
+import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import { EARLY } from "../../kit/protocol.ts";
 import type { Message, Result, StoreRecord } from "../../replication/quorum-store/messages.ts";
 import type { StoreTimer } from "../../replication/quorum-store/node.ts";
@@ -13,7 +13,7 @@ import type { Lsn, NodeId, Step } from "../../runtime/core.ts";
 import { byRules, FlatTurn, type Writable } from "../flat-turn.ts";
 
 export const handlersWith = byRules((rules: QuorumRules) =>
-  handlersOf({ ...store, pages: pagesOf(rules) }),
+  prepareHandlers({ ...store, pages: pagesOf(rules) }),
 );
 
 const TABLES = ["operations", "listings", "loopback"] as const;
@@ -21,7 +21,7 @@ const TABLES = ["operations", "listings", "loopback"] as const;
 export class Turn extends FlatTurn<QuorumStore, StoreState> {
   declare readonly local: Message[];
   readonly rules: QuorumRules;
-  readonly having = withValue;
+  readonly having = setValueCopyOnWrite;
 
   constructor(before: StoreState, rules: QuorumRules, isInPlace: boolean | object = false) {
     super(handlersWith(rules), before, isInPlace ? null : TABLES);

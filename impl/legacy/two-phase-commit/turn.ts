@@ -13,8 +13,8 @@ import { checkpoint } from "../../commit/two-phase-commit/records.ts";
 import type { CommitRules } from "../../commit/two-phase-commit/rules.ts";
 import type { CoordinatorState, ParticipantState } from "../../commit/two-phase-commit/state.ts";
 import { type TransactionId, toKey } from "../../commit/two-phase-commit/transaction-id.ts";
-import { handlersOf } from "../../kit/core-of.ts";
-import { withValue } from "../../kit/keyed.ts";
+import { prepareHandlers } from "../../kit/core-of.ts";
+import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
@@ -29,7 +29,7 @@ export {
 type AnyState = CoordinatorState | ParticipantState;
 
 const handlersWith = byRules((rules: CommitRules) =>
-  handlersOf({ ...commit, checkpoint: (state) => checkpoint(state, rules) }),
+  prepareHandlers({ ...commit, checkpoint: (state) => checkpoint(state, rules) }),
 );
 
 const TABLES = {
@@ -39,7 +39,7 @@ const TABLES = {
 
 export class Turn<S extends AnyState = AnyState> extends FlatTurn<TwoPhaseCommit, S> {
   readonly rules: CommitRules;
-  readonly having = withValue;
+  readonly having = setValueCopyOnWrite;
 
   constructor(before: S, rules: CommitRules, isInPlace = false) {
     super(handlersWith(rules), before, isInPlace ? null : (TABLES[before.role] as (keyof S)[]));

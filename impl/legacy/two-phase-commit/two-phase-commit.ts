@@ -3,7 +3,7 @@
 import { commit } from "../../commit/two-phase-commit/commit.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
 import { type CommitRules, commitRules } from "../../commit/two-phase-commit/rules.ts";
-import { outlineOf } from "../../kit/core-of.ts";
+import { coreMetadata } from "../../kit/core-of.ts";
 import type { Core } from "../../runtime/core.ts";
 import { blank, boot } from "./boot.ts";
 import { Turn } from "./turn.ts";
@@ -16,7 +16,7 @@ export const twoPhaseCommit = (rules: CommitRules = commitRules): Core<TwoPhaseC
 export const liveTwoPhaseCommit = (): Core<TwoPhaseCommit> => coreWith(commitRules, true);
 
 const coreWith = (rules: CommitRules, isInPlace: boolean): Core<TwoPhaseCommit> => ({
-  ...(outlineOf(commit) as Pick<Core<TwoPhaseCommit>, "name" | "version">),
+  ...(coreMetadata(commit) as Pick<Core<TwoPhaseCommit>, "name" | "version">),
   standing: commit.standing!,
   boot: (config, self, disk) => {
     const turn = new Turn(blank(config, self, disk), rules, true);

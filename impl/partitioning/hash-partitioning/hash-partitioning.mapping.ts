@@ -6,9 +6,9 @@ import {
   unobserved,
 } from "../../../specs/language/index.ts";
 import type { hashPartitioning as specOf } from "../../../specs/partitioning/hash-partitioning.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
 import {
   getRows,
@@ -19,7 +19,7 @@ import {
 } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof hashPartitioningSchema, HashPartitioningState>;
+type Types = RuntimeTypes<typeof hashPartitioningSchema, HashPartitioningState>;
 
 /** The keys are of one slot, which the first node owns at first. */
 export const hashPartitioningMapping =
@@ -27,10 +27,10 @@ export const hashPartitioningMapping =
   (
     { spec }: Instance<Spec>,
     nodes: readonly string[],
-  ): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+  ): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
     const ids = spec.state.node.keys.values;
     const Key = idsOf("key", keys.length);
-    const statesOf = onDisks(hashPartitioning, nodes);
+    const statesOf = durableStates(hashPartitioning, nodes);
     return {
       view: (cluster) => {
         const states = statesOf(cluster);

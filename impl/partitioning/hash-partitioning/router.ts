@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Given } from "../../kit/calls.ts";
 import { type Client, type ClientOptions, connect } from "../../kit/client.ts";
 import { node, z } from "../../kit/fields.ts";
-import { faultsIn, type Union } from "../../kit/schema.ts";
+import { formatIssues, type Union } from "../../kit/schema.ts";
 import { RequestFailed } from "../../runtime/tcp/request-failed.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
 import { type hashPartitioningSchema, rowCommands, slot, slotOf } from "./words.ts";
@@ -100,7 +100,7 @@ export const connectRouter = (options: ClientOptions): Router => {
     }),
     move: async (fields) => {
       const { data, error } = z.strictObject(routerCommands.move).safeParse(fields);
-      if (error !== undefined) return { type: "refused", why: faultsIn(error) };
+      if (error !== undefined) return { type: "refused", why: formatIssues(error) };
       const { first, last = first, to } = data;
       if (last < first)
         return { type: "refused", why: `last: ${last} is before the first slot, ${first}` };

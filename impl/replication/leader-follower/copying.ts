@@ -1,12 +1,12 @@
 // The leader's log on all nodes: the leader sends what a follower lacks, and the follower drops what the leader does not have.
 
-import { applied, nameOf } from "../../kit/log/answers.ts";
+import { applyOnce, requestKey } from "../../kit/log/answers.ts";
 import {
-  beforeConflict,
   dropUpTo,
   type Entry,
   entriesFrom,
   entryAt,
+  indexBeforeConflict,
   lastIndex,
   termAt,
 } from "../../kit/log/log.ts";
@@ -136,7 +136,7 @@ const agree = (node: Replica, previous: Place, entries: readonly Entry[]): numbe
   const { log, committed } = node.state;
   const { index } = previous;
   if (termAt(log, index) !== previous.epoch)
-    return index <= committed ? -1 : Math.max(committed, beforeConflict(log, index));
+    return index <= committed ? -1 : Math.max(committed, indexBeforeConflict(log, index));
   const same = entries.findIndex(({ term }, i) => termAt(log, index + 1 + i) !== term);
   if (same === -1) return undefined;
   // What is applied cannot be taken back. Only an asynchronous leader can have lost it.
@@ -171,8 +171,8 @@ const apply = (node: Replica, machine: AnyStateMachine, upTo: number): void => {
   while (state.committed < upTo) {
     const { request, command } = entryAt(state.log, ++state.committed) as Entry;
     if (request === undefined || command === undefined) continue;
-    const result = applied(state, machine, request, command);
-    const name = nameOf(request);
+    const result = applyOnce(state, machine, request, command);
+    const name = requestKey(request);
     delete state.underWay[name];
     if (!(name in state.waiting)) continue;
     delete state.waiting[name];

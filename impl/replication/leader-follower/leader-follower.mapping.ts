@@ -3,10 +3,10 @@
 
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
 import type { leaderFollower as specOf } from "../../../specs/replication/high-water-mark.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { nameOf } from "../../kit/log/answers.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { requestKey } from "../../kit/log/answers.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";
 import { leaderFollower } from "./leader-follower.ts";
 import type { LeaderFollowerState } from "./words.ts";
@@ -14,19 +14,19 @@ import type { LeaderFollowerState } from "./words.ts";
 const store = leaderFollower(keyValue);
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof store.schema, LeaderFollowerState>;
+type Types = RuntimeTypes<typeof store.schema, LeaderFollowerState>;
 
 export const leaderFollowerMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.replica.keys.values;
-  const statesOf = onDisks(store, nodes);
+  const statesOf = durableStates(store, nodes);
   return {
     view: (cluster) => {
       // A request that was passed on twice can have two entries. The second does nothing.
       const logs = statesOf(cluster).map(({ log }) => [
-        ...new Set(log.entries.flatMap(({ request }) => request ?? []).map(nameOf)),
+        ...new Set(log.entries.flatMap(({ request }) => request ?? []).map(requestKey)),
       ]);
       const numberOf = (request: string) => 1 + logs[0].indexOf(request);
       return {
@@ -38,7 +38,10 @@ export const leaderFollowerMapping = (
         }),
         leader: ids[0],
         epoch: 1,
-        client: { sent: logs[0].length, acknowledged: cluster.replies.map(nameOf).map(numberOf) },
+        client: {
+          sent: logs[0].length,
+          acknowledged: cluster.replies.map(requestKey).map(numberOf),
+        },
       };
     },
     actions: diskSteps,

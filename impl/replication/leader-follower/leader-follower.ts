@@ -17,9 +17,9 @@
  */
 
 import { dictionary } from "../../kit/fields.ts";
-import { nameOf } from "../../kit/log/answers.ts";
-import { entriesFrom, lastIndex, putAfter, termAt } from "../../kit/log/log.ts";
-import { likewise } from "../../kit/log/prototypes.ts";
+import { requestKey } from "../../kit/log/answers.ts";
+import { entriesFrom, lastIndex, replaceAfter, termAt } from "../../kit/log/log.ts";
+import { restorePrototypes } from "../../kit/log/prototypes.ts";
 import { parseLong } from "../../kit/long-json.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, StateMachine } from "../../kit/replicated.ts";
@@ -67,7 +67,7 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
         Epoch: (state, { epoch, leads }) => {
           Object.assign(state, { epoch, leads, ...forgotten() });
         },
-        Entries: ({ log }, { after, entries }) => putAfter(log, after, entries),
+        Entries: ({ log }, { after, entries }) => replaceAfter(log, after, entries),
         Installed: (state, { at, ...json }) => {
           const [held, answered] = parseLong(json) as [unknown, LeaderFollowerState["answered"]];
           // Entries after it stay, if they follow from it: after a crash a checkpoint may end here.
@@ -75,8 +75,11 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
           const entries = follows ? entriesFrom(state.log, at.index + 1) : [];
           state.log = { base: { index: at.index, term: at.epoch }, entries, configurations: [] };
           state.committed = at.index;
-          state.machine = likewise(machine.initial(), held);
-          state.answered = likewise(dictionary(), answered) as LeaderFollowerState["answered"];
+          state.machine = restorePrototypes(machine.initial(), held);
+          state.answered = restorePrototypes(
+            dictionary(),
+            answered,
+          ) as LeaderFollowerState["answered"];
         },
       },
       *checkpoint(state) {
@@ -124,7 +127,7 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
 
         Ask: (node, { request, command }) => {
           const { state } = node;
-          const name = nameOf(request);
+          const name = requestKey(request);
           if (state.role !== "leader" || name in state.underWay) return;
           state.underWay[name] = true;
           write(node, { request, command });

@@ -2,10 +2,10 @@
 // many steps here and one there, so who leads and what is committed are inferred from these.
 import { type Id, type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { readConcerns } from "../../../specs/replication/read-concerns.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";
 import { clientsView } from "../planned-clients.mapping.ts";
 import { leaderFollower } from "./leader-follower.ts";
@@ -14,7 +14,7 @@ import type { LeaderFollowerState } from "./words.ts";
 const store = leaderFollower(keyValue);
 
 type Spec = ReturnType<typeof readConcerns>;
-type Types = Words<typeof store.schema, LeaderFollowerState>;
+type Types = RuntimeTypes<typeof store.schema, LeaderFollowerState>;
 
 export const readConcernsMapping = (
   { spec }: Instance<Spec>,
@@ -22,10 +22,10 @@ export const readConcernsMapping = (
     nodes,
     requests,
   }: { readonly nodes: readonly string[]; readonly requests: readonly RequestId[] },
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.member.keys.values;
   const requestOf = (op: Id<"operation">) => requests[spec.state.operation.keys.values.indexOf(op)];
-  const statesOf = onDisks(store, nodes);
+  const statesOf = durableStates(store, nodes);
   return {
     view: (cluster) => {
       const states = statesOf(cluster);

@@ -5,11 +5,11 @@
  * Spec:   specs/replication/read-concerns.ts. Its write concerns "1" and "majority" are the modes `async` and `majority`.
  */
 import { createDraft } from "immer";
-import { thawed } from "../../kit/copied.ts";
-import { applied } from "../../kit/log/answers.ts";
+import { deepCopy } from "../../kit/copied.ts";
+import { applyOnce } from "../../kit/log/answers.ts";
 import { entriesFrom } from "../../kit/log/log.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import { type AnyStateMachine, resultOf } from "../../kit/replicated.ts";
+import { type AnyStateMachine, applyCommand } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { ask } from "./requests.ts";
 import type { LeaderFollowerState, Replica } from "./words.ts";
@@ -29,7 +29,7 @@ export const read = (
   }
   if (readConcern === "linearizable") return ask(node, request, command);
   const seen = readConcern === "local" ? latest(state, machine) : state.machine;
-  node.reply(request, thawed(resultOf(machine, seen, command)) as never);
+  node.reply(request, deepCopy(applyCommand(machine, seen, command)) as never);
 };
 
 /** The state after all entries of the log. Those that are not acknowledged may be dropped yet, so they are done on a draft. */
@@ -41,6 +41,6 @@ const latest = (state: LeaderFollowerState, machine: AnyStateMachine): unknown =
   );
   if (writes.length === 0) return state.machine;
   const draft = createDraft({ machine: state.machine, answered: state.answered });
-  for (const { request, command } of writes) applied(draft, machine, request, command);
+  for (const { request, command } of writes) applyOnce(draft, machine, request, command);
   return draft.machine;
 };

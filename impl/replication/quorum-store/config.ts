@@ -1,6 +1,6 @@
 // How a quorum store is set up, and what is wrong with a set-up.
 import type { Frozen, Shape } from "../../kit/schema.ts";
-import { settingsOf, whole } from "../../kit/settings.ts";
+import { parseSettings, wholeNumber } from "../../kit/settings.ts";
 import { words } from "./words.ts";
 
 export interface QuorumStoreConfig extends Frozen<Shape<typeof words.config>> {
@@ -19,8 +19,8 @@ export type QuorumStoreOptions = Pick<QuorumStoreConfig, "nodes"> &
 
 /** @throws RangeError that says what is wrong, and what was allowed. */
 export const quorumStoreConfig = (options: QuorumStoreOptions): QuorumStoreConfig => {
-  const config = settingsOf(words.config, options);
+  const config = parseSettings(words.config, options);
   const { length } = config.nodes;
-  const quorum = whole(1, length).default(Math.floor(length / 2) + 1);
-  return { ...config, ...settingsOf({ read: quorum, write: quorum }, options) };
+  const quorum = wholeNumber(1, length).default(Math.floor(length / 2) + 1);
+  return { ...config, ...parseSettings({ read: quorum, write: quorum }, options) };
 };

@@ -1,5 +1,5 @@
 // A coordinator: it asks R replicas what they hold, has W of them store a copy where one is to be stored, and answers the client.
-import { withValue } from "../../kit/keyed.ts";
+import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { heldOf } from "./copies.ts";
@@ -186,7 +186,7 @@ const onStored = (node: StoreNode, before: Operation, from: NodeId): void => {
       node.state.writes,
       writeOf(known, known.lsn, true),
       node.config.limits.writes,
-      withValue,
+      setValueCopyOnWrite,
     );
   finish(node, operation, { type: "written", version: copy.version });
 };

@@ -1,10 +1,10 @@
 // The copies of a replica, by key.
 import {
   type Buckets,
-  bucketsOf,
-  entries,
-  find,
-  having,
+  bucketEntries,
+  copyWithValue,
+  createBuckets,
+  getValue,
   namesAfter,
 } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
@@ -20,21 +20,21 @@ export interface Held {
 
 export type Copies = Buckets<Held>;
 
-export const heldOf = (copies: Copies, key: string): Held | undefined => find(copies, key);
+export const heldOf = (copies: Copies, key: string): Held | undefined => getValue(copies, key);
 
 export const copiesOf = (held: Iterable<readonly [key: string, held: Held]>): Copies =>
-  bucketsOf(held);
+  createBuckets(held);
 
 /** Those, and this one. */
 export const withHeld = (copies: Copies, key: string, held: Held): Copies =>
-  having(copies, key, held);
+  copyWithValue(copies, key, held);
 
 export const keysAfter = (copies: Copies, after: string | null, most: number): string[] =>
   namesAfter(copies, after, most);
 
 /** All that is held. */
 export const entriesOf = (copies: Copies): ({ readonly key: string } & Omit<Held, "lsn">)[] =>
-  entries(copies).map(([key, { copy, promised }]) => ({
+  bucketEntries(copies).map(([key, { copy, promised }]) => ({
     key,
     copy,
     ...(promised && { promised }),

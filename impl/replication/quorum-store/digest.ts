@@ -1,10 +1,10 @@
-import { hashed } from "../../runtime/hashed.ts";
+import { fingerprintText } from "../../runtime/hashed.ts";
 import type { KeyCommand } from "./messages.ts";
 
 /** What tells commands apart: a client that has numbered two alike by mistake finds out. */
 export const digestOf = (command: KeyCommand): string => {
   const { type, key, r = "", w = "" } = command;
-  return hashed(`${type} ${r} ${w} ${key.length} ${key}${valuesOf(command)}`);
+  return fingerprintText(`${type} ${r} ${w} ${key.length} ${key}${valuesOf(command)}`);
 };
 
 const valuesOf = (command: KeyCommand): string => {

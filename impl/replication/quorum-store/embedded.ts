@@ -1,9 +1,9 @@
 // The store inside a program: a node of its own, or a client of nodes elsewhere. Both are asked alike.
 import { type ClientOptions, connect } from "../../kit/client.ts";
-import { shown } from "../../kit/shown.ts";
-import { type Standing, start } from "../../kit/start.ts";
+import { withStateView } from "../../kit/shown.ts";
+import { type CommonStartOptions, start } from "../../kit/start.ts";
 import type { RunningNode } from "../../runtime/server/start-node.ts";
-import { type Limits, roomFor } from "../../runtime/tcp/limits.ts";
+import { type Limits, limitsForText } from "../../runtime/tcp/limits.ts";
 import type { QuorumStoreConfig, QuorumStoreOptions } from "./config.ts";
 import type { Command, Result } from "./messages.ts";
 import type { QuorumStore } from "./protocol.ts";
@@ -28,7 +28,7 @@ export interface Store {
   readonly close: () => Promise<void>;
 }
 
-export interface StoreOptions extends Standing {
+export interface StoreOptions extends CommonStartOptions {
   /** Quorums, limits and times. What is left out has its default: majorities, and linearizable. */
   readonly config?: Omit<QuorumStoreOptions, "nodes">;
 }
@@ -40,10 +40,10 @@ export interface StartedStore extends Store {
 
 /** A node of this program, which is asked without a connection. Rejects with a `LogError`, or the system's error, when it cannot start. */
 export const startStore = async (options: StoreOptions): Promise<StartedStore> => {
-  const { node } = await start(store, options as Standing);
+  const { node } = await start(store, options as CommonStartOptions);
   return {
     ...storeOf((command) => node.request(command, options.timeoutMs), node.stop),
-    node: shown(node, flat),
+    node: withStateView(node, flat),
   };
 };
 
@@ -60,4 +60,4 @@ const storeOf = (
 
 /** So that the longest values fit into a request: a change that depends on the value names two. */
 export const limitsFor = ({ limits }: QuorumStoreConfig): Partial<Limits> =>
-  roomFor(2 * limits.value);
+  limitsForText(2 * limits.value);

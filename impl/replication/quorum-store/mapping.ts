@@ -16,8 +16,8 @@ import {
   unobserved,
   type View,
 } from "../../../specs/language/index.ts";
-import { byNode } from "../../runtime/by-node.ts";
-import type { Event } from "../../runtime/cluster.ts";
+import { actionsByNode } from "../../runtime/by-node.ts";
+import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Result } from "./messages.ts";
 import {
@@ -44,14 +44,14 @@ export { type Plan, type Register, registerConstants, type Store } from "./plann
  */
 export const quorumStoreMapping =
   (nodes: readonly NodeId[], plan: Plan, isHeard: Hearing = () => true) =>
-  (instance: Instance<Register>): Mapping<Register, Store, Event<QuorumStore>> => {
+  (instance: Instance<Register>): Mapping<Register, Store, ClusterEvent<QuorumStore>> => {
     const names = planned(instance, nodes, plan);
     const { key } = plan[0].command;
-    const at = (node: NodeId, before: Store, after: Store, step: Event<QuorumStore>) =>
+    const at = (node: NodeId, before: Store, after: Store, step: ClusterEvent<QuorumStore>) =>
       waysOf({ planned: names, key, isHeard, node, before, after, step });
     return {
       view: (store) => viewOf(names, key, store),
-      actions: byNode(at),
+      actions: actionsByNode(at),
     };
   };
 

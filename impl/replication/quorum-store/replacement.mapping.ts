@@ -1,8 +1,8 @@
 // The store with a node that loses its disk, seen as specs/replication/quorum-replacement.ts: `mapping.ts`, and the two rounds.
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { quorumReplacement } from "../../../specs/replication/quorum-replacement.ts";
-import { byNode } from "../../runtime/by-node.ts";
-import type { Event } from "../../runtime/cluster.ts";
+import { actionsByNode } from "../../runtime/by-node.ts";
+import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { isFencing } from "./joining.ts";
 import { viewOf } from "./mapping.ts";
@@ -10,7 +10,7 @@ import { type Plan, planned, type Register, type Store } from "./planned.mapping
 import type { QuorumStore } from "./protocol.ts";
 import { waysOf } from "./ways.mapping.ts";
 
-type Replacement = Mapping<ReturnType<typeof quorumReplacement>, Store, Event<QuorumStore>>;
+type Replacement = Mapping<ReturnType<typeof quorumReplacement>, Store, ClusterEvent<QuorumStore>>;
 
 /** `register` has the constants of the spec. */
 export const replacementMapping = (
@@ -33,7 +33,7 @@ export const replacementMapping = (
         ...({ held: unobserved, copy: unobserved, told: unobserved } as const),
       },
     }),
-    actions: byNode<QuorumStore, ReturnType<Replacement["actions"]["sync"]>>(
+    actions: actionsByNode<QuorumStore, ReturnType<Replacement["actions"]["sync"]>>(
       (node, before, after, step) => {
         if (has(after, "Joining") && !has(before, "Joining")) return "replicaLosesDisk";
         // A node that restarts goes through both rounds again, which is nothing new to the spec.

@@ -1,5 +1,5 @@
 // What a node of the quorum store knows, as a replica and as a coordinator.
-import type { Memory } from "../../kit/memory.ts";
+import type { NodeMemory } from "../../kit/memory.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
 import type { Copies } from "./copies.ts";
@@ -143,7 +143,7 @@ export const flat = ({
   discarded,
   rewriting,
   toItself,
-}: Memory<Replica>): StoreState => ({
+}: NodeMemory<Replica>): StoreState => ({
   ...state,
   self,
   lsn,

@@ -11,7 +11,7 @@
  */
 
 import { natural, node, type z } from "../../kit/fields.ts";
-import { withValue } from "../../kit/keyed.ts";
+import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import { inPages, protocol } from "../../kit/protocol.ts";
 import { frozenSchema } from "../../kit/schema.ts";
 import type { Lsn } from "../../runtime/core.ts";
@@ -92,7 +92,7 @@ export const store = protocol(
           state.writes,
           writeOf(record, at),
           state.config.limits.writes,
-          withValue,
+          setValueCopyOnWrite,
         );
       },
       Joining: (state, { start }) => {
@@ -161,5 +161,9 @@ const hold = (
   const held = before?.copy ?? ABSENT;
   const copy = given !== null && (lsn > 0 || isNewer(given, held)) ? given : held;
   const promised = latestOf(before?.promised, promise);
-  state.copies = withValue(state.copies, key, promised ? { copy, lsn, promised } : { copy, lsn });
+  state.copies = setValueCopyOnWrite(
+    state.copies,
+    key,
+    promised ? { copy, lsn, promised } : { copy, lsn },
+  );
 };

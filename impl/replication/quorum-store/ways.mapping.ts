@@ -1,6 +1,6 @@
 // What the spec may have done while something happened at a node of the store.
 import { type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { Event } from "../../runtime/cluster.ts";
+import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId, Request } from "../../runtime/core.ts";
 import type { Keyed, Message, StoreRecord } from "./messages.ts";
 import {
@@ -18,7 +18,7 @@ import type { QuorumStore } from "./protocol.ts";
 import type { Operation } from "./state.ts";
 import { type Copy, isNewer } from "./version.ts";
 
-type Hints = ReturnType<Mapping<Register, Store, Event<QuorumStore>>["actions"]["sync"]>;
+type Hints = ReturnType<Mapping<Register, Store, ClusterEvent<QuorumStore>>["actions"]["sync"]>;
 type Way = Extract<Hints, { readonly inOrder: unknown }>["inOrder"];
 /** What happens next, in one of some ways. */
 type Slot = readonly Way[];
@@ -33,7 +33,7 @@ interface Sight {
   readonly node: NodeId;
   readonly before: Store;
   readonly after: Store;
-  readonly step: Event<QuorumStore>;
+  readonly step: ClusterEvent<QuorumStore>;
 }
 
 export const waysOf = (sight: Sight): Hints => {

@@ -1,7 +1,7 @@
 // What the store's nodes say, keep, are asked and answer, and how they are set up.
 import { natural, z } from "../../kit/fields.ts";
 import type { Schema } from "../../kit/schema.ts";
-import { between, distinct, whole } from "../../kit/settings.ts";
+import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/settings.ts";
 
 const text = z.string();
 const key = text.describe("the key");
@@ -41,28 +41,30 @@ const readRepair = z
 
 const retry = z.object({
   /** How long an answer is waited for. */
-  milliseconds: between(150, 300),
+  milliseconds: intervalSetting(150, 300),
   /** How often each of an operation's two phases is tried again before its client is told. */
-  times: whole(0).default(4),
+  times: wholeNumber(0).default(4),
 });
 const limits = z.object({
   /** In UTF-16 units, as is `value`. */
-  key: whole(1).default(256),
-  value: whole(1).default(65_536),
+  key: wholeNumber(1).default(256),
+  value: wholeNumber(1).default(65_536),
   /** How many operations a node coordinates at a time. */
-  operations: whole(1).default(1_000),
+  operations: wholeNumber(1).default(1_000),
   /** How many writes it remembers at least, twice as many at most: one that is asked for again is not done again. */
-  writes: whole(1).default(10_000),
+  writes: wholeNumber(1).default(10_000),
   /** How many keys, and how many units of values, a message carries that catches up; one value at least. */
-  chunk: z.object({ keys: whole(1), units: whole(1) }).default({ keys: 256, units: 262_144 }),
+  chunk: z
+    .object({ keys: wholeNumber(1), units: wholeNumber(1) })
+    .default({ keys: 256, units: 262_144 }),
   /** After so many records the log starts over with what is held, or after twice as many as that takes, if they are more. */
-  log: whole(1).default(10_000),
+  log: wholeNumber(1).default(10_000),
 });
 
 export const words = {
   config: {
     /** All replicas, this one among them. Every one coordinates, too. */
-    nodes: distinct("a quorum store needs one replica at least"),
+    nodes: distinctNodes("a quorum store needs one replica at least"),
     writeBack: writeBack
       .default(true)
       .describe(

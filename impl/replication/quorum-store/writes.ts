@@ -1,6 +1,12 @@
 // The writes that a coordinator has chosen versions for: a client that asks again asks for the same write. They are in the log,
 // and outlive a restart. The latest alone are kept, in two generations.
-import { type Buckets, entries, find, having, holding } from "../../runtime/buckets.ts";
+import {
+  type Buckets,
+  bucketEntries,
+  copyWithValue,
+  getValue,
+  setValueInPlace,
+} from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import type { StoreRecord } from "./messages.ts";
 import type { Version } from "./version.ts";
@@ -39,7 +45,7 @@ const isSame = (one: Asked, other: Asked): boolean =>
 export const recall = ({ young, old }: Writes, asked: Asked): Write | undefined => {
   const name = nameOf(asked);
   const isIt = (write: Write) => isSame(write, asked);
-  return find(young, name)?.find(isIt) ?? find(old, name)?.find(isIt);
+  return getValue(young, name)?.find(isIt) ?? getValue(old, name)?.find(isIt);
 };
 
 /** Those, and this one: a new one, or more of one that is known. */
@@ -47,14 +53,18 @@ export const withWrite = (
   { young, old, sizes }: Writes,
   write: Write,
   most: number,
-  set = having,
+  set = copyWithValue,
 ): Writes => {
   const name = nameOf(write);
-  const stretch = find(young, name) ?? [];
+  const stretch = getValue(young, name) ?? [];
   const at = stretch.findIndex((one) => isSame(one, write));
   if (at >= 0) return { young: set(young, name, stretch.with(at, write)), old, sizes };
   if (sizes.young >= most)
-    return { young: having({}, name, [write]), old: young, sizes: { young: 1, old: sizes.young } };
+    return {
+      young: copyWithValue({}, name, [write]),
+      old: young,
+      sizes: { young: 1, old: sizes.young },
+    };
   return {
     young: set(young, name, [...stretch, write]),
     old,
@@ -65,7 +75,8 @@ export const withWrite = (
 /** What a log says of them. */
 export const writesOf = (records: Iterable<WriteRecord>, most: number): Writes => {
   let writes: Writes = { young: {}, old: {}, sizes: { young: 0, old: 0 } };
-  for (const record of records) writes = withWrite(writes, writeOf(record, 0), most, holding);
+  for (const record of records)
+    writes = withWrite(writes, writeOf(record, 0), most, setValueInPlace);
   return writes;
 };
 
@@ -84,7 +95,7 @@ export const writeOf = (
 
 /** The older generation first. */
 export const allWrites = ({ young, old }: Writes): readonly Write[] =>
-  [...entries(old), ...entries(young)].flatMap(([, stretch]) => stretch);
+  [...bucketEntries(old), ...bucketEntries(young)].flatMap(([, stretch]) => stretch);
 
 export const recordOf = ({
   session,

@@ -1,16 +1,16 @@
 // The disks of six replicas of one key and what clients were told, seen as specs/replication/consistency-levels.ts with `repair`.
 import type { Id, Instance, Mapping } from "../../../specs/language/index.ts";
 import type { consistencyLevels } from "../../../specs/replication/consistency-levels.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { clientsView } from "../planned-clients.mapping.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";
 import type { SloppyQuorumState, words } from "./words.ts";
 
 type Spec = ReturnType<typeof consistencyLevels>;
-type Types = Words<typeof words, SloppyQuorumState>;
+type Types = RuntimeTypes<typeof words, SloppyQuorumState>;
 
 export const consistencyLevelsMapping = (
   { spec }: Instance<Spec>,
@@ -18,10 +18,10 @@ export const consistencyLevelsMapping = (
     nodes,
     requests,
   }: { readonly nodes: readonly string[]; readonly requests: readonly RequestId[] },
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.replica.keys.values;
   const requestOf = (op: Id<"operation">) => requests[spec.state.operation.keys.values.indexOf(op)];
-  const statesOf = onDisks(sloppyQuorum, nodes);
+  const statesOf = durableStates(sloppyQuorum, nodes);
   return {
     view: (cluster) => {
       const values = statesOf(cluster).map(({ copies }) =>

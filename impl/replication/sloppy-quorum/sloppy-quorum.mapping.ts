@@ -3,21 +3,21 @@
 
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { sloppyQuorum as specOf } from "../../../specs/replication/sloppy-quorum.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";
 import type { SloppyQuorumState, words } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof words, SloppyQuorumState>;
+type Types = RuntimeTypes<typeof words, SloppyQuorumState>;
 
 export const sloppyQuorumMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.replica.keys.values;
-  const statesOf = onDisks(sloppyQuorum, nodes);
+  const statesOf = durableStates(sloppyQuorum, nodes);
   return {
     view: (cluster) => {
       const states = statesOf(cluster);

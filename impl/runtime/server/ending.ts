@@ -1,5 +1,5 @@
 /** How a node ends: once, by being stopped or by a failure. */
-export interface Ending {
+export interface Shutdown {
   /** The first failure is the one that counts; a node that is being stopped may still fail. */
   fail(reason: unknown): void;
   stop(): Promise<void>;
@@ -7,7 +7,7 @@ export interface Ending {
   readonly ended: Promise<Error | undefined>;
 }
 
-export interface Ends {
+export interface ShutdownHooks {
   /** Finishes what was begun; not called after a failure. */
   drain(): Promise<void>;
   /** Closes everything; it may reject. */
@@ -19,7 +19,7 @@ export interface Ends {
   ): void;
 }
 
-export const ending = ({ drain, close, event }: Ends): Ending => {
+export const createShutdown = ({ drain, close, event }: ShutdownHooks): Shutdown => {
   let failure: Error | undefined;
   let closing: Promise<void> | undefined;
   let settle: (failure: Error | undefined) => void = () => undefined;

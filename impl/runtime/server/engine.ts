@@ -3,12 +3,12 @@
 import { randomInt } from "node:crypto";
 import type { Durable, Effect, Input, NodeId, Protocol, Step } from "../core.ts";
 import type { Driver } from "../driver.ts";
-import type { Leaving } from "../host.ts";
+import type { OutgoingEffect } from "../host.ts";
 import type { Log } from "../wal/log.ts";
 import { LiveHost } from "./live-host.ts";
-import { timers } from "./timers.ts";
+import { createTimers } from "./timers.ts";
 
-export interface Surroundings<P extends Protocol> {
+export interface EngineContext<P extends Protocol> {
   readonly log: Pick<Log<P>, "append" | "sync" | "discard">;
   /** Never to itself. */
   send(to: NodeId, message: P["message"]): void;
@@ -34,16 +34,16 @@ export interface Engine<P extends Protocol> {
 }
 
 /** Boots a core from what its disk holds. What goes wrong at that is thrown, later it is told to `failed`. */
-export const engine = <P extends Protocol>(
+export const startEngine = <P extends Protocol>(
   untraced: Driver<P>,
   self: NodeId,
   { lsn, records }: Durable<P>,
-  around: Surroundings<P>,
+  around: EngineContext<P>,
 ): Engine<P> => {
-  const driver = around.stepped ? traced(untraced, around.stepped) : untraced;
+  const driver = around.stepped ? withTracing(untraced, around.stepped) : untraced;
   let phase: "working" | "draining" | "halted" = "working";
   let syncing: Promise<void> | undefined;
-  const clock = timers<P["timer"]>((timer) => guarded(() => hand({ kind: "timer", timer })));
+  const clock = createTimers<P["timer"]>((timer) => guarded(() => hand({ kind: "timer", timer })));
   let discarded = lsn - records.length;
   const host = new LiveHost<P>(driver.name, self, driver.nodes, lsn, {
     append: (added) => void around.log.append(added),
@@ -83,7 +83,7 @@ export const engine = <P extends Protocol>(
   };
 
   /** Does what a step wants, and answers what it chooses, before anything else is handed to the core. */
-  const settle = (first: Step<P>, before: readonly Leaving<P>[] = []): void => {
+  const settle = (first: Step<P>, before: readonly OutgoingEffect<P>[] = []): void => {
     let step = first;
     // Before the step sets its timers: a socket is written at the end of the turn, and must not wait for them.
     for (const effect of before) release(effect);
@@ -103,7 +103,7 @@ export const engine = <P extends Protocol>(
     if (host.pending > 0) syncing ??= syncAll();
   };
 
-  const release = (effect: Leaving<P>): void => {
+  const release = (effect: OutgoingEffect<P>): void => {
     if (effect.kind === "reply") around.reply(effect.session, effect.seq, effect.result);
     else if (effect.to !== self) around.send(effect.to, effect.message);
     // A node hears itself as it hears others: later, not in the middle of a step.
@@ -163,9 +163,9 @@ export const engine = <P extends Protocol>(
 };
 
 /** A driver whose every step is told, as it was taken. */
-const traced = <P extends Protocol>(
+const withTracing = <P extends Protocol>(
   driver: Driver<P>,
-  tell: NonNullable<Surroundings<P>["stepped"]>,
+  tell: NonNullable<EngineContext<P>["stepped"]>,
 ): Driver<P> => ({
   ...driver,
   boot: (node, disk) => {

@@ -2,8 +2,8 @@ import type { Core, NodeId, Protocol } from "../core.ts";
 import type { Engine } from "./engine.ts";
 
 /** A core that cannot hand over by then is stopped as it is. */
-const PATIENCE_MS = 1000;
-const LOOK_MS = 5;
+const HAND_OVER_TIMEOUT_MS = 1000;
+const HAND_OVER_POLL_MS = 5;
 
 /** Lets a node that is about to stop hand over what others wait for, such as being their leader. */
 export const handOver = async <P extends Protocol>(
@@ -12,8 +12,8 @@ export const handOver = async <P extends Protocol>(
   node: Engine<P>,
 ): Promise<void> => {
   if (!stopping) return;
-  const until = performance.now() + PATIENCE_MS;
+  const until = performance.now() + HAND_OVER_TIMEOUT_MS;
   node.take({ kind: "message", from: self, message: stopping.message });
   while (!stopping.isDone(node.state) && performance.now() < until)
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, HAND_OVER_POLL_MS));
 };

@@ -1,12 +1,12 @@
 // Requests of this process to its own node. They need no connection, but are held to the same rules as those that come over one.
 import type { Protocol } from "../core.ts";
-import { LONGEST_WAIT } from "../longest-wait.ts";
-import { Outstanding } from "../outstanding.ts";
-import { newSession } from "../session.ts";
-import { DEPTH, packed, unpacked } from "../tcp/payload.ts";
+import { MAX_TIMEOUT_MS } from "../longest-wait.ts";
+import { RequestTable } from "../outstanding.ts";
+import { createSessionId } from "../session.ts";
+import { decodePayload, encodePayload, MAX_DEPTH } from "../tcp/payload.ts";
 import { RequestFailed } from "../tcp/request-failed.ts";
 
-export interface Inside<P extends Protocol> {
+export interface LocalClient<P extends Protocol> {
   /** Rejects with `RequestFailed` when there is no answer. */
   request(command: P["command"], timeoutMs?: number): Promise<P["result"]>;
   /** Whether it was an answer to one of these requests. */
@@ -15,7 +15,7 @@ export interface Inside<P extends Protocol> {
   end(why: string): void;
 }
 
-interface Asking<P extends Protocol> {
+interface LocalClientOptions<P extends Protocol> {
   isCommand(value: unknown): value is P["command"];
   take(
     request: { readonly session: string; readonly seq: number; readonly command: P["command"] },
@@ -24,13 +24,16 @@ interface Asking<P extends Protocol> {
   readonly requestBytes: number;
 }
 
-export const inside = <P extends Protocol>({
+export const createLocalClient = <P extends Protocol>({
   isCommand,
   take,
   requestBytes,
-}: Asking<P>): Inside<P> => {
-  const own = newSession();
-  const pending = new Outstanding<{ answer(result: P["result"]): void; fail(why: string): void }>();
+}: LocalClientOptions<P>): LocalClient<P> => {
+  const own = createSessionId();
+  const pending = new RequestTable<{
+    answer(result: P["result"]): void;
+    fail(why: string): void;
+  }>();
   let last = 0;
   let ended: string | undefined;
   return {
@@ -38,7 +41,7 @@ export const inside = <P extends Protocol>({
       new Promise((resolve, reject) => {
         const seq = ++last;
         if (ended !== undefined) throw new RequestFailed(seq, "not-sent", ended);
-        const bytes = packed(asked, DEPTH.request);
+        const bytes = encodePayload(asked, MAX_DEPTH.request);
         if (bytes.length > requestBytes)
           throw new RequestFailed(
             seq,
@@ -46,14 +49,14 @@ export const inside = <P extends Protocol>({
             `the request has ${bytes.length} bytes; the most is ${requestBytes}`,
           );
         // A copy, as if it had been sent: the caller may change what it gave.
-        const command = unpacked(bytes, DEPTH.request);
+        const command = decodePayload(bytes, MAX_DEPTH.request);
         if (!isCommand(command))
           throw new RequestFailed(
             seq,
             "refused",
             `not a command: ${JSON.stringify(asked).slice(0, 100)}`,
           );
-        const limit = Math.min(timeoutMs, LONGEST_WAIT);
+        const limit = Math.min(timeoutMs, MAX_TIMEOUT_MS);
         const settle = (): void => {
           clearTimeout(timer);
           pending.delete(seq);
@@ -65,7 +68,7 @@ export const inside = <P extends Protocol>({
         const timer = setTimeout(() => fail(`no answer within ${limit} ms`), limit);
         const answer = (result: P["result"]): void => {
           settle();
-          resolve(unpacked(packed(result)) as P["result"]);
+          resolve(decodePayload(encodePayload(result)) as P["result"]);
         };
         pending.add(seq, { answer, fail });
         take({ session: own, seq, command }, bytes.length);

@@ -2,7 +2,10 @@
  * Keeps whoever connects a thousand times a second from filling the operator's disk: so many lines of a kind in a second, and then
  * the next one says how many were left out. Returns the lines left out before this one, or nothing if this one is left out too.
  */
-export const lineLimit = (mostPerSecond: number, now: () => number = () => performance.now()) => {
+export const createLogRateLimiter = (
+  mostPerSecond: number,
+  now: () => number = () => performance.now(),
+) => {
   const kinds = new Map<string, { since: number; said: number; left: number }>();
   return (kind: string): number | undefined => {
     const at = now();

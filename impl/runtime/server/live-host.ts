@@ -1,10 +1,10 @@
 // The host of a node that runs: the rules of `perform.ts`, but in place. Nobody looks at its earlier states, so a step costs the same
 // however many messages wait for the disk and however many timers are set.
-import { requireSense } from "../contract.ts";
+import { validateEffect } from "../contract.ts";
 import type { Effect, Lsn, NodeId, Protocol, Step } from "../core.ts";
-import type { Choice, Held, Leaving } from "../host.ts";
+import type { Choice, DeferredEffect, OutgoingEffect } from "../host.ts";
 
-export interface Does<P extends Protocol> {
+export interface EffectHandlers<P extends Protocol> {
   append(records: readonly P["record"][]): void;
   setTimer(timer: P["timer"], milliseconds: readonly [least: number, most: number]): void;
   cancelTimer(timer: P["timer"]): void;
@@ -17,14 +17,20 @@ export class LiveHost<P extends Protocol> {
   readonly #core: string;
   readonly #self: NodeId;
   readonly #nodes: readonly NodeId[];
-  readonly #does: Does<P>;
+  readonly #does: EffectHandlers<P>;
   /** In the order in which they were wanted. */
-  #held: Held<P>[] = [];
+  #held: DeferredEffect<P>[] = [];
   #durable: Lsn;
   #last: Lsn;
   choice: Choice | undefined;
 
-  constructor(core: string, self: NodeId, nodes: readonly NodeId[], durable: Lsn, does: Does<P>) {
+  constructor(
+    core: string,
+    self: NodeId,
+    nodes: readonly NodeId[],
+    durable: Lsn,
+    does: EffectHandlers<P>,
+  ) {
     this.#core = core;
     this.#self = self;
     this.#nodes = nodes;
@@ -42,9 +48,9 @@ export class LiveHost<P extends Protocol> {
    * Does what a step wants, and gives what leaves the node now, in order.
    * @throws ContractError when some of it makes no sense; then nothing of it is done.
    */
-  perform({ effects }: Step<P>): readonly Leaving<P>[] {
+  perform({ effects }: Step<P>): readonly OutgoingEffect<P>[] {
     this.#check(effects);
-    const leaving: Leaving<P>[] = [];
+    const leaving: OutgoingEffect<P>[] = [];
     for (const effect of effects) this.#perform(effect, leaving);
     return leaving;
   }
@@ -58,23 +64,23 @@ export class LiveHost<P extends Protocol> {
       choice: this.choice,
     };
     for (const effect of effects) {
-      requireSense(effect, standing);
+      validateEffect(effect, standing);
       if (effect.kind === "append") standing.last += effect.records.length;
       else if (effect.kind === "choose") standing.choice = effect;
     }
   }
 
   /** The log is durable up to here: gives what waited for that. */
-  sync(lsn: Lsn): readonly Leaving<P>[] {
+  sync(lsn: Lsn): readonly OutgoingEffect<P>[] {
     this.#durable = lsn;
-    const leaving: Leaving<P>[] = [];
+    const leaving: OutgoingEffect<P>[] = [];
     const held = this.#held;
     this.#held = [];
     for (const effect of held) this.#whenDurable(effect, leaving);
     return leaving;
   }
 
-  #perform(effect: Effect<P>, leaving: Leaving<P>[]): void {
+  #perform(effect: Effect<P>, leaving: OutgoingEffect<P>[]): void {
     switch (effect.kind) {
       case "append":
         this.#last += effect.records.length;
@@ -95,7 +101,7 @@ export class LiveHost<P extends Protocol> {
     }
   }
 
-  #whenDurable(effect: Held<P>, leaving: Leaving<P>[]): void {
+  #whenDurable(effect: DeferredEffect<P>, leaving: OutgoingEffect<P>[]): void {
     if (effect.after > this.#durable) this.#held.push(effect);
     else if (effect.kind === "discard") this.#does.discard(effect.upTo);
     else leaving.push(effect);

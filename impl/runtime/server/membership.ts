@@ -1,11 +1,11 @@
 // Nodes join and leave while others run: a node is connected with those that its core names, and with nobody else.
 import type { Core, Member, NodeId, Protocol } from "../core.ts";
-import { addressOf } from "../tcp/address.ts";
-import { strange } from "../tcp/refusal.ts";
+import { parseAddress } from "../tcp/address.ts";
+import { unknownNodeRefusal } from "../tcp/refusal.ts";
 import type { Transport } from "../tcp/transport.ts";
 import type { TransportEvent } from "../tcp/transport-event.ts";
 
-export interface Membership<P extends Protocol> {
+export interface MembershipTracker<P extends Protocol> {
   /** After each step, before anything that it wants is done: it may send to a node that is new. */
   follow(state: P["state"]): void;
   /** Whoever has left may learn it only from others, who refuse it. */
@@ -15,16 +15,16 @@ export interface Membership<P extends Protocol> {
 }
 
 /** Beats without a leader after which clients had better ask another node. */
-const PATIENCE = 2;
+const MAX_IDLE_BEATS = 2;
 
 /** `nodes` are those that the core may send to: new ones are added. `left` hears of each that is let go. */
-export const membership = <P extends Protocol>(
+export const trackMembership = <P extends Protocol>(
   core: Pick<Core<P>, "members" | "isServing">,
   self: NodeId,
   nodes: NodeId[],
   transport: Pick<Transport<P>, "joined" | "left" | "turnAway" | "peers" | "isPeer" | "connected">,
   left: (node: NodeId) => void,
-): Membership<P> => {
+): MembershipTracker<P> => {
   let members: readonly Member[] | undefined;
   const letGo = (peer: NodeId): void => {
     transport.left(peer);
@@ -34,8 +34,8 @@ export const membership = <P extends Protocol>(
   let idle = 0;
   const consider = (): void => {
     const isMember = members?.some(({ id }) => id === self) ?? true;
-    if (!isMember || isRefused) transport.turnAway(strange(self));
-    else if (idle >= PATIENCE)
+    if (!isMember || isRefused) transport.turnAway(unknownNodeRefusal(self));
+    else if (idle >= MAX_IDLE_BEATS)
       transport.turnAway({ code: "late", why: `node ${JSON.stringify(self)} hears no leader` });
     else transport.turnAway();
   };
@@ -66,7 +66,7 @@ export const membership = <P extends Protocol>(
         if (isAnew(member) && transport.isPeer(member.id)) letGo(member.id);
       for (const { id, address } of members) {
         if (!nodes.includes(id)) nodes.push(id);
-        if (id !== self && address !== null) transport.joined(id, addressOf(address));
+        if (id !== self && address !== null) transport.joined(id, parseAddress(address));
       }
       consider();
     },

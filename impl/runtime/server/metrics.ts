@@ -16,7 +16,7 @@ export const serveMetrics = async (
   node: { status(): Promise<NodeStatus> },
   port: number,
 ): Promise<Metrics> => {
-  const { registry, update } = gauges();
+  const { registry, update } = createGauges();
   const server = createServer((request, response) => {
     if (request.url !== "/metrics")
       return void response.writeHead(404).end("the metrics are at /metrics\n");
@@ -50,7 +50,7 @@ export const serveMetrics = async (
   return { port: bound.port, close };
 };
 
-const gauges = () => {
+const createGauges = () => {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, prefix: "quorate_" });
   const gauge = (name: string, help: string, labelNames: readonly string[] = []) =>

@@ -31,10 +31,10 @@ export type NodeEvent<P extends Protocol> =
   | { readonly kind: "failed"; readonly error: Error };
 
 /** The event in a line for operators; nothing for what happens all the time. */
-export const eventText = <P extends Protocol>(event: NodeEvent<P>): string | undefined =>
-  event.kind === "step" ? undefined : textOf(event);
+export const formatNodeEvent = <P extends Protocol>(event: NodeEvent<P>): string | undefined =>
+  event.kind === "step" ? undefined : formatLogLine(event);
 
-const textOf = <P extends Protocol>(
+const formatLogLine = <P extends Protocol>(
   event: Exclude<NodeEvent<P>, { readonly kind: "step" }>,
 ): string | undefined =>
   match<typeof event, string | undefined>(event)

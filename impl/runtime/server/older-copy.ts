@@ -2,26 +2,26 @@
 // the log aside and takes its own place. To its program it stays one node.
 import type { Core, Protocol } from "../core.ts";
 import type { Refusal } from "../tcp/refusal.ts";
-import { type Ground, realGround } from "../wal/open-log.ts";
-import { isHalfAside, setAside } from "../wal/set-aside.ts";
+import { type LogEnvironment, realEnvironment } from "../wal/open-log.ts";
+import { isSetAsideUnfinished, setAside } from "../wal/set-aside.ts";
 import type { NodeEvent } from "./node-event.ts";
 import type { NodeOptions, RunningNode } from "./running-node.ts";
 
-class OlderCopy extends Error {}
+class StaleLogError extends Error {}
 
 /** Of a node that another one refuses for what it has forgotten. */
-export const failureOf = (
+export const refusalToError = (
   { why, isOlder }: Refusal,
   { ifLost }: Pick<Core<Protocol>, "ifLost">,
-): Error => new (isOlder ? OlderCopy : Error)(ifLost === undefined ? why : `${why}. ${ifLost}`);
+): Error => new (isOlder ? StaleLogError : Error)(ifLost === undefined ? why : `${why}. ${ifLost}`);
 
 export const canCatchUp = <P extends Protocol>({ core, config }: NodeOptions<P>): boolean =>
   core.replacing !== undefined && (core.isRedundant?.(config) ?? true);
 
-export const catchingUp = async <P extends Protocol>(
+export const startWithStaleLogRecovery = async <P extends Protocol>(
   options: NodeOptions<P>,
-  start: (options: NodeOptions<P>, ground: Ground) => Promise<RunningNode<P>>,
-  ground: Ground = realGround,
+  start: (options: NodeOptions<P>, ground: LogEnvironment) => Promise<RunningNode<P>>,
+  ground: LogEnvironment = realEnvironment,
 ): Promise<RunningNode<P>> => {
   const { core, cluster, self, data } = options;
   const owner = {
@@ -35,7 +35,7 @@ export const catchingUp = async <P extends Protocol>(
   let isOlder = false;
   let isStopped = false;
   const onEvent = (event: NodeEvent<P>): void => {
-    if (event.kind === "failed" && event.error instanceof OlderCopy) isOlder = true;
+    if (event.kind === "failed" && event.error instanceof StaleLogError) isOlder = true;
     else options.onEvent?.(event);
   };
   const anew = async (place: Pick<NodeOptions<P>, "listen">): Promise<RunningNode<P>> => {
@@ -50,7 +50,7 @@ export const catchingUp = async <P extends Protocol>(
     return next;
   };
 
-  let node = (await isHalfAside(data, ground))
+  let node = (await isSetAsideUnfinished(data, ground))
     ? await anew({})
     : await start({ ...options, onEvent }, ground);
   const renewed = node.ended.then(async () => {

@@ -1,7 +1,7 @@
 import type { Transport } from "../tcp/transport.ts";
 
 /** Slows senders down to the speed of the disk: what the network could bring has no limit, and memory has. */
-export interface Pressure {
+export interface Backpressure {
   /** An input of so many bytes was taken, after which so many records are not on disk. */
   took(bytes: number, pending: number): void;
   /** A sync has ended, after which so many records are not on disk. */
@@ -10,17 +10,17 @@ export interface Pressure {
   hold(): void;
 }
 
-const RECORDS = 16_384;
-const BYTES = 64 * 2 ** 20;
+const MAX_PENDING_RECORDS = 16_384;
+const MAX_PENDING_BYTES = 64 * 2 ** 20;
 
 // biome-ignore lint/suspicious/noExplicitAny: it does not matter what the transport carries.
-type Tap = Pick<Transport<any>, "pause" | "resume">;
+type PausableInput = Pick<Transport<any>, "pause" | "resume">;
 
-export const pressure = (
-  tap: Tap,
-  mostRecords: number = RECORDS,
-  mostBytes: number = BYTES,
-): Pressure => {
+export const createBackpressure = (
+  tap: PausableInput,
+  mostRecords: number = MAX_PENDING_RECORDS,
+  mostBytes: number = MAX_PENDING_BYTES,
+): Backpressure => {
   // Bytes of inputs whose records the running sync is about to write, and of those that came since it began.
   let [written, since] = [0, 0];
   let [paused, held] = [false, false];

@@ -6,7 +6,7 @@ import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Lsn, NodeId } from "../core.ts";
 
-export interface Reached {
+export interface LogProgress {
   /** 0 where nothing is known of this incarnation. */
   of(incarnation: string): Lsn;
   /** The run that wrote that record, if the node told. */
@@ -17,13 +17,15 @@ export interface Reached {
 }
 
 /** A log has its folder to itself, but for what begins with a dot. */
-const FILE = ".reached.json";
+const PROGRESS_FILE = ".reached.json";
 
-type Known = Readonly<Record<NodeId, readonly [incarnation: string, lsn: Lsn, writer?: string]>>;
+type ProgressEntries = Readonly<
+  Record<NodeId, readonly [incarnation: string, lsn: Lsn, writer?: string]>
+>;
 
-export const reachedIn = (data: string): Reached => {
-  const file = join(data, FILE);
-  const known = new Map(Object.entries(read(file)));
+export const openLogProgress = (data: string): LogProgress => {
+  const file = join(data, PROGRESS_FILE);
+  const known = new Map(Object.entries(readProgress(file)));
   const entryOf = (incarnation: string) => [...known.values()].find(([one]) => one === incarnation);
   const of = (incarnation: string): Lsn => entryOf(incarnation)?.[1] ?? 0;
   let isNew = false;
@@ -54,18 +56,18 @@ export const reachedIn = (data: string): Reached => {
   };
 };
 
-const read = (file: string): Known => {
+const readProgress = (file: string): ProgressEntries => {
   try {
     const said: unknown = JSON.parse(readFileSync(file, "utf8"));
-    return typeof said === "object" && said !== null && Object.values(said).every(isEntry)
-      ? (said as Known)
+    return typeof said === "object" && said !== null && Object.values(said).every(isProgressEntry)
+      ? (said as ProgressEntries)
       : {};
   } catch {
     return {};
   }
 };
 
-const isEntry = (entry: unknown): boolean =>
+const isProgressEntry = (entry: unknown): boolean =>
   Array.isArray(entry) &&
   typeof entry[0] === "string" &&
   Number.isSafeInteger(entry[1]) &&

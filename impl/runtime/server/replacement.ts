@@ -1,5 +1,5 @@
 import type { Core, Protocol } from "../core.ts";
-import { replacedAt } from "../incarnation.ts";
+import { replacementTime } from "../incarnation.ts";
 import { LogError } from "../wal/log-error.ts";
 import type { OpenedLog } from "../wal/open-log.ts";
 
@@ -18,12 +18,12 @@ export const requireReplaceable = <P extends Protocol>({
 };
 
 /** The log of a node that takes the place of another says so before anything else, also if the first attempt was interrupted. */
-export const withReplacement = async <P extends Protocol>(
+export const ensureReplacementRecord = async <P extends Protocol>(
   opened: OpenedLog<P>,
   core: Replaceable<P>,
 ): Promise<OpenedLog<P>> => {
   const { log, durable } = opened;
-  const at = replacedAt(log.identity.incarnation);
+  const at = replacementTime(log.identity.incarnation);
   if (at === undefined || durable.lsn > 0) return opened;
   requireReplaceable(core);
   const record = core.replacing?.(at) as P["record"];

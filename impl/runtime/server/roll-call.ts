@@ -6,7 +6,7 @@ export interface RollCall {
   readonly done: Promise<unknown>;
 }
 
-export const rollCall = (nodes: readonly NodeId[]): RollCall => {
+export const createRollCall = (nodes: readonly NodeId[]): RollCall => {
   const waiting = new Map<NodeId, () => void>();
   return {
     heard: (node) => waiting.get(node)?.(),

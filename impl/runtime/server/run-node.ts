@@ -1,14 +1,19 @@
 import type { Protocol } from "../core.ts";
-import type { Ground } from "../wal/open-log.ts";
-import { lineLimit } from "./line-limit.ts";
-import { eventText } from "./node-event.ts";
+import type { LogEnvironment } from "../wal/open-log.ts";
+import { createLogRateLimiter } from "./line-limit.ts";
+import { formatNodeEvent } from "./node-event.ts";
 import { type NodeOptions, type RunningNode, startNode } from "./start-node.ts";
 
 /** What a process that runs a node ends with. */
-export const STATUS = { stopped: 0, failed: 1, notStarted: 2, interruptedTwice: 130 } as const;
+export const NODE_EXIT_STATUS = {
+  stopped: 0,
+  failed: 1,
+  notStarted: 2,
+  interruptedTwice: 130,
+} as const;
 
 /** Of each kind of event. */
-const LINES_PER_SECOND = 20;
+const MAX_LINES_PER_SECOND = 20;
 
 export interface RunOptions<P extends Protocol> extends NodeOptions<P> {
   /** Why the node could not start, in words for whoever called the process: the error's message, unless told. */
@@ -24,13 +29,13 @@ export interface RunOptions<P extends Protocol> extends NodeOptions<P> {
 export const runNode = async <P extends Protocol>(
   options: RunOptions<P>,
   started: (node: RunningNode<P>) => void = () => undefined,
-  ground?: Ground,
+  ground?: LogEnvironment,
 ): Promise<number> => {
   const say = (text: string) =>
     void process.stderr.write(`${new Date().toISOString()} ${options.self} ${text}\n`);
-  const limit = lineLimit(LINES_PER_SECOND);
+  const limit = createLogRateLimiter(MAX_LINES_PER_SECOND);
   const onEvent: NodeOptions<P>["onEvent"] = (event) => {
-    const text = eventText(event);
+    const text = formatNodeEvent(event);
     const leftOut = text === undefined ? undefined : limit(event.kind);
     if (leftOut !== undefined)
       say(leftOut === 0 ? `${text}` : `${text} (and ${leftOut} lines of this kind before it)`);
@@ -40,20 +45,20 @@ export const runNode = async <P extends Protocol>(
   try {
     node = await startNode({ ...options, onEvent }, ground);
   } catch (error) {
-    say(`cannot start: ${(options.explain ?? messageOf)(error)}`);
-    return STATUS.notStarted;
+    say(`cannot start: ${(options.explain ?? errorMessage)(error)}`);
+    return NODE_EXIT_STATUS.notStarted;
   }
   let signals = 0;
   const stop = (): void => {
-    if (++signals > 1) process.exit(STATUS.interruptedTwice);
+    if (++signals > 1) process.exit(NODE_EXIT_STATUS.interruptedTwice);
     void node.stop();
   };
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, stop);
   started(node);
   const failure = await node.ended;
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.off(signal, stop);
-  return failure ? STATUS.failed : STATUS.stopped;
+  return failure ? NODE_EXIT_STATUS.failed : NODE_EXIT_STATUS.stopped;
 };
 
-const messageOf = (error: unknown): string =>
+const errorMessage = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);

@@ -3,7 +3,7 @@ import type { Core, NodeId, Protocol } from "../core.ts";
 import type { NodeStatus } from "../status.ts";
 import type { Address } from "../tcp/address.ts";
 import type { Limits } from "../tcp/limits.ts";
-import type { Security } from "../tcp/security.ts";
+import type { TlsCredentials } from "../tcp/security.ts";
 import type { NodeEvent } from "./node-event.ts";
 
 export interface NodeOptions<P extends Protocol> {
@@ -26,7 +26,7 @@ export interface NodeOptions<P extends Protocol> {
   isCommand(value: unknown): value is P["command"];
   readonly limits?: Partial<Limits>;
   /** For peers and clients alike. Without it nothing is encrypted or signed. */
-  readonly security?: Security | undefined;
+  readonly security?: TlsCredentials | undefined;
   /** Stands between the network and the core: what other nodes say is handed on as it is, changed, later or never. */
   between?(
     hand: (from: NodeId, message: P["message"]) => void,
@@ -46,7 +46,7 @@ export interface RunningNode<P extends Protocol> {
   moved(peer: NodeId, address: Address): void;
   /** Peers that it can send to. */
   connected(): readonly NodeId[];
-  counts(): Counts;
+  counts(): NodeCounts;
   /** For operators: its role, peers, log and requests. */
   status(): Promise<NodeStatus>;
   /** Takes nothing more, makes durable what it has taken, lets out what waited for that, and closes. */
@@ -55,7 +55,7 @@ export interface RunningNode<P extends Protocol> {
   readonly ended: Promise<Error | undefined>;
 }
 
-export interface Counts {
+export interface NodeCounts {
   /** Inputs that the core could make nothing of. */
   readonly rejected: number;
   /** Messages for each peer that gave way to newer ones. */

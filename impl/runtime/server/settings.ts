@@ -5,12 +5,12 @@ import { isMatching, P } from "ts-pattern";
 import type { NodeId } from "../core.ts";
 
 /** By the name of the option, its text and what would come of another. */
-export type Settings = Readonly<
+export type FixedSettings = Readonly<
   Record<`--${string}`, { readonly value: string; readonly why: string }>
 >;
 
 /** Where a majority of the nodes decides. */
-export const sameNodes = (nodes: readonly NodeId[]): Settings => ({
+export const fixedPeers = (nodes: readonly NodeId[]): FixedSettings => ({
   "--peers": {
     value: [...nodes].sort().join(),
     why: "What a majority of those has stored need not be known to a majority of these.",
@@ -30,13 +30,13 @@ export class SettingsError extends Error {
 }
 
 /** A log has its folder to itself, but for what begins with a dot. */
-const FILE = ".settings.json";
+const SETTINGS_FILE = ".settings.json";
 
-const isKept = isMatching(P.record(P.string, P.string));
+const isSavedSettings = isMatching(P.record(P.string, P.string));
 
 /** @throws SettingsError when the node was started with other settings before. */
-export const requireSame = (data: string, settings: Settings): void => {
-  const kept = read(join(data, FILE));
+export const requireSameSettings = (data: string, settings: FixedSettings): void => {
+  const kept = readSettings(join(data, SETTINGS_FILE));
   for (const [option, { value, why }] of Object.entries(settings)) {
     const before = kept?.[option];
     if (before === undefined || before === value) continue;
@@ -46,9 +46,9 @@ export const requireSame = (data: string, settings: Settings): void => {
 };
 
 /** Once the log is open, and so is this node's alone. */
-export const keep = (data: string, settings: Settings): void => {
-  const file = join(data, FILE);
-  if (read(file) !== undefined) return;
+export const saveSettings = (data: string, settings: FixedSettings): void => {
+  const file = join(data, SETTINGS_FILE);
+  if (readSettings(file) !== undefined) return;
   const values = Object.fromEntries(
     Object.entries(settings).map(([option, { value }]) => [option, value]),
   );
@@ -59,14 +59,14 @@ export const keep = (data: string, settings: Settings): void => {
 /** Starts a node with the settings that it had before. If they cannot be written, `stop` ends the node again. */
 export const withSettings = async <N>(
   data: string,
-  settings: Settings,
+  settings: FixedSettings,
   start: () => Promise<N>,
   stop?: (node: N) => Promise<void>,
 ): Promise<N> => {
-  requireSame(data, settings);
+  requireSameSettings(data, settings);
   const node = await start();
   try {
-    keep(data, settings);
+    saveSettings(data, settings);
   } catch (error) {
     await stop?.(node);
     throw error;
@@ -74,7 +74,7 @@ export const withSettings = async <N>(
   return node;
 };
 
-const read = (file: string): Readonly<Record<string, string>> | undefined => {
+const readSettings = (file: string): Readonly<Record<string, string>> | undefined => {
   let text: string;
   try {
     text = readFileSync(file, "utf8");
@@ -86,7 +86,7 @@ const read = (file: string): Readonly<Record<string, string>> | undefined => {
   }
   try {
     const kept: unknown = JSON.parse(text);
-    if (isKept(kept)) return kept;
+    if (isSavedSettings(kept)) return kept;
   } catch {
     // What is no JSON is told like JSON of another shape.
   }

@@ -1,25 +1,25 @@
 import type { NodeId, Protocol } from "../core.ts";
 import type { Driver } from "../driver.ts";
 import type { NodeStatus } from "../status.ts";
-import { LIMITS, LONG_MESSAGES } from "../tcp/limits.ts";
+import { DEFAULT_LIMITS, LONG_MESSAGES } from "../tcp/limits.ts";
 import { openTransport, type Transport } from "../tcp/transport.ts";
 import type { Log } from "../wal/log.ts";
-import { type Ground, type OpenedLog, openLog } from "../wal/open-log.ts";
-import { ending } from "./ending.ts";
-import { type Engine, engine, type Surroundings } from "./engine.ts";
+import { type LogEnvironment, type OpenedLog, openLog } from "../wal/open-log.ts";
+import { createShutdown } from "./ending.ts";
+import { type Engine, type EngineContext, startEngine } from "./engine.ts";
 import { handOver } from "./hand-over.ts";
-import { inside } from "./inside.ts";
-import { type Membership, membership } from "./membership.ts";
-import { noteStart } from "./note-start.ts";
-import { canCatchUp, catchingUp, failureOf } from "./older-copy.ts";
-import { pressure } from "./pressure.ts";
-import { type Reached, reachedIn } from "./reached.ts";
-import { requireReplaceable, withReplacement } from "./replacement.ts";
-import { rollCall } from "./roll-call.ts";
+import { createLocalClient } from "./inside.ts";
+import { type MembershipTracker, trackMembership } from "./membership.ts";
+import { recordRun } from "./note-start.ts";
+import { canCatchUp, refusalToError, startWithStaleLogRecovery } from "./older-copy.ts";
+import { createBackpressure } from "./pressure.ts";
+import { type LogProgress, openLogProgress } from "./reached.ts";
+import { ensureReplacementRecord, requireReplaceable } from "./replacement.ts";
+import { createRollCall } from "./roll-call.ts";
 import type { NodeOptions, RunningNode } from "./running-node.ts";
-import { statusOf } from "./status-of.ts";
+import { buildNodeStatus } from "./status-of.ts";
 
-export type { Counts, NodeOptions, RunningNode } from "./running-node.ts";
+export type { NodeCounts as Counts, NodeOptions, RunningNode } from "./running-node.ts";
 
 /**
  * Starts a node: its log, its core, its transport. Rejects when it cannot, with everything closed: with a `LogError`, with the
@@ -27,13 +27,15 @@ export type { Counts, NodeOptions, RunningNode } from "./running-node.ts";
  */
 export const startNode = async <P extends Protocol>(
   options: NodeOptions<P>,
-  ground?: Ground,
+  ground?: LogEnvironment,
 ): Promise<RunningNode<P>> =>
-  canCatchUp(options) ? catchingUp(options, startOnce, ground) : startOnce(options, ground);
+  canCatchUp(options)
+    ? startWithStaleLogRecovery(options, startOnce, ground)
+    : startOnce(options, ground);
 
 const startOnce = async <P extends Protocol>(
   options: NodeOptions<P>,
-  ground?: Ground,
+  ground?: LogEnvironment,
 ): Promise<RunningNode<P>> => {
   const {
     core,
@@ -57,7 +59,7 @@ const startOnce = async <P extends Protocol>(
     opens: core.opens,
   };
   if (replace) requireReplaceable(core);
-  const reached = reachedIn(data);
+  const reached = openLogProgress(data);
   const found = await openLog<P>(
     data,
     { ...owner, initialise, replace, reached: reached.of, aheadBytes: 2 ** 20 },
@@ -65,7 +67,7 @@ const startOnce = async <P extends Protocol>(
   );
   const { log, torn } = found;
   try {
-    const opened = await withReplacement(found, core);
+    const opened = await ensureReplacementRecord(found, core);
     const { durable } = opened;
     const { incarnation } = log.identity;
     onEvent({
@@ -76,7 +78,7 @@ const startOnce = async <P extends Protocol>(
       isNew: initialise,
     });
     if (torn) onEvent({ kind: "repaired", torn });
-    return await runOn(opened, reached, { ...options, listen, onEvent });
+    return await runWithLog(opened, reached, { ...options, listen, onEvent });
   } catch (error) {
     await reached.written();
     await log.close().catch(() => undefined);
@@ -84,23 +86,23 @@ const startOnce = async <P extends Protocol>(
   }
 };
 
-type Ready<P extends Protocol> = NodeOptions<P> &
+type ResolvedOptions<P extends Protocol> = NodeOptions<P> &
   Required<Pick<NodeOptions<P>, "listen" | "onEvent">>;
 
-const runOn = async <P extends Protocol>(
+const runWithLog = async <P extends Protocol>(
   opened: OpenedLog<P>,
-  reached: Reached,
-  options: Ready<P>,
+  reached: LogProgress,
+  options: ResolvedOptions<P>,
 ): Promise<RunningNode<P>> => {
   const { log } = opened;
   const { onEvent } = options;
   let node: Engine<P> | undefined;
-  let members: Membership<P> | undefined;
+  let members: MembershipTracker<P> | undefined;
   let [rejected, taken, answered] = [0, 0, 0];
   const startedAt = performance.now();
   const status = (): Promise<NodeStatus> => {
     const { core, data } = options;
-    return statusOf<P>({
+    return buildNodeStatus<P>({
       core,
       state: node?.state,
       log,
@@ -120,7 +122,7 @@ const runOn = async <P extends Protocol>(
     options.core.members?.(node.state).every(({ id }) => id !== options.self) === true;
   // Only the others can tell that the folder is an older copy, so each has its say before the node reads anything.
   const isDoubted = options.core.replacing !== undefined && !options.initialise;
-  const others = rollCall(
+  const others = createRollCall(
     isDoubted ? Object.keys(options.peers).filter((peer) => peer !== options.self) : [],
   );
   const noticed: typeof onEvent = (event) => {
@@ -128,7 +130,7 @@ const runOn = async <P extends Protocol>(
     // With another node that knows no better, it would answer for what it has forgotten. A node that has still to join counts nowhere:
     // some others may not know yet that the one before it has left.
     if (event.kind === "unreachable" && event.refusal?.forgot && !isJoining())
-      return end.fail(failureOf(event.refusal, options.core));
+      return end.fail(refusalToError(event.refusal, options.core));
     if (event.kind === "connected" || event.kind === "unreachable") {
       members?.heard(event);
       others.heard(event.peer);
@@ -139,25 +141,25 @@ const runOn = async <P extends Protocol>(
     if (message !== undefined) node?.take({ kind: "message", from: options.self, message });
   };
 
-  const take: Incoming<P>["take"] = (input, bytes) => {
+  const take: TransportCallbacks<P>["take"] = (input, bytes) => {
     if (input.kind === "request") taken++;
     node?.take(input);
     load.took(bytes, node?.pending ?? 0);
   };
-  const transport = await transportOf({ ...options, onEvent: noticed }, log, reached, {
+  const transport = await openNodeTransport({ ...options, onEvent: noticed }, log, reached, {
     ...{ take, status },
     failed: (error) => end.fail(error),
   });
-  const own = inside<P>({
+  const own = createLocalClient<P>({
     isCommand: options.isCommand,
     take: (request, bytes) => take({ kind: "request", ...request }, bytes),
-    requestBytes: options.limits?.requestBytes ?? LIMITS.requestBytes,
+    requestBytes: options.limits?.requestBytes ?? DEFAULT_LIMITS.requestBytes,
   });
   const reply: Transport<P>["reply"] = (session, seq, result) => {
     answered++;
     if (!own.answered(session, seq, result)) transport.reply(session, seq, result);
   };
-  const load = pressure(transport);
+  const load = createBackpressure(transport);
   const { incarnation } = log.identity;
   let told = log.durableLsn;
   const note = (): void => {
@@ -167,16 +169,16 @@ const runOn = async <P extends Protocol>(
     transport.tell(told);
   };
   const nodes = [...new Set([options.self, ...Object.keys(options.peers)])];
-  const known = membership(options.core, options.self, nodes, transport, (left) => {
+  const known = trackMembership(options.core, options.self, nodes, transport, (left) => {
     log.forgetPeer(left).catch((error: unknown) => end.fail(error));
   });
   members = known;
   const noting = setInterval(() => {
     note();
     if (node) known.beat(node.state);
-  }, options.limits?.beatMs ?? LIMITS.beatMs);
+  }, options.limits?.beatMs ?? DEFAULT_LIMITS.beatMs);
 
-  const end = ending({
+  const end = createShutdown({
     drain: async () => {
       if (node) await handOver(options.core, options.self, node);
       load.hold();
@@ -195,7 +197,7 @@ const runOn = async <P extends Protocol>(
   });
 
   try {
-    node = engineOf(
+    node = startNodeEngine(
       opened,
       options,
       nodes,
@@ -236,17 +238,17 @@ const runOn = async <P extends Protocol>(
   };
 };
 
-interface Incoming<P extends Protocol> {
+interface TransportCallbacks<P extends Protocol> {
   take(input: Parameters<Engine<P>["take"]>[0], bytes: number): void;
   failed(error: Error): void;
   status(): Promise<NodeStatus>;
 }
 
-const transportOf = async <P extends Protocol>(
-  options: Ready<P>,
+const openNodeTransport = async <P extends Protocol>(
+  options: ResolvedOptions<P>,
   log: Log<P>,
-  reached: Reached,
-  { take, failed, status }: Incoming<P>,
+  reached: LogProgress,
+  { take, failed, status }: TransportCallbacks<P>,
 ): Promise<Transport<P>> => {
   const { core, cluster, self, peers, listen, isMessage, isCommand, limits, security, onEvent } =
     options;
@@ -267,7 +269,7 @@ const transportOf = async <P extends Protocol>(
     status,
     progress: {
       own: () => log.durableLsn,
-      starts: await noteStart(options.data, log.durableLsn),
+      starts: await recordRun(options.data, log.durableLsn),
       ...reached,
     },
     met: log.peers,
@@ -281,17 +283,17 @@ const transportOf = async <P extends Protocol>(
   });
 };
 
-interface Reports<P extends Protocol>
-  extends Pick<Surroundings<P>, "rejected" | "synced" | "failed"> {
+interface EngineCallbacks<P extends Protocol>
+  extends Pick<EngineContext<P>, "rejected" | "synced" | "failed"> {
   changed(state: P["state"]): void;
 }
 
-const engineOf = <P extends Protocol>(
+const startNodeEngine = <P extends Protocol>(
   { log, durable }: OpenedLog<P>,
-  { core, config, self, onEvent }: Ready<P>,
+  { core, config, self, onEvent }: ResolvedOptions<P>,
   nodes: readonly NodeId[],
   { send, reply, isPeer }: Pick<Transport<P>, "send" | "reply" | "isPeer">,
-  { changed, ...reports }: Reports<P>,
+  { changed, ...reports }: EngineCallbacks<P>,
 ): Engine<P> => {
   const driver: Driver<P> = {
     name: core.name,
@@ -299,7 +301,7 @@ const engineOf = <P extends Protocol>(
     boot: (node, disk) => core.boot(config, node, disk),
     step: (_, state, input) => core.step(state, input),
   };
-  const stepped: Surroundings<P>["stepped"] = (input, effects, state) => {
+  const stepped: EngineContext<P>["stepped"] = (input, effects, state) => {
     changed(state);
     onEvent({ kind: "step", input, effects, state });
   };
@@ -307,5 +309,5 @@ const engineOf = <P extends Protocol>(
   const sendToPeer: typeof send = (to, message) => {
     if (isPeer(to)) send(to, message);
   };
-  return engine(driver, self, durable, { log, send: sendToPeer, reply, stepped, ...reports });
+  return startEngine(driver, self, durable, { log, send: sendToPeer, reply, stepped, ...reports });
 };

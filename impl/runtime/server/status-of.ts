@@ -1,12 +1,12 @@
 // How a running node is, in numbers.
 import type { Core, Protocol } from "../core.ts";
 import type { NodeStatus } from "../status.ts";
-import { addressText } from "../tcp/address.ts";
+import { formatAddress } from "../tcp/address.ts";
 import type { Transport } from "../tcp/transport.ts";
 import type { Log } from "../wal/log.ts";
 import { folderBytes } from "./folder-bytes.ts";
 
-export interface Measured<P extends Protocol> {
+export interface StatusSources<P extends Protocol> {
   readonly core: Pick<Core<P>, "standing">;
   readonly state: P["state"];
   readonly log: Pick<Log<P>, "identity" | "lsn" | "durableLsn" | "syncs">;
@@ -19,7 +19,9 @@ export interface Measured<P extends Protocol> {
   readonly rejected: number;
 }
 
-export const statusOf = async <P extends Protocol>(measured: Measured<P>): Promise<NodeStatus> => {
+export const buildNodeStatus = async <P extends Protocol>(
+  measured: StatusSources<P>,
+): Promise<NodeStatus> => {
   const { core, state, log, transport, data, startedAt, taken, answered, rejected } = measured;
   const { node, protocol, version, cluster, incarnation } = log.identity;
   const { behind = {}, ...standing } = core.standing?.(state) ?? {};
@@ -34,7 +36,7 @@ export const statusOf = async <P extends Protocol>(measured: Measured<P>): Promi
       version,
       cluster,
       incarnation,
-      address: addressText(transport.address),
+      address: formatAddress(transport.address),
     },
     ...standing,
     seconds: Math.round((performance.now() - startedAt) / 1000),

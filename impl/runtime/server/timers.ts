@@ -1,4 +1,4 @@
-import { LONGEST_WAIT } from "../longest-wait.ts";
+import { MAX_TIMEOUT_MS } from "../longest-wait.ts";
 
 /** A node's timers by name, in real time. */
 export interface Timers<Name extends string> {
@@ -10,7 +10,7 @@ export interface Timers<Name extends string> {
   endTurn(): void;
 }
 
-interface Running {
+interface ArmedTimer {
   /** When it is to fire, and when it is looked at next. */
   due: number;
   looked: number;
@@ -22,11 +22,11 @@ interface Running {
  * A timer fires after everything that sockets have delivered by then: a process that stood still for a while would otherwise take its
  * leader for dead, though the leader's messages are there. One that is put off again and again costs no timeout of Node each time.
  */
-export const timers = <Name extends string>(
+export const createTimers = <Name extends string>(
   fire: (name: Name) => void,
   random: () => number = Math.random,
 ): Timers<Name> => {
-  const all = new Map<Name, Running>();
+  const all = new Map<Name, ArmedTimer>();
   const soon = new Set<Name>();
   const endTurn = (): void => {
     for (const name of [...soon]) if (soon.delete(name)) fire(name);
@@ -40,14 +40,14 @@ export const timers = <Name extends string>(
     all.delete(name);
   };
 
-  const lookLater = (name: Name, running: Running): void => {
+  const lookLater = (name: Name, running: ArmedTimer): void => {
     running.looked = running.due;
     running.timeout = setTimeout(() => {
       running.immediate = setImmediate(() => look(name, running));
     }, running.due - performance.now());
   };
 
-  const look = (name: Name, running: Running): void => {
+  const look = (name: Name, running: ArmedTimer): void => {
     // Node's timeouts have whole milliseconds.
     if (running.due - performance.now() >= 1) return lookLater(name, running);
     all.delete(name);
@@ -62,14 +62,14 @@ export const timers = <Name extends string>(
         soon.add(name);
         return;
       }
-      const due = performance.now() + Math.min(least + random() * (most - least), LONGEST_WAIT);
+      const due = performance.now() + Math.min(least + random() * (most - least), MAX_TIMEOUT_MS);
       const before = all.get(name);
       if (before !== undefined && before.looked <= due) {
         before.due = due;
         return;
       }
       cancel(name);
-      const running: Running = { due, looked: due };
+      const running: ArmedTimer = { due, looked: due };
       all.set(name, running);
       lookLater(name, running);
     },

@@ -1,4 +1,4 @@
-interface Due {
+interface ScheduledTask {
   readonly at: number;
   /** Of those due at the same time, the one that was added first comes first. */
   readonly order: number;
@@ -6,10 +6,10 @@ interface Due {
 }
 
 /** What is to happen, and when: virtual time passes from one to the next. A binary heap. */
-export class Agenda {
+export class Scheduler {
   /** Virtual milliseconds since the start. */
   now = 0;
-  private readonly heap: Due[] = [];
+  private readonly heap: ScheduledTask[] = [];
   private added = 0;
 
   after(milliseconds: number, run: () => void): void {
@@ -29,14 +29,14 @@ export class Agenda {
     const { heap } = this;
     if (heap.length === 0 || heap[0].at > until) return false;
     const [due] = heap;
-    const last = heap.pop() as Due;
+    const last = heap.pop() as ScheduledTask;
     if (heap.length > 0) this.sink(last);
     this.now = due.at;
     due.run();
     return true;
   }
 
-  private sink(due: Due): void {
+  private sink(due: ScheduledTask): void {
     const { heap } = this;
     let i = 0;
     for (let child = 1; child < heap.length; child = 2 * i + 1) {
@@ -49,4 +49,5 @@ export class Agenda {
   }
 }
 
-const isSooner = (a: Due, b: Due): boolean => a.at < b.at || (a.at === b.at && a.order < b.order);
+const isSooner = (a: ScheduledTask, b: ScheduledTask): boolean =>
+  a.at < b.at || (a.at === b.at && a.order < b.order);

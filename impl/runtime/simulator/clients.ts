@@ -1,9 +1,9 @@
 import type { NodeId, Protocol, Request } from "../core.ts";
-import type { Machine } from "./machine.ts";
+import type { SimulatedNode } from "./machine.ts";
 import type { Workload } from "./simulation.ts";
 import type { World } from "./world.ts";
 
-interface Client<P extends Protocol> {
+interface ClientState<P extends Protocol> {
   readonly number: number;
   session: string;
   /** Sessions that it gave up. */
@@ -20,15 +20,15 @@ interface Client<P extends Protocol> {
 export class Clients<P extends Protocol> {
   private readonly world: World<P>;
   private readonly workload: Workload<P>;
-  private readonly machines: Readonly<Record<NodeId, Machine<P>>>;
-  private readonly all: readonly Client<P>[];
-  private readonly bySession = new Map<string, Client<P>>();
+  private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
+  private readonly all: readonly ClientState<P>[];
+  private readonly bySession = new Map<string, ClientState<P>>();
   private isHealed = false;
 
   constructor(
     world: World<P>,
     workload: Workload<P>,
-    machines: Readonly<Record<NodeId, Machine<P>>>,
+    machines: Readonly<Record<NodeId, SimulatedNode<P>>>,
   ) {
     this.world = world;
     this.workload = workload;
@@ -64,9 +64,9 @@ export class Clients<P extends Protocol> {
     }
   }
 
-  private newcomer(number: number): Client<P> {
+  private newcomer(number: number): ClientState<P> {
     const left = this.world.tape.choose(this.workload.requests + 1);
-    const client: Client<P> = {
+    const client: ClientState<P> = {
       number,
       session: `c${number}`,
       given: 0,
@@ -79,29 +79,30 @@ export class Clients<P extends Protocol> {
     return client;
   }
 
-  private later(client: Client<P>): void {
+  private later(client: ClientState<P>): void {
     this.wait(client, 1 + this.world.tape.choose(this.workload.think ?? 20), () =>
       this.askNext(client),
     );
   }
 
-  private wait(client: Client<P>, milliseconds: number, run: () => void): void {
+  private wait(client: ClientState<P>, milliseconds: number, run: () => void): void {
     const token = (client.waiting = {});
     this.world.agenda.after(milliseconds, () => {
       if (client.waiting === token) run();
     });
   }
 
-  private askNext(client: Client<P>): void {
+  private askNext(client: ClientState<P>): void {
     if (client.left === 0) return;
     const { to, command } = this.workload.next(this.world.tape, client.number);
-    if (this.machines[to] === undefined) throw stranger("next", to, this.world.driver.nodes);
+    if (this.machines[to] === undefined)
+      throw unknownNodeError("next", to, this.world.driver.nodes);
     const request = { session: client.session, seq: ++client.seq, command };
     client.current = { request, to, isAsked: false };
     this.ask(client);
   }
 
-  private ask(client: Client<P>): void {
+  private ask(client: ClientState<P>): void {
     const { current } = client;
     if (current === undefined) return;
     const machine = this.machines[current.to];
@@ -115,19 +116,19 @@ export class Clients<P extends Protocol> {
     machine.take({ kind: "request", ...current.request });
   }
 
-  private outOfPatience(client: Client<P>): void {
+  private outOfPatience(client: ClientState<P>): void {
     const { current } = client;
     if (current === undefined) return;
     if (current.isAsked && this.workload.impatient === "gives up") return this.giveUp(client);
     current.to =
       this.workload.elsewhere?.(this.world.tape, client.number, current.to) ?? current.to;
     if (this.machines[current.to] === undefined)
-      throw stranger("elsewhere", current.to, this.world.driver.nodes);
+      throw unknownNodeError("elsewhere", current.to, this.world.driver.nodes);
     this.ask(client);
   }
 
   /** In a healed cluster it still wants as many answers as before. */
-  private giveUp(client: Client<P>): void {
+  private giveUp(client: ClientState<P>): void {
     this.bySession.delete(client.session);
     client.session = `c${client.number}.${++client.given}`;
     client.seq = 0;
@@ -147,5 +148,5 @@ export class Clients<P extends Protocol> {
   }
 }
 
-const stranger = (where: string, to: NodeId, nodes: readonly NodeId[]): RangeError =>
+const unknownNodeError = (where: string, to: NodeId, nodes: readonly NodeId[]): RangeError =>
   new RangeError(`The workload's \`${where}\` asks "${to}"; the nodes are ${nodes.join(", ")}.`);

@@ -1,4 +1,4 @@
-import type { Draw } from "./tape.ts";
+import type { Chooser } from "./tape.ts";
 
 /** How much goes wrong at worst; every run draws its own rates below, and leaves some kinds out. 0 leaves a kind out always. */
 export interface Faults {
@@ -51,22 +51,22 @@ export const noFaults: Faults = {
   skew: 1,
 };
 
-const levels = [0, 0, 0.1, 0.3, 1];
+const INTENSITIES = [0, 0, 0.1, 0.3, 1];
 
 /** The rates of one run: each kind of fault at a level of its own (swarm testing: Groce et al., ISSTA 2012). */
-export const drawRates = (draw: Draw, worst: Faults): Faults => {
+export const drawRates = (draw: Chooser, worst: Faults): Faults => {
   const rates: { -readonly [kind in keyof Faults]: number } = { ...worst };
   for (const kind of Object.keys(noFaults) as (keyof Faults)[]) {
     const none = noFaults[kind];
     if (worst[kind] > none)
-      rates[kind] = none + levels[draw.choose(levels.length)] * (worst[kind] - none);
+      rates[kind] = none + INTENSITIES[draw.choose(INTENSITIES.length)] * (worst[kind] - none);
   }
   rates.latency = Math.floor(rates.latency);
   return rates;
 };
 
 /** @throws RangeError for a rate that makes no sense. */
-export const faultsOf = (given: Partial<Faults> = {}): Faults => {
+export const resolveFaults = (given: Partial<Faults> = {}): Faults => {
   const faults = { ...usualFaults, ...given };
   for (const [kind, rate] of Object.entries(faults)) {
     const known = Object.hasOwn(noFaults, kind);

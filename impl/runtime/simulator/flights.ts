@@ -1,7 +1,7 @@
 import type { Envelope } from "../cluster.ts";
 import type { Protocol } from "../core.ts";
 
-export interface Flight<P extends Protocol> {
+export interface InFlightMessage<P extends Protocol> {
   readonly envelope: Envelope<P>;
   /** Messages are numbered as they are sent. */
   readonly order: number;
@@ -10,12 +10,12 @@ export interface Flight<P extends Protocol> {
 }
 
 /** The messages in flight: added and removed without moving the others. */
-export class Flights<P extends Protocol> {
+export class InFlightMessages<P extends Protocol> {
   readonly envelopes: Envelope<P>[] = [];
-  private readonly flights: Flight<P>[] = [];
+  private readonly flights: InFlightMessage<P>[] = [];
   private sent = 0;
 
-  add(envelope: Envelope<P>): Flight<P> {
+  add(envelope: Envelope<P>): InFlightMessage<P> {
     const flight = { envelope, order: ++this.sent, index: this.flights.length };
     this.flights.push(flight);
     this.envelopes.push(envelope);
@@ -23,8 +23,8 @@ export class Flights<P extends Protocol> {
   }
 
   /** The last one takes its place. */
-  remove({ index }: Flight<P>): void {
-    const last = this.flights.pop() as Flight<P>;
+  remove({ index }: InFlightMessage<P>): void {
+    const last = this.flights.pop() as InFlightMessage<P>;
     const envelope = this.envelopes.pop() as Envelope<P>;
     if (last.index === index) return;
     last.index = index;

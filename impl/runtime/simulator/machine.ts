@@ -1,12 +1,12 @@
 import type { Input, Lsn, NodeId, Protocol } from "../core.ts";
-import { emptyDisk, lastLsn, type Moved, type UpHost } from "../host.ts";
-import { crash, handle, start, sync } from "../host-steps.ts";
+import { emptyDisk, type HostStep, lastLsn, type UpHost } from "../host.ts";
+import { bootHost, crashHost, handleInput, syncHost } from "../host-steps.ts";
 import type { World } from "./world.ts";
 
-type Waiting = Exclude<Input<Protocol>["kind"], "durable" | "choice">;
+type ExternalInputKind = Exclude<Input<Protocol>["kind"], "durable" | "choice">;
 
 /** One node in virtual time: its timers run, its disk writes, and it stands still or stops when it is told to. */
-export class Machine<P extends Protocol> {
+export class SimulatedNode<P extends Protocol> {
   readonly node: NodeId;
   /** Times that its timers take, in proportion. */
   drift = 1;
@@ -34,15 +34,15 @@ export class Machine<P extends Protocol> {
 
   /** Boots for the first time; what that sets off happens when the returned function is called. */
   boot(): () => void {
-    const moved = start(this.world.driver, this.node, emptyDisk);
+    const moved = bootHost(this.world.driver, this.node, emptyDisk);
     this.world.boot(this.node, moved);
     return () => this.follow(moved);
   }
 
   /** Hands over what has arrived: the node is up and does not stand still. */
-  take(input: Extract<Input<P>, { kind: Waiting }>): void {
+  take(input: Extract<Input<P>, { kind: ExternalInputKind }>): void {
     const { world, node } = this;
-    const moved = handle(world.driver, node, world.nodes[node] as UpHost<P>, input);
+    const moved = handleInput(world.driver, node, world.nodes[node] as UpHost<P>, input);
     switch (input.kind) {
       case "message":
         world.moved(
@@ -72,7 +72,7 @@ export class Machine<P extends Protocol> {
     if (lost > 0) faults.crashBeforeSync++;
     if (lost > 0 && lost < disk.pending.length) faults.tornTail++;
     const lsn = lastLsn(disk) - lost;
-    world.nodes[node] = crash(world.nodes[node], lsn);
+    world.nodes[node] = crashHost(world.nodes[node], lsn);
     this.timers = new Map();
     this.syncing = undefined;
     world.happened({ action: "crash", args: { node, lsn } });
@@ -85,7 +85,7 @@ export class Machine<P extends Protocol> {
     if (up) return;
     const gone = disk.lsn - disk.records.length;
     const forgotten = disk.discarded - world.tape.choose(disk.discarded - gone + 1);
-    const moved = start(world.driver, node, disk, forgotten);
+    const moved = bootHost(world.driver, node, disk, forgotten);
     world.moved({ action: "restart", args: { node, forgotten } }, node, moved);
     this.follow(moved);
   }
@@ -96,7 +96,7 @@ export class Machine<P extends Protocol> {
   }
 
   /** Does what a step has set off, until a step sets off nothing at once. */
-  private follow(first: Moved<P>): void {
+  private follow(first: HostStep<P>): void {
     const { world, node } = this;
     let moved = first;
     for (;;) {
@@ -115,7 +115,7 @@ export class Machine<P extends Protocol> {
       const { choice } = moved.host;
       if (choice === undefined) break;
       const index = world.tape.choose(choice.of);
-      moved = handle(world.driver, node, moved.host, {
+      moved = handleInput(world.driver, node, moved.host, {
         kind: "choice",
         label: choice.label,
         index,
@@ -162,7 +162,7 @@ export class Machine<P extends Protocol> {
       world.statistics.faults.syncError++;
       return this.crash();
     }
-    const moved = sync(world.driver, node, world.nodes[node] as UpHost<P>, lsn);
+    const moved = syncHost(world.driver, node, world.nodes[node] as UpHost<P>, lsn);
     world.moved({ action: "sync", args: { node, lsn } }, node, moved);
     this.follow(moved);
   }

@@ -1,19 +1,19 @@
 import type { NodeId, Protocol } from "../core.ts";
-import type { Machine } from "./machine.ts";
-import type { Post } from "./post.ts";
+import type { SimulatedNode } from "./machine.ts";
+import type { SimulatedNetwork } from "./post.ts";
 import type { World } from "./world.ts";
 
 /** Virtual milliseconds between two looks at what could go wrong, on average. */
-const interval = 50;
+const MEAN_INTERVAL_MS = 50;
 
 /** Lets things go wrong from time to time, until it is told to stop. */
 export class Nemesis<P extends Protocol> {
   private readonly world: World<P>;
-  private readonly post: Post<P>;
-  private readonly machines: readonly Machine<P>[];
+  private readonly post: SimulatedNetwork<P>;
+  private readonly machines: readonly SimulatedNode<P>[];
   private isOver = false;
 
-  constructor(world: World<P>, post: Post<P>, machines: readonly Machine<P>[]) {
+  constructor(world: World<P>, post: SimulatedNetwork<P>, machines: readonly SimulatedNode<P>[]) {
     this.world = world;
     this.post = post;
     this.machines = machines;
@@ -44,7 +44,7 @@ export class Nemesis<P extends Protocol> {
 
   private next(): void {
     const { tape, agenda } = this.world;
-    agenda.after(interval / 2 + tape.choose(interval), () => {
+    agenda.after(MEAN_INTERVAL_MS / 2 + tape.choose(MEAN_INTERVAL_MS), () => {
       if (this.isOver) return;
       this.strike();
       this.next();
@@ -54,7 +54,7 @@ export class Nemesis<P extends Protocol> {
   private strike(): void {
     const { crashes, pauses, partitions, fullDisks } = this.world.rates;
     const each = [crashes * 0.9, crashes * 0.1, pauses, partitions, fullDisks].map(
-      (rate) => (rate * interval) / 1_000,
+      (rate) => (rate * MEAN_INTERVAL_MS) / 1_000,
     );
     const any = each.reduce((sum, rate) => sum + rate, 0);
     if (any === 0) return;
@@ -72,20 +72,20 @@ export class Nemesis<P extends Protocol> {
     }
   }
 
-  private anyone(): Machine<P> {
+  private anyone(): SimulatedNode<P> {
     return this.machines[this.world.tape.choose(this.machines.length)];
   }
 
-  private crash(machines: readonly Machine<P>[]): void {
+  private crash(machines: readonly SimulatedNode<P>[]): void {
     for (const machine of machines) if (machine.isUp) machine.crash();
   }
 
-  private pause(machine: Machine<P>): void {
+  private pause(machine: SimulatedNode<P>): void {
     this.world.statistics.faults.pause++;
     machine.pausedUntil = this.world.agenda.now + 1 + this.world.tape.choose(1_000);
   }
 
-  private fill(machine: Machine<P>): void {
+  private fill(machine: SimulatedNode<P>): void {
     this.world.statistics.faults.fullDisk++;
     machine.diskIsFull = true;
     this.afterAWhile(() => machine.spaceIsBack());

@@ -1,18 +1,18 @@
 import type { NodeId, Protocol } from "../core.ts";
-import type { Flight } from "./flights.ts";
-import type { Machine } from "./machine.ts";
+import type { InFlightMessage } from "./flights.ts";
+import type { SimulatedNode } from "./machine.ts";
 import type { World } from "./world.ts";
 
 /** Carries messages: each on its own way, some of which end early, fork or are long. */
-export class Post<P extends Protocol> {
+export class SimulatedNetwork<P extends Protocol> {
   private readonly world: World<P>;
-  private readonly machines: Readonly<Record<NodeId, Machine<P>>>;
+  private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
   /** From whom to whom nothing gets through, and how many partitions say so. */
   private readonly blocked = new Map<NodeId, Map<NodeId, number>>();
   /** For each way, the last message that arrived. */
   private readonly arrived = new Map<NodeId, Map<NodeId, number>>();
 
-  constructor(world: World<P>, machines: Readonly<Record<NodeId, Machine<P>>>) {
+  constructor(world: World<P>, machines: Readonly<Record<NodeId, SimulatedNode<P>>>) {
     this.world = world;
     this.machines = machines;
     for (const from of world.driver.nodes) {
@@ -36,12 +36,12 @@ export class Post<P extends Protocol> {
     for (const ways of this.blocked.values()) ways.clear();
   }
 
-  private send(flight: Flight<P>): void {
+  private send(flight: InFlightMessage<P>): void {
     const { world } = this;
     world.agenda.after(1 + world.tape.choose(world.rates.latency), () => this.arrive(flight));
   }
 
-  private arrive(flight: Flight<P>): void {
+  private arrive(flight: InFlightMessage<P>): void {
     const { world } = this;
     const { from, to } = flight.envelope;
     const machine = this.machines[to];
@@ -69,7 +69,7 @@ export class Post<P extends Protocol> {
     this.reach(flight, machine);
   }
 
-  private reach(flight: Flight<P>, machine: Machine<P>): void {
+  private reach(flight: InFlightMessage<P>, machine: SimulatedNode<P>): void {
     const { world } = this;
     if (!machine.isUp) return this.lose(flight);
     const { pause } = machine;
@@ -83,12 +83,12 @@ export class Post<P extends Protocol> {
     machine.take({ kind: "message", from, message });
   }
 
-  private lose(flight: Flight<P>): void {
+  private lose(flight: InFlightMessage<P>): void {
     this.world.flights.remove(flight);
     this.world.happened({ action: "lose", args: flight.envelope });
   }
 
-  private duplicate(flight: Flight<P>): void {
+  private duplicate(flight: InFlightMessage<P>): void {
     const { world } = this;
     world.statistics.faults.duplication++;
     const copy = world.flights.add(flight.envelope);

@@ -1,5 +1,5 @@
 /** Numbers from 0 to 2^32 - 1, the same for the same seed: sfc32 (Doty-Humphrey, PractRand), its state filled by splitmix32. */
-export const randomNumbers = (seed: number): (() => number) => {
+export const createRandom = (seed: number): (() => number) => {
   let filling = seed | 0;
   const fill = () => {
     filling = (filling + 0x9e3779b9) | 0;

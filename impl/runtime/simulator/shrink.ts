@@ -12,7 +12,7 @@ export const shrink = (
   stillFails: (tape: readonly number[]) => boolean,
   { attempts = 2_000 }: ShrinkOptions = {},
 ): readonly number[] => {
-  const search = new Search(withoutLastZeros(tape), stillFails, attempts);
+  const search = new Shrinker(trimTrailingZeros(tape), stillFails, attempts);
   let before: readonly number[];
   do {
     before = search.best;
@@ -25,7 +25,7 @@ export const shrink = (
   return search.best;
 };
 
-class Search {
+class Shrinker {
   best: readonly number[];
   left: number;
   private readonly stillFails: (tape: readonly number[]) => boolean;
@@ -90,8 +90,8 @@ class Search {
   }
 
   private tryOut(candidate: readonly number[]): boolean {
-    const tape = withoutLastZeros(candidate);
-    if (this.left <= 0 || isSame(tape, this.best)) return false;
+    const tape = trimTrailingZeros(candidate);
+    if (this.left <= 0 || isSameTape(tape, this.best)) return false;
     this.left--;
     if (!this.stillFails(tape)) return false;
     this.best = tape;
@@ -99,8 +99,8 @@ class Search {
   }
 }
 
-const withoutLastZeros = (tape: readonly number[]): readonly number[] =>
+const trimTrailingZeros = (tape: readonly number[]): readonly number[] =>
   tape.slice(0, tape.findLastIndex((entry) => entry !== 0) + 1);
 
-const isSame = (a: readonly number[], b: readonly number[]): boolean =>
+const isSameTape = (a: readonly number[], b: readonly number[]): boolean =>
   a.length === b.length && a.every((entry, i) => entry === b[i]);

@@ -1,16 +1,16 @@
 import { ContractError } from "../contract-error.ts";
 import type { NodeId, Protocol } from "../core.ts";
-import { checkedDriver, plainDriver } from "../driver.ts";
+import { createCheckedDriver, createDirectDriver } from "../driver.ts";
 import { Clients } from "./clients.ts";
-import { drawRates, faultsOf, noFaults } from "./faults.ts";
-import { guardedDriver } from "./guarded-driver.ts";
-import { Machine } from "./machine.ts";
+import { drawRates, noFaults, resolveFaults } from "./faults.ts";
+import { stopOnThrow } from "./guarded-driver.ts";
+import { SimulatedNode } from "./machine.ts";
 import { Nemesis } from "./nemesis.ts";
-import { Post } from "./post.ts";
-import type { Failure, Outcome, Simulation } from "./simulation.ts";
-import { noStatistics, type Statistics } from "./statistics.ts";
-import { Stop } from "./stop.ts";
-import { type Source, Tape } from "./tape.ts";
+import { SimulatedNetwork } from "./post.ts";
+import type { Simulation, SimulationFailure, SimulationResult } from "./simulation.ts";
+import { createStatistics, type Statistics } from "./statistics.ts";
+import { RunFailure } from "./stop.ts";
+import { Tape, type TapeSource } from "./tape.ts";
 import { World } from "./world.ts";
 
 /**
@@ -19,10 +19,10 @@ import { World } from "./world.ts";
  */
 export const simulate = <P extends Protocol>(
   simulation: Simulation<P>,
-  source: Source,
-): Outcome => {
+  source: TapeSource,
+): SimulationResult => {
   const tape = new Tape(source);
-  const statistics = noStatistics();
+  const statistics = createStatistics();
   const run = new Run(simulation, tape, statistics);
   const failure = run.failure();
   statistics.milliseconds = run.now;
@@ -32,36 +32,36 @@ export const simulate = <P extends Protocol>(
 class Run<P extends Protocol> {
   private readonly simulation: Simulation<P>;
   private readonly world: World<P>;
-  private readonly machines: Readonly<Record<NodeId, Machine<P>>>;
-  private readonly post: Post<P>;
+  private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
+  private readonly post: SimulatedNetwork<P>;
 
   constructor(simulation: Simulation<P>, tape: Tape, statistics: Statistics) {
     const { core, nodes, checked, events = 1_000_000, observe } = simulation;
-    const driver = guardedDriver((checked ? checkedDriver : plainDriver)(core, nodes));
+    const driver = stopOnThrow((checked ? createCheckedDriver : createDirectDriver)(core, nodes));
     if (driver.nodes.length === 0)
       throw new RangeError("A simulation needs at least one node: `nodes` is empty.");
-    const rates = drawRates(tape, faultsOf(simulation.faults));
+    const rates = drawRates(tape, resolveFaults(simulation.faults));
     const world = new World(driver, tape, rates, statistics, events, observe?.());
     this.simulation = simulation;
     this.world = world;
     this.machines = Object.fromEntries(
-      driver.nodes.map((node) => [node, new Machine(world, node)]),
+      driver.nodes.map((node) => [node, new SimulatedNode(world, node)]),
     );
-    this.post = new Post(world, this.machines);
+    this.post = new SimulatedNetwork(world, this.machines);
   }
 
   get now(): number {
     return this.world.agenda.now;
   }
 
-  failure(): Failure | undefined {
+  failure(): SimulationFailure | undefined {
     try {
       this.run();
       return undefined;
     } catch (error) {
       const at = { event: this.world.statistics.events, at: this.now };
       if (error instanceof ContractError) return { kind: "contract", what: error.message, ...at };
-      if (!(error instanceof Stop)) throw error;
+      if (!(error instanceof RunFailure)) throw error;
       const { kind, message: what, stuck } = error;
       return stuck === undefined ? { kind, what, ...at } : { kind, what, ...at, stuck };
     }
@@ -91,7 +91,7 @@ class Run<P extends Protocol> {
     for (let what = missing(); what !== undefined; what = missing()) {
       if (world.agenda.advance(until)) continue;
       const stuck = clients.areDone ? [what] : clients.waiting;
-      throw new Stop(
+      throw new RunFailure(
         "no progress",
         `A healed cluster got nowhere in ${healing} virtual milliseconds: ${stuck.join("; ")}.`,
         stuck,

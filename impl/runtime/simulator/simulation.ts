@@ -1,9 +1,9 @@
-import type { Cluster, Event } from "../cluster.ts";
+import type { Cluster, ClusterEvent } from "../cluster.ts";
 import type { Core, NodeId, Protocol } from "../core.ts";
 import type { Configs } from "../host.ts";
 import type { Faults } from "./faults.ts";
 import type { Statistics } from "./statistics.ts";
-import type { Draw } from "./tape.ts";
+import type { Chooser } from "./tape.ts";
 
 /** A cluster in virtual time, what is asked of it, what goes wrong, and what it is held to. */
 export interface Simulation<P extends Protocol> {
@@ -34,7 +34,7 @@ export interface Workload<P extends Protocol> {
   /** How many requests each makes at most while there are faults; a healed cluster is asked once more by each. */
   readonly requests: number;
   /** What a client asks for next, and of whom. */
-  next(draw: Draw, client: number): { readonly to: NodeId; readonly command: P["command"] };
+  next(draw: Chooser, client: number): { readonly to: NodeId; readonly command: P["command"] };
   /** Virtual milliseconds that a client waits for an answer. */
   readonly patience: number;
   /**
@@ -43,13 +43,13 @@ export interface Workload<P extends Protocol> {
    */
   readonly impatient: "asks again" | "gives up";
   /** Whom it asks again, or asks when the node is down; the same one when left out. */
-  elsewhere?(draw: Draw, client: number, to: NodeId): NodeId;
+  elsewhere?(draw: Chooser, client: number, to: NodeId): NodeId;
   /** Between an answer and the next request: 1 ms to so many; 20 when left out. */
   readonly think?: number;
 }
 
 /** A step of the cluster, when it was taken, and the cluster before and after it; what it shows never changes any more. */
-export type Observed<P extends Protocol> = Event<P> & {
+export type ObservedStep<P extends Protocol> = ClusterEvent<P> & {
   /** Virtual milliseconds. */
   readonly at: number;
   readonly before: Cluster<P>;
@@ -60,17 +60,17 @@ export type Observed<P extends Protocol> = Event<P> & {
 export interface Observer<P extends Protocol> {
   /** All nodes have booted from empty disks. */
   begin?(cluster: Cluster<P>): string | undefined;
-  step(observed: Observed<P>): string | undefined;
+  step(observed: ObservedStep<P>): string | undefined;
 }
 
-export interface Outcome {
-  readonly failure: Failure | undefined;
+export interface SimulationResult {
+  readonly failure: SimulationFailure | undefined;
   /** What was decided: replayed, it gives the same run. */
   readonly tape: readonly number[];
   readonly statistics: Statistics;
 }
 
-export interface Failure {
+export interface SimulationFailure {
   /**
    * `observed`: the observer said so. `contract`: the core broke its contract. `threw`: the core threw. `no progress`: a healed
    * cluster did not answer or settle in time. `endless`: more steps than allowed.

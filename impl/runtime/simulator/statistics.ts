@@ -1,4 +1,4 @@
-import type { HappeningName } from "../cluster.ts";
+import type { ClusterActionName } from "../cluster.ts";
 
 /** What happened in a run, counted. */
 export interface Statistics {
@@ -6,7 +6,7 @@ export interface Statistics {
   events: number;
   /** Virtual time. */
   milliseconds: number;
-  readonly steps: Record<HappeningName, number>;
+  readonly steps: Record<ClusterActionName, number>;
   /** Faults, by kind. */
   readonly faults: Record<FaultKind, number>;
   /** How often a core refused what came from outside. */
@@ -31,7 +31,7 @@ export type FaultKind =
   | "fullDisk"
   | "skew";
 
-export const noStatistics = (): Statistics => ({
+export const createStatistics = (): Statistics => ({
   events: 0,
   milliseconds: 0,
   steps: {

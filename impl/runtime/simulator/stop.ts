@@ -1,11 +1,11 @@
-import type { Failure } from "./simulation.ts";
+import type { SimulationFailure } from "./simulation.ts";
 
 /** Ends a run. */
-export class Stop extends Error {
-  readonly kind: Failure["kind"];
+export class RunFailure extends Error {
+  readonly kind: SimulationFailure["kind"];
   readonly stuck: readonly string[] | undefined;
 
-  constructor(kind: Failure["kind"], what: string, stuck?: readonly string[]) {
+  constructor(kind: SimulationFailure["kind"], what: string, stuck?: readonly string[]) {
     super(what);
     this.kind = kind;
     this.stuck = stuck;

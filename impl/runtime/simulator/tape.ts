@@ -1,7 +1,7 @@
-import { randomNumbers } from "./random.ts";
+import { createRandom } from "./random.ts";
 
 /** Where decisions come from. Of every decision 0 is the plainest outcome: no fault, the shortest way, the first of a list. */
-export interface Draw {
+export interface Chooser {
   /** One of 0 to n - 1, each as likely. */
   choose(n: number): number;
   /** One of the indices of the weights, each with the likelihood of its weight. */
@@ -13,21 +13,21 @@ export interface Draw {
 }
 
 /** From what a run's decisions are drawn: a seed, or the entries of a recorded tape. */
-export type Source = { readonly seed: number } | { readonly tape: readonly number[] };
+export type TapeSource = { readonly seed: number } | { readonly tape: readonly number[] };
 
 /**
  * A record of decisions. What is on it is the decision itself and not the chance behind it, so a replay takes the same one
  * whatever the weights. Beyond a tape's end everything is decided for 0, and an entry too large for its decision is taken modulo.
  */
-export class Tape implements Draw {
+export class Tape implements Chooser {
   /** Every decision so far, in order. */
   readonly entries: number[] = [];
   private readonly recorded: readonly number[] | undefined;
   private readonly random: () => number;
 
-  constructor(source: Source) {
+  constructor(source: TapeSource) {
     this.recorded = "tape" in source ? source.tape : undefined;
-    this.random = "seed" in source ? randomNumbers(source.seed) : () => 0;
+    this.random = "seed" in source ? createRandom(source.seed) : () => 0;
   }
 
   choose(n: number): number {

@@ -1,23 +1,23 @@
-import type { Cluster, Happening } from "../cluster.ts";
+import type { Cluster, ClusterAction } from "../cluster.ts";
 import type { Effect, NodeId, Protocol } from "../core.ts";
 import type { Driver } from "../driver.ts";
-import type { Host, Leaving, Moved } from "../host.ts";
-import { Agenda } from "./agenda.ts";
+import type { Host, HostStep, OutgoingEffect } from "../host.ts";
+import { Scheduler } from "./agenda.ts";
 import type { Faults } from "./faults.ts";
-import { type Flight, Flights } from "./flights.ts";
-import { Ledger } from "./ledger.ts";
+import { type InFlightMessage, InFlightMessages } from "./flights.ts";
+import { RequestHistory } from "./ledger.ts";
 import type { Observer } from "./simulation.ts";
 import type { Statistics } from "./statistics.ts";
-import { Stop } from "./stop.ts";
+import { RunFailure } from "./stop.ts";
 import type { Tape } from "./tape.ts";
 
-const noEffects: readonly [] = Object.freeze([]);
+const NO_EFFECTS: readonly [] = Object.freeze([]);
 
 /** The cluster in virtual time, changed in place: what there is, and how a step changes it. When steps happen is decided elsewhere. */
 export class World<P extends Protocol> {
-  readonly agenda = new Agenda();
-  readonly flights = new Flights<P>();
-  readonly ledger = new Ledger<P>();
+  readonly agenda = new Scheduler();
+  readonly flights = new InFlightMessages<P>();
+  readonly ledger = new RequestHistory<P>();
   readonly nodes: Record<NodeId, Host<P>> = {};
   /** The cluster as it is: it changes under whoever keeps it. */
   readonly cluster: Cluster<P> = {
@@ -27,7 +27,7 @@ export class World<P extends Protocol> {
     replies: this.ledger.replies,
   };
   /** Told of each message that leaves, and of each answer. */
-  onSend: (flight: Flight<P>) => void = () => {};
+  onSend: (flight: InFlightMessage<P>) => void = () => {};
   onReply: (session: string, seq: number) => void = () => {};
 
   readonly driver: Driver<P>;
@@ -55,7 +55,7 @@ export class World<P extends Protocol> {
   }
 
   /** A node has booted for the first time. */
-  boot(node: NodeId, { host, leaving }: Moved<P>): void {
+  boot(node: NodeId, { host, leaving }: HostStep<P>): void {
     this.nodes[node] = host;
     this.leave(node, leaving);
   }
@@ -67,7 +67,7 @@ export class World<P extends Protocol> {
   }
 
   /** A step in which a node moves; what it takes from network or clients has been taken already. */
-  moved(happening: Happening<P>, node: NodeId, { host, leaving, effects }: Moved<P>): void {
+  moved(happening: ClusterAction<P>, node: NodeId, { host, leaving, effects }: HostStep<P>): void {
     this.nodes[node] = host;
     if (leaving.length > 0) this.leave(node, leaving);
     for (const { kind } of effects) if (kind === "reject") this.statistics.rejected++;
@@ -75,11 +75,11 @@ export class World<P extends Protocol> {
   }
 
   /** A step in which no core moves. */
-  happened(happening: Happening<P>, effects: readonly Effect<P>[] = noEffects): void {
+  happened(happening: ClusterAction<P>, effects: readonly Effect<P>[] = NO_EFFECTS): void {
     const { statistics, observer } = this;
     statistics.steps[happening.action]++;
     if (++statistics.events > this.eventsAtMost)
-      throw new Stop(
+      throw new RunFailure(
         "endless",
         `${this.eventsAtMost} steps in ${this.agenda.now} virtual milliseconds, and no end.`,
       );
@@ -89,7 +89,7 @@ export class World<P extends Protocol> {
     this.complain(observer.step({ ...happening, effects, at: this.agenda.now, before, after }));
   }
 
-  private leave(node: NodeId, leaving: readonly Leaving<P>[]): void {
+  private leave(node: NodeId, leaving: readonly OutgoingEffect<P>[]): void {
     for (const effect of leaving) {
       if (effect.kind === "send")
         this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
@@ -105,8 +105,8 @@ export class World<P extends Protocol> {
     const { seen } = this;
     return {
       nodes: { ...this.nodes },
-      network: same(network, seen.network),
-      requests: same(requests, seen.requests),
+      network: copyIfChanged(network, seen.network),
+      requests: copyIfChanged(requests, seen.requests),
       replies:
         replies.length === seen.replies.length && seen !== this.cluster
           ? seen.replies
@@ -115,12 +115,12 @@ export class World<P extends Protocol> {
   }
 
   private complain(what: string | undefined): void {
-    if (what !== undefined) throw new Stop("observed", what);
+    if (what !== undefined) throw new RunFailure("observed", what);
   }
 }
 
 /** The list as it is: the copy that was made before, if nothing has changed since. */
-const same = <T>(now: readonly T[], before: readonly T[]): readonly T[] => {
+const copyIfChanged = <T>(now: readonly T[], before: readonly T[]): readonly T[] => {
   if (now === before || now.length !== before.length) return now.slice();
   for (let i = 0; i < now.length; i++) if (now[i] !== before[i]) return now.slice();
   return before;

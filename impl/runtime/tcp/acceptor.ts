@@ -1,19 +1,19 @@
 import type { Socket } from "node:net";
 import type { NodeId } from "../core.ts";
-import { type Address, addressText } from "./address.ts";
-import { type Connection, connectionOver } from "./connection.ts";
-import { type Frame, frameOf } from "./frame.ts";
+import { type Address, formatAddress } from "./address.ts";
+import { type Connection, createConnection } from "./connection.ts";
+import { encodeFrame, type Frame } from "./frame.ts";
 import { limitHandshakes } from "./handshakes.ts";
-import { asksStatus, type Hello, helloIn, helloPayload, type NodeHello } from "./hello.ts";
+import { decodeHello, encodeHello, type Hello, isStatusRequest, type NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
-import { Parts } from "./parts.ts";
-import { packed } from "./payload.ts";
+import { MultipartAssembler } from "./parts.ts";
+import { encodePayload } from "./payload.ts";
 import type { Refusal } from "./refusal.ts";
-import { isLoopback, type Security, serverFor } from "./security.ts";
+import { createListener, isLoopback, type TlsCredentials } from "./security.ts";
 import type { TransportEvent } from "./transport-event.ts";
 
-export interface Accepting {
+export interface AcceptorHandlers {
   readonly hello: NodeHello;
   /** What is wrong with the hello of who connects. It does not reject. */
   check(hello: Hello): Promise<Refusal | undefined>;
@@ -44,11 +44,11 @@ export interface Acceptor {
 }
 
 /** Rejects when the address cannot be listened at. */
-export const acceptor = async (
+export const startAcceptor = async (
   listen: Address,
-  accepting: Accepting,
+  accepting: AcceptorHandlers,
   limits: Limits,
-  security?: Security,
+  security?: TlsCredentials,
 ): Promise<Acceptor> => {
   /** In the order in which they came. */
   const strangers = new Set<Connection>();
@@ -61,16 +61,16 @@ export const acceptor = async (
     let who: Hello | undefined;
     let said: Hello | undefined;
     let isOperator = false;
-    const parts = new Parts(limits.messageBytes ?? limits.frameBytes);
-    const connection = connectionOver(socket, limits, {
+    const parts = new MultipartAssembler(limits.messageBytes ?? limits.frameBytes);
+    const connection = createConnection(socket, limits, {
       frame: (frame) => {
         if (who) return take(who, frame, parts);
         if (said) throw new Malformed(`a ${frame.type} before the hello was answered`);
         if (frame.type !== "hello") throw new Malformed(`a ${frame.type} before the hello`);
         if (isOperator) throw new Malformed("a second question");
-        isOperator = asksStatus(frame.payload);
+        isOperator = isStatusRequest(frame.payload);
         if (isOperator) return void tell(connection);
-        said = helloIn(frame.payload);
+        said = decodeHello(frame.payload);
         void greet(connection, said).then((greeted) => {
           who = greeted;
         });
@@ -87,7 +87,7 @@ export const acceptor = async (
         if (!isOperator)
           accepting.event({
             kind: "closed",
-            ...(who && { from: nameOf(who) }),
+            ...(who && { from: callerName(who) }),
             remote: connection.remote,
             why,
           });
@@ -102,7 +102,7 @@ export const acceptor = async (
 
   const tell = async (connection: Connection): Promise<void> => {
     try {
-      connection.write(frameOf("reply", packed(await accepting.status())));
+      connection.write(encodeFrame("reply", encodePayload(await accepting.status())));
     } catch (error) {
       failed(
         connection.remote,
@@ -127,14 +127,14 @@ export const acceptor = async (
     }
     const known = hello.role === "node" ? nodes : clients;
     // A node or client that lost its connection notices first: the one that this side still holds is dead.
-    known.get(nameOf(hello))?.close("replaced by a newer connection");
-    known.set(nameOf(hello), connection);
-    connection.write(frameOf("hello", helloPayload(accepting.hello)));
+    known.get(callerName(hello))?.close("replaced by a newer connection");
+    known.set(callerName(hello), connection);
+    connection.write(encodeFrame("hello", encodeHello(accepting.hello)));
     connection.greeted(hello.role === "node" ? limits.frameBytes : limits.requestBytes);
     if (paused) connection.pause();
     accepting.event({
       kind: "accepted",
-      from: nameOf(hello),
+      from: callerName(hello),
       role: hello.role,
       remote: connection.remote,
     });
@@ -146,7 +146,7 @@ export const acceptor = async (
       ? { code: "busy", why: `${limits.clients} clients are connected already` }
       : undefined;
 
-  const take = (who: Hello, { type, payload }: Frame, parts: Parts): void => {
+  const take = (who: Hello, { type, payload }: Frame, parts: MultipartAssembler): void => {
     if (type === "message" && who.role === "node") accepting.message(who.node, parts.end(payload));
     else if (type === "part" && who.role === "node") parts.add(payload);
     else if (type === "request" && who.role === "client") accepting.request(who.session, payload);
@@ -158,7 +158,7 @@ export const acceptor = async (
 
   const failed = (remote: string, why: string) => accepting.event({ kind: "closed", remote, why });
   const distrust = (socket: Socket, why: string): void => {
-    const connection = connectionOver(socket, limits, {
+    const connection = createConnection(socket, limits, {
       frame: () => undefined,
       closed: () => {
         all.delete(connection);
@@ -168,7 +168,7 @@ export const acceptor = async (
     all.add(connection);
     connection.refuse({ code: "untrusted", why });
   };
-  const server = serverFor({ accept, distrust, failed }, security);
+  const server = createListener({ accept, distrust, failed }, security);
   const handshakes = security && limitHandshakes(server, limits, failed);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
@@ -184,9 +184,9 @@ export const acceptor = async (
   );
   const bound = server.address() as { readonly port: number };
   const address = { host: listen.host, port: bound.port };
-  accepting.event({ kind: "listening", address: addressText(address) });
+  accepting.event({ kind: "listening", address: formatAddress(address) });
   if (security === undefined && !isLoopback(listen.host))
-    accepting.event({ kind: "unprotected", address: addressText(address) });
+    accepting.event({ kind: "unprotected", address: formatAddress(address) });
 
   return {
     address,
@@ -223,4 +223,4 @@ export const acceptor = async (
   };
 };
 
-const nameOf = (hello: Hello): string => (hello.role === "node" ? hello.node : hello.session);
+const callerName = (hello: Hello): string => (hello.role === "node" ? hello.node : hello.session);

@@ -7,7 +7,7 @@ export interface Address {
 }
 
 /** Of `host:port`, `[::1]:port`, or `:port` and `port` for this machine. */
-export const addressOf = (text: string): Address => {
+export const parseAddress = (text: string): Address => {
   const found = /^(?:(?:\[(?<six>[^\]]+)\]|(?<name>[^:]*)):)?(?<port>\d{1,5})$/.exec(text);
   const port = Number(found?.groups?.port);
   if (!found || port > 65535)
@@ -19,15 +19,15 @@ export const addressOf = (text: string): Address => {
 export const quoteAddress = (text: string): string =>
   text.includes("://") ? "a URL" : JSON.stringify(redactSecrets(text));
 
-export const addressText = ({ host, port }: Address): string =>
+export const formatAddress = ({ host, port }: Address): string =>
   host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 
 /** An address as programs may give it. */
-export type Place = string | Address;
+export type AddressLike = string | Address;
 
-export const placeOf = (place: Place): Address =>
-  typeof place === "string" ? addressOf(place.trim()) : place;
+export const toAddress = (place: AddressLike): Address =>
+  typeof place === "string" ? parseAddress(place.trim()) : place;
 
 /** Of `host:port,host:port`, or a list. */
-export const placesOf = (places: string | readonly Place[]): Address[] =>
-  (typeof places === "string" ? places.split(",") : places).map(placeOf);
+export const toAddresses = (places: string | readonly AddressLike[]): Address[] =>
+  (typeof places === "string" ? places.split(",") : places).map(toAddress);

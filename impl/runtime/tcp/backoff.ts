@@ -2,7 +2,7 @@
  * Milliseconds to wait before attempt number `attempt`, from 1: twice as long after each failure up to a limit, and half of it by
  * chance, so that nodes that failed together do not come back together.
  */
-export const backoff = (
+export const backoffDelayMs = (
   attempt: number,
   [least, most]: readonly [least: number, most: number],
   random: () => number = Math.random,

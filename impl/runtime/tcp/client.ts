@@ -1,23 +1,23 @@
 import type { Protocol } from "../core.ts";
-import { deadlines } from "../deadlines.ts";
-import { LONGEST_WAIT } from "../longest-wait.ts";
-import { Outstanding } from "../outstanding.ts";
-import { newSession } from "../session.ts";
+import { createDeadlines } from "../deadlines.ts";
+import { MAX_TIMEOUT_MS } from "../longest-wait.ts";
+import { RequestTable } from "../outstanding.ts";
+import { createSessionId } from "../session.ts";
 import type { Address } from "./address.ts";
 import type { Connection } from "./connection.ts";
-import { dialler, type Failure, failureText } from "./dialler.ts";
-import { type Frame, HEADER, sealOf } from "./frame.ts";
-import type { Common, NodeHello } from "./hello.ts";
-import { LIMITS, type Limits } from "./limits.ts";
+import { type DialFailure, formatDialFailure, startDialer } from "./dialler.ts";
+import { createHeaderWriter, type Frame, HEADER_BYTES } from "./frame.ts";
+import type { ClusterIdentity, NodeHello } from "./hello.ts";
+import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
-import { numbered } from "./numbered.ts";
-import { DEPTH, packed, unpacked } from "./payload.ts";
-import { type Ends, type Met, PendingRequest } from "./pending.ts";
-import { type Refusal, refusalOf } from "./refusal.ts";
+import { parseNumbered } from "./numbered.ts";
+import { decodePayload, encodePayload, MAX_DEPTH } from "./payload.ts";
+import { type KnownNode, PendingRequest, type RequestOwner } from "./pending.ts";
+import { checkHello, type Refusal } from "./refusal.ts";
 import { RequestFailed } from "./request-failed.ts";
-import type { Security } from "./security.ts";
+import type { TlsCredentials } from "./security.ts";
 
-export interface ClientOptions<P extends Protocol> extends Common {
+export interface ClientOptions<P extends Protocol> extends ClusterIdentity {
   /** Nodes that answer this client. One of them is used at a time; when it is gone, the next one. */
   readonly addresses: readonly Address[];
   isResult(value: unknown): value is P["result"];
@@ -31,7 +31,7 @@ export interface ClientOptions<P extends Protocol> extends Common {
   /** How long a request waits for its result, in milliseconds, unless it says so itself: 10,000. */
   readonly timeoutMs?: number;
   readonly limits?: Partial<Limits>;
-  readonly security?: Security | undefined;
+  readonly security?: TlsCredentials | undefined;
 }
 
 export interface RequestOptions {
@@ -59,7 +59,7 @@ export interface Client<P extends Protocol> {
   close(): Promise<void>;
 }
 
-const SEAL = sealOf("request");
+const writeRequestHeader = createHeaderWriter("request");
 
 /** A client of a running cluster. It connects at once, and keeps the process alive until it is closed. */
 export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P> => {
@@ -70,17 +70,17 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     protocol,
     version,
     addresses,
-    session = newSession(),
+    session = createSessionId(),
     timeoutMs = 10_000,
   } = options;
-  const limits = { ...LIMITS, ...options.limits };
-  const pending = new Outstanding<PendingRequest<P["result"]>>();
-  const clock = deadlines(() => pending.values());
+  const limits = { ...DEFAULT_LIMITS, ...options.limits };
+  const pending = new RequestTable<PendingRequest<P["result"]>>();
+  const clock = createDeadlines(() => pending.values());
   let up: Connection | undefined;
   /** Who is connected, or was last. */
-  let met: Met | undefined;
+  let met: KnownNode | undefined;
   /** Whom a request that is bound was asked of first, also when its outcome stayed unknown. */
-  const asked = new Map<number, Met>();
+  const asked = new Map<number, KnownNode>();
   let lastSeq = 0;
   let closed = false;
   let trouble: string | undefined;
@@ -130,7 +130,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   };
 
   /** The nodes that requests under way belong to, that of the oldest first. */
-  const owed = (): Met[] => [...pending.values()].flatMap(({ seq }) => asked.get(seq) ?? []);
+  const owed = (): KnownNode[] => [...pending.values()].flatMap(({ seq }) => asked.get(seq) ?? []);
 
   /** On to the next node, once nothing is under way that this one alone can answer. */
   const goOn = (): void => {
@@ -149,15 +149,15 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
 
   const answer = ({ type, payload }: Frame): void => {
     if (type !== "reply") throw new Malformed(`a ${type} to a client`);
-    const { seq, value } = numbered(unpacked(payload));
+    const { seq, value } = parseNumbered(decodePayload(payload));
     const request = pending.get(seq);
     if (!request) return;
     if (options.isResult(value)) request.resolve(value);
     else request.fail(`the answer is no result of ${protocol}`);
   };
 
-  const failed = (failure: Failure): void => {
-    trouble = failureText(failure);
+  const failed = (failure: DialFailure): void => {
+    trouble = formatDialFailure(failure);
     const passes = failure.refusal?.code === "busy" || failure.refusal?.code === "late";
     const where = `${failure.address.host}:${failure.address.port}`;
     if (failure.refusal && !passes) refusals.set(where, trouble);
@@ -166,7 +166,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     for (const request of [...pending.values()]) request.fail("every node refuses this client");
   };
 
-  const dialled = dialler(
+  const dialled = startDialer(
     {
       addresses: () => {
         const [first] = owed();
@@ -176,7 +176,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       hello: { role: "client", session, cluster, protocol, version },
       check: (hello) => {
         greeted = hello;
-        return refusalOf(hello, { cluster, protocol, version });
+        return checkHello(hello, { cluster, protocol, version });
       },
       opened: (connection, address) => {
         [up, trouble] = [connection, undefined];
@@ -199,7 +199,7 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     limits,
   );
 
-  const ends: Ends<P["result"]> = {
+  const ends: RequestOwner<P["result"]> = {
     settled: (request, isAnswered) => {
       pending.delete(request.seq);
       if (apart.size > 0) apart.delete(request);
@@ -225,11 +225,16 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
         throw new RequestFailed(seq, wasAsked ? "unknown" : "not-sent", "the client was closed");
       if (pending.get(seq)) throw new Error(`request ${seq} of this session is under way already`);
       lastSeq = Math.max(lastSeq, seq);
-      const frame = packed([seq, command], DEPTH.request, HEADER, SEAL);
-      const bytes = frame.length - HEADER;
+      const frame = encodePayload(
+        [seq, command],
+        MAX_DEPTH.request,
+        HEADER_BYTES,
+        writeRequestHeader,
+      );
+      const bytes = frame.length - HEADER_BYTES;
       if (bytes > limits.requestBytes)
         throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
-      const limit = Math.min(wanted.timeoutMs ?? timeoutMs, LONGEST_WAIT);
+      const limit = Math.min(wanted.timeoutMs ?? timeoutMs, MAX_TIMEOUT_MS);
       const once = wanted.once ?? false;
       const entry = new PendingRequest(
         { seq, frame, once, isBound, wasAsked, limit, deadline: clock.after(limit) },

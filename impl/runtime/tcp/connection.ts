@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
-import { type Frame, frameOf } from "./frame.ts";
-import { frameDecoder } from "./frame-decoder.ts";
+import { encodeFrame, type Frame } from "./frame.ts";
+import { createFrameDecoder } from "./frame-decoder.ts";
 import type { Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
-import { type Refusal, type RefusalCode, refusalPayload } from "./refusal.ts";
-import { socketTrouble } from "./security.ts";
+import { encodeRefusal, type Refusal, type RefusalCode } from "./refusal.ts";
+import { describeSocketError } from "./security.ts";
 
 /** Frames over one socket, for either side of it. */
 export interface Connection {
@@ -36,20 +36,20 @@ export interface ConnectionEvents {
   closed(why: string): void;
 }
 
-const BEAT = frameOf("beat", new Uint8Array());
+const HEARTBEAT = encodeFrame("beat", new Uint8Array());
 
 /** Bytes that leave without waiting for the end of the turn, so that the other side can begin meanwhile. */
-const GATHERED = 2 ** 14;
+const FLUSH_BUFFERED_BYTES = 2 ** 14;
 /** So does one frame of this length, ahead of this node's own write to its disk. */
-const LONG = 2 ** 12;
+const FLUSH_FRAME_BYTES = 2 ** 12;
 
 /** The hello counts from now. */
-export const connectionOver = (
+export const createConnection = (
   socket: Socket,
   limits: Limits,
   events: ConnectionEvents,
 ): Connection => {
-  const decoder = frameDecoder(limits.helloBytes);
+  const decoder = createFrameDecoder(limits.helloBytes);
   const remote = `${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`;
   let phase: "hello" | "open" | "closing" = "hello";
   let reason: string | undefined;
@@ -66,7 +66,7 @@ export const connectionOver = (
     wrote = true;
     if (gathered.push(frame) === 1) setImmediate(flush);
     gatheredBytes += frame.length;
-    if (gatheredBytes >= GATHERED || frame.length >= LONG) flush();
+    if (gatheredBytes >= FLUSH_BUFFERED_BYTES || frame.length >= FLUSH_FRAME_BYTES) flush();
     return !socket.writableNeedDrain;
   };
 
@@ -91,7 +91,7 @@ export const connectionOver = (
   };
 
   const refuse = (refusal: Refusal): void => {
-    write(frameOf("refusal", refusalPayload(refusal)));
+    write(encodeFrame("refusal", encodeRefusal(refusal)));
     close(refusal.why);
   };
   const refuseAs = (code: RefusalCode, why: string) => refuse({ code, why });
@@ -117,7 +117,7 @@ export const connectionOver = (
   const beat = (): void => {
     if (phase === "closing") return;
     age++;
-    if (phase === "open" && !wrote && socket.writableLength === 0) write(BEAT);
+    if (phase === "open" && !wrote && socket.writableLength === 0) write(HEARTBEAT);
     wrote = false;
     if (paused) return;
     silent++;
@@ -142,7 +142,7 @@ export const connectionOver = (
       : "closed by the other side";
   });
   socket.on("error", (error: NodeJS.ErrnoException) => {
-    reason ??= socketTrouble(error);
+    reason ??= describeSocketError(error);
   });
   socket.on("close", () => {
     phase = "closing";

@@ -1,16 +1,16 @@
-import { type Address, addressText } from "./address.ts";
-import { attemptTimeout } from "./attempt-timeout.ts";
-import { backoff } from "./backoff.ts";
-import { type Connection, connectionOver } from "./connection.ts";
-import { type Frame, frameOf } from "./frame.ts";
-import { type Hello, helloPayload, type NodeHello, nodeHelloIn } from "./hello.ts";
+import { type Address, formatAddress } from "./address.ts";
+import { attemptTimeoutMs } from "./attempt-timeout.ts";
+import { backoffDelayMs } from "./backoff.ts";
+import { type Connection, createConnection } from "./connection.ts";
+import { encodeFrame, type Frame } from "./frame.ts";
+import { decodeNodeHello, encodeHello, type Hello, type NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
-import { type Refusal, refusalIn } from "./refusal.ts";
-import { type Security, socketTo } from "./security.ts";
+import { decodeRefusal, type Refusal } from "./refusal.ts";
+import { openSocket, type TlsCredentials } from "./security.ts";
 
 /** An attempt that came to nothing; with the refusal, if either side refused the other. */
-export interface Failure {
+export interface DialFailure {
   readonly address: Address;
   readonly why: string;
   readonly refusal?: Refusal;
@@ -18,12 +18,12 @@ export interface Failure {
   readonly attempt: number;
 }
 
-export interface Dialling {
+export interface DialerOptions {
   /** Tried in turn; asked for before each attempt. */
   addresses(): readonly Address[];
   readonly hello: Hello;
   /** Without it, connections are plain. */
-  readonly security?: Security | undefined;
+  readonly security?: TlsCredentials | undefined;
   /** What is wrong with the hello of who answers. It does not reject. */
   check(answer: NodeHello): Refusal | undefined | Promise<Refusal | undefined>;
   opened(connection: Connection, address: Address): void;
@@ -31,10 +31,10 @@ export interface Dialling {
   drained?(): void;
   /** An open connection is gone; with the refusal, if the other side could make nothing of what it was sent. */
   lost(why: string, refusal?: Refusal): void;
-  failed(failure: Failure): void;
+  failed(failure: DialFailure): void;
 }
 
-export interface Dialler {
+export interface Dialer {
   /** Lets go of the connection that is there, if any, and connects to the addresses as they are now. */
   again(why: string): void;
   /** The other side is there: what is not connected waits no longer for its next attempt. */
@@ -43,7 +43,7 @@ export interface Dialler {
 }
 
 /** Keeps one connection open, and connects again whenever it is gone. */
-export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
+export const startDialer = (dialling: DialerOptions, limits: Limits): Dialer => {
   let failures = 0;
   let turn = 0;
   let timer: NodeJS.Timeout | undefined;
@@ -59,7 +59,7 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
     let refusal: Refusal | undefined;
     const family = {
       autoSelectFamily: true,
-      autoSelectFamilyAttemptTimeout: attemptTimeout(failures, limits),
+      autoSelectFamilyAttemptTimeout: attemptTimeoutMs(failures, limits),
     };
 
     const greet = (answer: NodeHello): void => {
@@ -81,18 +81,18 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
       dialling.opened(connection, address);
     };
 
-    const connection = connectionOver(
-      socketTo({ ...address, ...family }, dialling.security),
+    const connection = createConnection(
+      openSocket({ ...address, ...family }, dialling.security),
       limits,
       {
         frame: (frame) => {
           if (frame.type === "refusal") {
-            refusal = refusalIn(frame.payload);
+            refusal = decodeRefusal(frame.payload);
             connection.close(`refused: ${refusal.why}`);
           } else if (frame.type === "hello") {
             if (said) throw new Malformed("a second hello");
             said = true;
-            greet(nodeHelloIn(frame.payload));
+            greet(decodeNodeHello(frame.payload));
           } else if (openedAt === undefined)
             throw new Malformed(`a ${frame.type} before the hello`);
           else dialling.frame(frame);
@@ -113,7 +113,7 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
       },
     );
     current = connection;
-    connection.write(frameOf("hello", helloPayload(dialling.hello)));
+    connection.write(encodeFrame("hello", encodeHello(dialling.hello)));
   };
 
   /** Every address gets its turn before the time between two turns grows. */
@@ -122,7 +122,7 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
     const [least, most] = limits.backoffMs;
     // A link may be mended at any moment, and nobody tells: a long wait would keep a majority apart. A refusal lasts.
     const longest = isRefused ? most : Math.min(most, 2 * least);
-    timer = setTimeout(attempt, backoff(Math.ceil(failures / addresses), [least, longest]));
+    timer = setTimeout(attempt, backoffDelayMs(Math.ceil(failures / addresses), [least, longest]));
   };
 
   const stop = (): Promise<void> =>
@@ -155,4 +155,5 @@ export const dialler = (dialling: Dialling, limits: Limits): Dialler => {
 };
 
 /** Where an attempt failed and why, in a line. */
-export const failureText = ({ address, why }: Failure): string => `${addressText(address)}: ${why}`;
+export const formatDialFailure = ({ address, why }: DialFailure): string =>
+  `${formatAddress(address)}: ${why}`;

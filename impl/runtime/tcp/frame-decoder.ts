@@ -1,5 +1,5 @@
-import { viewOf } from "../crc32c.ts";
-import { FRAME_VERSION, type Frame, frameIn, PREFIX, TAG } from "./frame.ts";
+import { toDataView } from "../crc32c.ts";
+import { decodeFrame, FRAME_VERSION, type Frame, PREFIX_BYTES, TAG_BYTES } from "./frame.ts";
 import { Malformed } from "./malformed.ts";
 
 /** Cuts a stream of bytes into frames, however they were split or joined on their way. */
@@ -16,27 +16,27 @@ export interface FrameDecoder {
   readonly partial: boolean;
 }
 
-const LEAST_ROOM = 1024;
-const REUSED_ROOM = 2 ** 17;
+const MIN_BUFFER_BYTES = 1024;
+const MAX_REUSED_BUFFER_BYTES = 2 ** 17;
 
 /** Holds what was received, never what a length only promises: the bytes of one frame, and of what came with its end. */
-export const frameDecoder = (payloadBytes: number): FrameDecoder => {
+export const createFrameDecoder = (payloadBytes: number): FrameDecoder => {
   let most = payloadBytes;
   let room: Buffer = Buffer.alloc(0);
-  let view = viewOf(room);
+  let view = toDataView(room);
   let [start, end] = [0, 0];
   const held = () => end - start;
 
   const push = (chunk: Uint8Array): void => {
     // Memory outside the heap is slow to get, so a small room is used again.
-    if (held() === 0 && room.length <= REUSED_ROOM) [start, end] = [0, 0];
+    if (held() === 0 && room.length <= MAX_REUSED_BUFFER_BYTES) [start, end] = [0, 0];
     if (end + chunk.length > room.length) {
       const needed = held() + chunk.length;
       // Doubling keeps the copies linear in the bytes, however small the chunks are.
-      const wider = Buffer.allocUnsafe(Math.max(needed, 2 * held(), LEAST_ROOM));
+      const wider = Buffer.allocUnsafe(Math.max(needed, 2 * held(), MIN_BUFFER_BYTES));
       room.copy(wider, 0, start, end);
       [room, start, end] = [wider, 0, held()];
-      view = viewOf(room);
+      view = toDataView(room);
     }
     room.set(chunk, end);
     end += chunk.length;
@@ -45,16 +45,17 @@ export const frameDecoder = (payloadBytes: number): FrameDecoder => {
   const next = (): Frame | undefined => {
     if (held() < 4) return undefined;
     const length = view.getUint32(start);
-    if (length < TAG) throw new Malformed(`a frame has length ${length}; the least is ${TAG}`);
-    if (length - TAG > most)
+    if (length < TAG_BYTES)
+      throw new Malformed(`a frame has length ${length}; the least is ${TAG_BYTES}`);
+    if (length - TAG_BYTES > most)
       throw new Malformed(
-        `a frame has a payload of ${length - TAG} bytes; here the most is ${most}`,
+        `a frame has a payload of ${length - TAG_BYTES} bytes; here the most is ${most}`,
       );
-    if (held() > PREFIX) refuseVersion(view.getUint8(start + PREFIX));
-    if (held() < PREFIX + length) return undefined;
+    if (held() > PREFIX_BYTES) requireFrameVersion(view.getUint8(start + PREFIX_BYTES));
+    if (held() < PREFIX_BYTES + length) return undefined;
     const first = start;
-    start += PREFIX + length;
-    return frameIn(room, first, start, view);
+    start += PREFIX_BYTES + length;
+    return decodeFrame(room, first, start, view);
   };
 
   return {
@@ -69,7 +70,7 @@ export const frameDecoder = (payloadBytes: number): FrameDecoder => {
   };
 };
 
-const refuseVersion = (version: number): void => {
+const requireFrameVersion = (version: number): void => {
   if (version !== FRAME_VERSION)
     throw new Malformed(`a frame has version ${version}; this side knows ${FRAME_VERSION}`);
 };

@@ -6,7 +6,7 @@ export interface FrameQueue {
   readonly length: number;
 }
 
-export const frameQueue = (mostFrames: number, mostBytes: number): FrameQueue => {
+export const createFrameQueue = (mostFrames: number, mostBytes: number): FrameQueue => {
   let frames: (Buffer | undefined)[] = [];
   let [first, bytes] = [0, 0];
 

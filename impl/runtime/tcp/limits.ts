@@ -36,7 +36,7 @@ export interface Limits {
 
 const MiB = 2 ** 20;
 
-export const LIMITS: Limits = {
+export const DEFAULT_LIMITS: Limits = {
   frameBytes: 16 * MiB,
   requestBytes: MiB,
   helloBytes: 4096,
@@ -57,12 +57,12 @@ export const LIMITS: Limits = {
 export const LONG_MESSAGES: Partial<Limits> = { messageBytes: 250 * MiB };
 
 /** Of UTF-8, at most. */
-const BYTES_PER_UNIT = 3;
+const MAX_BYTES_PER_UNIT = 3;
 
 /** So that a request can hold so many UTF-16 units of text. */
-export const roomFor = (units: number): Pick<Limits, "requestBytes"> => ({
+export const limitsForText = (units: number): Pick<Limits, "requestBytes"> => ({
   requestBytes: Math.min(
-    LIMITS.frameBytes,
-    Math.max(LIMITS.requestBytes, BYTES_PER_UNIT * units + LIMITS.helloBytes),
+    DEFAULT_LIMITS.frameBytes,
+    Math.max(DEFAULT_LIMITS.requestBytes, MAX_BYTES_PER_UNIT * units + DEFAULT_LIMITS.helloBytes),
   ),
 });

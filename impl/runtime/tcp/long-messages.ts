@@ -2,14 +2,17 @@
 import type { NodeId } from "../core.ts";
 
 /** After a long message, those of its type to that peer are lost for a second for each so many bytes. */
-const BYTES_A_SECOND = 2 ** 24;
+const THROTTLE_BYTES_PER_SECOND = 2 ** 24;
 
-export class LongMessages {
+export class LongMessageThrottle {
   readonly #last = new Map<NodeId, { readonly type: string; readonly until: number }>();
 
   encoded(to: NodeId, type: string, bytes: number): void {
-    if (bytes > BYTES_A_SECOND)
-      this.#last.set(to, { type, until: performance.now() + (1_000 * bytes) / BYTES_A_SECOND });
+    if (bytes > THROTTLE_BYTES_PER_SECOND)
+      this.#last.set(to, {
+        type,
+        until: performance.now() + (1_000 * bytes) / THROTTLE_BYTES_PER_SECOND,
+      });
   }
 
   isUnderWay(to: NodeId, type: string): boolean {

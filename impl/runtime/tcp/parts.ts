@@ -1,13 +1,13 @@
 // A message that is too long for a frame goes as frames of type `part`, and a last one of type `message`.
-import { frameOf } from "./frame.ts";
+import { encodeFrame } from "./frame.ts";
 import { Malformed } from "./malformed.ts";
 
 /** The frames in one buffer: they are queued, sent or lost together. */
-export const inParts = (payload: Uint8Array, frameBytes: number): Buffer => {
+export const encodeMultipart = (payload: Uint8Array, frameBytes: number): Buffer => {
   const frames: Buffer[] = [];
   for (let at = 0; at < payload.length; at += frameBytes)
     frames.push(
-      frameOf(
+      encodeFrame(
         at + frameBytes < payload.length ? "part" : "message",
         payload.subarray(at, at + frameBytes),
       ),
@@ -16,7 +16,7 @@ export const inParts = (payload: Uint8Array, frameBytes: number): Buffer => {
 };
 
 /** What one connection has received of a message. */
-export class Parts {
+export class MultipartAssembler {
   readonly #most: number;
   #room = Buffer.alloc(0);
   #bytes = 0;

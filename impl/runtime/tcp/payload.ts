@@ -1,37 +1,37 @@
-import { NotPlain, pack, type Seal } from "../pack.ts";
-import { Unreadable, unpack } from "../unpack.ts";
+import { EncodeError, type HeaderWriter, pack } from "../pack.ts";
+import { DecodeError, unpack } from "../unpack.ts";
 import { Malformed } from "./malformed.ts";
 
 /**
  * How deep lists and maps may nest. What a client asks for is wrapped in messages and in records, and a log takes records 64
  * deep: nobody outside can make a node write what its log refuses.
  */
-export const DEPTH = { request: 16, message: 48 } as const;
+export const MAX_DEPTH = { request: 16, message: 48 } as const;
 
 /**
  * A value of plain JSON as MessagePack, after `spare` bytes; a field that is undefined is left out. Throws for what the other side would
  * refuse.
  */
-export const packed = (
+export const encodePayload = (
   value: unknown,
-  depth: number = DEPTH.message,
+  depth: number = MAX_DEPTH.message,
   spare = 0,
-  seal?: Seal,
+  seal?: HeaderWriter,
 ): Buffer => {
   try {
     return pack(value, depth, spare, seal);
   } catch (error) {
-    throw error instanceof NotPlain
+    throw error instanceof EncodeError
       ? new Malformed(`the payload${error.where} ${error.message}`)
       : error;
   }
 };
 
 /** The value back. Throws `Malformed` for anything that is not one whole value of plain JSON. */
-export const unpacked = (bytes: Uint8Array, depth: number = DEPTH.message): unknown => {
+export const decodePayload = (bytes: Uint8Array, depth: number = MAX_DEPTH.message): unknown => {
   try {
     return unpack(bytes, depth);
   } catch (error) {
-    throw error instanceof Unreadable ? new Malformed(`a payload ${error.message}`) : error;
+    throw error instanceof DecodeError ? new Malformed(`a payload ${error.message}`) : error;
   }
 };

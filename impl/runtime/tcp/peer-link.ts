@@ -1,15 +1,15 @@
 import type { NodeId } from "../core.ts";
-import { type Address, addressText } from "./address.ts";
+import { type Address, formatAddress } from "./address.ts";
 import type { Connection } from "./connection.ts";
-import { dialler } from "./dialler.ts";
-import { frameOf } from "./frame.ts";
-import { frameQueue } from "./frame-queue.ts";
+import { startDialer } from "./dialler.ts";
+import { encodeFrame } from "./frame.ts";
+import { createFrameQueue } from "./frame-queue.ts";
 import type { NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { Malformed } from "./malformed.ts";
-import { packed } from "./payload.ts";
+import { encodePayload } from "./payload.ts";
 import type { Refusal } from "./refusal.ts";
-import type { Security } from "./security.ts";
+import type { TlsCredentials } from "./security.ts";
 import type { TransportEvent } from "./transport-event.ts";
 
 /** What a node sends to one of its peers: over a connection of its own, on which nothing but heartbeats comes back. */
@@ -31,19 +31,19 @@ export interface PeerLink {
 }
 
 /** What a node says in a beat after it has given up messages, so that the other one can catch up. */
-export const GIVEN_UP = "dropped";
-const DROPPED = frameOf("beat", packed(GIVEN_UP));
+export const DROPPED_NOTICE = "dropped";
+const DROPPED_FRAME = encodeFrame("beat", encodePayload(DROPPED_NOTICE));
 
-export const peerLink = (
+export const openPeerLink = (
   peer: NodeId,
   at: Address,
   hello: NodeHello,
   check: (answer: NodeHello) => Promise<Refusal | undefined>,
   limits: Limits,
   event: (event: TransportEvent) => void,
-  security?: Security,
+  security?: TlsCredentials,
 ): PeerLink => {
-  const queue = frameQueue(limits.queueFrames, limits.queueBytes);
+  const queue = createFrameQueue(limits.queueFrames, limits.queueBytes);
   let address = at;
   let up: Connection | undefined;
   let last: Pick<Connection, "heardAt"> = { heardAt: performance.now() };
@@ -56,10 +56,10 @@ export const peerLink = (
     while (up && writable && queue.length > 0) writable = up.write(queue.shift() as Buffer);
     if (queue.length > 0 || !dropping) return;
     dropping = false;
-    if (up) writable = up.write(DROPPED);
+    if (up) writable = up.write(DROPPED_FRAME);
   };
 
-  const dialled = dialler(
+  const dialled = startDialer(
     {
       addresses: () => [address],
       hello,
@@ -67,7 +67,7 @@ export const peerLink = (
       check,
       opened: (connection, reached) => {
         [up, last, writable] = [connection, connection, true];
-        event({ kind: "connected", peer, address: addressText(reached) });
+        event({ kind: "connected", peer, address: formatAddress(reached) });
         pump();
       },
       drained: () => {
@@ -86,7 +86,7 @@ export const peerLink = (
         event({
           kind: "unreachable",
           peer,
-          address: addressText(failure.address),
+          address: formatAddress(failure.address),
           why,
           attempt,
           ...(refusal && { refusal }),
@@ -110,7 +110,7 @@ export const peerLink = (
     },
     moved: (to) => {
       address = to;
-      dialled.again(`${peer} moved to ${addressText(to)}`);
+      dialled.again(`${peer} moved to ${formatAddress(to)}`);
     },
     heard: dialled.soon,
     close: () => dialled.close(),

@@ -1,10 +1,10 @@
 import type { NodeId } from "../core.ts";
-import type { Timed } from "../deadlines.ts";
+import type { HasDeadline } from "../deadlines.ts";
 import type { Address } from "./address.ts";
 import { RequestFailed } from "./request-failed.ts";
 
 /** A request of a client that is under way. */
-export interface Pending<Result> extends Timed {
+export interface Pending<Result> extends HasDeadline {
   readonly seq: number;
   readonly frame: Buffer;
   readonly once: boolean;
@@ -16,14 +16,14 @@ export interface Pending<Result> extends Timed {
 }
 
 /** What a client does when a request ends. */
-export interface Ends<Result> {
+export interface RequestOwner<Result> {
   /** It is no longer under way. */
   settled(request: PendingRequest<Result>, isAnswered: boolean): void;
   /** Why the client is not connected, if it is not. */
   trouble(): string | undefined;
 }
 
-interface Asked {
+interface RequestInit {
   readonly seq: number;
   readonly frame: Buffer;
   readonly once: boolean;
@@ -46,13 +46,13 @@ export class PendingRequest<Result> implements Pending<Result> {
   declare sentOn: number;
   declare private readonly wasAsked: boolean;
   declare private readonly limit: number;
-  declare private readonly ends: Ends<Result>;
+  declare private readonly ends: RequestOwner<Result>;
   declare private readonly resolved: (result: Result) => void;
   declare private readonly rejected: (error: Error) => void;
 
   constructor(
-    asked: Asked,
-    ends: Ends<Result>,
+    asked: RequestInit,
+    ends: RequestOwner<Result>,
     resolve: (result: Result) => void,
     reject: (error: Error) => void,
   ) {
@@ -98,7 +98,7 @@ export class PendingRequest<Result> implements Pending<Result> {
 }
 
 /** A node, in one life of its disk, and where it was met. */
-export interface Met {
+export interface KnownNode {
   readonly node: NodeId;
   readonly incarnation: string;
   readonly address: Address;

@@ -1,5 +1,5 @@
-import { unpacked } from "./payload.ts";
+import { decodePayload } from "./payload.ts";
 
 /** Throws `Malformed` unless the bytes are one value of plain JSON as MessagePack. */
-export const refuseUnlessPlain = (bytes: Uint8Array, depth: number): void =>
-  void unpacked(bytes, depth);
+export const validatePayload = (bytes: Uint8Array, depth: number): void =>
+  void decodePayload(bytes, depth);

@@ -1,13 +1,13 @@
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
-import { takesPlaceOf } from "../incarnation.ts";
-import { writerOf } from "../starts.ts";
-import type { Common, Hello, NodeHello } from "./hello.ts";
+import { supersedes } from "../incarnation.ts";
+import { findWritingRun } from "../starts.ts";
+import type { ClusterIdentity, Hello, NodeHello } from "./hello.ts";
 import { Malformed } from "./malformed.ts";
-import { packed, unpacked } from "./payload.ts";
+import { decodePayload, encodePayload } from "./payload.ts";
 
 /** `busy` and `late` pass with time, the others when somebody changes something. */
-const codes = [
+const REFUSAL_CODES = [
   "malformed",
   "cluster",
   "protocol",
@@ -21,7 +21,7 @@ const codes = [
   "untrusted",
 ] as const;
 
-export type RefusalCode = (typeof codes)[number];
+export type RefusalCode = (typeof REFUSAL_CODES)[number];
 
 /** Why a side closes a connection, as the other one is told. */
 export interface Refusal {
@@ -34,23 +34,23 @@ export interface Refusal {
 }
 
 const isRefusal = isMatching({
-  code: P.union(...codes),
+  code: P.union(...REFUSAL_CODES),
   why: P.string,
   forgot: P.optional(true),
   isOlder: P.optional(true),
 });
 
-export const refusalPayload = (refusal: Refusal): Uint8Array => packed(refusal);
+export const encodeRefusal = (refusal: Refusal): Uint8Array => encodePayload(refusal);
 
-export const refusalIn = (payload: Uint8Array): Refusal => {
-  const said = unpacked(payload);
+export const decodeRefusal = (payload: Uint8Array): Refusal => {
+  const said = decodePayload(payload);
   if (!isRefusal(said)) throw new Malformed("a refusal does not say why");
   const { code, why, forgot, isOlder } = said;
   return { code, why, ...(forgot && { forgot }), ...(isOlder && { isOlder }) };
 };
 
 /** What a side of a connection holds the other's hello against. */
-export interface Expected extends Common {
+export interface HelloExpectations extends ClusterIdentity {
   /** This side, if it is a node. */
   readonly self?: NodeHello;
   /** Who belongs to the cluster, if this side knows. */
@@ -60,70 +60,74 @@ export interface Expected extends Common {
 }
 
 /** Why this hello is not accepted, if it is not. */
-export const refusalOf = (hello: Hello, expected: Expected): Refusal | undefined =>
-  disagreement(hello, expected) ?? (hello.role === "node" ? impostor(hello, expected) : undefined);
+export const checkHello = (hello: Hello, expected: HelloExpectations): Refusal | undefined =>
+  checkCluster(hello, expected) ??
+  (hello.role === "node" ? checkNodeIdentity(hello, expected) : undefined);
 
-const disagreement = (
+const checkCluster = (
   hello: Hello,
-  { cluster, protocol, version }: Common,
+  { cluster, protocol, version }: ClusterIdentity,
 ): Refusal | undefined => {
   if (hello.cluster !== cluster)
-    return refusal("cluster", `cluster ${quoted(hello.cluster)} met cluster ${quoted(cluster)}`);
+    return createRefusal(
+      "cluster",
+      `cluster ${quote(hello.cluster)} met cluster ${quote(cluster)}`,
+    );
   if (hello.protocol !== protocol)
-    return refusal(
+    return createRefusal(
       "protocol",
-      `protocol ${quoted(hello.protocol)} met protocol ${quoted(protocol)}`,
+      `protocol ${quote(hello.protocol)} met protocol ${quote(protocol)}`,
     );
   if (hello.version !== version)
-    return refusal(
+    return createRefusal(
       "version",
       `version ${hello.version} of ${protocol} met version ${version}: run one version everywhere`,
     );
   return undefined;
 };
 
-const impostor = (
+const checkNodeIdentity = (
   { node, incarnation }: NodeHello,
-  { self, isMember, incarnationOf }: Expected,
+  { self, isMember, incarnationOf }: HelloExpectations,
 ): Refusal | undefined => {
   if (node === self?.node)
-    return refusal(
+    return createRefusal(
       "self",
       incarnation === self.incarnation
-        ? `node ${quoted(node)} reached itself: its address stands for another node's`
-        : `two nodes call themselves ${quoted(node)}: give each a name of its own`,
+        ? `node ${quote(node)} reached itself: its address stands for another node's`
+        : `two nodes call themselves ${quote(node)}: give each a name of its own`,
     );
-  if (isMember && !isMember(node)) return strange(node);
+  if (isMember && !isMember(node)) return unknownNodeRefusal(node);
   const before = incarnationOf?.(node);
-  if (before !== undefined && before !== incarnation && !takesPlaceOf(incarnation, before))
-    return forgetful(
-      `node ${quoted(node)} was known as incarnation ${before} and comes as ${incarnation}: its disk is another one, which does not ` +
+  if (before !== undefined && before !== incarnation && !supersedes(incarnation, before))
+    return lostStateRefusal(
+      `node ${quote(node)} was known as incarnation ${before} and comes as ${incarnation}: its disk is another one, which does not ` +
         "know what the node promised; bring the old one back, or start it on an empty folder with --replace, if its protocol can catch up",
     );
   return undefined;
 };
 
-export const strange = (node: NodeId): Refusal =>
-  refusal("unknown-node", `node ${quoted(node)} is no member of the cluster`);
+export const unknownNodeRefusal = (node: NodeId): Refusal =>
+  createRefusal("unknown-node", `node ${quote(node)} is no member of the cluster`);
 
 /** A disk that was restored from a copy, or whose log was cut, has forgotten what the node did since. */
-export const behind = (
+export const checkLogProgress = (
   { node, lsn = 0, starts }: NodeHello,
   known: Lsn,
   writer?: string,
 ): Refusal | undefined => {
-  const isOther = writer !== undefined && (writerOf(starts, known) ?? writer) !== writer;
+  const isOther = writer !== undefined && (findWritingRun(starts, known) ?? writer) !== writer;
   if (lsn >= known && !isOther) return undefined;
   const sign =
     lsn < known
       ? `has a log up to record ${lsn}, and had one up to ${known}`
       : `has another record ${known} than it had`;
-  return forgetful(
-    `node ${quoted(node)} ${sign}: its folder is an older copy, or was cut; bring the newest one back, or start it on an empty ` +
+  return lostStateRefusal(
+    `node ${quote(node)} ${sign}: its folder is an older copy, or was cut; bring the newest one back, or start it on an empty ` +
       "folder with --replace, if its protocol can catch up",
   );
 };
 
-const forgetful = (why: string): Refusal => ({ code: "incarnation", why, forgot: true });
-const refusal = (code: RefusalCode, why: string): Refusal => ({ code, why });
-const quoted = (name: string): string => JSON.stringify(name);
+const lostStateRefusal = (why: string): Refusal => ({ code: "incarnation", why, forgot: true });
+const createRefusal = (code: RefusalCode, why: string): Refusal => ({ code, why });
+const quote = (name: string): string => JSON.stringify(name);

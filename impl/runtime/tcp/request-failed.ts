@@ -1,4 +1,4 @@
-const MEANS = {
+const OUTCOME_TEXT = {
   unknown: "whether it was done is unknown",
   "not-sent": "it was not sent, so it was not done",
   refused: "it was not done",
@@ -13,8 +13,8 @@ export class RequestFailed extends Error {
   readonly seq: number;
   readonly outcome: "unknown" | "not-sent";
 
-  constructor(seq: number, outcome: keyof typeof MEANS, why: string) {
-    super(`${why}: ${MEANS[outcome]}`);
+  constructor(seq: number, outcome: keyof typeof OUTCOME_TEXT, why: string) {
+    super(`${why}: ${OUTCOME_TEXT[outcome]}`);
     this.seq = seq;
     this.outcome = outcome === "refused" ? "not-sent" : outcome;
   }

@@ -22,7 +22,7 @@ export interface TlsOptions {
 }
 
 /** As Node.js takes it. */
-export interface Security {
+export interface TlsCredentials {
   readonly cert: string;
   readonly key: string;
   readonly ca: string;
@@ -32,10 +32,10 @@ export interface Security {
  * Throws a RangeError that names the file which cannot be used. `names` are what the caller calls the three. The error never repeats
  * PEM text, not even that of a certificate: it may have been swapped with the key, or contain it.
  */
-export const securityOf = (
+export const loadTlsCredentials = (
   given: TlsOptions,
   names: TlsOptions = { cert: "tls.cert", key: "tls.key", ca: "tls.ca" },
-): Security => {
+): TlsCredentials => {
   const read = (part: keyof TlsOptions): string => {
     const text = given[part];
     if (isPem(text)) return text;
@@ -70,7 +70,7 @@ const isPem = (text: string): boolean => text.includes("-----BEGIN");
 const looksLikePath = (text: string): boolean =>
   typeof text === "string" && /^.{0,255}\.\w{1,5}$/.test(text);
 
-const requireUsable = (what: string, parts: Partial<Security>): void => {
+const requireUsable = (what: string, parts: Partial<TlsCredentials>): void => {
   try {
     if (Object.values(parts).some((text) => !isPem(text))) throw new Error("there is no PEM block");
     createSecureContext(parts);
@@ -79,10 +79,10 @@ const requireUsable = (what: string, parts: Partial<Security>): void => {
   }
 };
 
-export const socketTo = (to: TcpNetConnectOpts, security: Security | undefined): Socket =>
+export const openSocket = (to: TcpNetConnectOpts, security: TlsCredentials | undefined): Socket =>
   security === undefined ? plainly(to) : securely({ ...to, ...security });
 
-export interface Accepts {
+export interface SocketHandlers {
   accept(socket: Socket): void;
   /** Its certificate is not trusted, or it has none. Nothing that it says counts. */
   distrust(socket: Socket, why: string): void;
@@ -90,9 +90,9 @@ export interface Accepts {
   failed(remote: string, why: string): void;
 }
 
-export const serverFor = (
-  { accept, distrust, failed }: Accepts,
-  security: Security | undefined,
+export const createListener = (
+  { accept, distrust, failed }: SocketHandlers,
+  security: TlsCredentials | undefined,
 ): Server => {
   if (security === undefined) return createServer(accept);
   // Whoever is turned away by TLS itself is not told why.
@@ -101,18 +101,21 @@ export const serverFor = (
     (socket) => {
       // Of a session that is taken up again Node.js may say so though there never was a certificate.
       if (socket.authorized && !socket.isSessionReused()) accept(socket);
-      else distrust(socket, distrustText(socket.authorizationError));
+      else distrust(socket, describeUntrusted(socket.authorizationError));
     },
   );
   server.on("tlsClientError", (error, socket) => {
-    failed(`${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`, socketTrouble(error));
+    failed(
+      `${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`,
+      describeSocketError(error),
+    );
     socket.destroy();
   });
   return server;
 };
 
 /** Node.js gives the code of the error, though its types say otherwise. */
-const distrustText = (error: unknown): string => {
+const describeUntrusted = (error: unknown): string => {
   if (!error) return "a session cannot be taken up again; connect anew";
   const code = error instanceof Error ? error.message : String(error);
   const why =
@@ -121,15 +124,15 @@ const distrustText = (error: unknown): string => {
 };
 
 /** Why a socket failed, as an operator understands it. */
-export const socketTrouble = (error: NodeJS.ErrnoException): string => {
+export const describeSocketError = (error: NodeJS.ErrnoException): string => {
   const { code = "", syscall, message } = error;
-  const known = Object.entries(TROUBLES).find(([part]) => code.includes(part));
+  const known = Object.entries(SOCKET_ERROR_TEXT).find(([part]) => code.includes(part));
   if (known) return known[1];
   // Errors of the system are known by their codes, those of certificates are not.
   return syscall === undefined && message !== "" ? message : code || message;
 };
 
-const TROUBLES: Readonly<Record<string, string>> = {
+const SOCKET_ERROR_TEXT: Readonly<Record<string, string>> = {
   WRONG_VERSION_NUMBER: "the other side does not use TLS",
   HTTP_REQUEST: "the other side does not use TLS",
 };

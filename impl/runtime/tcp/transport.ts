@@ -1,24 +1,24 @@
 // A node among its peers and clients: TCP, frames, hellos and queues. Messages may be lost, repeated by nobody, and overtake one
 // another only across a reconnection: a protocol expects less than that.
 import type { Lsn, NodeId, Protocol } from "../core.ts";
-import { type Starts, writerOf } from "../starts.ts";
+import { findWritingRun, type RunHistory } from "../starts.ts";
 import type { PeerStatus } from "../status.ts";
-import { acceptor } from "./acceptor.ts";
-import { type Address, addressText } from "./address.ts";
-import { frameOf, HEADER, sealOf } from "./frame.ts";
-import type { Common, Hello, NodeHello } from "./hello.ts";
-import { LIMITS, type Limits } from "./limits.ts";
-import { LongMessages } from "./long-messages.ts";
+import { startAcceptor } from "./acceptor.ts";
+import { type Address, formatAddress } from "./address.ts";
+import { createHeaderWriter, encodeFrame, HEADER_BYTES } from "./frame.ts";
+import type { ClusterIdentity, Hello, NodeHello } from "./hello.ts";
+import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
+import { LongMessageThrottle } from "./long-messages.ts";
 import { Malformed } from "./malformed.ts";
-import { numbered } from "./numbered.ts";
-import { inParts } from "./parts.ts";
-import { DEPTH, packed, unpacked } from "./payload.ts";
-import { GIVEN_UP, type PeerLink, peerLink } from "./peer-link.ts";
-import { behind, type Refusal, refusalOf, strange } from "./refusal.ts";
-import type { Security } from "./security.ts";
+import { parseNumbered } from "./numbered.ts";
+import { encodeMultipart } from "./parts.ts";
+import { decodePayload, encodePayload, MAX_DEPTH } from "./payload.ts";
+import { DROPPED_NOTICE, openPeerLink, type PeerLink } from "./peer-link.ts";
+import { checkHello, checkLogProgress, type Refusal, unknownNodeRefusal } from "./refusal.ts";
+import type { TlsCredentials } from "./security.ts";
 import type { TransportEvent } from "./transport-event.ts";
 
-export interface TransportOptions<P extends Protocol> extends Common {
+export interface TransportOptions<P extends Protocol> extends ClusterIdentity {
   readonly self: NodeId;
   /** Which life of this node's disk: the same after every restart, another one after the disk was wiped. */
   readonly incarnation: string;
@@ -45,12 +45,12 @@ export interface TransportOptions<P extends Protocol> extends Common {
     of(incarnation: string): Lsn;
     note(node: NodeId, incarnation: string, lsn: Lsn, writer?: string): void;
     /** This node's runs, and the run of another that wrote its last known record. */
-    readonly starts?: Starts | undefined;
+    readonly starts?: RunHistory | undefined;
     writer?(incarnation: string): string | undefined;
   };
   readonly limits?: Partial<Limits>;
   /** Without it nothing is encrypted or signed: for loopback, or a network that is private. */
-  readonly security?: Security | undefined;
+  readonly security?: TlsCredentials | undefined;
 }
 
 export interface Transport<P extends Protocol> {
@@ -84,13 +84,16 @@ export interface Transport<P extends Protocol> {
   close(): Promise<void>;
 }
 
-const SEALS = { message: sealOf("message"), reply: sealOf("reply") };
+const HEADER_WRITERS = {
+  message: createHeaderWriter("message"),
+  reply: createHeaderWriter("reply"),
+};
 
 /** Rejects when the address cannot be listened at. */
 export const openTransport = async <P extends Protocol>(
   options: TransportOptions<P>,
 ): Promise<Transport<P>> => {
-  const limits = { ...LIMITS, ...options.limits };
+  const limits = { ...DEFAULT_LIMITS, ...options.limits };
   const { self, incarnation, cluster, protocol, version, progress } = options;
   const event = options.event ?? (() => undefined);
   const name: NodeHello = { role: "node", node: self, incarnation, cluster, protocol, version };
@@ -115,7 +118,7 @@ export const openTransport = async <P extends Protocol>(
   const meetings = new Map<NodeId, Promise<Refusal | undefined>>();
 
   const check = async (other: Hello): Promise<Refusal | undefined> => {
-    const refusal = refusalOf(other, {
+    const refusal = checkHello(other, {
       ...{ cluster, protocol, version, self: hello },
       isMember: (node) => peers.has(node),
       incarnationOf: (node) => met.get(node),
@@ -144,7 +147,7 @@ export const openTransport = async <P extends Protocol>(
   const checkCaller = async (other: Hello): Promise<Refusal | undefined> => {
     if (other.role === "client" && turnedAway) return turnedAway;
     if (other.role !== "node" || other.lsn === undefined) return check(other);
-    const older = behind(
+    const older = checkLogProgress(
       other,
       progress?.of(other.incarnation) ?? 0,
       progress?.writer?.(other.incarnation),
@@ -153,7 +156,12 @@ export const openTransport = async <P extends Protocol>(
     if (older) return accepted.isConnected(other.node) ? older : { ...older, isOlder: true };
     const refusal = await check(other);
     if (!refusal)
-      progress?.note(other.node, other.incarnation, other.lsn, writerOf(other.starts, other.lsn));
+      progress?.note(
+        other.node,
+        other.incarnation,
+        other.lsn,
+        findWritingRun(other.starts, other.lsn),
+      );
     return refusal;
   };
 
@@ -168,16 +176,16 @@ export const openTransport = async <P extends Protocol>(
           };
 
   const links = new Map<NodeId, PeerLink>();
-  const accepted = await acceptor(
+  const accepted = await startAcceptor(
     options.listen,
     {
       hello,
       check: checkCaller,
       beat: ({ node, incarnation, starts }, payload) => {
-        const said = unpacked(payload);
+        const said = decodePayload(payload);
         if (typeof said === "number")
-          progress?.note(node, incarnation, said, writerOf(starts, said));
-        else if (said === GIVEN_UP) event({ kind: "missed", from: node });
+          progress?.note(node, incarnation, said, findWritingRun(starts, said));
+        else if (said === DROPPED_NOTICE) event({ kind: "missed", from: node });
       },
       status: async () => options.status?.() ?? hello,
       event: (happened) => {
@@ -187,15 +195,15 @@ export const openTransport = async <P extends Protocol>(
           links.get(happened.from)?.heard();
       },
       message: (from, payload) => {
-        const message = unpacked(payload);
+        const message = decodePayload(payload);
         if (!options.isMessage(message))
-          throw new Malformed(`no message of ${protocol}: ${shown(message)}`);
+          throw new Malformed(`no message of ${protocol}: ${preview(message)}`);
         options.message(from, message, payload.length);
       },
       request: (session, payload) => {
-        const { seq, value } = numbered(unpacked(payload, DEPTH.request));
+        const { seq, value } = parseNumbered(decodePayload(payload, MAX_DEPTH.request));
         if (!options.isCommand(value))
-          throw new Malformed(`no command of ${protocol}: ${shown(value)}`);
+          throw new Malformed(`no command of ${protocol}: ${preview(value)}`);
         options.request(session, seq, value, payload.length);
       },
     },
@@ -210,28 +218,33 @@ export const openTransport = async <P extends Protocol>(
     const happened: typeof event = (what) => {
       if (what.kind === "connected" && !convinced.has(peer)) {
         convinced.add(peer);
-        if (hello.lsn !== atStart) links.get(peer)?.send(frameOf("beat", packed(hello.lsn)));
+        if (hello.lsn !== atStart)
+          links.get(peer)?.send(encodeFrame("beat", encodePayload(hello.lsn)));
       }
       event(what);
     };
     links.set(
       peer,
-      peerLink(peer, address, own, checkPeer(peer), limits, happened, options.security),
+      openPeerLink(peer, address, own, checkPeer(peer), limits, happened, options.security),
     );
   };
   for (const [peer, address] of peers) link(peer, address);
 
-  const long = new LongMessages();
+  const long = new LongMessageThrottle();
 
   /** The frame, or nothing if there is none for this value: too long, too deep, or not plain. */
-  const framed = (type: keyof typeof SEALS, value: unknown, to: string): Buffer | undefined => {
+  const framed = (
+    type: keyof typeof HEADER_WRITERS,
+    value: unknown,
+    to: string,
+  ): Buffer | undefined => {
     try {
-      const frame = packed(value, DEPTH.message, HEADER, SEALS[type]);
-      const bytes = frame.length - HEADER;
+      const frame = encodePayload(value, MAX_DEPTH.message, HEADER_BYTES, HEADER_WRITERS[type]);
+      const bytes = frame.length - HEADER_BYTES;
       if (bytes <= limits.frameBytes) return frame;
       if (type === "message") long.encoded(to, (value as P["message"]).type, bytes);
       const most = (type === "message" ? limits.messageBytes : undefined) ?? limits.frameBytes;
-      if (bytes <= most) return inParts(frame.subarray(HEADER), limits.frameBytes);
+      if (bytes <= most) return encodeMultipart(frame.subarray(HEADER_BYTES), limits.frameBytes);
       event({ kind: "unsendable", to, why: `a payload of ${bytes} bytes; the most is ${most}` });
     } catch (error) {
       event({
@@ -270,20 +283,20 @@ export const openTransport = async <P extends Protocol>(
       if (frame) accepted.reply(session, frame);
     },
     tell: (lsn) => {
-      const frame = frameOf("beat", packed(lsn));
+      const frame = encodeFrame("beat", encodePayload(lsn));
       for (const link of links.values()) if (link.isUp) link.send(frame);
     },
     moved: (peer, address) => linkTo(peer).moved(address),
     joined: (peer, address) => {
       const known = peers.get(peer);
       if (known === undefined) link(peer, address);
-      else if (addressText(known) !== addressText(address)) linkTo(peer).moved(address);
+      else if (formatAddress(known) !== formatAddress(address)) linkTo(peer).moved(address);
       peers.set(peer, address);
     },
     left: (peer) => {
       void links.get(peer)?.close();
       for (const known of [peers, links, met, meetings]) known.delete(peer);
-      accepted.dismiss(peer, strange(peer));
+      accepted.dismiss(peer, unknownNodeRefusal(peer));
     },
     turnAway: (because) => {
       if (because && !turnedAway) accepted.dismissClients(because);
@@ -301,7 +314,7 @@ export const openTransport = async <P extends Protocol>(
         [...links].map(([peer, { address, isUp, waiting, dropped, silentMs }]) => [
           peer,
           {
-            address: addressText(address),
+            address: formatAddress(address),
             connected: isUp,
             waiting,
             dropped,
@@ -316,4 +329,4 @@ export const openTransport = async <P extends Protocol>(
   };
 };
 
-const shown = (value: unknown): string => JSON.stringify(value).slice(0, 100);
+const preview = (value: unknown): string => JSON.stringify(value).slice(0, 100);

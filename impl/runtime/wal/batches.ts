@@ -1,7 +1,7 @@
 import type { Lsn } from "../core.ts";
 
 /** Records that wait to be written. */
-export interface Batches {
+export interface RecordQueue {
   /** The number of the last record that was added. */
   readonly lsn: Lsn;
   add(records: readonly Uint8Array[]): void;
@@ -9,7 +9,7 @@ export interface Batches {
   take(bytes: number): readonly Uint8Array[];
 }
 
-export const batchesAfter = (durable: Lsn): Batches => {
+export const createRecordQueue = (durable: Lsn): RecordQueue => {
   let lsn = durable;
   let waiting: Uint8Array[] = [];
   return {

@@ -4,14 +4,14 @@ import type { Files } from "./files.ts";
 import { IDENTITY_FILE } from "./identity.ts";
 import { LogError } from "./log-error.ts";
 import { PEERS_FILE } from "./peers.ts";
-import { UNFINISHED } from "./replace-file.ts";
-import { firstLsnIn, type Segment } from "./segment.ts";
+import { UNFINISHED_SUFFIX } from "./replace-file.ts";
+import { parseSegmentName, type Segment } from "./segment.ts";
 
 /** Of the folder in which processes agree who has the log open. */
 export const LOCK_FOLDER = "lock";
 
 /** What is in a log's directory, by name. */
-export interface Listing {
+export interface DirectoryListing {
   /** Oldest first. */
   readonly segments: readonly Segment[];
   /** Paths of files that were being written when a process stopped. */
@@ -23,14 +23,14 @@ export interface Listing {
 export const listDirectory = async (
   files: Files,
   directory: string,
-): Promise<Listing | undefined> => {
+): Promise<DirectoryListing | undefined> => {
   const names = await files.list(directory);
   if (!names) return undefined;
   const segments: Segment[] = [];
   const unfinished: string[] = [];
   const foreign: string[] = [];
   for (const name of [...names].sort()) {
-    const firstLsn = firstLsnIn(name);
+    const firstLsn = parseSegmentName(name);
     if (firstLsn !== undefined) segments.push({ path: join(directory, name), firstLsn });
     else if (isUnfinished(name)) unfinished.push(join(directory, name));
     else if (!isKnown(name)) foreign.push(name);
@@ -39,7 +39,7 @@ export const listDirectory = async (
 };
 
 /** Refuses a directory in which there is something that no log puts there: it may be another's, or a segment renamed by hand. */
-export const requireOurs = (directory: string, { foreign }: Listing): void => {
+export const rejectForeignFiles = (directory: string, { foreign }: DirectoryListing): void => {
   if (foreign.length === 0) return;
   const more = foreign.length > 3 ? ` and ${foreign.length - 3} more` : "";
   throw new LogError(
@@ -50,13 +50,13 @@ export const requireOurs = (directory: string, { foreign }: Listing): void => {
   );
 };
 
-const NAMED = [IDENTITY_FILE, PEERS_FILE, DISCARDED_FILE];
+const METADATA_FILES = [IDENTITY_FILE, PEERS_FILE, DISCARDED_FILE];
 
 const isKnown = (name: string): boolean =>
-  [...NAMED, LOCK_FOLDER, "lost+found"].includes(name) || name.startsWith(".");
+  [...METADATA_FILES, LOCK_FOLDER, "lost+found"].includes(name) || name.startsWith(".");
 
 const isUnfinished = (name: string): boolean => {
-  if (!name.endsWith(UNFINISHED)) return false;
-  const finished = name.slice(0, -UNFINISHED.length);
-  return NAMED.includes(finished) || firstLsnIn(finished) !== undefined;
+  if (!name.endsWith(UNFINISHED_SUFFIX)) return false;
+  const finished = name.slice(0, -UNFINISHED_SUFFIX.length);
+  return METADATA_FILES.includes(finished) || parseSegmentName(finished) !== undefined;
 };

@@ -7,10 +7,10 @@
 import type { Lsn } from "../core.ts";
 import { checksum } from "./checksum.ts";
 
-export const FRAME_HEADER = 28;
+export const FRAME_HEADER_BYTES = 28;
 
 /** The upper half of a record's number, which is a safe integer. */
-const LSN_HIGH = 0x1fffff;
+const MAX_LSN_HIGH_WORD = 0x1fffff;
 
 export interface FrameHeader {
   /** Bytes of its records. */
@@ -24,29 +24,34 @@ export interface FrameHeader {
 }
 
 /** A frame, and its checksum. */
-export const frameOf = (
+export const encodeLogFrame = (
   records: readonly Uint8Array[],
   firstLsn: Lsn,
   previous: number,
   salt: number,
 ): { readonly bytes: Buffer; readonly sum: number } => {
-  const bytes = Buffer.concat([Buffer.alloc(FRAME_HEADER), ...records]);
-  bytes.writeUInt32BE(bytes.length - FRAME_HEADER, 0);
+  const bytes = Buffer.concat([Buffer.alloc(FRAME_HEADER_BYTES), ...records]);
+  bytes.writeUInt32BE(bytes.length - FRAME_HEADER_BYTES, 0);
   bytes.writeUInt32BE(records.length, 4);
   bytes.writeBigUInt64BE(BigInt(firstLsn), 8);
   bytes.writeUInt32BE(previous, 16);
-  bytes.writeUInt32BE(checksum(bytes.subarray(FRAME_HEADER), salt), 20);
+  bytes.writeUInt32BE(checksum(bytes.subarray(FRAME_HEADER_BYTES), salt), 20);
   const sum = checksum(bytes.subarray(0, 24), salt);
   bytes.writeUInt32BE(sum, 24);
   return { bytes, sum };
 };
 
 /** The header that starts here; nothing if these bytes are none. Zeros are none, since a frame holds a record. */
-export const frameHeaderAt = (bytes: Buffer, at: number, salt: number): FrameHeader | undefined => {
-  if (at + FRAME_HEADER > bytes.length) return undefined;
+export const readFrameHeader = (
+  bytes: Buffer,
+  at: number,
+  salt: number,
+): FrameHeader | undefined => {
+  if (at + FRAME_HEADER_BYTES > bytes.length) return undefined;
   const length = bytes.readUInt32BE(at);
   const count = bytes.readUInt32BE(at + 4);
-  if (count === 0 || count > length || bytes.readUInt32BE(at + 8) > LSN_HIGH) return undefined;
+  if (count === 0 || count > length || bytes.readUInt32BE(at + 8) > MAX_LSN_HIGH_WORD)
+    return undefined;
   const sum = bytes.readUInt32BE(at + 24);
   if (sum !== checksum(bytes.subarray(at, at + 24), salt)) return undefined;
   const firstLsn = Number(bytes.readBigUInt64BE(at + 8));
@@ -61,13 +66,13 @@ export const frameHeaderAt = (bytes: Buffer, at: number, salt: number): FrameHea
 };
 
 /** The bytes of its records; nothing if they are not whole. */
-export const recordsAfter = (
+export const readFramePayload = (
   bytes: Buffer,
   at: number,
   header: FrameHeader,
   salt: number,
 ): Buffer | undefined => {
-  const start = at + FRAME_HEADER;
+  const start = at + FRAME_HEADER_BYTES;
   if (start + header.length > bytes.length) return undefined;
   const records = bytes.subarray(start, start + header.length);
   return checksum(records, salt) === header.recordsSum ? records : undefined;

@@ -3,13 +3,13 @@
 // one they knew, refuse it: it would have forgotten its promises (Vanlightly's account of Raft with a wiped disk).
 import { join } from "node:path";
 import type { NodeId } from "../core.ts";
-import { newIncarnation } from "../incarnation.ts";
+import { createIncarnation } from "../incarnation.ts";
 import type { Files } from "./files.ts";
 import { LogError } from "./log-error.ts";
 import { replaceFile } from "./replace-file.ts";
 
 /** What whoever opens a log says it must be. */
-export interface Owner {
+export interface LogOwner {
   readonly cluster: string;
   readonly node: NodeId;
   readonly protocol: string;
@@ -19,46 +19,50 @@ export interface Owner {
   readonly opens?: readonly number[] | undefined;
 }
 
-export interface Identity extends Owner {
+export interface LogIdentity extends LogOwner {
   /** 32 hexadecimal digits. */
   readonly incarnation: string;
 }
 
 export const IDENTITY_FILE = "identity.json";
-const FORMAT = 1;
+const IDENTITY_FORMAT = 1;
 
-export const newIdentity = (
-  { cluster, node, protocol, version }: Owner,
+export const createIdentity = (
+  { cluster, node, protocol, version }: LogOwner,
   replaces: boolean,
-): Identity => ({
+): LogIdentity => ({
   cluster,
   node,
   protocol,
   version,
-  incarnation: newIncarnation(replaces),
+  incarnation: createIncarnation(replaces),
 });
 
-export const writeIdentity = (files: Files, directory: string, identity: Identity): Promise<void> =>
+export const writeIdentity = (
+  files: Files,
+  directory: string,
+  identity: LogIdentity,
+): Promise<void> =>
   replaceFile(
     files,
     directory,
     IDENTITY_FILE,
-    Buffer.from(`${JSON.stringify({ format: FORMAT, ...identity }, null, 2)}\n`),
+    Buffer.from(`${JSON.stringify({ format: IDENTITY_FORMAT, ...identity }, null, 2)}\n`),
   );
 
 /** Nothing if the directory was never made a log's, or not to the end. */
 export const readIdentity = async (
   files: Files,
   directory: string,
-): Promise<Identity | undefined> => {
+): Promise<LogIdentity | undefined> => {
   const file = join(directory, IDENTITY_FILE);
   const bytes = await files.read(file);
   if (!bytes) return undefined;
-  const said = parsed(bytes);
-  if (said?.format !== FORMAT || !isIdentity(said))
+  const said = parseIdentityJson(bytes);
+  if (said?.format !== IDENTITY_FORMAT || !isIdentity(said))
     throw new LogError(
       "corrupt",
-      `${file} does not say whose log this is. It must hold an object with format ${FORMAT}, cluster, node, protocol, version and ` +
+      `${file} does not say whose log this is. It must hold an object with format ${IDENTITY_FORMAT}, cluster, node, protocol, version and ` +
         "incarnation, as it was written when the directory was initialised; each segment of the log says the same, if it is lost.",
       { file },
     );
@@ -67,7 +71,7 @@ export const readIdentity = async (
 };
 
 /** Refuses a log that is not the one asked for. */
-export const requireOwner = (directory: string, identity: Identity, owner: Owner): void => {
+export const requireOwner = (directory: string, identity: LogIdentity, owner: LogOwner): void => {
   for (const field of ["cluster", "node", "protocol", "version"] as const)
     if (
       identity[field] !== owner[field] &&
@@ -82,9 +86,9 @@ export const requireOwner = (directory: string, identity: Identity, owner: Owner
       );
 };
 
-type Said = { readonly [K in keyof Identity | "format"]?: unknown };
+type IdentityJson = { readonly [K in keyof LogIdentity | "format"]?: unknown };
 
-const parsed = (bytes: Uint8Array): Said | undefined => {
+const parseIdentityJson = (bytes: Uint8Array): IdentityJson | undefined => {
   try {
     const value: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
     return typeof value === "object" && value !== null ? value : undefined;
@@ -93,7 +97,7 @@ const parsed = (bytes: Uint8Array): Said | undefined => {
   }
 };
 
-const isIdentity = (said: Said): said is Identity & Said =>
+const isIdentity = (said: IdentityJson): said is LogIdentity & IdentityJson =>
   [said.cluster, said.node, said.protocol].every((name) => typeof name === "string") &&
   Number.isSafeInteger(said.version) &&
   typeof said.incarnation === "string" &&

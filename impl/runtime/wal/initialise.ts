@@ -1,30 +1,30 @@
 import { join } from "node:path";
-import type { Listing } from "./directory.ts";
+import type { DirectoryListing } from "./directory.ts";
 import type { Files } from "./files.ts";
 import {
+  createIdentity,
   IDENTITY_FILE,
-  type Identity,
-  newIdentity,
-  type Owner,
+  type LogIdentity,
+  type LogOwner,
   writeIdentity,
 } from "./identity.ts";
 import { LogError } from "./log-error.ts";
 import { writePeers } from "./peers.ts";
 import { createSegment } from "./segment.ts";
-import { segmentHeaderIn } from "./segment-header.ts";
+import { readSegmentHeader } from "./segment-header.ts";
 
 /**
  * Makes the directory that of a new incarnation, with an empty log. The identity comes last: with it, a directory that has lost
  * its segments cannot be taken for one that never had any, and without it, initialising starts over.
  */
-export const initialise = async (
+export const initialiseDirectory = async (
   files: Files,
   directory: string,
-  owner: Owner & { readonly replace?: boolean },
-  listing: Listing,
-): Promise<Identity> => {
-  for (const { path } of listing.segments) await requireEmpty(files, directory, path);
-  const identity = newIdentity(owner, owner.replace ?? false);
+  owner: LogOwner & { readonly replace?: boolean },
+  listing: DirectoryListing,
+): Promise<LogIdentity> => {
+  for (const { path } of listing.segments) await requireEmptySegment(files, directory, path);
+  const identity = createIdentity(owner, owner.replace ?? false);
   const { file } = await createSegment(files, directory, identity, 0, 0);
   await file.close();
   await writePeers(files, directory, new Map());
@@ -33,9 +33,13 @@ export const initialise = async (
 };
 
 /** An interrupted attempt leaves one segment without a record; the new one replaces it. */
-const requireEmpty = async (files: Files, directory: string, path: string): Promise<void> => {
+const requireEmptySegment = async (
+  files: Files,
+  directory: string,
+  path: string,
+): Promise<void> => {
   const bytes = Buffer.from((await files.read(path)) ?? []);
-  const header = segmentHeaderIn(bytes);
+  const header = readSegmentHeader(bytes);
   if (
     typeof header !== "string" &&
     "salt" in header &&

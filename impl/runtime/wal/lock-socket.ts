@@ -5,7 +5,7 @@ import { LogError } from "./log-error.ts";
 import { mayStillRun } from "./process-start.ts";
 
 /** A socket that a process listens on until it ends. */
-export interface Listener {
+export interface LockSocket {
   readonly name: string;
   /** A path of the folder that is short enough to connect through. */
   readonly reach: string;
@@ -13,15 +13,15 @@ export interface Listener {
 }
 
 /** What a socket's path may have: 103 bytes on macOS, 107 on Linux. */
-const PATH_BYTES = 103;
+const MAX_SOCKET_PATH_BYTES = 103;
 
-export const listenIn = async (folder: string, name: string): Promise<Listener> => {
-  const handle = await handleIfLong(folder, name);
+export const openLockSocket = async (folder: string, name: string): Promise<LockSocket> => {
+  const handle = await openIfPathTooLong(folder, name);
   const reach = handle ? `/proc/self/fd/${handle.fd}` : folder;
   // Whoever connects wants to know only whether it can.
   const server = createServer((socket) => socket.on("error", () => {}).destroy());
   try {
-    await listening(server, join(reach, name));
+    await listenAt(server, join(reach, name));
   } catch (error) {
     await handle?.close();
     throw error;
@@ -68,19 +68,19 @@ const ownerMayRun = async (path: string): Promise<boolean> => {
 };
 
 /** On Linux, a folder that is open has a short path, however long its own is. */
-const handleIfLong = async (folder: string, name: string): Promise<FileHandle | undefined> => {
+const openIfPathTooLong = async (folder: string, name: string): Promise<FileHandle | undefined> => {
   const bytes = Buffer.byteLength(join(folder, name));
-  if (bytes <= PATH_BYTES) return undefined;
+  if (bytes <= MAX_SOCKET_PATH_BYTES) return undefined;
   if (process.platform === "linux") return open(folder, "r");
   throw new LogError(
     "misuse",
-    `${folder} has too long a path: with a socket's name in it, it has ${bytes} bytes, and a socket's may have ${PATH_BYTES}. Name ` +
+    `${folder} has too long a path: with a socket's name in it, it has ${bytes} bytes, and a socket's may have ${MAX_SOCKET_PATH_BYTES}. Name ` +
       "a directory with a shorter path, or one relative to where the process runs.",
     { file: folder },
   );
 };
 
-const listening = (server: Server, path: string): Promise<void> =>
+const listenAt = (server: Server, path: string): Promise<void> =>
   new Promise((resolve, reject) => {
     server.once("error", reject);
     // Otherwise the primary of node:cluster would listen for its worker, with its own /proc/self and its own lifetime.

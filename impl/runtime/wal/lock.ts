@@ -14,7 +14,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readdir, readlink, symlink, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { LOCK_FOLDER } from "./directory.ts";
-import { isListening, type Listener, listenIn } from "./lock-socket.ts";
+import { isListening, type LockSocket, openLockSocket } from "./lock-socket.ts";
 import { LogError } from "./log-error.ts";
 
 export interface Lock {
@@ -25,9 +25,9 @@ export interface Lock {
 export const lockDirectory = async (directory: string): Promise<Lock> => {
   const folder = join(directory, LOCK_FOLDER);
   await mkdir(folder, { recursive: true });
-  const listener = await listenIn(folder, `${process.pid}-${randomBytes(6).toString("hex")}`);
+  const listener = await openLockSocket(folder, `${process.pid}-${randomBytes(6).toString("hex")}`);
   try {
-    await takeOver(directory, folder, listener);
+    await acquire(directory, folder, listener);
   } catch (error) {
     await listener.close();
     throw error;
@@ -36,19 +36,19 @@ export const lockDirectory = async (directory: string): Promise<Lock> => {
   return { release: listener.close };
 };
 
-const takeOver = async (
+const acquire = async (
   directory: string,
   folder: string,
-  { name, reach }: Listener,
+  { name, reach }: LockSocket,
 ): Promise<void> => {
   for (;;) {
-    const links = await linksIn(folder);
+    const links = await readLinks(folder);
     const newest = links.at(-1);
     if (newest && (await isListening(join(reach, newest.socket))))
-      throw held(directory, newest.socket);
+      throw lockedError(directory, newest.socket);
     const number = (newest?.number ?? 0) + 1;
-    if (!(await madeLink(name, join(folder, String(number))))) continue;
-    const after = await linksIn(folder);
+    if (!(await tryLink(name, join(folder, String(number))))) continue;
+    const after = await readLinks(folder);
     if (after.at(-1)?.number === number) return removeAll(folder, links);
     await unlink(join(folder, String(number))).catch(() => {});
   }
@@ -61,22 +61,22 @@ interface Link {
 }
 
 /** In the order of their numbers. */
-const linksIn = async (folder: string): Promise<Link[]> => {
+const readLinks = async (folder: string): Promise<Link[]> => {
   const links: Link[] = [];
   for (const entry of await readdir(folder)) {
     if (!/^[1-9]\d*$/.test(entry)) continue;
     // One that is gone by now was removed by the holder of a higher one.
-    const socket = await readlink(join(folder, entry)).catch(nothingIfGone);
+    const socket = await readlink(join(folder, entry)).catch(ignoreMissing);
     if (socket !== undefined) links.push({ number: Number(entry), socket });
   }
   return links.sort((a, b) => a.number - b.number);
 };
 
-const nothingIfGone = (error: NodeJS.ErrnoException): undefined => {
+const ignoreMissing = (error: NodeJS.ErrnoException): undefined => {
   if (error.code !== "ENOENT") throw error;
 };
 
-const madeLink = async (target: string, path: string): Promise<boolean> => {
+const tryLink = async (target: string, path: string): Promise<boolean> => {
   try {
     await symlink(target, path);
     return true;
@@ -93,7 +93,7 @@ const removeAll = async (folder: string, links: readonly Link[]): Promise<void> 
   }
 };
 
-const held = (directory: string, socket: string): LogError => {
+const lockedError = (directory: string, socket: string): LogError => {
   const pid = socket.split("-")[0];
   return new LogError(
     "locked",

@@ -24,7 +24,7 @@ export type LogErrorCode =
   /** The file system reported an error. What was not yet durable is in doubt, and the log stays failed. */
   | "input-output";
 
-export interface LogErrorWhere {
+export interface LogErrorDetails {
   readonly file?: string;
   /** In bytes from the start of the file. */
   readonly offset?: number;
@@ -38,7 +38,7 @@ export class LogError extends Error {
   readonly file?: string;
   readonly offset?: number;
 
-  constructor(code: LogErrorCode, message: string, { file, offset, cause }: LogErrorWhere = {}) {
+  constructor(code: LogErrorCode, message: string, { file, offset, cause }: LogErrorDetails = {}) {
     super(message, cause === undefined ? {} : { cause });
     this.code = code;
     if (file !== undefined) this.file = file;

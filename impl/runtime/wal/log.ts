@@ -1,27 +1,27 @@
 // A log that is open. All that touches the disk runs in one line, one thing after the other: a batch of records, a discard, a
 // change of the peers. While a batch is being synced, records gather for the next, so that many share one fdatasync.
 import type { Lsn, NodeId, Protocol } from "../core.ts";
-import { batchesAfter } from "./batches.ts";
-import type { Identity } from "./identity.ts";
+import { createRecordQueue } from "./batches.ts";
+import type { LogIdentity } from "./identity.ts";
 import type { Lock } from "./lock.ts";
 import { asLogError, LogError } from "./log-error.ts";
-import { type Peers, withoutPeer, withPeer, writePeers } from "./peers.ts";
+import { type PeerIncarnations, withoutPeer, withPeer, writePeers } from "./peers.ts";
 import { encodeRecord } from "./record-codec.ts";
-import type { Place, Writer } from "./writer.ts";
+import type { SegmentWriter, WriterOptions } from "./writer.ts";
 
 /**
  * After an error of the file system the log has failed for good: every call that waits, and every later one, ends with that
  * error, and the process must stop. Opening the log again finds everything that was durable.
  */
 export interface Log<P extends Protocol> {
-  readonly identity: Identity;
+  readonly identity: LogIdentity;
   /** The last record that was appended. */
   readonly lsn: Lsn;
   readonly durableLsn: Lsn;
   /** Batches that were written since it was opened, each with one fdatasync. */
   readonly syncs: number;
   /** Which incarnation of each peer this node has met. */
-  readonly peers: Peers;
+  readonly peers: PeerIncarnations;
   readonly failure: LogError | undefined;
   /** Returns the number of the last record. They are in memory alone until `sync`. Either all of them are appended, or it throws. */
   append(records: readonly P["record"][]): Lsn;
@@ -47,17 +47,17 @@ interface Job {
   done(error?: LogError): void;
 }
 
-const RECORD_BYTES = 1 << 28;
+const MAX_RECORD_BYTES = 1 << 28;
 
-export const logAt = <P extends Protocol>(
-  place: Place,
-  writer: Writer,
+export const createLog = <P extends Protocol>(
+  place: WriterOptions,
+  writer: SegmentWriter,
   durable: Lsn,
-  known: Peers,
+  known: PeerIncarnations,
   lock: Lock,
 ): Log<P> => {
   const { files, directory, identity, segmentBytes } = place;
-  const batches = batchesAfter(durable);
+  const batches = createRecordQueue(durable);
   let durableLsn = durable;
   let syncs = 0;
   let peers = known;
@@ -78,7 +78,7 @@ export const logAt = <P extends Protocol>(
   };
 
   const fail = (error: unknown): void => {
-    failure = asLogError(error, `The log in ${directory} has failed`, MUST_STOP);
+    failure = asLogError(error, `The log in ${directory} has failed`, RESTART_ADVICE);
     for (const job of jobs) job.done(failure);
     jobs = [];
   };
@@ -119,9 +119,9 @@ export const logAt = <P extends Protocol>(
     return durableLsn;
   };
 
-  const changePeers = (change: (peers: Peers) => Peers): Promise<void> =>
+  const changePeers = (change: (peers: PeerIncarnations) => PeerIncarnations): Promise<void> =>
     enqueue(0, async () => {
-      const changed = attempt(() => change(peers));
+      const changed = catchLogError(() => change(peers));
       if (changed instanceof LogError) return changed;
       if (changed !== peers) await writePeers(files, directory, changed);
       peers = changed;
@@ -156,7 +156,7 @@ export const logAt = <P extends Protocol>(
     },
     append: (records) => {
       requireUsable();
-      batches.add(records.map(encodedWithinLimit));
+      batches.add(records.map(encodeWithinLimit));
       return batches.lsn;
     },
     sync: async () => {
@@ -186,16 +186,16 @@ export const logAt = <P extends Protocol>(
   };
 };
 
-const MUST_STOP =
+const RESTART_ADVICE =
   "The process must stop, and start again once the cause is gone. What was durable is still there; what was not is in doubt, and " +
   "trying again here could report it durable though the disk never got it.";
 
-const encodedWithinLimit = (record: unknown): Uint8Array => {
+const encodeWithinLimit = (record: unknown): Uint8Array => {
   const bytes = encodeRecord(record);
-  if (bytes.length <= RECORD_BYTES) return bytes;
+  if (bytes.length <= MAX_RECORD_BYTES) return bytes;
   throw new LogError(
     "misuse",
-    `A record has ${bytes.length} bytes; ${RECORD_BYTES} are allowed. Split it.`,
+    `A record has ${bytes.length} bytes; ${MAX_RECORD_BYTES} are allowed. Split it.`,
   );
 };
 
@@ -207,7 +207,7 @@ const requireAppended = (upTo: Lsn, last: Lsn): void => {
   );
 };
 
-const attempt = (change: () => Peers): Peers | LogError => {
+const catchLogError = (change: () => PeerIncarnations): PeerIncarnations | LogError => {
   try {
     return change();
   } catch (error) {

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 
 /** What it takes: of a file system, or of a test. */
-export interface Folders {
+export interface FolderOperations {
   exists(folder: string): Promise<boolean>;
   make(folder: string): Promise<void>;
   /** May be refused with EACCES or EPERM where whoever made the folder lets others only pass through. */
@@ -12,7 +12,7 @@ export interface Folders {
  * The folder is there when done, with those above it, and on disk. Each is on disk before the next is made in it: so an attempt that
  * was interrupted leaves at most the lowest that is there not on disk, and the next attempt sees to that.
  */
-export const makeFolder = async (folder: string, folders: Folders): Promise<void> => {
+export const makeFolder = async (folder: string, folders: FolderOperations): Promise<void> => {
   const path = resolve(folder);
   const above = dirname(path);
   if (above === path) return;

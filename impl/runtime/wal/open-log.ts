@@ -1,18 +1,18 @@
 import type { Durable, Lsn, Protocol } from "../core.ts";
 import { requireSupportedPlatform } from "../platform.ts";
-import { type Listing, listDirectory, requireOurs } from "./directory.ts";
+import { type DirectoryListing, listDirectory, rejectForeignFiles } from "./directory.ts";
 import type { Files } from "./files.ts";
-import { type Identity, type Owner, readIdentity, requireOwner } from "./identity.ts";
-import { initialise } from "./initialise.ts";
+import { type LogIdentity, type LogOwner, readIdentity, requireOwner } from "./identity.ts";
+import { initialiseDirectory } from "./initialise.ts";
 import { type Lock, lockDirectory } from "./lock.ts";
-import { type Log, logAt } from "./log.ts";
+import { createLog, type Log } from "./log.ts";
 import { asLogError, LogError } from "./log-error.ts";
 import { readPeers } from "./peers.ts";
 import { realFiles } from "./real-files.ts";
 import { recover, type TornTail } from "./recover.ts";
-import { writerAt } from "./writer.ts";
+import { createSegmentWriter } from "./writer.ts";
 
-export interface LogOptions extends Owner {
+export interface LogOptions extends LogOwner {
   /**
    * Makes the directory that of a new node, with a new incarnation; refused if it has been. Without it, a directory without a log
    * is refused: its node may have run before and lost its disk, and would break promises that it cannot remember.
@@ -40,22 +40,22 @@ export interface OpenedLog<P extends Protocol> {
 }
 
 /** What the log stands on: tests exchange it. */
-export interface Ground {
+export interface LogEnvironment {
   readonly files: Files;
   lock(directory: string): Promise<Lock>;
 }
 
-export const realGround: Ground = { files: realFiles, lock: lockDirectory };
+export const realEnvironment: LogEnvironment = { files: realFiles, lock: lockDirectory };
 
 /** Opens the log in a directory of its own. Throws `LogError`, or an Error on an unsupported platform; nothing is then left open. */
 export const openLog = async <P extends Protocol>(
   directory: string,
   options: LogOptions,
-  ground: Ground = realGround,
+  ground: LogEnvironment = realEnvironment,
 ): Promise<OpenedLog<P>> => {
-  if (ground === realGround) requireSupportedPlatform("A node");
+  if (ground === realEnvironment) requireSupportedPlatform("A node");
   try {
-    return await open(directory, options, ground);
+    return await lockAndOpen(directory, options, ground);
   } catch (error) {
     throw asLogError(
       error,
@@ -65,14 +65,14 @@ export const openLog = async <P extends Protocol>(
   }
 };
 
-const open = async <P extends Protocol>(
+const lockAndOpen = async <P extends Protocol>(
   directory: string,
   options: LogOptions,
-  { files, lock }: Ground,
+  { files, lock }: LogEnvironment,
 ): Promise<OpenedLog<P>> => {
-  requireSensible(options);
+  validateOptions(options);
   // Looked at first, so that nothing is written where no log is wanted, and again under the lock.
-  await examine(files, directory, options);
+  await inspectDirectory(files, directory, options);
   if (options.initialise) await files.makeFolder(directory);
   const held = await lock(directory);
   try {
@@ -89,12 +89,13 @@ const openLocked = async <P extends Protocol>(
   files: Files,
   lock: Lock,
 ): Promise<OpenedLog<P>> => {
-  const before = await examine(files, directory, options);
+  const before = await inspectDirectory(files, directory, options);
   for (const path of before.listing.unfinished) await files.remove(path);
-  const identity = before.identity ?? (await initialise(files, directory, options, before.listing));
+  const identity =
+    before.identity ?? (await initialiseDirectory(files, directory, options, before.listing));
   const { listing } = before.identity
     ? before
-    : await examine(files, directory, { ...options, initialise: false });
+    : await inspectDirectory(files, directory, { ...options, initialise: false });
   const peers = await readPeers(files, directory);
   const { records, sealed, tail, torn, endsInZeros } = await recover(
     files,
@@ -109,24 +110,28 @@ const openLocked = async <P extends Protocol>(
     directory,
     identity,
     aheadBytes,
-    segmentBytes: Math.min(options.segmentBytes ?? SEGMENT_BYTES, LONGEST_SEGMENT),
+    segmentBytes: Math.min(options.segmentBytes ?? DEFAULT_SEGMENT_BYTES, MAX_SEGMENT_BYTES),
   };
-  const log = logAt<P>(place, writerAt(place, sealed, tail), tail.lsn, peers, lock);
+  const log = createLog<P>(place, createSegmentWriter(place, sealed, tail), tail.lsn, peers, lock);
   const durable: Durable<P> = { lsn: tail.lsn, records: records as readonly P["record"][] };
   return torn && !(endsInZeros && aheadBytes > 0) ? { log, durable, torn } : { log, durable };
 };
 
-const SEGMENT_BYTES = 1 << 24;
+const DEFAULT_SEGMENT_BYTES = 1 << 24;
 /** A segment is read as a whole, and no buffer of Node 20 is longer than 4 GiB. */
-const LONGEST_SEGMENT = 2 ** 31;
+const MAX_SEGMENT_BYTES = 2 ** 31;
 
-interface Examined {
-  readonly listing: Listing;
+interface DirectoryState {
+  readonly listing: DirectoryListing;
   /** None in a directory that is to be initialised. */
-  readonly identity?: Identity;
+  readonly identity?: LogIdentity;
 }
 
-const examine = async (files: Files, directory: string, options: LogOptions): Promise<Examined> => {
+const inspectDirectory = async (
+  files: Files,
+  directory: string,
+  options: LogOptions,
+): Promise<DirectoryState> => {
   const listing = (await listDirectory(files, directory)) ?? {
     segments: [],
     unfinished: [],
@@ -135,15 +140,15 @@ const examine = async (files: Files, directory: string, options: LogOptions): Pr
   const identity = await readIdentity(files, directory);
   if (identity) {
     requireOwner(directory, identity, options);
-    if (options.initialise) throw alreadyInitialised(directory, identity);
-  } else if (!options.initialise) throw notInitialised(directory, options, listing);
-  requireOurs(directory, listing);
+    if (options.initialise) throw alreadyInitialisedError(directory, identity);
+  } else if (!options.initialise) throw notInitialisedError(directory, options, listing);
+  rejectForeignFiles(directory, listing);
   return identity ? { listing, identity } : { listing };
 };
 
-const alreadyInitialised = (
+const alreadyInitialisedError = (
   directory: string,
-  { node, cluster, incarnation }: Identity,
+  { node, cluster, incarnation }: LogIdentity,
 ): LogError =>
   new LogError(
     "already-initialised",
@@ -152,10 +157,10 @@ const alreadyInitialised = (
     { file: directory },
   );
 
-const notInitialised = (
+const notInitialisedError = (
   directory: string,
   { node, cluster }: LogOptions,
-  { segments }: Listing,
+  { segments }: DirectoryListing,
 ): LogError =>
   new LogError(
     "not-initialised",
@@ -169,12 +174,12 @@ const notInitialised = (
     { file: directory },
   );
 
-const requireSensible = ({
+const validateOptions = ({
   cluster,
   node,
   protocol,
   version,
-  segmentBytes = SEGMENT_BYTES,
+  segmentBytes = DEFAULT_SEGMENT_BYTES,
   aheadBytes = 0,
 }: LogOptions): void => {
   if (!cluster || !node || !protocol)

@@ -1,33 +1,37 @@
 import { join } from "node:path";
 import type { NodeId } from "../core.ts";
-import { takesPlaceOf } from "../incarnation.ts";
-import { checksum, hexOf } from "./checksum.ts";
+import { supersedes } from "../incarnation.ts";
+import { checksum, formatChecksum } from "./checksum.ts";
 import type { Files } from "./files.ts";
 import { LogError } from "./log-error.ts";
 import { replaceFile } from "./replace-file.ts";
 
 export const PEERS_FILE = "peers.json";
-const FORMAT = 1;
+const PEERS_FORMAT = 1;
 
-const sumOf = (peers: readonly unknown[]): string =>
-  hexOf(checksum(Buffer.from(JSON.stringify(peers))));
+const peersChecksum = (peers: readonly unknown[]): string =>
+  formatChecksum(checksum(Buffer.from(JSON.stringify(peers))));
 
 /** Which incarnation of each peer this node has met. */
-export type Peers = ReadonlyMap<NodeId, string>;
+export type PeerIncarnations = ReadonlyMap<NodeId, string>;
 
-export const writePeers = (files: Files, directory: string, peers: Peers): Promise<void> => {
+export const writePeers = (
+  files: Files,
+  directory: string,
+  peers: PeerIncarnations,
+): Promise<void> => {
   const text = JSON.stringify(
-    { format: FORMAT, peers: [...peers], checksum: sumOf([...peers]) },
+    { format: PEERS_FORMAT, peers: [...peers], checksum: peersChecksum([...peers]) },
     null,
     2,
   );
   return replaceFile(files, directory, PEERS_FILE, Buffer.from(`${text}\n`));
 };
 
-export const readPeers = async (files: Files, directory: string): Promise<Peers> => {
+export const readPeers = async (files: Files, directory: string): Promise<PeerIncarnations> => {
   const file = join(directory, PEERS_FILE);
   const bytes = await files.read(file);
-  const peers = bytes && parsed(bytes);
+  const peers = bytes && parsePeers(bytes);
   if (!peers)
     throw new LogError(
       "corrupt",
@@ -42,13 +46,13 @@ export const readPeers = async (files: Files, directory: string): Promise<Peers>
 /** The peers with this one; the same ones if it was known. Refuses one that is known as another. */
 export const withPeer = (
   directory: string,
-  peers: Peers,
+  peers: PeerIncarnations,
   node: NodeId,
   incarnation: string,
-): Peers => {
+): PeerIncarnations => {
   const known = peers.get(node);
   if (known === incarnation) return peers;
-  if (known === undefined || takesPlaceOf(incarnation, known))
+  if (known === undefined || supersedes(incarnation, known))
     return new Map(peers).set(node, incarnation);
   throw new LogError(
     "peer-replaced",
@@ -59,27 +63,31 @@ export const withPeer = (
   );
 };
 
-export const withoutPeer = (peers: Peers, node: NodeId): Peers => {
+export const withoutPeer = (peers: PeerIncarnations, node: NodeId): PeerIncarnations => {
   if (!peers.has(node)) return peers;
   const others = new Map(peers);
   others.delete(node);
   return others;
 };
 
-const parsed = (bytes: Uint8Array): Peers | undefined => {
+const parsePeers = (bytes: Uint8Array): PeerIncarnations | undefined => {
   try {
     const said: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
     if (typeof said !== "object" || said === null || !("format" in said) || !("peers" in said))
       return undefined;
-    if (said.format !== FORMAT || !Array.isArray(said.peers) || !said.peers.every(isEntry))
+    if (
+      said.format !== PEERS_FORMAT ||
+      !Array.isArray(said.peers) ||
+      !said.peers.every(isPeerEntry)
+    )
       return undefined;
     // Whoever writes it by hand leaves the checksum out.
-    if ("checksum" in said && said.checksum !== sumOf(said.peers)) return undefined;
+    if ("checksum" in said && said.checksum !== peersChecksum(said.peers)) return undefined;
     return new Map(said.peers);
   } catch {
     return undefined;
   }
 };
 
-const isEntry = (entry: unknown): entry is [NodeId, string] =>
+const isPeerEntry = (entry: unknown): entry is [NodeId, string] =>
   Array.isArray(entry) && entry.length === 2 && entry.every((part) => typeof part === "string");

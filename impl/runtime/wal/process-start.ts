@@ -9,7 +9,7 @@ const CLOCK_TOLERANCE_MS = 5_000;
  * If `ps` cannot tell, the answer is true.
  */
 export const mayStillRun = async (pid: number, timeMs: number): Promise<boolean> => {
-  if (!exists(pid)) return false;
+  if (!processExists(pid)) return false;
   try {
     const { stdout } = await promisify(execFile)(
       "/bin/ps",
@@ -23,11 +23,11 @@ export const mayStillRun = async (pid: number, timeMs: number): Promise<boolean>
     const startedLater = Date.parse(`${started.join(" ")} UTC`) > timeMs + CLOCK_TOLERANCE_MS;
     return !isZombie && !startedLater;
   } catch {
-    return exists(pid);
+    return processExists(pid);
   }
 };
 
-const exists = (pid: number): boolean => {
+const processExists = (pid: number): boolean => {
   try {
     return process.kill(pid, 0);
   } catch (error) {

@@ -11,8 +11,8 @@
 //
 // What this cannot tell: the last frame of all may have been durable and have rotted since. That looks torn.
 import type { Lsn } from "../core.ts";
-import { hexOf } from "./checksum.ts";
-import { FRAME_HEADER, frameHeaderAt, recordsAfter } from "./frame.ts";
+import { formatChecksum } from "./checksum.ts";
+import { FRAME_HEADER_BYTES, readFrameHeader, readFramePayload } from "./frame.ts";
 import { decodeRecords } from "./record-codec.ts";
 import type { SegmentHeader } from "./segment-header.ts";
 
@@ -27,10 +27,10 @@ export interface SegmentContents {
   /** Where the last frame ends; that of the header if there is none. */
   readonly end: number;
   /** Why there is more in the file than that. */
-  readonly ending: Ending;
+  readonly ending: SegmentEnding;
 }
 
-export type Ending =
+export type SegmentEnding =
   | { readonly kind: "whole" }
   | { readonly kind: "torn"; readonly why: string }
   | { readonly kind: "corrupt"; readonly why: string };
@@ -44,7 +44,7 @@ export const readSegment = (
   let sum = previous;
   let end = size;
   let lastFrame: number | undefined;
-  const contents = (ending: Ending): SegmentContents => ({
+  const contents = (ending: SegmentEnding): SegmentContents => ({
     records,
     lastLsn: firstLsn + records.length - 1,
     sum,
@@ -53,7 +53,7 @@ export const readSegment = (
     ending,
   });
   while (end < bytes.length) {
-    const frame = frameAt(bytes, end, salt, firstLsn + records.length, sum);
+    const frame = readFrame(bytes, end, salt, firstLsn + records.length, sum);
     if (frame.kind !== "frame") return contents(frame);
     for (const record of frame.records) records.push(record);
     sum = frame.sum;
@@ -63,43 +63,49 @@ export const readSegment = (
   return contents({ kind: "whole" });
 };
 
-type Found =
+type FrameResult =
   | {
       readonly kind: "frame";
       readonly records: unknown[];
       readonly sum: number;
       readonly end: number;
     }
-  | Ending;
+  | SegmentEnding;
 
-const frameAt = (bytes: Buffer, at: number, salt: number, lsn: Lsn, previous: number): Found => {
-  const header = frameHeaderAt(bytes, at, salt);
-  if (!header) return tornUnlessMore(bytes, at, salt, "no valid header of a frame");
+const readFrame = (
+  bytes: Buffer,
+  at: number,
+  salt: number,
+  lsn: Lsn,
+  previous: number,
+): FrameResult => {
+  const header = readFrameHeader(bytes, at, salt);
+  if (!header) return classifyBadFrame(bytes, at, salt, "no valid header of a frame");
   // A valid frame in the wrong place was never left there by a crash.
   if (header.firstLsn !== lsn)
     return { kind: "corrupt", why: `a frame that starts with record ${header.firstLsn}` };
   if (header.previous !== previous)
     return {
       kind: "corrupt",
-      why: `a frame that followed one with checksum ${hexOf(header.previous)}`,
+      why: `a frame that followed one with checksum ${formatChecksum(header.previous)}`,
     };
-  const payload = recordsAfter(bytes, at, header, salt);
+  const payload = readFramePayload(bytes, at, header, salt);
   if (!payload)
-    return tornUnlessMore(
+    return classifyBadFrame(
       bytes,
       at,
       salt,
       "records whose checksum is wrong, or that the file ends within",
     );
-  const records = decoded(payload);
+  const records = tryDecodeRecords(payload);
   if (records?.length !== header.count)
     return { kind: "corrupt", why: "a right checksum over bytes that are not its records" };
-  return { kind: "frame", records, sum: header.sum, end: at + FRAME_HEADER + header.length };
+  return { kind: "frame", records, sum: header.sum, end: at + FRAME_HEADER_BYTES + header.length };
 };
 
-const tornUnlessMore = (bytes: Buffer, at: number, salt: number, why: string): Ending => {
-  for (let later = at + 1; later + FRAME_HEADER <= bytes.length; later++)
-    if (frameHeaderAt(bytes, later, salt))
+const classifyBadFrame = (bytes: Buffer, at: number, salt: number, why: string): SegmentEnding => {
+  for (let later = at + 1; later + FRAME_HEADER_BYTES <= bytes.length; later++)
+    if (readFrameHeader(bytes, later, salt))
       return {
         kind: "corrupt",
         why: `${why}, though a later frame at byte ${later} proves that it was on disk`,
@@ -107,7 +113,7 @@ const tornUnlessMore = (bytes: Buffer, at: number, salt: number, why: string): E
   return { kind: "torn", why };
 };
 
-const decoded = (payload: Uint8Array): unknown[] | undefined => {
+const tryDecodeRecords = (payload: Uint8Array): unknown[] | undefined => {
   try {
     return decodeRecords(payload);
   } catch {

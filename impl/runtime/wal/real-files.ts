@@ -16,9 +16,9 @@ const writeAt = promisify(write);
 
 /** The file system of this machine. */
 export const realFiles: Files = {
-  list: (folder) => orNothing(readdir(folder)),
-  read: (path) => orNothing(readWhole(path)),
-  open: async (path, how) => openFile(await open(path, FLAGS[how] | (WRITES_SYNC ? O_DSYNC : 0))),
+  list: (folder) => undefinedIfMissing(readdir(folder)),
+  read: (path) => undefinedIfMissing(readWhole(path)),
+  open: async (path, how) => wrapHandle(await open(path, FLAGS[how] | (WRITES_SYNC ? O_DSYNC : 0))),
   rename,
   remove: unlink,
   syncFolder: async (folder) => {
@@ -31,7 +31,7 @@ export const realFiles: Files = {
   },
   makeFolder: (folder) =>
     makeFolder(folder, {
-      exists: async (path) => (await orNothing(stat(path))) !== undefined,
+      exists: async (path) => (await undefinedIfMissing(stat(path))) !== undefined,
       // Another process may make it at the same time.
       make: async (path) => void (await mkdir(path, { recursive: true })),
       sync: realFiles.syncFolder,
@@ -78,7 +78,7 @@ export const writeFully = async (
   }
 };
 
-const openFile = (handle: FileHandle): OpenFile => {
+const wrapHandle = (handle: FileHandle): OpenFile => {
   /** At first the file may hold what another process wrote and never synced. */
   let isSynced = false;
   return {
@@ -99,7 +99,7 @@ const openFile = (handle: FileHandle): OpenFile => {
   };
 };
 
-const orNothing = <T>(found: Promise<T>): Promise<T | undefined> =>
+const undefinedIfMissing = <T>(found: Promise<T>): Promise<T | undefined> =>
   found.catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return undefined;
     throw error;

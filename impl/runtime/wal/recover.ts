@@ -1,15 +1,15 @@
 // What a directory holds when a process starts: the records of its segments, one after the other, and a tail that can be written
 // to. Anything that a crash can leave behind is repaired; anything else is refused.
 import type { Lsn } from "../core.ts";
-import { hexOf } from "./checksum.ts";
-import type { Listing } from "./directory.ts";
+import { formatChecksum } from "./checksum.ts";
+import type { DirectoryListing } from "./directory.ts";
 import { readDiscarded } from "./discarded.ts";
 import type { Files } from "./files.ts";
-import type { Identity } from "./identity.ts";
+import type { LogIdentity } from "./identity.ts";
 import { LogError } from "./log-error.ts";
 import { readSegment, type SegmentContents } from "./read-segment.ts";
-import type { Segment, Tail } from "./segment.ts";
-import { type SegmentHeader, segmentHeaderIn } from "./segment-header.ts";
+import type { Segment, TailSegment } from "./segment.ts";
+import { readSegmentHeader, type SegmentHeader } from "./segment-header.ts";
 
 /** What was cut off the end of the log: a batch that was being written when the process or the machine stopped. */
 export interface TornTail {
@@ -22,11 +22,11 @@ export interface TornTail {
   readonly why: string;
 }
 
-export interface Recovered {
+export interface RecoveredLog {
   readonly records: readonly unknown[];
   /** Those before the tail, oldest first. */
   readonly sealed: readonly Segment[];
-  readonly tail: Tail;
+  readonly tail: TailSegment;
   readonly torn?: TornTail;
   /** Whether all that was cut off was zeros. */
   readonly endsInZeros?: boolean;
@@ -35,38 +35,40 @@ export interface Recovered {
 export const recover = async (
   files: Files,
   directory: string,
-  identity: Identity,
-  listing: Listing,
+  identity: LogIdentity,
+  listing: DirectoryListing,
   reached: Lsn = 0,
-): Promise<Recovered> => {
+): Promise<RecoveredLog> => {
   const sealed = [...listing.segments];
   const last = sealed.pop();
   if (!last)
     throw new LogError(
       "corrupt",
-      `${directory} holds no segment of the log it says it holds. ${REPLACE}`,
+      `${directory} holds no segment of the log it says it holds. ${REPLACE_ADVICE}`,
       { file: directory },
     );
   const next = (await readDiscarded(files, directory)) + 1;
   const [{ path, firstLsn }] = listing.segments;
-  if (firstLsn > next) throw missing(path, next, firstLsn - 1);
+  if (firstLsn > next) throw missingRecordsError(path, next, firstLsn - 1);
   // A name that can be seen need not be on disk yet.
   await files.syncFolder(directory);
   const records: unknown[] = [];
   let before: SegmentContents | undefined;
   for (const segment of sealed) {
-    const { contents } = await readOne(files, segment, identity, before);
-    if (contents.ending.kind !== "whole") throw damaged(segment, contents, contents.ending.why);
+    const { contents } = await loadSegment(files, segment, identity, before);
+    if (contents.ending.kind !== "whole")
+      throw damagedFrameError(segment, contents, contents.ending.why);
     for (const record of contents.records) records.push(record);
     before = contents;
   }
-  const { bytes, header, contents } = await readOne(files, last, identity, before);
-  if (contents.ending.kind === "corrupt") throw damaged(last, contents, contents.ending.why);
+  const { bytes, header, contents } = await loadSegment(files, last, identity, before);
+  if (contents.ending.kind === "corrupt")
+    throw damagedFrameError(last, contents, contents.ending.why);
   if (contents.lastLsn < reached)
     throw new LogError(
       "corrupt",
       `${last.path} ends with record ${contents.lastLsn}, though records up to ${reached} were on disk: it was cut, or is an older ` +
-        `copy. ${REPLACE}`,
+        `copy. ${REPLACE_ADVICE}`,
       { file: last.path, offset: contents.end },
     );
   for (const record of contents.records) records.push(record);
@@ -87,42 +89,42 @@ export const recover = async (
   };
 };
 
-interface Read {
+interface LoadedSegment {
   readonly bytes: Buffer;
   readonly header: SegmentHeader;
   readonly contents: SegmentContents;
 }
 
-const readOne = async (
+const loadSegment = async (
   files: Files,
   segment: Segment,
-  identity: Identity,
+  identity: LogIdentity,
   before: SegmentContents | undefined,
-): Promise<Read> => {
+): Promise<LoadedSegment> => {
   const found = await files.read(segment.path);
   if (!found)
-    throw new LogError("corrupt", `${segment.path} vanished while it was read. ${REPLACE}`, {
+    throw new LogError("corrupt", `${segment.path} vanished while it was read. ${REPLACE_ADVICE}`, {
       file: segment.path,
     });
   const bytes = Buffer.from(found.buffer, found.byteOffset, found.length);
-  const header = segmentHeaderIn(bytes);
+  const header = readSegmentHeader(bytes);
   if (typeof header === "string")
-    throw corrupt(
+    throw corruptionError(
       segment.path,
       0,
       `the header of the segment that starts with record ${segment.firstLsn}`,
       header,
     );
-  if ("format" in header) throw otherFormat(segment, header.format);
-  requireSame(segment, header, identity);
-  requireNext(segment, header, before);
+  if ("format" in header) throw unknownFormatError(segment, header.format);
+  requireMatchingHeader(segment, header, identity);
+  requireContiguous(segment, header, before);
   return { bytes, header, contents: readSegment(bytes, header) };
 };
 
-const requireSame = (
+const requireMatchingHeader = (
   { path, firstLsn }: Segment,
   header: SegmentHeader,
-  identity: Identity,
+  identity: LogIdentity,
 ): void => {
   for (const field of ["cluster", "node", "protocol", "version", "incarnation"] as const) {
     const said = header.identity[field];
@@ -135,7 +137,7 @@ const requireSame = (
       );
   }
   if (header.firstLsn !== firstLsn)
-    throw corrupt(
+    throw corruptionError(
       path,
       0,
       `a header that says record ${firstLsn}, as the file's name does`,
@@ -143,27 +145,27 @@ const requireSame = (
     );
 };
 
-const requireNext = (
+const requireContiguous = (
   { path }: Segment,
   header: SegmentHeader,
   before: SegmentContents | undefined,
 ): void => {
   if (!before) return;
   const next = before.lastLsn + 1;
-  if (header.firstLsn > next) throw missing(path, next, header.firstLsn - 1);
+  if (header.firstLsn > next) throw missingRecordsError(path, next, header.firstLsn - 1);
   if (header.firstLsn < next)
-    throw corrupt(
+    throw corruptionError(
       path,
       0,
       `a segment that starts with record ${next}`,
       `record ${header.firstLsn}`,
     );
   if (header.previous !== before.sum)
-    throw corrupt(
+    throw corruptionError(
       path,
       0,
-      `a segment after a frame with checksum ${hexOf(before.sum)}`,
-      `one that followed ${hexOf(header.previous)}`,
+      `a segment after a frame with checksum ${formatChecksum(before.sum)}`,
+      `one that followed ${formatChecksum(header.previous)}`,
     );
 };
 
@@ -178,7 +180,7 @@ const openTail = async (
   { salt }: SegmentHeader,
   { lastLsn, sum, lastFrame, end, ending }: SegmentContents,
   bytes: Buffer,
-): Promise<Tail> => {
+): Promise<TailSegment> => {
   const file = await files.open(path, "existing");
   try {
     if (ending.kind === "torn") await file.truncate(end);
@@ -200,43 +202,43 @@ const openTail = async (
   };
 };
 
-const REPLACE =
+const REPLACE_ADVICE =
   "What this node had on disk is lost, so it must not start from what is left: it would break the promises it made. Keep the " +
   "directory as it is to look into it, and start the node on an empty one with --replace, if its protocol can catch up. Do not put an older copy in " +
   "its place: that has forgotten what the node did since.";
 
-const damaged = (
+const damagedFrameError = (
   { path }: Segment,
   { lastLsn, sum, end }: SegmentContents,
   found: string,
 ): LogError =>
-  corrupt(
+  corruptionError(
     path,
     end,
-    `the frame that starts with record ${lastLsn + 1}, after the checksum ${hexOf(sum)}`,
+    `the frame that starts with record ${lastLsn + 1}, after the checksum ${formatChecksum(sum)}`,
     found,
   );
 
-const corrupt = (file: string, offset: number, expected: string, found: string): LogError =>
+const corruptionError = (file: string, offset: number, expected: string, found: string): LogError =>
   new LogError(
     "corrupt",
-    `${file} is damaged at byte ${offset}: expected ${expected}; found ${found}. ${REPLACE}`,
+    `${file} is damaged at byte ${offset}: expected ${expected}; found ${found}. ${REPLACE_ADVICE}`,
     {
       file,
       offset,
     },
   );
 
-const otherFormat = ({ path }: Segment, format: number): LogError =>
+const unknownFormatError = ({ path }: Segment, format: number): LogError =>
   new LogError(
     "other-format",
     `${path} is a segment of format ${format}, which this version of the library does not know. Start the version that wrote it.`,
     { file: path, offset: 0 },
   );
 
-const missing = (file: string, from: Lsn, to: Lsn): LogError =>
+const missingRecordsError = (file: string, from: Lsn, to: Lsn): LogError =>
   new LogError(
     "corrupt",
-    `Records ${from} to ${to} are missing: a segment before ${file} is gone, or lost its end. ${REPLACE}`,
+    `Records ${from} to ${to} are missing: a segment before ${file} is gone, or lost its end. ${REPLACE_ADVICE}`,
     { file },
   );

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Files } from "./files.ts";
 
 /** Of a file that is not finished: whoever opens the log removes it. */
-export const UNFINISHED = ".unfinished";
+export const UNFINISHED_SUFFIX = ".unfinished";
 
 /** The file has these bytes when done, on disk. Whenever it is interrupted, it has either its old bytes or all of these. */
 export const replaceFile = async (
@@ -11,7 +11,7 @@ export const replaceFile = async (
   name: string,
   bytes: Uint8Array,
 ): Promise<void> => {
-  const unfinished = join(directory, name + UNFINISHED);
+  const unfinished = join(directory, name + UNFINISHED_SUFFIX);
   const file = await files.open(unfinished, "new");
   try {
     await file.write(bytes, 0);

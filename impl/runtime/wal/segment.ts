@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import type { Lsn } from "../core.ts";
 import type { Files, OpenFile } from "./files.ts";
-import type { Identity } from "./identity.ts";
-import { UNFINISHED } from "./replace-file.ts";
-import { segmentHeader } from "./segment-header.ts";
+import type { LogIdentity } from "./identity.ts";
+import { UNFINISHED_SUFFIX } from "./replace-file.ts";
+import { createSegmentHeader } from "./segment-header.ts";
 
 /** A segment's file, which is named after its first record. */
 export interface Segment {
@@ -12,7 +12,7 @@ export interface Segment {
 }
 
 /** The last segment, which is written to. */
-export interface Tail extends Segment {
+export interface TailSegment extends Segment {
   readonly file: OpenFile;
   readonly salt: number;
   /** In bytes: the next frame goes here. */
@@ -25,13 +25,13 @@ export interface Tail extends Segment {
   readonly sum: number;
 }
 
-const NAME = /^segment-(\d{16})\.wal$/;
+const SEGMENT_NAME = /^segment-(\d{16})\.wal$/;
 
-const nameOf = (firstLsn: Lsn): string => `segment-${String(firstLsn).padStart(16, "0")}.wal`;
+const segmentName = (firstLsn: Lsn): string => `segment-${String(firstLsn).padStart(16, "0")}.wal`;
 
 /** The number of the first record of the segment with this name; nothing if it is no segment's name. */
-export const firstLsnIn = (name: string): Lsn | undefined => {
-  const digits = NAME.exec(name)?.[1];
+export const parseSegmentName = (name: string): Lsn | undefined => {
+  const digits = SEGMENT_NAME.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);
 };
 
@@ -42,18 +42,18 @@ export const firstLsnIn = (name: string): Lsn | undefined => {
 export const createSegment = async (
   files: Files,
   directory: string,
-  identity: Identity,
+  identity: LogIdentity,
   lsn: Lsn,
   sum: number,
-): Promise<Tail> => {
+): Promise<TailSegment> => {
   const firstLsn = lsn + 1;
-  const path = join(directory, nameOf(firstLsn));
-  const [{ salt, size }, bytes] = segmentHeader(identity, firstLsn, sum);
-  const file = await files.open(path + UNFINISHED, "new");
+  const path = join(directory, segmentName(firstLsn));
+  const [{ salt, size }, bytes] = createSegmentHeader(identity, firstLsn, sum);
+  const file = await files.open(path + UNFINISHED_SUFFIX, "new");
   try {
     await file.write(bytes, 0);
     await file.sync();
-    await files.rename(path + UNFINISHED, path);
+    await files.rename(path + UNFINISHED_SUFFIX, path);
     await files.syncFolder(directory);
   } catch (error) {
     await file.close().catch(() => {});

@@ -1,30 +1,33 @@
 // Moves a log into a folder inside its directory, which may be a mount point, and begins one that takes its place. Nothing is deleted.
 // The folder gets its final name last, so that the next start finishes what a crash has interrupted.
 import { basename, join } from "node:path";
-import { type Listing, listDirectory } from "./directory.ts";
+import { type DirectoryListing, listDirectory } from "./directory.ts";
 import { DISCARDED_FILE } from "./discarded.ts";
 import type { Files } from "./files.ts";
-import { IDENTITY_FILE, type Owner, readIdentity, requireOwner } from "./identity.ts";
-import { initialise } from "./initialise.ts";
+import { IDENTITY_FILE, type LogOwner, readIdentity, requireOwner } from "./identity.ts";
+import { initialiseDirectory } from "./initialise.ts";
 import { asLogError, LogError } from "./log-error.ts";
-import type { Ground } from "./open-log.ts";
+import type { LogEnvironment } from "./open-log.ts";
 import { PEERS_FILE } from "./peers.ts";
 
-const MOVING = ".old-unfinished";
+const STAGING_FOLDER = ".old-unfinished";
 
 /** What is wrong with the directory is for the log to say. */
-export const isHalfAside = async (directory: string, { files }: Ground): Promise<boolean> =>
-  (await files.list(directory).catch(() => undefined))?.includes(MOVING) ?? false;
+export const isSetAsideUnfinished = async (
+  directory: string,
+  { files }: LogEnvironment,
+): Promise<boolean> =>
+  (await files.list(directory).catch(() => undefined))?.includes(STAGING_FOLDER) ?? false;
 
 /** Gives the folder that holds the old log. Throws `LogError`. */
 export const setAside = async (
   directory: string,
-  owner: Owner,
-  { files, lock }: Ground,
+  owner: LogOwner,
+  { files, lock }: LogEnvironment,
 ): Promise<string> => {
   try {
     const held = await lock(directory);
-    return await exchange(files, directory, owner).finally(() => held.release());
+    return await moveAndReinitialise(files, directory, owner).finally(() => held.release());
   } catch (error) {
     throw asLogError(
       error,
@@ -34,9 +37,13 @@ export const setAside = async (
   }
 };
 
-const exchange = async (files: Files, directory: string, owner: Owner): Promise<string> => {
-  const moving = join(directory, MOVING);
-  const listed = async () => (await listDirectory(files, directory)) as Listing;
+const moveAndReinitialise = async (
+  files: Files,
+  directory: string,
+  owner: LogOwner,
+): Promise<string> => {
+  const moving = join(directory, STAGING_FOLDER);
+  const listed = async () => (await listDirectory(files, directory)) as DirectoryListing;
   const move = async (names: readonly string[]): Promise<void> => {
     for (const name of (await files.list(directory)) ?? [])
       if (names.includes(name)) await files.rename(join(directory, name), join(moving, name));
@@ -63,7 +70,7 @@ const exchange = async (files: Files, directory: string, owner: Owner): Promise<
   await move(moved ? [] : [IDENTITY_FILE]);
   const next =
     (await readIdentity(files, directory)) ??
-    (await initialise(files, directory, { ...owner, replace: true }, await listed()));
+    (await initialiseDirectory(files, directory, { ...owner, replace: true }, await listed()));
   const folder = join(directory, `.old-before-${next.incarnation}`);
   await files.rename(moving, folder);
   await files.syncFolder(directory);

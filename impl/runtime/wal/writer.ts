@@ -1,12 +1,12 @@
 import type { Lsn } from "../core.ts";
 import { writeDiscarded } from "./discarded.ts";
 import type { Files } from "./files.ts";
-import { FRAME_HEADER, frameOf } from "./frame.ts";
-import type { Identity } from "./identity.ts";
-import { createSegment, type Segment, type Tail } from "./segment.ts";
+import { encodeLogFrame, FRAME_HEADER_BYTES } from "./frame.ts";
+import type { LogIdentity } from "./identity.ts";
+import { createSegment, type Segment, type TailSegment } from "./segment.ts";
 
 /** Writes to the segments of a log: one call at a time, and none after one that failed. */
-export interface Writer {
+export interface SegmentWriter {
   /** One frame of these records, on disk when done: returns the number of the last. */
   write(records: readonly Uint8Array[]): Promise<Lsn>;
   /** Deletes the segments that hold no record after this one; never the last segment. */
@@ -16,10 +16,10 @@ export interface Writer {
   close(): Promise<void>;
 }
 
-export interface Place {
+export interface WriterOptions {
   readonly files: Files;
   readonly directory: string;
-  readonly identity: Identity;
+  readonly identity: LogIdentity;
   /** A segment that would become longer than this is followed by another. */
   readonly segmentBytes: number;
   /** See `LogOptions`. */
@@ -27,9 +27,13 @@ export interface Place {
 }
 
 /** Zeros are written for so many more frames of the same length, and not if there is room for only a few. */
-const [MOST_AHEAD, LEAST_AHEAD] = [256, 4];
+const [MAX_PREALLOCATED_FRAMES, MIN_PREALLOCATED_FRAMES] = [256, 4];
 
-export const writerAt = (place: Place, sealed: readonly Segment[], last: Tail): Writer => {
+export const createSegmentWriter = (
+  place: WriterOptions,
+  sealed: readonly Segment[],
+  last: TailSegment,
+): SegmentWriter => {
   const { files, directory, identity, segmentBytes, aheadBytes = 0 } = place;
   const before = [...sealed];
   let tail = last;
@@ -40,11 +44,11 @@ export const writerAt = (place: Place, sealed: readonly Segment[], last: Tail): 
     zeros -= frame.length;
     if (zeros >= 0) return frame;
     zeros = Math.min(
-      MOST_AHEAD * frame.length,
+      MAX_PREALLOCATED_FRAMES * frame.length,
       aheadBytes,
       segmentBytes - tail.size - frame.length,
     );
-    if (zeros < LEAST_AHEAD * frame.length) zeros = 0;
+    if (zeros < MIN_PREALLOCATED_FRAMES * frame.length) zeros = 0;
     return zeros === 0 ? frame : Buffer.concat([frame], frame.length + zeros);
   };
 
@@ -66,9 +70,9 @@ export const writerAt = (place: Place, sealed: readonly Segment[], last: Tail): 
 
   return {
     write: async (records) => {
-      const length = records.reduce((sum, record) => sum + record.length, FRAME_HEADER);
+      const length = records.reduce((sum, record) => sum + record.length, FRAME_HEADER_BYTES);
       if (tail.used && tail.size + length > segmentBytes) await roll();
-      const { bytes, sum } = frameOf(records, tail.lsn + 1, tail.sum, tail.salt);
+      const { bytes, sum } = encodeLogFrame(records, tail.lsn + 1, tail.sum, tail.salt);
       await tail.file.write(withZeros(bytes), tail.size);
       await tail.file.sync();
       const { path, firstLsn, file, salt, size, lsn } = tail;

@@ -23,7 +23,7 @@ import { z } from "zod";
 import type { RaftState } from "../../consensus/raft/raft.ts";
 import { raft, wordsOf } from "../../consensus/raft/raft.ts";
 import { interval } from "../../kit/fields.ts";
-import { groups } from "../../kit/groups.ts";
+import { combineGroups } from "../../kit/groups.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { directory } from "./directory.ts";
 import { shard } from "./shard.ts";
@@ -56,7 +56,7 @@ const config = {
 
 /** The database made of these state machines: tests give it others. */
 export const databaseOf = (machines: Machines) =>
-  groups<keyof Machines, typeof config, RaftState>({
+  combineGroups<keyof Machines, typeof config, RaftState>({
     ...{ name: "database", version: 1, config },
     kinds: { directory: raft(machines.directory), shard: raft(machines.shard) },
     count: ({ shards }) => ({ directory: 1, shard: shards }),

@@ -1,11 +1,11 @@
 import type { Given } from "../../kit/calls.ts";
-import { type Standing, start } from "../../kit/start.ts";
+import { type CommonStartOptions, start } from "../../kit/start.ts";
 import { askingOf } from "./client/asking.ts";
 import { type Database, openDatabase } from "./client/open.ts";
 import { database } from "./database.ts";
 
 /** Where the node stands, and the settings of the database. */
-export type DatabaseOptions = Standing & Given<typeof database.schema.config>;
+export type DatabaseOptions = CommonStartOptions & Given<typeof database.schema.config>;
 
 export interface RunningDatabase extends Database {
   /** Where the node listens: `host:port`. */

@@ -5,16 +5,16 @@ import { type Instance, type Mapping, unobserved } from "../../../specs/language
 import { primaryBackup } from "../../consensus/primary-backup/primary-backup.ts";
 import type { View, ViewServerState } from "../../consensus/primary-backup/view-server.ts";
 import { getViewServerState, type ServerState } from "../../consensus/primary-backup/words.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "./key-value.ts";
 
 const store = primaryBackup(keyValue);
 
 type Spec = ReturnType<typeof primaryBackupSpec>;
-export type Types = Words<typeof store.schema, ServerState>;
+export type Types = RuntimeTypes<typeof store.schema, ServerState>;
 
 interface Scene {
   readonly nodes: readonly string[];
@@ -33,10 +33,10 @@ export const viewServerOf = ({ nodes }: Cluster<Types>): ViewServerState => {
 export const primaryBackupMapping = (
   { spec }: Instance<Spec>,
   { nodes, requests }: Scene,
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.server.keys.values;
   const ops = spec.state.operation.keys.values;
-  const statesOf = onDisks(store, nodes);
+  const statesOf = durableStates(store, nodes);
   const idOf = (node: string | null) => (node === null ? null : ids[nodes.indexOf(node)]);
   const viewOf = ({ number, primary, backup }: View) =>
     ({ type: "View", number, primary: idOf(primary), backup: idOf(backup) }) as const;

@@ -5,22 +5,22 @@ import { type Instance, type Mapping, unobserved } from "../../../specs/language
 import { isSame } from "../../consensus/ballot.ts";
 import type { ZabState } from "../../consensus/zab/words.ts";
 import { zab } from "../../consensus/zab/zab.ts";
-import type { Words } from "../../kit/core-of.ts";
-import { diskSteps, onDisks } from "../../kit/on-disk.mapping.ts";
-import type { Cluster, Event } from "../../runtime/cluster.ts";
+import type { RuntimeTypes } from "../../kit/core-of.ts";
+import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
+import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "./key-value.ts";
 
 const store = zab(keyValue);
 
 type Spec = ReturnType<typeof specOf>;
-type Types = Words<typeof store.schema, ZabState>;
+type Types = RuntimeTypes<typeof store.schema, ZabState>;
 
 export const zabMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
-): Mapping<Spec, Cluster<Types>, Event<Types>> => {
+): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.server.keys.values;
-  const statesOf = onDisks(store, nodes);
+  const statesOf = durableStates(store, nodes);
   return {
     view: (cluster) => {
       const states = statesOf(cluster);

@@ -1,6 +1,6 @@
 // What users write: tables, and where their fragments are stored.
 import { z } from "zod";
-import { faultsIn } from "../../kit/schema.ts";
+import { formatIssues } from "../../kit/schema.ts";
 import { QueryError } from "./query-error.ts";
 
 const name = z
@@ -65,5 +65,5 @@ export type DeclaredTable = TablesFile["tables"][string];
 export const readTablesFile = (value: unknown): TablesFile => {
   const read = file.safeParse(value);
   if (read.success) return read.data;
-  throw new QueryError(`the tables are not declared correctly: ${faultsIn(read.error)}`);
+  throw new QueryError(`the tables are not declared correctly: ${formatIssues(read.error)}`);
 };

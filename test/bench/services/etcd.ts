@@ -4,7 +4,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { kill, started } from "../../impl/processes/processes.ts";
 import { buildGoProgram } from "../go-program.ts";
 import { KEYS, type Service, sum, type Timings, VALUE } from "./service.ts";
@@ -21,7 +21,7 @@ export const etcdClient = (folder: string): string | undefined =>
 export const etcd = async (client: string, nodes: number, folder: string): Promise<Service> => {
   const urls = () =>
     Promise.all(
-      Array.from({ length: nodes }, async () => `http://${addressText(await freeAddress())}`),
+      Array.from({ length: nodes }, async () => `http://${formatAddress(await freeAddress())}`),
     );
   const [peers, endpoints] = [await urls(), await urls()];
   const processes = peers.map((peer, i) =>

@@ -1,8 +1,8 @@
 // Our services, as `quorate run` starts them, with the library's clients.
 import { join } from "node:path";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { type Address, addressText } from "../../../impl/runtime/tcp/address.ts";
-import { askStatus } from "../../../impl/runtime/tcp/ask-status.ts";
+import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { requestStatus } from "../../../impl/runtime/tcp/ask-status.ts";
 import { kill, type Process, started } from "../../impl/processes/processes.ts";
 import { built } from "../built.ts";
 import { KEYS, type Load, type Service, sum, type Timings, VALUE } from "./service.ts";
@@ -45,7 +45,7 @@ export const nodeOf = async (
   folder: string,
   ...flags: string[]
 ): Promise<Process> => {
-  const peers = at.map((address, other) => `n${other}=${addressText(address)}`).join();
+  const peers = at.map((address, other) => `n${other}=${formatAddress(address)}`).join();
   const node = started(process.execPath, [
     main,
     "run",
@@ -66,7 +66,7 @@ export const nodeOf = async (
 };
 
 export const leaderAmong = async (addresses: readonly Address[]): Promise<number | undefined> => {
-  const all = await Promise.all(addresses.map((address) => askStatus(address)));
+  const all = await Promise.all(addresses.map((address) => requestStatus(address)));
   const leader = all.findIndex(({ role }) => role === "leader");
   return leader < 0 ? undefined : leader;
 };
@@ -84,7 +84,7 @@ export const ours = async (name: string, nodes: number, folder: string): Promise
     syncs: async () =>
       sum(
         await Promise.all(
-          addresses.map(async (address) => (await askStatus(address)).log.syncs ?? Number.NaN),
+          addresses.map(async (address) => (await requestStatus(address)).log.syncs ?? Number.NaN),
         ),
       ),
     bear: (load) => timingsOf(clients, load),

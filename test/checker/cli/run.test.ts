@@ -3,7 +3,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
 import { kill } from "../../impl/processes/processes.ts";
@@ -138,7 +138,7 @@ describe("a node's life", () => {
   test("says where it is ready, stops at Ctrl-C, and goes on from its log", async () => {
     const data = join(folder(), "new/a");
     const first = single(data, "--initialise");
-    const at = ["--at", addressText(await ready(first))];
+    const at = ["--at", formatAddress(await ready(first))];
     expect(first.stdout()).toBe(`quorum-store a is ready at ${at[1]}\n`);
     expect(await said("get", "k", ...at)).toEqual([1, 'quorate: "k" has no value']);
     expect(await said("put", "k", "one", ...at)).toEqual([0, "written, as version 1 by a"]);
@@ -147,7 +147,7 @@ describe("a node's life", () => {
     expect(lastLine(first.stderr())).toBe("a stopped");
 
     const second = single(data);
-    const again = ["--at", addressText(await ready(second)), "--json"];
+    const again = ["--at", formatAddress(await ready(second)), "--json"];
     const [status, line] = await said("get", "k", ...again);
     expect([status, JSON.parse(line)]).toEqual([
       0,
@@ -180,7 +180,7 @@ describe("a node's life", () => {
       expect.stringMatching(/holds no log\. .*\(--initialise has it initialised\.\)/),
     ]);
     const node = single(data, "--initialise");
-    const address = addressText(await ready(node));
+    const address = formatAddress(await ready(node));
     expect(await refusal(data)).toEqual([
       2,
       expect.stringContaining(`Process ${node.child.pid} has the log`),
@@ -215,7 +215,7 @@ describe("a node's life", () => {
   });
 
   test("ends with status 2 when its disk fails", async () => {
-    const address = addressText(await freeAddress());
+    const address = formatAddress(await freeAddress());
     const data = join(folder(), "a");
     // A file of more than so many KiB is an error.
     const limited = `ulimit -f 4096 && exec "$0" "$@"`;
@@ -250,7 +250,7 @@ test("a bank: what its clients are told", async () => {
     "--coordinator",
     "bank",
   );
-  const at = (site: "bank" | "east" | "west") => ["--at", addressText(addresses[site])];
+  const at = (site: "bank" | "east" | "west") => ["--at", formatAddress(addresses[site])];
   const transfer = (...more: string[]) =>
     said("transfer", ...at("bank"), "--from", "east/alice", "--to", "west/bob", ...more);
   const balances = async () => [

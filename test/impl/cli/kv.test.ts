@@ -6,7 +6,7 @@ import { run } from "../../../checker/cli/program.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { type Started, start } from "../../../impl/kit/start.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { textOf } from "../../../impl/services/key-value/texts.ts";
 
@@ -19,7 +19,7 @@ beforeAll(async () => {
   home = mkdtempSync(join(tmpdir(), "quorate-kv-"));
   node = await start(store, { data: join(home, "raft"), config });
   // The first address leads nowhere: the next one is asked.
-  at = `127.0.0.1:1,${addressText(node.node.address)}`;
+  at = `127.0.0.1:1,${formatAddress(node.node.address)}`;
 });
 afterAll(async () => {
   await node.close();
@@ -108,7 +108,7 @@ test("a key that expires says when", async () => {
 test("nodes of another protocol are asked what they run", async () => {
   const other = await start(multiPaxos(keyValue), { data: join(home, "multi-paxos"), config });
   onTestFinished(other.close);
-  const there = ["--at", addressText(other.node.address)];
+  const there = ["--at", formatAddress(other.node.address)];
   const refused = await kv("get", "colour", ...there, "--timeout", "5", "--protocol", "raft");
   expect(await kv("get", "colour", ...there)).toEqual([1, 'quorate: there is no key "colour"\n']);
   expect(refused).toEqual([

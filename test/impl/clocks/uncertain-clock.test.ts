@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { uncertainClock } from "../../../impl/clocks/uncertain-clock.ts";
-import { randomNumbers } from "../../../impl/runtime/simulator/random.ts";
+import { createRandom } from "../../../impl/runtime/simulator/random.ts";
 
 /** Transactions one after the other, each at a clock that is off by up to `error`: whether their timestamps are in order. */
 const isInOrder = async (seed: number, uncertainty: number, error: number) => {
-  const random = randomNumbers(seed);
+  const random = createRandom(seed);
   let time = 0;
   const clocks = Array.from({ length: 3 }, () => {
     const ahead = (random() % (2 * error + 1)) - error;

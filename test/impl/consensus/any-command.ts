@@ -1,7 +1,7 @@
-import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 
 /** What a client of a replicated key-value store asks next, always of the same key: the swap sees whether the last change counted. */
-export const anyCommand = (draw: Draw, count: number) => {
+export const anyCommand = (draw: Chooser, count: number) => {
   const key = "k";
   const value = `v${count}`;
   const commands = [

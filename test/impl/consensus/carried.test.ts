@@ -2,13 +2,13 @@
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { type CoreOptions, coreOf, liveCoreOf } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { type CoreOptions, createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
 import { natural, z } from "../../../impl/kit/fields.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import { newSession } from "../../../impl/runtime/session.ts";
+import { createSessionId } from "../../../impl/runtime/session.ts";
 import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/record-codec.ts";
 
 const tally = replicated({
@@ -34,9 +34,9 @@ const tally = replicated({
 type Log = Protocol<Schema, { waiting: object; answered: Record<string, object> }>;
 
 /** One node, whose disk is written at once. */
-const nodeOf = (protocol: Log, options: CoreOptions = {}, make = liveCoreOf) => {
+const nodeOf = (protocol: Log, options: CoreOptions = {}, make = createLiveCore) => {
   const core = make(protocol, options);
-  const config = configOf(protocol, { nodes: ["a"] });
+  const config = resolveConfig(protocol, { nodes: ["a"] });
   const disk = { records: [] as Uint8Array[], discarded: 0, checkpoints: 0 };
   let memory: ReturnType<typeof core.boot>["state"];
   let result: unknown;
@@ -70,7 +70,7 @@ const nodeOf = (protocol: Log, options: CoreOptions = {}, make = liveCoreOf) => 
 
 describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (protocol) => {
   test("a request that comes again when its answer is forgotten is not done again, and is given up", () => {
-    const [node, session] = [nodeOf(protocol, { slack: 700 }), newSession()];
+    const [node, session] = [nodeOf(protocol, { slack: 700 }), createSessionId()];
     for (let seq = 1; seq <= 1_001; seq++) node.add(session, seq);
     node.start();
     expect(node.add(session, 2)).toMatchObject({ count: 2 });
@@ -81,7 +81,7 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
   });
 
   test("a restart does not write the log once more", () => {
-    const [node, session] = [nodeOf(protocol), newSession()];
+    const [node, session] = [nodeOf(protocol), createSessionId()];
     for (let seq = 1; seq <= 2_000; seq++) node.add(session, seq);
     const before = node.disk.records.length;
     node.start();
@@ -100,7 +100,7 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
   });
 
   test("old answers are forgotten, though reads leave gaps between the numbers", () => {
-    const [node, session] = [nodeOf(protocol), newSession()];
+    const [node, session] = [nodeOf(protocol), createSessionId()];
     for (let seq = 1; seq < 30_000; seq += 701) node.add(session, seq);
     expect(Object.keys(node.state().answered[session])).toEqual([
       "28742",
@@ -116,7 +116,7 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     expect(node.add(session, 1)).toMatchObject({ count: 2 });
   });
 
-  test.for([liveCoreOf, coreOf])(
+  test.for([createLiveCore, createPureCore])(
     "a state that is no plain data comes back from its snapshot",
     (make) => {
       const node = nodeOf(protocol, { slack: 2 }, make);

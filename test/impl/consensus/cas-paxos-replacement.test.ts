@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { casPaxosMapping } from "../../../impl/consensus/cas-paxos.mapping.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { replacementMapping } from "../../../impl/consensus/cas-paxos-replacement.mapping.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createPureCore } from "../../../impl/kit/core-of.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { casPaxos as paxosSpec } from "../../../specs/consensus/cas-paxos.ts";
 import { casPaxosReplacement } from "../../../specs/consensus/cas-paxos-replacement.ts";
@@ -35,10 +35,10 @@ const followed = (protocol: typeof casPaxos, faults: 0 | 1, seeds: number) => {
   } as const;
   const target = instance(casPaxosReplacement, constants);
   const paxos = casPaxosMapping(nodes, proposers, plan, rounds)(instance(paxosSpec, constants));
-  const config = configOf(protocol, { nodes });
+  const config = resolveConfig(protocol, { nodes });
   const all = { a: config, b: config, c: config };
   const system = losingDisk({
-    core: coreOf(protocol),
+    core: createPureCore(protocol),
     nodes: all,
     requests,
     crashes: faults,

@@ -6,11 +6,11 @@ import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { natural, z } from "../../../impl/kit/fields.ts";
-import { nodeOptions } from "../../../impl/kit/node-options.ts";
+import { buildNodeOptions } from "../../../impl/kit/node-options.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
-import { realGround } from "../../../impl/runtime/wal/open-log.ts";
+import { realEnvironment } from "../../../impl/runtime/wal/open-log.ts";
 import { folder } from "../processes/quorate-run.ts";
 import { until } from "../until.ts";
 
@@ -30,9 +30,9 @@ const NAMES = ["a", "b", "c"] as const;
 type Name = (typeof NAMES)[number];
 
 const filesWith = (beforeWrite: () => Promise<void> | undefined): Files => ({
-  ...realGround.files,
+  ...realEnvironment.files,
   open: async (path, how) => {
-    const file = await realGround.files.open(path, how);
+    const file = await realEnvironment.files.open(path, how);
     return {
       ...file,
       write: (bytes, offset) =>
@@ -47,7 +47,7 @@ const clusterOf = async (protocol: Log, role: string) => {
   const disks = new Map<Name, () => Promise<void>>();
   const start = async (self: Name, initialise = false) => {
     const config = { keep: 500, election: [600, 1_200] };
-    const options = nodeOptions(protocol, {
+    const options = buildNodeOptions(protocol, {
       self,
       peers,
       data: join(home, self),
@@ -55,7 +55,7 @@ const clusterOf = async (protocol: Log, role: string) => {
       config,
     });
     const node = await startNode(options, {
-      ...realGround,
+      ...realEnvironment,
       files: filesWith(() => disks.get(self)?.()),
     });
     onTestFinished(() => node.stop());

@@ -7,8 +7,8 @@ import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { liveCoreOf } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createLiveCore } from "../../../impl/kit/core-of.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
@@ -64,8 +64,8 @@ test.each(Object.entries(mistakes))("so they are not if %s", { timeout: 600_000 
 });
 
 test("the votes of the others are in its log before it counts", () => {
-  const core = liveCoreOf(protocol);
-  let { state } = core.boot(configOf(protocol, { nodes: ["a", "b"] }), "b", {
+  const core = createLiveCore(protocol);
+  let { state } = core.boot(resolveConfig(protocol, { nodes: ["a", "b"] }), "b", {
     lsn: 1,
     records: [{ type: "Joining" }],
   });

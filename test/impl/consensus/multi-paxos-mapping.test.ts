@@ -3,11 +3,11 @@ import { conforms } from "../../../checker/conform/conforms.ts";
 import { multiPaxosMapping } from "../../../impl/consensus/multi-paxos/multi-paxos.mapping.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createPureCore } from "../../../impl/kit/core-of.ts";
 import { mutate, type Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import { system } from "../../../impl/runtime/system.ts";
+import { createSystem } from "../../../impl/runtime/system.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { multiPaxos as spec } from "../../../specs/consensus/multi-paxos.ts";
 import { instance } from "../../../specs/language/index.ts";
@@ -24,9 +24,9 @@ describe("Multi-Paxos follows its spec, step by step", () => {
       slots: 1,
       ballots: 2 * elections,
     });
-    const whole = system({
-      core: coreOf(protocol),
-      nodes: Object.fromEntries(nodes.map((node) => [node, configOf(protocol, { nodes })])),
+    const whole = createSystem({
+      core: createPureCore(protocol),
+      nodes: Object.fromEntries(nodes.map((node) => [node, resolveConfig(protocol, { nodes })])),
       timers: elections,
       requests: [
         { session: "one", seq: 1, to: "a", command: { type: "put", key: "k", value: "x" } },

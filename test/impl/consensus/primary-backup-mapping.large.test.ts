@@ -2,7 +2,7 @@ import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { executeUpTo } from "../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import type { ServerNode } from "../../../impl/consensus/primary-backup/words.ts";
-import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import {
   primaryBackupMapping,
@@ -18,9 +18,9 @@ const put = (value: string) => ({ type: "put", key: "k", value }) as const;
 const get = { type: "get", key: "k" } as const;
 
 /** The runs that the spec has: the first view is of a and b, and only a view that is acknowledged is replaced. */
-const isSpecified = (step: Event<Types>, before: Cluster<Types>): boolean => {
+const isSpecified = (step: ClusterEvent<Types>, before: Cluster<Types>): boolean => {
   const { view, isAcknowledged } = viewServerOf(before);
-  const next = viewServerOf((step as Event<Types> & { state: Cluster<Types> }).state).view;
+  const next = viewServerOf((step as ClusterEvent<Types> & { state: Cluster<Types> }).state).view;
   if (next.number === view.number) return true;
   return next.number === 1
     ? next.primary === "a" && next.backup === "b"
@@ -42,7 +42,7 @@ const without = (lost: string) => ({
   ],
   timers: 200,
   walks: 30,
-  allows: (step: Event<Types>, before: Cluster<Types>): boolean => {
+  allows: (step: ClusterEvent<Types>, before: Cluster<Types>): boolean => {
     const { view } = viewServerOf(before);
     if (step.action === "crash" && (step.args.node !== lost || before.replies.length === 0))
       return false;

@@ -14,13 +14,13 @@ import {
   removeRequest,
 } from "../../../impl/consensus/raft/by-request.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf, liveCoreOf } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
 import { z } from "../../../impl/kit/fields.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 import { compiledUnionOf } from "../../../impl/kit/schema.ts";
 import type { Effect, Protocol } from "../../../impl/runtime/core.ts";
-import { packed, unpacked } from "../../../impl/runtime/tcp/payload.ts";
+import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
 import { isLarge } from "../../large.ts";
 
 /** It edits its commands, and answers with a part of its state. */
@@ -42,7 +42,7 @@ const messages = compiledUnionOf(protocol.schema.messages);
 const nodes = ["a", "b", "c"];
 
 /** Three nodes that exchange bytes. `a` leads, and `c` hears nothing until it is told to. */
-const clusterOf = (make: typeof coreOf, config: object) => {
+const clusterOf = (make: typeof createPureCore, config: object) => {
   const core = make(protocol, { gathers: true, slack: 8 });
   type Step = ReturnType<typeof core.step>;
   const memory: Record<string, Step["state"]> = {};
@@ -55,17 +55,21 @@ const clusterOf = (make: typeof coreOf, config: object) => {
         node,
         {
           kind: "durable",
-          lsn: disks[node].push(...effect.records.map((record) => packed(record))),
+          lsn: disks[node].push(...effect.records.map((record) => encodePayload(record))),
         },
       ]);
     if (effect.kind === "setTimer" && effect.milliseconds[1] === 0)
       queue.push([node, { kind: "timer", timer: effect.timer }]);
     if (effect.kind === "reply")
-      replies.set(`${effect.session} ${effect.seq}`, unpacked(packed(effect.result)));
+      replies.set(`${effect.session} ${effect.seq}`, decodePayload(encodePayload(effect.result)));
     if (effect.kind !== "send" || deaf.has(effect.to)) return;
     queue.push([
       effect.to,
-      { kind: "message", from: node, message: messages.parse(unpacked(packed(effect.message))) },
+      {
+        kind: "message",
+        from: node,
+        message: messages.parse(decodePayload(encodePayload(effect.message))),
+      },
     ]);
   };
   const settle = (node: string, { state, effects }: Step): void => {
@@ -80,10 +84,13 @@ const clusterOf = (make: typeof coreOf, config: object) => {
   const fire = (type: string) => give([{ kind: "timer", timer: JSON.stringify({ type }) }]);
   const start = (): void => {
     for (const node of nodes) {
-      const records = disks[node].map((bytes) => unpacked(bytes)) as never[];
+      const records = disks[node].map((bytes) => decodePayload(bytes)) as never[];
       settle(
         node,
-        core.boot(configOf(protocol, { nodes, ...config }), node, { lsn: records.length, records }),
+        core.boot(resolveConfig(protocol, { nodes, ...config }), node, {
+          lsn: records.length,
+          records,
+        }),
       );
     }
     fire("election");
@@ -110,7 +117,7 @@ const requestOf = ({ session, seq, word }: { session: string; seq: number; word:
   command: { type: "add", words: [word] },
 });
 
-test.for([liveCoreOf, coreOf])(
+test.for([createLiveCore, createPureCore])(
   "each request is done once and in order, also by a node that lags or restarts",
   (make) => {
     const config = fc.record({
@@ -141,7 +148,7 @@ test.for([liveCoreOf, coreOf])(
   },
 );
 
-test.for([liveCoreOf, coreOf])(
+test.for([createLiveCore, createPureCore])(
   "a busy session is answered once, and is stored as earlier releases read it",
   (make) => {
     const cluster = clusterOf(make, { keep: 50 });
@@ -176,8 +183,8 @@ test.for([liveCoreOf, coreOf])(
 );
 
 test("a script may still give a node its own `Commit`", () => {
-  const core = liveCoreOf(protocol, { gathers: true });
-  const { state } = core.boot(configOf(protocol, { nodes }), "a", { lsn: 0, records: [] });
+  const core = createLiveCore(protocol, { gathers: true });
+  const { state } = core.boot(resolveConfig(protocol, { nodes }), "a", { lsn: 0, records: [] });
   const message = messages.parse({ type: "Commit", index: 0 });
   expect(core.step(state, { kind: "message", from: "a", message } as never).effects).toMatchObject([
     { kind: "setTimer", timer: JSON.stringify({ type: "commit", index: 0 }) },
@@ -185,7 +192,7 @@ test("a script may still give a node its own `Commit`", () => {
 });
 
 test("`keep` counts requests, not bundles", () => {
-  const cluster = clusterOf(liveCoreOf, { keep: 10 });
+  const cluster = clusterOf(createLiveCore, { keep: 10 });
   for (const session of "abcdefg")
     cluster.give([1, 2, 3, 4, 5].map((seq) => requestOf({ session, seq, word: "" })));
   expect(cluster.states()[0].log.entries.map(({ count }) => count)).toEqual([5, 5]);

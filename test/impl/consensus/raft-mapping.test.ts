@@ -3,13 +3,13 @@ import { conforms } from "../../../checker/conform/conforms.ts";
 import { raftMapping } from "../../../impl/consensus/raft/raft.mapping.ts";
 import { commit } from "../../../impl/consensus/raft/replication.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf, type Words } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
 import { lastIndex } from "../../../impl/kit/log/log.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
-import { system } from "../../../impl/runtime/system.ts";
+import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
+import { createSystem } from "../../../impl/runtime/system.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { raft as spec } from "../../../specs/consensus/raft/raft.ts";
 import { instance } from "../../../specs/language/index.ts";
@@ -18,8 +18,8 @@ import { right } from "./raft.mutants.ts";
 
 /** In coarse steps nothing that a leader said is on its way when it crashes. */
 const isCrashOfLeader = (
-  { nodes }: Cluster<Words<Schema, RaftState>>,
-  { action, args }: Event<Words<Schema, RaftState>>,
+  { nodes }: Cluster<RuntimeTypes<Schema, RaftState>>,
+  { action, args }: ClusterEvent<RuntimeTypes<Schema, RaftState>>,
 ): boolean => action === "crash" && nodes[args.node].core?.state.role === "leader";
 
 describe("Raft follows its spec, step by step", () => {
@@ -32,9 +32,9 @@ describe("Raft follows its spec, step by step", () => {
   const put = { type: "put", key: "k", value: "x" };
 
   const systemOf = (protocol: typeof right, crashes: number) => {
-    const whole = system({
-      core: coreOf(protocol),
-      nodes: Object.fromEntries(nodes.map((node) => [node, configOf(protocol, { nodes })])),
+    const whole = createSystem({
+      core: createPureCore(protocol),
+      nodes: Object.fromEntries(nodes.map((node) => [node, resolveConfig(protocol, { nodes })])),
       ...{ timers: 1, crashes, requests: [{ session: "one", seq: 1, to: "a", command: put }] },
     });
     type Whole = Parameters<typeof whole.successors>[0];

@@ -9,7 +9,7 @@ import { connect } from "../../../impl/kit/client.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 import { type Started, start } from "../../../impl/kit/start.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 
 const counter = raft(
   replicated({
@@ -29,7 +29,7 @@ type Node = Started<typeof counter.schema, ReturnType<typeof counter.initial>>;
 const cluster = async () => {
   const home = mkdtempSync(join(tmpdir(), "quorate-members-"));
   const places: Record<string, string> = {};
-  for (const id of ["a", "b", "c", "d", "e"]) places[id] = addressText(await freeAddress());
+  for (const id of ["a", "b", "c", "d", "e"]) places[id] = formatAddress(await freeAddress());
   const nodes: Record<string, Node> = {};
   onTestFinished(async () => {
     await Promise.all(Object.values(nodes).map(({ close }) => close()));

@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { markChangeStarted } from "../../../impl/consensus/raft/answers.ts";
 import { natural } from "../../../impl/kit/fields.ts";
-import { applied } from "../../../impl/kit/log/answers.ts";
-import { answerTo, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
+import { applyOnce } from "../../../impl/kit/log/answers.ts";
+import { findResult, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 
 const counter = replicated({
@@ -14,10 +14,10 @@ const counter = replicated({
   apply: { add: (state) => ({ type: "count", count: ++state.count }) },
 });
 
-type State = Parameters<typeof applied>[0];
+type State = Parameters<typeof applyOnce>[0];
 const fresh = (): State => ({ machine: counter.initial(), answered: {} });
 const add = (state: State, session: string, seq: number) =>
-  applied(state, counter, { session, seq }, { type: "add" });
+  applyOnce(state, counter, { session, seq }, { type: "add" });
 const comeAndGo = (state: State, from: number, to: number) => {
   for (let client = from; client < to; client++)
     for (let seq = 1; seq <= 500; seq++) add(state, `~${client}`, seq);
@@ -92,7 +92,7 @@ test("a session with a ring answers and forgets as one without", () => {
       const [expected, found] = [plain, ringed].map((state) =>
         JSON.stringify([
           seqs.map((seq) => [
-            answerTo(state.answered, { session, seq }),
+            findResult(state.answered, { session, seq }),
             what === "add" && add(state, session, seq),
           ]),
           state.machine,

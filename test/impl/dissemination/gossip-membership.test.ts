@@ -8,7 +8,7 @@ import {
   gossipMembership,
 } from "../../../impl/dissemination/gossip-membership.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { conformance } from "../kit/conformance.ts";
 
 const ask = { type: "members" } as const;
@@ -112,7 +112,7 @@ test("a node joins by a seed, and is known to all", { timeout: 60_000 }, async (
     await run("b", { a, b }),
     await run("c", { a, c }, true),
   ];
-  await nodes[0]["add-member"]({ id: "c", address: addressText(c) });
+  await nodes[0]["add-member"]({ id: "c", address: formatAddress(c) });
   for (const node of nodes)
     await expect
       .poll(() => node.members(), { timeout: 50_000 })

@@ -2,14 +2,14 @@ import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
 import { gossipMapping } from "../../../impl/dissemination/gossip.mapping.ts";
 import { type GossipState, getItem, gossip } from "../../../impl/dissemination/gossip.ts";
-import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { gossip as spec } from "../../../specs/dissemination/gossip.ts";
 import { noObject } from "../kit/no-object.ts";
 
 type Words = typeof gossip.schema;
 const KEYS = ["x", "y", "constructor"];
 const put = (key: string, now = 1) => ({ type: "put", key, value: `v${now}`, now }) as const;
-const next = (draw: Draw, count: number) => {
+const next = (draw: Chooser, count: number) => {
   const key = KEYS[draw.choose(KEYS.length)];
   return draw.chance(0.2)
     ? ({ type: "delete", key } as const)

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import type { CasPaxosState } from "../../../impl/consensus/cas-paxos.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { liveCoreOf, type Words } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
 import type { Effect } from "../../../impl/runtime/core.ts";
 
-type Of = Words<typeof casPaxos.schema, CasPaxosState>;
+type Of = RuntimeTypes<typeof casPaxos.schema, CasPaxosState>;
 
 test("a checkpoint of many parts is spread over many steps, and what is left of the log says all", () => {
-  const core = liveCoreOf(casPaxos, { slack: 10 });
-  const config = configOf(casPaxos, { nodes: ["a"] });
+  const core = createLiveCore(casPaxos, { slack: 10 });
+  const config = resolveConfig(casPaxos, { nodes: ["a"] });
   let records: Of["record"][] = [];
   let [lsn, discards, longest] = [0, 0, 0];
   const perform = (effects: readonly Effect<Of>[]): void => {

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { clock, timed, withoutClock } from "../../../impl/kit/clock.ts";
+import { clock, withoutClock, withRequestTime } from "../../../impl/kit/clock.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 
 const commands = { put: { key: natural, now: clock }, get: { key: natural } };
 
 test("the node that is asked says what time it is, whatever the client gives", () => {
   const taken: unknown[] = [];
-  const core = timed(
+  const core = withRequestTime(
     {
       step: (state: null, input: unknown) => ({ state, effects: [], count: taken.push(input) }),
     } as never,

@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
-import { constant, copied, thawed } from "../../../impl/kit/copied.ts";
-import { applied } from "../../../impl/kit/log/answers.ts";
+import { copyUnlessFrozen, deepCopy, freezeDeeply } from "../../../impl/kit/copied.ts";
+import { applyOnce } from "../../../impl/kit/log/answers.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
 
 test("a copy shares nothing that can change", () => {
-  const fixed = constant({ list: [{ n: 1 }] });
+  const fixed = freezeDeeply({ list: [{ n: 1 }] });
   const original = { fixed, own: { n: 2 }, none: null };
-  const copy = copied(original);
+  const copy = copyUnlessFrozen(original);
   expect(copy).toEqual(original);
   expect(copy.fixed).toBe(fixed);
   expect(copy.own).not.toBe(original.own);
-  const free = thawed(fixed);
+  const free = deepCopy(fixed);
   free.list[0].n++;
   expect([free.list[0].n, fixed.list[0].n]).toEqual([2, 1]);
 });
@@ -30,9 +30,9 @@ test("a state machine may keep what it is asked, and edit it: the log stays as i
       },
     },
   });
-  const command = constant({ type: "add", item: { count: 0 } });
+  const command = freezeDeeply({ type: "add", item: { count: 0 } });
   const state = { machine: machine.initial(), answered: {} };
-  for (const seq of [1, 2]) applied(state, machine, { session: "s", seq }, command);
+  for (const seq of [1, 2]) applyOnce(state, machine, { session: "s", seq }, command);
   expect(state.machine.all).toEqual([{ count: 2 }, { count: 1 }]);
   expect(command.item).toEqual({ count: 0 });
 });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { coreOf } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createPureCore } from "../../../impl/kit/core-of.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 import { protocol } from "../../../impl/kit/protocol.ts";
 import { replicated } from "../../../impl/kit/replicated.ts";
@@ -27,8 +27,8 @@ const doubling = protocol(
 );
 
 test("what a command leaves out has its default", () => {
-  const core = coreOf(doubling);
-  const { state } = core.boot(configOf(doubling, { nodes: ["a"] }), "a", {
+  const core = createPureCore(doubling);
+  const { state } = core.boot(resolveConfig(doubling, { nodes: ["a"] }), "a", {
     lsn: 0,
     records: [],
   } as never);

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
 import { interval, name, natural, z } from "../../../impl/kit/fields.ts";
-import { valueOf } from "../../../impl/kit/flags.ts";
+import { parseFlag } from "../../../impl/kit/flags.ts";
 
 test("text is read as what the field's type allows", () => {
-  expect(valueOf("most", natural, "12")).toBe(12);
-  expect(valueOf("key", name(), "12")).toBe("12");
+  expect(parseFlag("most", natural, "12")).toBe(12);
+  expect(parseFlag("key", name(), "12")).toBe("12");
 });
 
 test("what is not allowed is refused with the reason", () => {
-  expect(() => valueOf("leaseTime", natural.min(1), "0")).toThrow(
+  expect(() => parseFlag("leaseTime", natural.min(1), "0")).toThrow(
     /^--lease-time: "0" is not allowed: Too small.*>=1$/,
   );
-  expect(() => valueOf("most", natural, "many")).toThrow(
+  expect(() => parseFlag("most", natural, "many")).toThrow(
     /^--most: "many" is not allowed: .*expected number/,
   );
 });
@@ -26,6 +26,6 @@ test.each([
 ])(
   "a field that may be left out does not take its default for a wrong value: %#",
   (type, text, why) => {
-    expect(() => valueOf("w", type, text)).toThrow(why);
+    expect(() => parseFlag("w", type, text)).toThrow(why);
   },
 );

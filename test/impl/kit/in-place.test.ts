@@ -6,8 +6,8 @@ import { expect, test } from "vitest";
 import { commit as commitProtocol } from "../../../impl/commit/two-phase-commit/commit.ts";
 import { commitRules } from "../../../impl/commit/two-phase-commit/rules.ts";
 import { flattenState as flatSite } from "../../../impl/commit/two-phase-commit/state.ts";
-import { itself } from "../../../impl/kit/copied.ts";
-import { coreOf, liveCoreOf } from "../../../impl/kit/core-of.ts";
+import { noCopy } from "../../../impl/kit/copied.ts";
+import { createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
 import { liveQuorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import { liveTwoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { quorumRules } from "../../../impl/replication/quorum-store/rules.ts";
@@ -66,7 +66,7 @@ const compare = <P extends Protocol>(
     boot: (...given) => both(pure.boot(...given), live.boot(...given)),
     step: (state, input) => {
       const same =
-        input.kind === "timer" && flat !== itself ? { ...input, timer: named(input.timer) } : input;
+        input.kind === "timer" && flat !== noCopy ? { ...input, timer: named(input.timer) } : input;
       return both(pure.step(state, input), live.step(twins.get(state), same));
     },
   };
@@ -76,9 +76,9 @@ const compare = <P extends Protocol>(
 };
 
 test.each([
-  ["a server", [liveCoreOf(storeProtocol), flatStore]],
-  ["the kit's pure core", [coreOf(storeProtocol), flatStore]],
-  ["liveQuorumStore", [liveQuorumStore(), itself]],
+  ["a server", [createLiveCore(storeProtocol), flatStore]],
+  ["the kit's pure core", [createPureCore(storeProtocol), flatStore]],
+  ["liveQuorumStore", [liveQuorumStore(), noCopy]],
 ] as const)("the quorum store: %s", (_, twin) => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const shape = store.shapeOf(seed);
@@ -99,9 +99,9 @@ test.each([
 });
 
 test.each([
-  ["a server", [liveCoreOf(commitProtocol), flatSite]],
-  ["the kit's pure core", [coreOf(commitProtocol), flatSite]],
-  ["liveTwoPhaseCommit", [liveTwoPhaseCommit(), itself]],
+  ["a server", [createLiveCore(commitProtocol), flatSite]],
+  ["the kit's pure core", [createPureCore(commitProtocol), flatSite]],
+  ["liveTwoPhaseCommit", [liveTwoPhaseCommit(), noCopy]],
 ] as const)("two-phase commit: %s", (_, twin) => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const shape = commit.shapeOf(seed % 5 < 2 ? commit.FIRST_TAKING_OVER + seed : seed);

@@ -2,17 +2,17 @@
 // of the replacement.
 import { watch } from "../../../checker/conform/watch.ts";
 import { runText } from "../../../checker/report/conformance-text.ts";
-import type { Cluster, Event } from "../../../impl/runtime/cluster.ts";
+import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
-import { type DownHost, emptyDisk, type Timers } from "../../../impl/runtime/host.ts";
+import { type ArmedTimers, type DownHost, emptyDisk } from "../../../impl/runtime/host.ts";
 import { deepFreeze } from "../../../impl/runtime/plain-data.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
-import { type System, system } from "../../../impl/runtime/system.ts";
+import { createSystem, type System } from "../../../impl/runtime/system.ts";
 import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
 
 export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): System<P> => {
-  const whole = system(options);
+  const whole = createSystem(options);
   const first = options.core.replacing!(7);
   const disk = { ...emptyDisk, lsn: 1, records: [first] };
   const b = deepFreeze<DownHost<P>>({
@@ -20,7 +20,7 @@ export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): Syste
     core: undefined,
     disk,
     held: [],
-    timers: {} as Timers<P>,
+    timers: {} as ArmedTimers<P>,
     choice: undefined,
   });
   return {
@@ -40,7 +40,7 @@ export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): Syste
 export const walked = <P extends Protocol, D extends AnySpec>(
   target: Instance<D>,
   whole: System<P>,
-  mapping: Mapping<D, Cluster<P>, Event<P>>,
+  mapping: Mapping<D, Cluster<P>, ClusterEvent<P>>,
   seeds: number,
 ): { readonly wrong?: string; readonly never?: readonly string[] } => {
   let never = Object.keys(target.spec.actions);

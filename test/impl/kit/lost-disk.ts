@@ -1,8 +1,8 @@
 // A protocol whose node b loses its disk at some moment, and takes its place again: what clients saw, for a seed.
 
 import type { Seen } from "../../../checker/testing/protocol/histories.ts";
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { liveCoreOf } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createLiveCore } from "../../../impl/kit/core-of.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Core, Effect, Input, Protocol as Types } from "../../../impl/runtime/core.ts";
@@ -111,8 +111,8 @@ export const historyOf = <W extends Schema, S extends Joining>(
   { next, config = {}, steps }: Lost<W>,
 ): { readonly history: readonly Seen[]; readonly isJoined: boolean } => {
   const { history, state } = runOf(
-    liveCoreOf(protocol),
-    configOf(protocol, { nodes: ["a", "b", "c"], ...config }),
+    createLiveCore(protocol),
+    resolveConfig(protocol, { nodes: ["a", "b", "c"], ...config }),
     seed,
     {
       next,

@@ -1,6 +1,6 @@
 // Registers with compare-and-set: what one does when it is used alone, and commands for random runs.
 import type { Model } from "../../../checker/testing/protocol/histories.ts";
-import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 
 type Value = string | null;
 
@@ -19,7 +19,7 @@ export const register: Model<
   partOf: ({ key }) => key,
 };
 
-export const registerCommand = (draw: Draw, count: number, key: string) => {
+export const registerCommand = (draw: Chooser, count: number, key: string) => {
   const value = `v${count}`;
   const commands = [
     { type: "get", key },

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
-import { nodeOptions } from "../../../impl/kit/node-options.ts";
-import { placed } from "../../../impl/kit/start.ts";
+import { buildNodeOptions } from "../../../impl/kit/node-options.ts";
+import { resolveStartOptions } from "../../../impl/kit/start.ts";
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import { lockDirectory } from "../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../impl/runtime/wal/real-files.ts";
@@ -13,8 +13,8 @@ test("while its disk stalls a node answers that nothing is known", async () => {
     const file = await realFiles.open(path, how);
     return { ...file, sync: () => stall.then(file.sync) };
   };
-  const options = nodeOptions(casPaxos, {
-    ...placed({ data: temporaryFolder() }),
+  const options = buildNodeOptions(casPaxos, {
+    ...resolveStartOptions({ data: temporaryFolder() }),
     config: { retry: [1, 1] },
   });
   const node = await startNode(options, { files: { ...realFiles, open }, lock: lockDirectory });

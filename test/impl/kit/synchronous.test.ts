@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { mutate, protocol, replicated, schema } from "../../../impl/entries/kit.ts";
-import { coreOf, liveCoreOf } from "../../../impl/kit/core-of.ts";
-import { resultOf } from "../../../impl/kit/replicated.ts";
+import { createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
+import { applyCommand } from "../../../impl/kit/replicated.ts";
 
 const words = schema({
   config: {},
@@ -46,7 +46,7 @@ test("an async function is rejected where it is declared", () => {
   );
 });
 
-test.each([coreOf, liveCoreOf])(
+test.each([createPureCore, createLiveCore])(
   "a handler that returns a promise is rejected when it runs",
   (makeCore) => {
     const run = (changes: object, input?: object) => () => {
@@ -74,5 +74,7 @@ test("a state machine that returns a promise is rejected", () => {
     "m: initial returned a promise",
   );
   const late = replicated({ ...machine, apply: { add: promise } } as never);
-  expect(() => resultOf(late as never, {}, { type: "add" })).toThrow("apply returned a promise");
+  expect(() => applyCommand(late as never, {}, { type: "add" })).toThrow(
+    "apply returned a promise",
+  );
 });

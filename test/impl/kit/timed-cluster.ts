@@ -1,7 +1,7 @@
 // Nodes with a clock that the test moves, for specs that speak of time. Disks take no time, and timers the least that they may.
-import { configOf } from "../../../impl/kit/config-of.ts";
-import { liveCoreOf, type Words } from "../../../impl/kit/core-of.ts";
-import type { Memory } from "../../../impl/kit/memory.ts";
+import { resolveConfig } from "../../../impl/kit/config-of.ts";
+import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
+import type { NodeMemory } from "../../../impl/kit/memory.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Envelope } from "../../../impl/runtime/cluster.ts";
@@ -12,10 +12,10 @@ export const timedCluster = <W extends Schema, S>(
   nodes: readonly string[],
   given: object = {},
 ) => {
-  type Types = Words<W, S>;
-  const core = liveCoreOf(protocol);
-  const config = configOf(protocol, { nodes, ...given });
-  const up = new Map<string, Memory<S>>();
+  type Types = RuntimeTypes<W, S>;
+  const core = createLiveCore(protocol);
+  const config = resolveConfig(protocol, { nodes, ...given });
+  const up = new Map<string, NodeMemory<S>>();
   const disks = Object.fromEntries(nodes.map((node) => [node, [] as Types["record"][]]));
   const deadlines = Object.fromEntries(nodes.map((node) => [node, new Map<string, number>()]));
   const network: Envelope<Types>[] = [];

@@ -1,7 +1,7 @@
 // A state machine given as --machine, on three processes that are killed with kill -9 in turn.
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { kill } from "./processes.ts";
 import { operated, said } from "./quorate-run.ts";
 
@@ -15,7 +15,7 @@ test.for(["zab", "primary-backup"])(
   "%s keeps a lock that was granted, whichever node is killed",
   async (protocol) => {
     const { nodes, addresses, start } = await operated(NAMES, protocol, ...machine);
-    const at = ["--at", Object.values(addresses).map(addressText).join()];
+    const at = ["--at", Object.values(addresses).map(formatAddress).join()];
     const ask = (...words: string[]) => said("ask", protocol, ...machine, ...words, ...at);
     for (const name of NAMES) {
       expect(await ask("acquire", "--name", name)).toEqual([0, expect.stringContaining("granted")]);

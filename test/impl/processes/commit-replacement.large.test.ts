@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { connectCommit } from "../../../impl/entries/two-phase-commit.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
 import { kill, type Process, started } from "./processes.ts";
 import { folder, quorate, ready, said } from "./quorate-run.ts";
@@ -23,7 +23,7 @@ const market = async () => {
     milliseconds: { votes: [600_000, 600_000] },
   };
   const nodes = {} as Record<Name, Process>;
-  const at = (id: Name) => ["--at", addressText(peers[id])];
+  const at = (id: Name) => ["--at", formatAddress(peers[id])];
   const launch = (id: Name, data: string, replace = false): Process => {
     const options = { id, peers, coordinator: "till", data: join(home, data), config, replace };
     const node = started(process.execPath, [program, JSON.stringify(options), orders]);
@@ -34,7 +34,7 @@ const market = async () => {
   const start = (id: Name, data: string = id, replace = false) =>
     launch(id, data, replace).says(({ stdout }) => stdout || undefined);
   const run = (id: Name, data: string, ...more: string[]): Process => {
-    const all = Object.entries(peers).map(([name, address]) => `${name}=${addressText(address)}`);
+    const all = Object.entries(peers).map(([name, address]) => `${name}=${formatAddress(address)}`);
     nodes[id] = quorate(
       "run",
       "two-phase-commit",

@@ -1,7 +1,7 @@
 // Nodes as an operator starts them, each of whose links to another can be cut, frozen and mended.
 import { join } from "node:path";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { type Address, addressText } from "../../../impl/runtime/tcp/address.ts";
+import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { type Relay, relay } from "../runtime/tcp/relay.ts";
 import { kill, type Process } from "./processes.ts";
 import { folder, quorate, ready } from "./quorate-run.ts";
@@ -34,7 +34,8 @@ export const linked = async (
   const processes: Record<string, Process> = {};
   const start = async (node: string, ...more: string[]): Promise<void> => {
     const peers = names.map(
-      (name) => `${name}=${addressText(relays.get(`${node} ${name}`)?.address ?? addresses[name])}`,
+      (name) =>
+        `${name}=${formatAddress(relays.get(`${node} ${name}`)?.address ?? addresses[name])}`,
     );
     const place = ["--id", node, "--peers", peers.join(), "--data", join(home, node)];
     processes[node] = quorate("run", protocol, ...args, ...place, ...more);

@@ -6,7 +6,7 @@ import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { connect } from "../../../impl/kit/client.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { kill } from "./processes.ts";
 import { folder, quorate, ready } from "./quorate-run.ts";
@@ -21,7 +21,7 @@ test.for([
 ] as const)("%s carries 30 MB", async ([name, carrying, flags]) => {
   const home = folder();
   const at = [await freeAddress(), await freeAddress(), await freeAddress()];
-  const peers = at.map((address, i) => `n${i}=${addressText(address)}`).join();
+  const peers = at.map((address, i) => `n${i}=${formatAddress(address)}`).join();
   const start = async (i: number, ...more: string[]) => {
     const node = quorate(
       "run",

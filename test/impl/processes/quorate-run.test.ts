@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { isLarge } from "../../large.ts";
 import { until } from "../until.ts";
 import { bankAt, SITES } from "./bank.ts";
@@ -18,8 +18,8 @@ test("of three replicas one is killed: puts and gets go on, and it catches up wh
     "--max-value",
     "70000",
   );
-  const all = ["--at", Object.values(addresses).map(addressText).join()];
-  const onlyC = ["--at", addressText(addresses.c)];
+  const all = ["--at", Object.values(addresses).map(formatAddress).join()];
+  const onlyC = ["--at", formatAddress(addresses.c)];
   expect(await said("put", "colour", "blue", ...all)).toEqual([
     0,
     expect.stringMatching(/^written, as version 1 by [abc]$/),
@@ -48,7 +48,7 @@ test("of three replicas one is killed: puts and gets go on, and it catches up wh
   const status = [
     "status",
     "--at",
-    `${addressText(addresses.c)},${addressText(await freeAddress())}`,
+    `${formatAddress(addresses.c)},${formatAddress(await freeAddress())}`,
   ];
   expect(await said(...status)).toEqual([
     3,

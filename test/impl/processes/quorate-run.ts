@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { type Address, addressOf, addressText } from "../../../impl/runtime/tcp/address.ts";
+import { type Address, formatAddress, parseAddress } from "../../../impl/runtime/tcp/address.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { called } from "../../checker/cli/called.ts";
 import { kill, type Process, started } from "./processes.ts";
@@ -30,7 +30,7 @@ export const quorateBy = (by: readonly string[], ...args: string[]): Process => 
 export const ready = (node: Process): Promise<Address> =>
   node.says(({ stdout }) => {
     const [, address] = /is ready at (\S+)\n/.exec(stdout) ?? [];
-    return address === undefined ? undefined : addressOf(address);
+    return address === undefined ? undefined : parseAddress(address);
   });
 
 /** A command's exit status, and what it said: on stdout, or else on stderr. */
@@ -57,7 +57,7 @@ export const operated = async <N extends string>(
   const home = folder();
   const addresses = {} as Record<N, Address>;
   for (const name of names) addresses[name] = await freeAddress();
-  const peers = names.map((name) => `${name}=${addressText(addresses[name])}`).join();
+  const peers = names.map((name) => `${name}=${formatAddress(addresses[name])}`).join();
   const nodes = {} as Record<N, Process>;
   const folderOf = (node: N) => join(home, node);
   const start = async (node: N, ...more: string[]): Promise<void> => {

@@ -6,7 +6,7 @@ import type { HistoryEvent } from "../../../checker/history/operation.ts";
 import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
-import { type Address, addressText } from "../../../impl/runtime/tcp/address.ts";
+import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { until } from "../until.ts";
 import { type Cuttable, cuttable } from "./cuttable.ts";
@@ -53,9 +53,9 @@ export const raftCluster = async (
   const start = async (node: string, ...flags: string[]): Promise<void> => {
     const known = [...new Set([...names.slice(0, first), node])];
     const peers = known
-      .map((to) => `${to}=${addressText(links.get(`${node} ${to}`)?.at ?? addresses[to])}`)
+      .map((to) => `${to}=${formatAddress(links.get(`${node} ${to}`)?.at ?? addresses[to])}`)
       .join();
-    const listen = addressText(addresses[node]);
+    const listen = formatAddress(addresses[node]);
     const place = ["--id", node, "--peers", peers, "--listen", listen, "--data", join(home, node)];
     nodes[node] = quorate("run", "raft", ...place, "--keep", "200", ...flags);
     await ready(nodes[node]);

@@ -1,6 +1,6 @@
 // Five nodes under clients that never stop, while everything that Raft promises to survive happens to them in turn.
 import { expect, test } from "vitest";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { clientsOf, raftCluster } from "./raft-cluster.ts";
 
 test("nodes are killed, suspended, cut off and replaced: what clients see is linearizable", {
@@ -37,7 +37,7 @@ test("nodes are killed, suspended, cut off and replaced: what clients see is lin
 
   await cluster.start("f", "--join");
   const leaving = await cluster.leader();
-  const command = { id: leaving, by: "f", address: addressText(cluster.addresses.f) };
+  const command = { id: leaving, by: "f", address: formatAddress(cluster.addresses.f) };
   expect(await cluster.client["replace-member"](command)).toMatchObject({ type: "members" });
   await clients.serve(30);
   await cluster.kill(leaving);

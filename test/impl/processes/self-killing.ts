@@ -3,14 +3,14 @@ import type { Protocol } from "../../../impl/runtime/core.ts";
 import type { NodeEvent } from "../../../impl/runtime/server/node-event.ts";
 import type { Files, OpenFile } from "../../../impl/runtime/wal/files.ts";
 import { lockDirectory } from "../../../impl/runtime/wal/lock.ts";
-import type { Ground } from "../../../impl/runtime/wal/open-log.ts";
+import type { LogEnvironment } from "../../../impl/runtime/wal/open-log.ts";
 import { realFiles } from "../../../impl/runtime/wal/real-files.ts";
 import type { CrashPoint } from "./crash-point.ts";
 
 export interface SelfKilling<P extends Protocol> {
   crashAt(point: CrashPoint): void;
   onEvent(event: NodeEvent<P>): void;
-  readonly ground: Ground;
+  readonly ground: LogEnvironment;
 }
 
 const die = (): void => {

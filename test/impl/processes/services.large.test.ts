@@ -1,6 +1,6 @@
 // The smaller services as an operator runs them: three processes, `quorate ask`, kill -9, and `quorate status`.
 import { expect, test } from "vitest";
-import { addressText } from "../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { kill } from "./processes.ts";
 import { operated, quorate, said } from "./quorate-run.ts";
 
@@ -113,7 +113,7 @@ test.each(Object.entries(stories))("%s", async (command, story) => {
     protocol,
     ...line.split(" "),
     "--at",
-    addressText(addresses[at]),
+    formatAddress(addresses[at]),
     "--timeout",
     "60",
   ];
@@ -137,7 +137,7 @@ test.each(Object.entries(stories))("%s", async (command, story) => {
       await Promise.all(NAMES.map(start));
     },
   });
-  expect(await said("status", "--at", addressText(addresses.c))).toEqual([
+  expect(await said("status", "--at", formatAddress(addresses.c))).toEqual([
     0,
     expect.stringMatching(/role +\w/),
   ]);

@@ -12,7 +12,7 @@ import type {
   LeaderFollowerState,
   wordsOf,
 } from "../../../impl/replication/leader-follower/words.ts";
-import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { anyCommand } from "../consensus/any-command.ts";
 import { conformance } from "../kit/conformance.ts";
@@ -39,7 +39,7 @@ const wrong = (states: readonly LeaderFollowerState[]): string | undefined => {
 
 const put = { type: "put", key: "k", value: "a" } as const;
 const get = { type: "get", key: "k" } as const;
-const orPromote = (draw: Draw, count: number) =>
+const orPromote = (draw: Chooser, count: number) =>
   draw.choose(4) === 0 ? { type: "promote" } : anyCommand(draw, count);
 const all = ["a", "b", "c"];
 

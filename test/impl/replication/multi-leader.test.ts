@@ -1,6 +1,6 @@
 import { describe } from "vitest";
 import { type MultiLeaderState, multiLeader } from "../../../impl/replication/multi-leader.ts";
-import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { conformance } from "../kit/conformance.ts";
 
 type Words = typeof multiLeader.schema;
@@ -34,7 +34,7 @@ const valuesOf = (state: MultiLeaderState | undefined): string =>
     .flatMap(({ k }) => k.versions.map(({ value }) => value))
     .join();
 
-const anyOf = (draw: Draw, count: number) => {
+const anyOf = (draw: Chooser, count: number) => {
   const value = `v${count}`;
   const key = `k${draw.choose(2)}`;
   const commands = [

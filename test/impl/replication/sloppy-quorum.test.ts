@@ -3,7 +3,7 @@ import type { Model } from "../../../checker/testing/protocol/histories.ts";
 import { hashRing } from "../../../impl/partitioning/consistent-hashing.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import type { SloppyQuorumState, words } from "../../../impl/replication/sloppy-quorum/words.ts";
-import type { Draw } from "../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { conformance } from "../kit/conformance.ts";
 
 type Words = typeof words;
@@ -12,7 +12,7 @@ type Serve = Exclude<typeof serve, (...args: never) => unknown>;
 
 const key = "k";
 const level = "quorum";
-const anyOf = (draw: Draw, count: number) =>
+const anyOf = (draw: Chooser, count: number) =>
   draw.choose(2) === 0
     ? ({ type: "get", key, level } as const)
     : ({ type: "put", key, value: `v${count}`, level } as const);

@@ -1,7 +1,7 @@
 import library from "crc-32/crc32c.js";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { crc32c, viewOf } from "../../../impl/runtime/crc32c.ts";
+import { crc32c, toDataView } from "../../../impl/runtime/crc32c.ts";
 
 test("the checksum of any range is the library's", () => {
   const property = fc.property(
@@ -11,8 +11,8 @@ test("the checksum of any range is the library's", () => {
     (whole, start, cut) => {
       const bytes = whole.subarray(1);
       const end = bytes.length - cut;
-      expect(crc32c(viewOf(bytes), start, end)).toBe(library.buf(bytes.subarray(start, end)));
-      expect(crc32c(viewOf(bytes), start, end, 0xfedcba98)).toBe(
+      expect(crc32c(toDataView(bytes), start, end)).toBe(library.buf(bytes.subarray(start, end)));
+      expect(crc32c(toDataView(bytes), start, end, 0xfedcba98)).toBe(
         library.buf(bytes.subarray(start, end), 0xfedcba98),
       );
     },

@@ -1,11 +1,15 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { deadlines, type Timed } from "../../../impl/runtime/deadlines.ts";
+import { createDeadlines, type HasDeadline } from "../../../impl/runtime/deadlines.ts";
 
 test("each request is late at its own time, unless it is settled before", () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const [pending, late, start] = [new Map<string, Timed>(), [] as string[], performance.now()];
-  const clock = deadlines(() => pending.values());
+  const [pending, late, start] = [
+    new Map<string, HasDeadline>(),
+    [] as string[],
+    performance.now(),
+  ];
+  const clock = createDeadlines(() => pending.values());
   for (const [name, milliseconds] of Object.entries({
     slow: 300,
     settled: 50,

@@ -1,6 +1,6 @@
 import { match } from "ts-pattern";
 import { expect, test } from "vitest";
-import { decided } from "../../../impl/runtime/decided.ts";
+import { memoizeByField } from "../../../impl/runtime/decided.ts";
 
 type Shape =
   | { readonly type: "circle"; readonly radius: number }
@@ -8,7 +8,7 @@ type Shape =
 
 test("what depends on the type alone is chosen once for each", () => {
   const chosen: string[] = [];
-  const corners = decided("type", (shape: Shape) => {
+  const corners = memoizeByField("type", (shape: Shape) => {
     chosen.push(shape.type);
     return match(shape)
       .with({ type: "circle" }, () => 0)
@@ -26,7 +26,7 @@ test("what depends on the type alone is chosen once for each", () => {
 });
 
 test("what is no such type is refused each time", () => {
-  const corners = decided("type", (shape: Shape) =>
+  const corners = memoizeByField("type", (shape: Shape) =>
     match(shape)
       .with({ type: "circle" }, { type: "square" }, () => 0)
       .exhaustive(),

@@ -1,12 +1,13 @@
 import { describe, expect, test } from "vitest";
 import type { Core } from "../../../impl/runtime/core.ts";
-import { checkedDriver, plainDriver } from "../../../impl/runtime/driver.ts";
+import { createCheckedDriver, createDirectDriver } from "../../../impl/runtime/driver.ts";
 import { type Scripted, scripted } from "./scripted.ts";
 
 const input = { kind: "message", from: "b", message: { type: "note", text: "x" } } as const;
 const state = () => ({ script: {}, seen: ["before"] });
 const withStep = (step: Core<Scripted>["step"]): Core<Scripted> => ({ ...scripted, step });
-const run = (core: Core<Scripted>) => checkedDriver(core, { a: {} }).step("a", state(), input);
+const run = (core: Core<Scripted>) =>
+  createCheckedDriver(core, { a: {} }).step("a", state(), input);
 
 describe("a core that is no function of its arguments is found out", () => {
   let calls = 0;
@@ -67,7 +68,7 @@ test("a pure core is called twice, and its result frozen; unchecked once, and as
   });
   expect(Object.isFrozen(run(counted).state.seen)).toBe(true);
   expect(calls).toBe(2);
-  const { state: after } = plainDriver(counted, { a: {} }).step("a", state(), input);
+  const { state: after } = createDirectDriver(counted, { a: {} }).step("a", state(), input);
   expect(after).toEqual({ script: {}, seen: ["before", "note x"] });
   expect(Object.isFrozen(after)).toBe(false);
   expect(calls).toBe(3);

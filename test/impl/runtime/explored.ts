@@ -1,6 +1,6 @@
 import { type Exploration, explore } from "../../../checker/search/explore.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
-import { system } from "../../../impl/runtime/system.ts";
+import { createSystem } from "../../../impl/runtime/system.ts";
 import type { SystemOptions, SystemTransition } from "../../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../../impl/runtime/system-state.ts";
 
@@ -9,7 +9,7 @@ export const explored = <P extends Protocol>(
   options: SystemOptions<P>,
   wrongState?: (state: SystemState<P>) => string | undefined,
 ): Exploration<SystemState<P>, unknown> =>
-  explore<SystemState<P>, unknown>(system(options), wrongState ? { wrongState } : {});
+  explore<SystemState<P>, unknown>(createSystem(options), wrongState ? { wrongState } : {});
 
 /** The steps from a state, as text: `crash {"node":"a","lsn":0}`. */
 export const stepsOf = (steps: Iterable<SystemTransition<Protocol>>): string[] =>
@@ -20,7 +20,7 @@ export const walk = <P extends Protocol>(
   options: SystemOptions<P>,
   ...wanted: readonly (string | readonly [string, object])[]
 ) => {
-  const { initial, successors } = system(options);
+  const { initial, successors } = createSystem(options);
   const [first] = initial();
   return wanted.reduce(
     (state, want) => {

@@ -1,17 +1,23 @@
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../../../impl/runtime/core.ts";
-import { checkedDriver } from "../../../impl/runtime/driver.ts";
-import { emptyDisk, firstLsn, lastLsn, type Moved } from "../../../impl/runtime/host.ts";
-import { crash, forget, handle, start, sync } from "../../../impl/runtime/host-steps.ts";
+import { createCheckedDriver } from "../../../impl/runtime/driver.ts";
+import { emptyDisk, firstLsn, type HostStep, lastLsn } from "../../../impl/runtime/host.ts";
+import {
+  bootHost,
+  crashHost,
+  dropRecords,
+  handleInput,
+  syncHost,
+} from "../../../impl/runtime/host-steps.ts";
 import { append, ask, reply, type Script, type Scripted, scripted, send } from "./scripted.ts";
 
 const node = (script: Script) => {
-  const driver = checkedDriver(scripted, { a: script, b: {} });
-  const request = (moved: Moved<Scripted>, what: string) =>
-    handle(driver, "a", moved.host, { kind: "request", ...ask(what) });
-  return { driver, booted: start(driver, "a", emptyDisk), request };
+  const driver = createCheckedDriver(scripted, { a: script, b: {} });
+  const request = (moved: HostStep<Scripted>, what: string) =>
+    handleInput(driver, "a", moved.host, { kind: "request", ...ask(what) });
+  return { driver, booted: bootHost(driver, "a", emptyDisk), request };
 };
-const textsOf = (moved: Moved<Scripted>) =>
+const textsOf = (moved: HostStep<Scripted>) =>
   moved.leaving.map((effect) =>
     effect.kind === "send" ? effect.message.text : effect.result.what,
   );
@@ -42,9 +48,9 @@ describe("what leaves a node waits for its disk", () => {
       "do write": write,
       "durable 2": [send("b", "heard of it", 2)],
     });
-    const one = sync(driver, "a", request(booted, "write").host, 1);
+    const one = syncHost(driver, "a", request(booted, "write").host, 1);
     expect(textsOf(one)).toEqual(["after one"]);
-    const two = sync(driver, "a", one.host, 2);
+    const two = syncHost(driver, "a", one.host, 2);
     expect(textsOf(two)).toEqual(["after two", "heard of it"]);
     expect(two.host.core.seen).toEqual(["do write", "durable 1", "durable 2"]);
     expect(two.host.disk).toMatchObject({
@@ -58,14 +64,14 @@ describe("what leaves a node waits for its disk", () => {
     "a crash that keeps %i records keeps just those, and nothing that was held back",
     (lsn) => {
       const { driver, booted, request } = node({ "do write": write });
-      const down = crash(request(booted, "write").host, lsn);
+      const down = crashHost(request(booted, "write").host, lsn);
       expect(down).toMatchObject({
         up: false,
         core: undefined,
         held: [],
         disk: { lsn, pending: [] },
       });
-      const again = start(driver, "a", down.disk);
+      const again = bootHost(driver, "a", down.disk);
       expect(again.host.core.seen).toEqual(["one", "two", "three"].slice(0, lsn));
       expect(again.leaving).toEqual([]);
     },
@@ -78,12 +84,12 @@ describe("what was discarded", () => {
 
   test("stays until what stands for it is durable", () => {
     const { driver, booted, request } = node(script);
-    const two = sync(driver, "a", request(booted, "write").host, 2);
+    const two = syncHost(driver, "a", request(booted, "write").host, 2);
     expect(two.host.disk.discarded).toBe(0);
-    const three = sync(driver, "a", two.host, 3);
+    const three = syncHost(driver, "a", two.host, 3);
     expect(three.host.disk).toMatchObject({ lsn: 3, discarded: 2, records: [{}, {}, {}] });
-    expect(firstLsn(forget(three.host.disk, 2))).toBe(3);
-    expect(lastLsn(forget(three.host.disk, 2))).toBe(3);
+    expect(firstLsn(dropRecords(three.host.disk, 2))).toBe(3);
+    expect(lastLsn(dropRecords(three.host.disk, 2))).toBe(3);
   });
 
   test.each([
@@ -92,9 +98,9 @@ describe("what was discarded", () => {
     [2, ["all so far"]],
   ])("with %i forgotten, boot gets the rest", (forgotten, records) => {
     const { driver, booted, request } = node(script);
-    const down = crash(sync(driver, "a", request(booted, "write").host, 3).host, 3);
-    expect(start(driver, "a", down.disk, forgotten).host.core.seen).toEqual(records);
-    expect(() => start(driver, "a", down.disk, 3)).toThrow(
+    const down = crashHost(syncHost(driver, "a", request(booted, "write").host, 3).host, 3);
+    expect(bootHost(driver, "a", down.disk, forgotten).host.core.seen).toEqual(records);
+    expect(() => bootHost(driver, "a", down.disk, 3)).toThrow(
       "Records up to 3 are not all discarded: 2 is the last.",
     );
   });
@@ -109,9 +115,9 @@ test("timers are armed, set anew, cancelled, and gone when they have fired", () 
     "do stop": [cancel, cancel],
   });
   expect(booted.host.timers).toEqual({ first: [10, 30], second: [10, 20] });
-  const fired = handle(driver, "a", booted.host, { kind: "timer", timer: "second" });
+  const fired = handleInput(driver, "a", booted.host, { kind: "timer", timer: "second" });
   expect(fired.host.timers).toEqual({ first: [10, 30] });
-  expect(() => handle(driver, "a", fired.host, { kind: "timer", timer: "second" })).toThrow(
+  expect(() => handleInput(driver, "a", fired.host, { kind: "timer", timer: "second" })).toThrow(
     'Node a has no timer "second"; armed are: first.',
   );
   expect(request(fired, "stop").host.timers).toEqual({});
@@ -123,17 +129,17 @@ test("a choice is answered before anything else happens", () => {
   });
   const { host } = request(booted, "toss");
   expect(host.choice).toEqual({ label: "coin", of: 2 });
-  expect(() => handle(driver, "a", host, { kind: "request", ...ask("toss") })).toThrow(
+  expect(() => handleInput(driver, "a", host, { kind: "request", ...ask("toss") })).toThrow(
     'waits for the choice "coin" of 2',
   );
-  expect(() => sync(driver, "a", host, 1)).toThrow('waits for the choice "coin"');
-  expect(() => handle(driver, "a", host, { kind: "choice", label: "coin", index: 2 })).toThrow(
+  expect(() => syncHost(driver, "a", host, 1)).toThrow('waits for the choice "coin"');
+  expect(() => handleInput(driver, "a", host, { kind: "choice", label: "coin", index: 2 })).toThrow(
     "waits for the choice",
   );
-  const chosen = handle(driver, "a", host, { kind: "choice", label: "coin", index: 1 });
+  const chosen = handleInput(driver, "a", host, { kind: "choice", label: "coin", index: 1 });
   expect(chosen.host).toMatchObject({ choice: undefined, core: { seen: ["do toss", "choice 1"] } });
   expect(() =>
-    handle(driver, "a", chosen.host, { kind: "choice", label: "coin", index: 1 }),
+    handleInput(driver, "a", chosen.host, { kind: "choice", label: "coin", index: 1 }),
   ).toThrow("asked for no choice");
 });
 
@@ -193,10 +199,10 @@ describe("effects that make no sense", () => {
   test("a disk cannot sync or keep what is not there", () => {
     const { driver, booted, request } = node({ "do write": [append(1, "x")] });
     const { host } = request(booted, "write");
-    expect(() => sync(driver, "a", host, 2)).toThrow(
+    expect(() => syncHost(driver, "a", host, 2)).toThrow(
       "Node a cannot sync up to 2: pending are 1 to 1.",
     );
-    expect(() => crash(sync(driver, "a", host, 1).host, 0)).toThrow("not up to 0");
-    expect(() => crash(crash(host, 0), 0)).toThrow("A node that is down cannot crash.");
+    expect(() => crashHost(syncHost(driver, "a", host, 1).host, 0)).toThrow("not up to 0");
+    expect(() => crashHost(crashHost(host, 0), 0)).toThrow("A node that is down cannot crash.");
   });
 });

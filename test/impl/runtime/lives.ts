@@ -2,12 +2,12 @@
 // is told the same in the same order.
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
 import type { Durable, Effect, Input, NodeId, Protocol } from "../../../impl/runtime/core.ts";
-import { plainDriver } from "../../../impl/runtime/driver.ts";
-import { textOf } from "../../../impl/runtime/plain-data.ts";
-import { engine } from "../../../impl/runtime/server/engine.ts";
+import { createDirectDriver } from "../../../impl/runtime/driver.ts";
+import { canonicalText } from "../../../impl/runtime/plain-data.ts";
+import { startEngine } from "../../../impl/runtime/server/engine.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
-import type { Observed, Simulation } from "../../../impl/runtime/simulator/simulation.ts";
-import { packed, unpacked } from "../../../impl/runtime/tcp/payload.ts";
+import type { ObservedStep, Simulation } from "../../../impl/runtime/simulator/simulation.ts";
+import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
 import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/record-codec.ts";
 
 export interface Moment<P extends Protocol> {
@@ -54,12 +54,12 @@ export const livesOf = <P extends Protocol>(
           effects,
           sent,
           replied: [],
-          state: textOf(nodes[node].core),
+          state: canonicalText(nodes[node].core),
         });
       }
       return undefined;
     },
-    step: (step: Observed<P>) => {
+    step: (step: ObservedStep<P>) => {
       const told = toldIn(step);
       if (!told) return undefined;
       const { node, input } = told;
@@ -72,7 +72,7 @@ export const livesOf = <P extends Protocol>(
       const replied = repliesThatLeft(node, step);
       current
         .get(node)
-        ?.moments.push({ input, effects: step.effects, sent, replied, state: textOf(core) });
+        ?.moments.push({ input, effects: step.effects, sent, replied, state: canonicalText(core) });
       return undefined;
     },
   });
@@ -84,7 +84,7 @@ export const livesOf = <P extends Protocol>(
 /** Those that are held no more, or were not: the simulator's ledger does not tell of an answer that was given before. */
 const repliesThatLeft = <P extends Protocol>(
   node: NodeId,
-  { before, after, effects }: Observed<P>,
+  { before, after, effects }: ObservedStep<P>,
 ) => {
   const held = new Set<unknown>(after.nodes[node].held);
   const wanted = [...before.nodes[node].held, ...effects];
@@ -97,7 +97,7 @@ const repliesThatLeft = <P extends Protocol>(
 const toldIn = <P extends Protocol>({
   action,
   args,
-}: Observed<P>): { node: NodeId; input: Input<P> | undefined } | undefined => {
+}: ObservedStep<P>): { node: NodeId; input: Input<P> | undefined } | undefined => {
   switch (action) {
     case "request":
       return {
@@ -140,8 +140,8 @@ export const livedOnEngine = async <P extends Protocol>(
   const records = disk.records.flatMap(
     (record) => decodeRecords(encodeRecord(record)) as P["record"][],
   );
-  const here = engine<P>(
-    plainDriver(core, nodes),
+  const here = startEngine<P>(
+    createDirectDriver(core, nodes),
     node,
     { lsn: disk.lsn, records },
     {
@@ -154,7 +154,7 @@ export const livedOnEngine = async <P extends Protocol>(
       reply: (session, seq, result) => void lived.at(-1)?.replied.push([session, seq, result]),
       rejected: () => undefined,
       stepped: (input, effects, state) =>
-        void lived.push({ input, effects, sent: [], replied: [], state: textOf(state) }),
+        void lived.push({ input, effects, sent: [], replied: [], state: canonicalText(state) }),
       failed: (error) => void (failure = error),
     },
   );
@@ -178,7 +178,7 @@ type Growing<P extends Protocol> = Pick<Moment<P>, "input" | "effects" | "state"
 };
 
 const over = <T>(value: unknown, isIt: (value: unknown) => value is T): T => {
-  const come = unpacked(packed(value));
-  if (!isIt(come)) throw new Error(`it is not understood when it arrives: ${textOf(value)}`);
+  const come = decodePayload(encodePayload(value));
+  if (!isIt(come)) throw new Error(`it is not understood when it arrives: ${canonicalText(value)}`);
   return come;
 };

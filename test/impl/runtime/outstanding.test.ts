@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { Outstanding } from "../../../impl/runtime/outstanding.ts";
+import { RequestTable } from "../../../impl/runtime/outstanding.ts";
 
 test("requests that wait while thousands come and go are kept, in their order", () => {
-  const requests = new Outstanding<string>();
+  const requests = new RequestTable<string>();
   for (let seq = 10_000; seq > 0; seq--) {
     requests.add(seq, `request ${seq}`);
     if (seq % 2_500 !== 0) requests.delete(seq);

@@ -2,8 +2,8 @@
 import { decode, encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { NotPlain, pack } from "../../../impl/runtime/pack.ts";
-import { Unreadable, unpack } from "../../../impl/runtime/unpack.ts";
+import { EncodeError, pack } from "../../../impl/runtime/pack.ts";
+import { DecodeError, unpack } from "../../../impl/runtime/unpack.ts";
 
 const around = (powers: readonly number[]) =>
   powers.flatMap((power) => [2 ** power - 1, 2 ** power, 2 ** power + 1]);
@@ -25,7 +25,7 @@ test("the bytes are the library's, stay as they are while others are written, an
     (value) => !JSON.stringify(value).includes("__proto__"),
   );
   const all = values.map((value) => {
-    expect(() => pack(["begun", Number.NaN], 8)).toThrow(NotPlain);
+    expect(() => pack(["begun", Number.NaN], 8)).toThrow(EncodeError);
     return pack(value, 8, 3).subarray(3);
   });
   expect(values.filter((value, i) => !all[i].equals(encode(value)))).toEqual([]);
@@ -44,7 +44,7 @@ test("whatever is read, the library reads alike", () => {
           expect(unpack(bytes, 8)).toEqual(decode(bytes));
           heads.add(head);
         } catch (error) {
-          if (!(error instanceof Unreadable)) throw error;
+          if (!(error instanceof DecodeError)) throw error;
         }
       }
   expect([...heads]).toEqual(expect.arrayContaining([0xca, 0xcb, 0xcf, 0xd3, 0xdb, 0xdd, 0xdf]));

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { deepFreeze, isSame, textOf } from "../../../impl/runtime/plain-data.ts";
-import { Texts } from "../../../impl/runtime/texts.ts";
+import { canonicalText, deepFreeze, isDeepEqual } from "../../../impl/runtime/plain-data.ts";
+import { Interner } from "../../../impl/runtime/texts.ts";
 
 const plain = fc.object({ withNullPrototype: false, withMap: false, withSet: false });
 
@@ -15,7 +15,9 @@ test("equal values have the same text, whatever the order of their fields", asyn
         .map(([name, part]) => [name, reversed(part)]),
     );
   };
-  await fc.assert(fc.property(plain, (value) => textOf(value) === textOf(reversed(value))));
+  await fc.assert(
+    fc.property(plain, (value) => canonicalText(value) === canonicalText(reversed(value))),
+  );
 });
 
 test("different values have different texts", () => {
@@ -51,16 +53,17 @@ test("different values have different texts", () => {
     "{}",
   ];
   const all = [...values, ...more];
-  expect(new Set(all.map(textOf)).size).toBe(all.length);
-  for (const a of all) for (const b of all) expect(isSame(a, b)).toBe(textOf(a) === textOf(b));
+  expect(new Set(all.map(canonicalText)).size).toBe(all.length);
+  for (const a of all)
+    for (const b of all) expect(isDeepEqual(a, b)).toBe(canonicalText(a) === canonicalText(b));
 });
 
 test("the same is what has the same text, and nothing that is not plain", () => {
-  expect(isSame({ a: [1, { b: 2 }], c: 3 }, { c: 3, a: [1, { b: 2 }] })).toBe(true);
-  expect(isSame({ a: 1 }, { a: 1, b: 2 })).toBe(false);
-  expect(isSame({ a: undefined }, { b: undefined })).toBe(false);
+  expect(isDeepEqual({ a: [1, { b: 2 }], c: 3 }, { c: 3, a: [1, { b: 2 }] })).toBe(true);
+  expect(isDeepEqual({ a: 1 }, { a: 1, b: 2 })).toBe(false);
+  expect(isDeepEqual({ a: undefined }, { b: undefined })).toBe(false);
   const [map, run] = [new Map(), () => {}];
-  expect([isSame(map, map), isSame(run, run)]).toEqual([false, false]);
+  expect([isDeepEqual(map, map), isDeepEqual(run, run)]).toEqual([false, false]);
 });
 
 test.each([
@@ -69,7 +72,7 @@ test.each([
   [{ at: { deep: Symbol("x") } }, "at.deep is a symbol"],
   [[new (class Thing {})()], "0 is a Thing"],
 ])("what is not plain is refused where it is: %o", (value, message) => {
-  expect(() => textOf(value)).toThrow(message);
+  expect(() => canonicalText(value)).toThrow(message);
 });
 
 test("everything in it is frozen, what was frozen outside only included", () => {
@@ -84,7 +87,7 @@ test("a bag is the same list whatever the order in which it was filled", async (
   });
   await fc.assert(
     fc.property(items, (all) => {
-      const texts = new Texts();
+      const texts = new Interner();
       const filled = (from: readonly object[]) =>
         from.reduce<readonly object[]>((bag, item) => texts.with(bag, item), []);
       expect(filled(all)).toEqual(filled([...all].reverse()));
@@ -94,7 +97,7 @@ test("a bag is the same list whatever the order in which it was filled", async (
 });
 
 test("names are equal for equal values alone", () => {
-  const texts = new Texts();
+  const texts = new Interner();
   expect(texts.nameOf({ a: 1, b: 2 })).toBe(texts.nameOf({ b: 2, a: 1 }));
   expect(texts.nameOf({ a: 1 })).not.toBe(texts.nameOf({ a: 2 }));
 });

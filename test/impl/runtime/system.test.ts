@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../../../impl/runtime/core.ts";
-import { system } from "../../../impl/runtime/system.ts";
+import { createSystem } from "../../../impl/runtime/system.ts";
 import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
 import { explored, stepsOf, walk } from "./explored.ts";
 import { append, ask, reply, type Script, type Scripted, scripted, send } from "./scripted.ts";
@@ -24,7 +24,7 @@ const two = (
 });
 const from = (options: SystemOptions<Scripted>, ...steps: Parameters<typeof walk>[1][]) => {
   const state = walk(options, ...steps);
-  return { state, steps: stepsOf(system(options).successors(state)) };
+  return { state, steps: stepsOf(createSystem(options).successors(state)) };
 };
 
 test("one node, one request, one record, one answer, one crash: 13 states in a tree", () => {
@@ -113,11 +113,11 @@ describe("messages", () => {
   test("a state beyond the bounds is reached and not left", () => {
     const crowded = two(script, {}, { inFlight: 2 });
     const state = walk(crowded, "request");
-    expect(system(crowded).beyond(state)).toBe("inFlight");
-    expect([...system(crowded).successors(state)]).toEqual([]);
+    expect(createSystem(crowded).beyond(state)).toBe("inFlight");
+    expect([...createSystem(crowded).successors(state)]).toEqual([]);
     expect(explored(crowded).states).toBe(2);
     const silent = two(script, {}, { within: { silence: ({ network }) => network.length === 0 } });
-    expect(system(silent).beyond(walk(silent, "request"))).toBe("silence");
+    expect(createSystem(silent).beyond(walk(silent, "request"))).toBe("silence");
   });
 });
 
@@ -230,7 +230,7 @@ test("states are frozen, and those that are equal have one key, whichever way le
       requests: ["a", "b"].map((to, i) => ({ ...ask("it"), seq: i + 1, session: to, to })),
     },
   );
-  const { key } = system(options);
+  const { key } = createSystem(options);
   const [ab, ba] = [
     walk(options, ["request", { node: "a" }], "request"),
     walk(options, ["request", { node: "b" }], "request"),
@@ -255,5 +255,5 @@ test.each([
     'Request 1 of session "s" is there twice.',
   ],
 ])("bounds that make no sense: %o", (options: Partial<SystemOptions<Scripted>>, message) => {
-  expect(() => system(alone({}, options))).toThrow(new RangeError(message));
+  expect(() => createSystem(alone({}, options))).toThrow(new RangeError(message));
 });

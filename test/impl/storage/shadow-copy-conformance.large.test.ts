@@ -1,7 +1,7 @@
 // The calls of two saves, and what a reader finds after each, followed in the spec. The power fails at every call of either.
 import { expect, test } from "vitest";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
-import { UNFINISHED } from "../../../impl/runtime/wal/replace-file.ts";
+import { UNFINISHED_SUFFIX } from "../../../impl/runtime/wal/replace-file.ts";
 import { saveAs } from "../../../impl/storage/shadow-copy.ts";
 import type { Observation } from "../../../specs/language/index.ts";
 import { twice } from "../../../specs/storage/shadow-copy.instances.ts";
@@ -15,10 +15,10 @@ const PATH = "folder/settings";
 const CONTENTS = ["0", "1", "2"].map((digit) => digit.repeat(64));
 
 const CALLS: Record<string, Seen["does"]> = {
-  [`create ${PATH}${UNFINISHED}`]: "begin",
-  [`write ${PATH}${UNFINISHED}`]: { inOrder: ["write", "write"] },
-  [`sync ${PATH}${UNFINISHED}`]: { inOrder: ["writeBackFile", "writeBackFile"] },
-  [`rename ${PATH}${UNFINISHED}`]: "rename",
+  [`create ${PATH}${UNFINISHED_SUFFIX}`]: "begin",
+  [`write ${PATH}${UNFINISHED_SUFFIX}`]: { inOrder: ["write", "write"] },
+  [`sync ${PATH}${UNFINISHED_SUFFIX}`]: { inOrder: ["writeBackFile", "writeBackFile"] },
+  [`rename ${PATH}${UNFINISHED_SUFFIX}`]: "rename",
   "syncFolder folder": "writeBackFolder",
 };
 

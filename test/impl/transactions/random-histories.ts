@@ -1,5 +1,5 @@
 // Random transactions on a scheduler, one step at a time in any order, and the history that they leave.
-import { randomNumbers } from "../../../impl/runtime/simulator/random.ts";
+import { createRandom } from "../../../impl/runtime/simulator/random.ts";
 import type { TransactionHistory } from "../../../specs/histories/dependencies.ts";
 
 /** `late`: the transaction has to abort. `waits`: it asks again later. Anything else is done. */
@@ -32,7 +32,7 @@ export const randomHistory = (
   seed: number,
   isBefore: (one: string, other: string) => boolean = () => false,
 ): TransactionHistory<string, string> => {
-  const random = randomNumbers(seed);
+  const random = createRandom(seed);
   const choose = (n: number) => random() % n;
   const committed: Running[] = [];
   const aborted = new Set<string>();

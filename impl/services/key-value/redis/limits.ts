@@ -1,4 +1,4 @@
-import { LIMITS } from "../../../runtime/tcp/limits.ts";
+import { DEFAULT_LIMITS } from "../../../runtime/tcp/limits.ts";
 
 /** Past each of these comes a quick refusal. */
 export interface RedisLimits {
@@ -13,7 +13,7 @@ const MiB = 2 ** 20;
 export const REDIS_LIMITS: RedisLimits = {
   clients: 1_024,
   // A request has a frame around its words.
-  commandBytes: LIMITS.requestBytes - 4_096,
+  commandBytes: DEFAULT_LIMITS.requestBytes - 4_096,
 };
 
 /** What a client may announce at all, as with Redis: more is no command, and the connection ends. */

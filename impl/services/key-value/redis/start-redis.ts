@@ -1,7 +1,7 @@
 // Speaks the protocol of Redis for the replicated key-value store, so that clients in any language can use it.
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
-import { type Address, type Place, placeOf } from "../../../runtime/tcp/address.ts";
+import { type Address, type AddressLike, toAddress } from "../../../runtime/tcp/address.ts";
 import { serveConnection } from "./connection.ts";
 import { REDIS_LIMITS, type RedisLimits } from "./limits.ts";
 import { serverFacts } from "./server-facts.ts";
@@ -10,7 +10,7 @@ import { type KeyValueNode, redisStore } from "./store.ts";
 
 export interface RedisOptions {
   /** Where clients connect: a port of this machine alone, or `host:port`. Port 0, the default, lets the system choose. */
-  readonly listen?: number | Place;
+  readonly listen?: number | AddressLike;
   readonly limits?: Partial<RedisLimits>;
 }
 
@@ -29,7 +29,8 @@ export const startRedis = async (
   { listen = 0, ...options }: RedisOptions = {},
 ): Promise<RedisServer> => {
   const limits = { ...REDIS_LIMITS, ...options.limits };
-  const place = typeof listen === "number" ? { host: "127.0.0.1", port: listen } : placeOf(listen);
+  const place =
+    typeof listen === "number" ? { host: "127.0.0.1", port: listen } : toAddress(listen);
   let address = place;
   const server = serverFacts(() => address.port, limits);
   const service = { store: redisStore(node), server, limits };

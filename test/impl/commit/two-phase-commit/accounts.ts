@@ -1,7 +1,7 @@
 // One account at each of the stores b and c: what they do when one client uses them alone, and commands for random runs.
 import type { Model } from "../../../../checker/testing/protocol/histories.ts";
 import type { Command } from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { Draw } from "../../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
 
 export const open = (account: string) => ({ type: "open", account, amount: 10 }) as const;
 
@@ -37,7 +37,7 @@ export const accounts: Model<Readonly<Record<string, number>>, Command> = {
   partOf: () => "",
 };
 
-export const next = (draw: Draw, count: number): Command => {
+export const next = (draw: Chooser, count: number): Command => {
   if (count < 4) return open(count % 2 === 0 ? "b" : "c");
   const [one, other] = draw.chance(0.5) ? ["b", "c"] : ["c", "b"];
   return draw.chance(0.5) ? { type: "balance", account: one } : transfer(`t${count}`, one, other);

@@ -14,12 +14,12 @@ import {
   type TransactionKey,
   toKey,
 } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
-import type { Cluster, Event } from "../../../../impl/runtime/cluster.ts";
-import type { Observed, Observer } from "../../../../impl/runtime/simulator/simulation.ts";
+import type { Cluster, ClusterEvent } from "../../../../impl/runtime/cluster.ts";
+import type { ObservedStep, Observer } from "../../../../impl/runtime/simulator/simulation.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import { type Instance, instance } from "../../../../specs/language/index.ts";
 
-type Step = Observed<TwoPhaseCommit>;
+type Step = ObservedStep<TwoPhaseCommit>;
 
 /** A transfer's instance is like that of any other with as many participants; to make one takes longer than to follow it. */
 const instances = new Map<string, Instance<ReturnType<typeof twoPhaseCommitRecovery>>>();
@@ -33,7 +33,10 @@ const instanceOf = (constants: Parameters<typeof twoPhaseCommitRecovery>[0]) => 
 /** For runs in which no transfer is asked for twice, and no log starts over: the spec has neither. */
 export const follows = (options: CommitOptions): Observer<TwoPhaseCommit> => {
   const config = commitConfig(options);
-  const watches = new Map<TransactionKey, Watch<Cluster<TwoPhaseCommit>, Event<TwoPhaseCommit>>>();
+  const watches = new Map<
+    TransactionKey,
+    Watch<Cluster<TwoPhaseCommit>, ClusterEvent<TwoPhaseCommit>>
+  >();
 
   /** A name that never left the coordinator before it crashed may come again. */
   const begin = ({ action, before, after }: Step) => {

@@ -11,15 +11,15 @@ import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Cluster, Envelope } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
-import { type Driver, plainDriver } from "../../../../impl/runtime/driver.ts";
+import { createDirectDriver, type Driver } from "../../../../impl/runtime/driver.ts";
 import {
   emptyDisk,
   type Host,
+  type HostStep,
   lastLsn,
-  type Moved,
   type UpHost,
 } from "../../../../impl/runtime/host.ts";
-import { crash, handle, start, sync } from "../../../../impl/runtime/host-steps.ts";
+import { bootHost, crashHost, handleInput, syncHost } from "../../../../impl/runtime/host-steps.ts";
 
 export type Performed = NotOffered | undefined;
 export const refused = (why: string): NotOffered => `not offered: ${why}`;
@@ -44,7 +44,7 @@ export class LedSites {
   /** @param onMoved is called after each thing that a site has done */
   constructor(config: CommitConfig, rules: CommitRules, onMoved: (node: NodeId) => void) {
     this.nodes = [config.coordinator, ...config.participants];
-    this.driver = plainDriver(
+    this.driver = createDirectDriver(
       twoPhaseCommit(rules),
       Object.fromEntries(this.nodes.map((node) => [node, config])),
     );
@@ -53,7 +53,7 @@ export class LedSites {
 
   begin(): void {
     [this.hosts, this.outbox, this.sent, this.reply] = [{}, [], [], undefined];
-    for (const node of this.nodes) this.moved(node, start(this.driver, node, emptyDisk));
+    for (const node of this.nodes) this.moved(node, bootHost(this.driver, node, emptyDisk));
   }
 
   get cluster(): Cluster<TwoPhaseCommit> {
@@ -65,7 +65,7 @@ export class LedSites {
     return host.up ? host : undefined;
   }
 
-  private moved(node: NodeId, { host, leaving }: Moved<TwoPhaseCommit>): undefined {
+  private moved(node: NodeId, { host, leaving }: HostStep<TwoPhaseCommit>): undefined {
     this.hosts[node] = host;
     for (const effect of leaving) {
       if (effect.kind === "reply") {
@@ -80,7 +80,7 @@ export class LedSites {
   hears(to: NodeId, from: NodeId, message: Message): Performed {
     const host = this.up(to);
     return host
-      ? this.moved(to, handle(this.driver, to, host, { kind: "message", from, message }))
+      ? this.moved(to, handleInput(this.driver, to, host, { kind: "message", from, message }))
       : refused("the site is down");
   }
 
@@ -91,14 +91,14 @@ export class LedSites {
     if (!host) return refused("the site is down");
     return this.moved(
       node,
-      handle(this.driver, node, host, { kind: "request", session: "s", seq, command }),
+      handleInput(this.driver, node, host, { kind: "request", session: "s", seq, command }),
     );
   }
 
   fires(node: NodeId): Performed {
     const host = this.up(node);
     if (host?.timers[TIMER] === undefined) return refused("it waits for nothing");
-    return this.moved(node, handle(this.driver, node, host, { kind: "timer", timer: TIMER }));
+    return this.moved(node, handleInput(this.driver, node, host, { kind: "timer", timer: TIMER }));
   }
 
   /** Of what is pending the first record reaches the disk; or all. */
@@ -108,17 +108,17 @@ export class LedSites {
       return refused("nothing is on its way to the disk");
     return this.moved(
       node,
-      sync(this.driver, node, host, all ? lastLsn(host.disk) : host.disk.lsn + 1),
+      syncHost(this.driver, node, host, all ? lastLsn(host.disk) : host.disk.lsn + 1),
     );
   }
 
   crashes(node: NodeId): undefined {
-    this.hosts[node] = crash(this.hosts[node], this.hosts[node].disk.lsn);
+    this.hosts[node] = crashHost(this.hosts[node], this.hosts[node].disk.lsn);
     this.outbox = this.outbox.filter(({ from }) => from !== node);
   }
 
   restarts(node: NodeId): undefined {
-    this.moved(node, start(this.driver, node, this.hosts[node].disk));
+    this.moved(node, bootHost(this.driver, node, this.hosts[node].disk));
   }
 
   found(type: Message["type"], is: (sent: Sent) => boolean = () => true): Sent | undefined {

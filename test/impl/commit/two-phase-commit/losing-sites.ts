@@ -12,7 +12,7 @@ import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { emptyDisk } from "../../../../impl/runtime/host.ts";
 import { deepFreeze } from "../../../../impl/runtime/plain-data.ts";
-import { type System, system } from "../../../../impl/runtime/system.ts";
+import { createSystem, type System } from "../../../../impl/runtime/system.ts";
 import type { SystemTransition } from "../../../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../../../impl/runtime/system-state.ts";
 import { nodeFor, open, transfer } from "./accounts.ts";
@@ -107,7 +107,7 @@ export const losingSites = (
   const requests = Object.entries(sessions).flatMap(([session, commands]) =>
     commands.map((command, seq) => ({ session, seq, command, to: nodeFor(command) })),
   );
-  const whole = system({
+  const whole = createSystem({
     core,
     nodes: { a: config, b: config, c: config },
     requests,

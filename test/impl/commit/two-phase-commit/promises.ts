@@ -15,10 +15,10 @@ import {
   type TransactionKey,
   toKey,
 } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
-import { entries } from "../../../../impl/runtime/buckets.ts";
+import { bucketEntries } from "../../../../impl/runtime/buckets.ts";
 import type { Cluster } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
-import type { Observed, Observer } from "../../../../impl/runtime/simulator/simulation.ts";
+import type { ObservedStep, Observer } from "../../../../impl/runtime/simulator/simulation.ts";
 
 type Sites = Cluster<TwoPhaseCommit>;
 
@@ -33,7 +33,7 @@ export const wrongIn = (sites: Sites): string | undefined =>
 
 const overdrawn = (sites: Sites): string | undefined => {
   for (const [node, { accounts }] of storesUp(sites)) {
-    for (const [name, { balance }] of entries<Account>(accounts)) {
+    for (const [name, { balance }] of bucketEntries<Account>(accounts)) {
       if (balance < 0) return `account ${name} at ${node} holds ${balance}`;
     }
   }
@@ -65,7 +65,7 @@ const lost = (sites: Sites): string | undefined => {
   if (isInDoubt || stores.length < Object.keys(sites.nodes).length - 1) return undefined;
   let [opened, held] = [0, 0];
   for (const [, { accounts }] of stores) {
-    for (const [, account] of entries<Account>(accounts)) {
+    for (const [, account] of bucketEntries<Account>(accounts)) {
       opened += account.opened;
       held += account.balance;
     }
@@ -125,7 +125,7 @@ export const keepsPromises = (coordinator: NodeId): Observer<TwoPhaseCommit> => 
   const told = new Map<string, Outcome["type"]>();
   const ledger = new Ledger();
 
-  const learn = ({ args, action, after }: Observed<TwoPhaseCommit>) => {
+  const learn = ({ args, action, after }: ObservedStep<TwoPhaseCommit>) => {
     const core = after.nodes[coordinator].core;
     // A transfer that met a lock is tried again by a timer.
     if (
@@ -139,7 +139,7 @@ export const keepsPromises = (coordinator: NodeId): Observer<TwoPhaseCommit> => 
     }
   };
 
-  const carriedOut = (step: Observed<TwoPhaseCommit>): string | undefined => {
+  const carriedOut = (step: ObservedStep<TwoPhaseCommit>): string | undefined => {
     for (const effect of step.effects) {
       if (effect.kind !== "append") continue;
       for (const record of effect.records) {
@@ -163,7 +163,7 @@ export const keepsPromises = (coordinator: NodeId): Observer<TwoPhaseCommit> => 
     }
     return undefined;
   };
-  const isPrepared = (step: Observed<TwoPhaseCommit>, key: TransactionKey) =>
+  const isPrepared = (step: ObservedStep<TwoPhaseCommit>, key: TransactionKey) =>
     storesUp(step.before).some(([node, { transactions }]) => {
       return (
         step.action === "deliver" &&
@@ -172,7 +172,7 @@ export const keepsPromises = (coordinator: NodeId): Observer<TwoPhaseCommit> => 
       );
     });
 
-  const tell = ({ before, after }: Observed<TwoPhaseCommit>): string | undefined => {
+  const tell = ({ before, after }: ObservedStep<TwoPhaseCommit>): string | undefined => {
     if (before.replies === after.replies) return undefined;
     for (const { command, result } of after.replies) {
       if (command.type !== "transfer" || (result.type !== "committed" && result.type !== "aborted"))
@@ -220,7 +220,7 @@ class Ledger {
   wrongIn(sites: Sites): string | undefined {
     if (!isQuiet(sites)) return undefined;
     for (const [node, { accounts }] of storesUp(sites)) {
-      for (const [account, { opened, balance }] of entries<Account>(accounts)) {
+      for (const [account, { opened, balance }] of bucketEntries<Account>(accounts)) {
         const expected = opened + (this.moved.get(`${account} at ${node}`) ?? 0);
         if (balance !== expected)
           return `account ${account} at ${node} holds ${balance}, and should hold ${expected}`;

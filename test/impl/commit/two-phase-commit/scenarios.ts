@@ -12,7 +12,7 @@ import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/pr
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
-import { system } from "../../../../impl/runtime/system.ts";
+import { createSystem } from "../../../../impl/runtime/system.ts";
 import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system-options.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import { instance } from "../../../../specs/language/index.ts";
@@ -204,7 +204,7 @@ export const systemOf = (
   const { crashes = 0, duplicates = 0 } = bounds;
   return {
     config,
-    system: system({
+    system: createSystem({
       core: twoPhaseCommit(rules),
       nodes: Object.fromEntries([COORDINATOR, ...stores].map((node) => [node, config])),
       requests,

@@ -12,10 +12,10 @@ import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type {
   Observer,
-  Outcome,
   Simulation,
+  SimulationResult,
 } from "../../../../impl/runtime/simulator/simulation.ts";
-import type { Draw, Source } from "../../../../impl/runtime/simulator/tape.ts";
+import type { Chooser, TapeSource } from "../../../../impl/runtime/simulator/tape.ts";
 import { follows } from "./followed.ts";
 import { keepsPromises, unsettled } from "./promises.ts";
 
@@ -64,15 +64,18 @@ export const FIRST_TAKING_OVER = 100_000;
 export const shapeOf = (seed: number): Shape =>
   seed < FIRST_TAKING_OVER ? shapes[seed % shapes.length] : takingOver[seed % takingOver.length];
 
-export const outcomeOf = (of: Shape, source: Source, rules: CommitRules = commitRules): Outcome =>
-  simulate(simulationOf(of, rules), source);
+export const outcomeOf = (
+  of: Shape,
+  source: TapeSource,
+  rules: CommitRules = commitRules,
+): SimulationResult => simulate(simulationOf(of, rules), source);
 
 /** Held against the spec as well, where it can be. */
 export const followedOutcomeOf = (
   of: Shape,
-  source: Source,
+  source: TapeSource,
   rules: CommitRules = commitRules,
-): Outcome => {
+): SimulationResult => {
   const simulation = simulationOf(of, rules);
   if (of.repeats) return simulate(simulation, source);
   const observe = (): Observer<TwoPhaseCommit> => {
@@ -90,11 +93,11 @@ export const simulationOf = (
   const config = commitConfig(options);
   const asked = new Map<number, number>();
   const transfers: Transfer[] = [];
-  const place = (draw: Draw) => ({
+  const place = (draw: Chooser) => ({
     store: config.participants[draw.choose(config.participants.length)],
     account: ["x", "y"][draw.choose(2)],
   });
-  const transfer = (draw: Draw): Transfer => {
+  const transfer = (draw: Chooser): Transfer => {
     const from = place(draw);
     const to = place(draw);
     const isSame = from.store === to.store && from.account === to.account;
@@ -118,7 +121,10 @@ export const simulationOf = (
     transfers.push(made);
     return made;
   };
-  const next = (draw: Draw, client: number): { readonly to: string; readonly command: Command } => {
+  const next = (
+    draw: Chooser,
+    client: number,
+  ): { readonly to: string; readonly command: Command } => {
     const count = asked.get(client) ?? 0;
     asked.set(client, count + 1);
     const kind = draw.choose(8);

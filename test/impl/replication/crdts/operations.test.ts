@@ -12,7 +12,7 @@ import {
   type Updated,
 } from "../../../../impl/entries/crdt.ts";
 import { numberOf } from "../../../../impl/replication/crdts/by-operations.ts";
-import { type Draw, Tape } from "../../../../impl/runtime/simulator/tape.ts";
+import { type Chooser, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { crdtOperations } from "../../../../specs/replication/crdts/crdt-operations.ts";
 import { isLarge } from "../../../large.ts";
@@ -116,7 +116,7 @@ test("the set follows the spec, but not if a removal takes away what it has not 
 const converges = <S, C>(
   name: string,
   type: Type<S, C>,
-  update: (replica: Replica<S, C>, draw: Draw) => Updated<S, C>,
+  update: (replica: Replica<S, C>, draw: Chooser) => Updated<S, C>,
 ) =>
   test(`three replicas converge: ${name}`, () => {
     for (let seed = 0; seed < (isLarge ? 1_000 : 10); seed++) {

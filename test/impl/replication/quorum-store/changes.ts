@@ -13,7 +13,7 @@ import type { QuorumStore } from "../../../../impl/replication/quorum-store/prot
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
-import type { Draw } from "../../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
 
 /** Versions are left out: only what they are told apart by matters. */
 const model: Model<string | null> = {
@@ -38,7 +38,7 @@ const seenOf = (result: Result): Tagged => {
 const nodes = ["a", "b", "c", "d", "e"];
 const values = [null, "x", "y"];
 
-const next = (draw: Draw, keys: number): KeyCommand => {
+const next = (draw: Chooser, keys: number): KeyCommand => {
   const key = `k${draw.choose(keys)}`;
   const [expected, value] = [values[draw.choose(3)], values[draw.choose(3)]];
   const kind = draw.choose(6);

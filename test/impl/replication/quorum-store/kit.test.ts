@@ -1,5 +1,5 @@
 import { conformance, type Model } from "../../../../checker/testing/protocol/conformance.ts";
-import { shownTo } from "../../../../impl/kit/shown.mapping.ts";
+import { mappingWithStateView } from "../../../../impl/kit/shown.mapping.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import {
   type Plan,
@@ -43,7 +43,8 @@ const module = new URL("./kit.mutants.ts", import.meta.url);
 conformance({
   protocol: store,
   spec: quorumRegister,
-  mapping: (target, { nodes }) => shownTo(quorumStoreMapping(nodes, plan)(target), flat),
+  mapping: (target, { nodes }) =>
+    mappingWithStateView(quorumStoreMapping(nodes, plan)(target), flat),
   config: { limits: { log: 6, writes: 2, chunk: { keys: 1, units: 1 } } },
   model,
   explored: {

@@ -14,11 +14,11 @@ import type { Driver } from "../../../../impl/runtime/driver.ts";
 import {
   emptyDisk,
   type Host,
+  type HostStep,
   lastLsn,
-  type Moved,
   type UpHost,
 } from "../../../../impl/runtime/host.ts";
-import { crash, handle, start, sync } from "../../../../impl/runtime/host-steps.ts";
+import { bootHost, crashHost, handleInput, syncHost } from "../../../../impl/runtime/host-steps.ts";
 
 type Which = (envelope: Envelope<QuorumStore>) => boolean;
 
@@ -33,7 +33,7 @@ export class LedCluster {
   constructor(driver: Driver<QuorumStore>, key: string) {
     this.driver = driver;
     this.key = key;
-    for (const node of driver.nodes) this.moved(node, start(driver, node, emptyDisk));
+    for (const node of driver.nodes) this.moved(node, bootHost(driver, node, emptyDisk));
   }
 
   up(node: NodeId): UpHost<QuorumStore> | undefined {
@@ -73,7 +73,8 @@ export class LedCluster {
 
   deliver({ from, to, message }: Envelope<QuorumStore>): void {
     const host = this.up(to);
-    if (host) this.moved(to, handle(this.driver, to, host, { kind: "message", from, message }));
+    if (host)
+      this.moved(to, handleInput(this.driver, to, host, { kind: "message", from, message }));
   }
 
   deliverAll(is: Which): void {
@@ -94,7 +95,7 @@ export class LedCluster {
     if (host)
       this.moved(
         node,
-        handle(this.driver, node, host, { kind: "request", session, seq: 1, command }),
+        handleInput(this.driver, node, host, { kind: "request", session, seq: 1, command }),
       );
   }
 
@@ -109,20 +110,20 @@ export class LedCluster {
     if (host && host.disk.pending.length > 0 && left !== 0)
       this.moved(
         node,
-        sync(this.driver, node, host, left < 0 ? lastLsn(host.disk) : host.disk.lsn + left),
+        syncHost(this.driver, node, host, left < 0 ? lastLsn(host.disk) : host.disk.lsn + left),
       );
   }
 
   /** What is not durable is lost. */
   crash(node: NodeId): void {
-    this.hosts[node] = crash(this.hosts[node], this.hosts[node].disk.lsn);
+    this.hosts[node] = crashHost(this.hosts[node], this.hosts[node].disk.lsn);
   }
 
   restart(node: NodeId): void {
-    this.moved(node, start(this.driver, node, this.hosts[node].disk));
+    this.moved(node, bootHost(this.driver, node, this.hosts[node].disk));
   }
 
-  private moved(node: NodeId, { host, leaving }: Moved<QuorumStore>): void {
+  private moved(node: NodeId, { host, leaving }: HostStep<QuorumStore>): void {
     this.hosts[node] = host;
     for (const effect of leaving) {
       if (effect.kind === "send")

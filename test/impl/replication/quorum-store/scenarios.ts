@@ -12,7 +12,7 @@ import {
 import type { Keyed } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
-import { system } from "../../../../impl/runtime/system.ts";
+import { createSystem } from "../../../../impl/runtime/system.ts";
 import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system-options.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
@@ -196,7 +196,7 @@ export const conformance = (
   return {
     instance: against,
     // One message more that is equal is as good as lost: replicas and coordinators ignore the second, whichever it is.
-    system: system({
+    system: createSystem({
       core: quorumStore(rules),
       nodes,
       requests,

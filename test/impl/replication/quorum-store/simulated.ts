@@ -12,11 +12,11 @@ import type { Cluster } from "../../../../impl/runtime/cluster.ts";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type {
-  Observed,
-  Outcome,
+  ObservedStep,
   Simulation,
+  SimulationResult,
 } from "../../../../impl/runtime/simulator/simulation.ts";
-import type { Draw, Source } from "../../../../impl/runtime/simulator/tape.ts";
+import type { Chooser, TapeSource } from "../../../../impl/runtime/simulator/tape.ts";
 import type { Operation } from "./histories.ts";
 
 export interface Shape {
@@ -65,10 +65,10 @@ const harsh: Partial<Faults> = {
   crashesOnAppend: 0.2,
 };
 
-export type Step = Observed<QuorumStore>;
+export type Step = ObservedStep<QuorumStore>;
 
 export interface Run {
-  readonly outcome: Outcome;
+  readonly outcome: SimulationResult;
   readonly shape: Shape;
   readonly begin: Cluster<QuorumStore>;
   readonly steps: readonly Step[];
@@ -77,7 +77,7 @@ export interface Run {
 export const shapeOf = (seed: number): Shape => shapes[seed % shapes.length];
 
 /** One run, all of whose steps are kept. */
-export const runOf = (of: Shape, source: Source, rules: QuorumRules = quorumRules): Run => {
+export const runOf = (of: Shape, source: TapeSource, rules: QuorumRules = quorumRules): Run => {
   const steps: Step[] = [];
   let begin: Cluster<QuorumStore> | undefined;
   const observe = () => ({
@@ -117,7 +117,7 @@ const WRITES_PER_KEY = 4;
 const requests = () => {
   let count = 0;
   let writes = 0;
-  return (draw: Draw): Command => {
+  return (draw: Chooser): Command => {
     if (count % PER_KEY === 0) writes = 0;
     const key = `k${Math.floor(count / PER_KEY)}`;
     count++;

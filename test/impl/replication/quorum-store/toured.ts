@@ -16,7 +16,7 @@ import {
   planned,
 } from "../../../../impl/replication/quorum-store/planned.mapping.ts";
 import type { QuorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
-import { plainDriver } from "../../../../impl/runtime/driver.ts";
+import { createDirectDriver } from "../../../../impl/runtime/driver.ts";
 import { type Instance, unobserved } from "../../../../specs/language/index.ts";
 import type { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
 import { LedCluster } from "./led-cluster.ts";
@@ -38,7 +38,7 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
   } = instance.constants as Constants;
   const nodes = ["a", "b", "c", "d", "e"].slice(0, replicas);
   const config = quorumStoreConfig({ nodes, write, read, writeBack, readRepair, catchUp: false });
-  const driver = plainDriver(
+  const driver = createDirectDriver(
     quorumStore(rules),
     Object.fromEntries(nodes.map((node) => [node, config])),
   );

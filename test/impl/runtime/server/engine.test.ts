@@ -2,7 +2,11 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Core, Effect, Input } from "../../../../impl/runtime/core.ts";
 import type { Driver } from "../../../../impl/runtime/driver.ts";
-import { type Engine, engine, type Surroundings } from "../../../../impl/runtime/server/engine.ts";
+import {
+  type Engine,
+  type EngineContext,
+  startEngine,
+} from "../../../../impl/runtime/server/engine.ts";
 
 /** A protocol whose every message says what is wanted. */
 interface Puppet {
@@ -76,13 +80,13 @@ const textIn = ({ effects }: Puppet["message"]): string =>
 
 const stage = (
   disk = { lsn: 0, records: [] as Puppet["record"][] },
-  around: Partial<Surroundings<Puppet>> = {},
+  around: Partial<EngineContext<Puppet>> = {},
 ): Stage => {
   const log: string[] = [];
   let running: { resolve(lsn: number): void; reject(error: Error): void } | undefined;
   let syncs = 0;
   let last = disk.lsn;
-  const node = engine<Puppet>(driver, "a", disk, {
+  const node = startEngine<Puppet>(driver, "a", disk, {
     log: {
       append: (records) => {
         log.push(`append ${records.map(({ text }) => text)}`);
@@ -280,7 +284,7 @@ test("a boot whose records the log refuses is thrown, and the timers that it set
       effects: [{ kind: "setTimer", timer: "one", milliseconds: [10, 10] }, note(1, "x")],
     }),
   };
-  const around: Surroundings<Puppet> = {
+  const around: EngineContext<Puppet> = {
     log: { append: refuse, sync: async () => 0, discard: async () => undefined },
     send: () => undefined,
     reply: () => undefined,
@@ -288,7 +292,9 @@ test("a boot whose records the log refuses is thrown, and the timers that it set
     stepped: (input) => void told.push(input?.kind ?? "boot"),
     failed: () => void told.push("failed"),
   };
-  expect(() => engine<Puppet>(core, "a", { lsn: 0, records: [] }, around)).toThrow("not plain");
+  expect(() => startEngine<Puppet>(core, "a", { lsn: 0, records: [] }, around)).toThrow(
+    "not plain",
+  );
   expect(vi.getTimerCount()).toBe(0);
   await vi.advanceTimersByTimeAsync(100);
   expect(told).toEqual(["boot"]);

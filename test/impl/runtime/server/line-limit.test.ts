@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { lineLimit } from "../../../../impl/runtime/server/line-limit.ts";
+import { createLogRateLimiter } from "../../../../impl/runtime/server/line-limit.ts";
 
 test("so many lines of a kind in a second; the next one knows how many were left out", () => {
   let now = 0;
-  const limit = lineLimit(2, () => now);
+  const limit = createLogRateLimiter(2, () => now);
   expect([
     limit("closed"),
     limit("closed"),

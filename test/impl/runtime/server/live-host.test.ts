@@ -3,8 +3,13 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Effect, Step } from "../../../../impl/runtime/core.ts";
 import type { Driver } from "../../../../impl/runtime/driver.ts";
-import { emptyDisk, type Leaving, lastLsn, type UpHost } from "../../../../impl/runtime/host.ts";
-import { handle, start, sync } from "../../../../impl/runtime/host-steps.ts";
+import {
+  emptyDisk,
+  lastLsn,
+  type OutgoingEffect,
+  type UpHost,
+} from "../../../../impl/runtime/host.ts";
+import { bootHost, handleInput, syncHost } from "../../../../impl/runtime/host-steps.ts";
 import { LiveHost } from "../../../../impl/runtime/server/live-host.ts";
 import { append, reply, type Scripted, send } from "../scripted.ts";
 
@@ -47,7 +52,7 @@ test("what leaves, and when, is the same", async () => {
         boot: () => next,
         step: () => next,
       };
-      let host: UpHost<Scripted> = start(driver, "a", emptyDisk).host;
+      let host: UpHost<Scripted> = bootHost(driver, "a", emptyDisk).host;
       const discarded: number[] = [0];
       const nothing = () => undefined;
       const live = new LiveHost<Scripted>("any", "a", ["a", "b"], 0, {
@@ -61,17 +66,17 @@ test("what leaves, and when, is the same", async () => {
         command: { type: "do", what: "it" },
       } as const;
       for (const move of all) {
-        let leaving: readonly Leaving<Scripted>[];
-        let expected: ReturnType<typeof handle<Scripted>>;
+        let leaving: readonly OutgoingEffect<Scripted>[];
+        let expected: ReturnType<typeof handleInput<Scripted>>;
         if ("wants" in move) {
           next = { state: {} as never, effects: effectsOf(move.wants, lastLsn(host.disk)) };
-          expected = handle(driver, "a", host, request);
+          expected = handleInput(driver, "a", host, request);
           leaving = live.perform(next);
         } else {
           next = { state: {} as never, effects: [] };
           const lsn = Math.min(lastLsn(host.disk), host.disk.lsn + 1 + move.synced);
           if (lsn === host.disk.lsn) continue;
-          expected = sync(driver, "a", host, lsn);
+          expected = syncHost(driver, "a", host, lsn);
           leaving = live.sync(lsn);
           seen.waited += leaving.length;
         }

@@ -11,7 +11,7 @@ import {
 } from "../../../../impl/runtime/server/start-node.ts";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { type Client, type ClientOptions, connect } from "../../../../impl/runtime/tcp/client.ts";
-import type { Ground } from "../../../../impl/runtime/wal/open-log.ts";
+import type { LogEnvironment } from "../../../../impl/runtime/wal/open-log.ts";
 import { loopback, nowhere, quick } from "../tcp/parrots.ts";
 import { type Adder, adder, isCommand, isMessage, isResult } from "./adder.ts";
 
@@ -41,7 +41,7 @@ export const startAdder = async (
   self: "a" | "b",
   data: string,
   options: Partial<NodeOptions<Adder>> = {},
-  ground?: Ground,
+  ground?: LogEnvironment,
 ): Promise<Standing> => {
   const events: NodeEvent<Adder>[] = [];
   const onEvent = (event: NodeEvent<Adder>) => void events.push(event);

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
-import { type Standing, start } from "../../../../impl/kit/start.ts";
+import { type CommonStartOptions, start } from "../../../../impl/kit/start.ts";
 import { startStore } from "../../../../impl/replication/quorum-store/embedded.ts";
-import { realGround } from "../../../../impl/runtime/wal/open-log.ts";
+import { realEnvironment } from "../../../../impl/runtime/wal/open-log.ts";
 import { setAside } from "../../../../impl/runtime/wal/set-aside.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { until } from "../../until.ts";
 
-const startPaxos = (options: Standing) => start(casPaxos, options);
+const startPaxos = (options: CommonStartOptions) => start(casPaxos, options);
 type Node = Awaited<ReturnType<typeof startStore | typeof startPaxos>>;
 
 const isJoined = ({ node: { state } }: Node): boolean =>
@@ -21,11 +21,11 @@ const oldIn = (folder: string): string[] =>
 const logIn = (folder: string): Buffer[] =>
   ["identity.json", "segment-0000000000000001.wal"].map((name) => readFileSync(join(folder, name)));
 
-const backedUp = async (startOne: (options: Standing) => Promise<Node>) => {
+const backedUp = async (startOne: (options: CommonStartOptions) => Promise<Node>) => {
   const home = temporaryFolder();
   const [folder, backup] = [join(home, "b"), join(home, "backup")];
   const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
-  const open = async (id: string, more: Partial<Standing> = {}) => {
+  const open = async (id: string, more: Partial<CommonStartOptions> = {}) => {
     const node = await startOne({ id, peers, data: join(home, id), timeoutMs: 30_000, ...more });
     onTestFinished(node.close);
     return node;
@@ -130,7 +130,7 @@ test("wherever setting the log aside is interrupted, the next start finishes it"
   for (let renames = 0; renames < 7; renames++) {
     restore();
     let left = renames;
-    const { files, lock } = realGround;
+    const { files, lock } = realEnvironment;
     const rename = (from: string, to: string) =>
       left-- > 0 ? files.rename(from, to) : Promise.reject(new Error("EIO"));
     await expect(setAside(folder, owner, { lock, files: { ...files, rename } })).rejects.toThrow(

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest";
-import { pressure } from "../../../../impl/runtime/server/pressure.ts";
+import { createBackpressure } from "../../../../impl/runtime/server/pressure.ts";
 
 let said: string[] = [];
 const tap = { pause: () => void said.push("pause"), resume: () => void said.push("resume") };
@@ -8,7 +8,7 @@ beforeEach(() => {
 });
 
 test("too many records pause, and half of them resume", () => {
-  const load = pressure(tap, 10, 1000);
+  const load = createBackpressure(tap, 10, 1000);
   load.took(1, 10);
   expect(said).toEqual([]);
   load.took(1, 11);
@@ -21,7 +21,7 @@ test("too many records pause, and half of them resume", () => {
 });
 
 test("bytes count until the sync after the one that ran when they came", () => {
-  const load = pressure(tap, 1000, 100);
+  const load = createBackpressure(tap, 1000, 100);
   load.took(60, 1);
   load.took(60, 2);
   expect(said).toEqual(["pause"]);
@@ -32,13 +32,13 @@ test("bytes count until the sync after the one that ran when they came", () => {
 });
 
 test("inputs that nothing is written for weigh nothing", () => {
-  const load = pressure(tap, 10, 100);
+  const load = createBackpressure(tap, 10, 100);
   for (let i = 0; i < 100; i++) load.took(60, 0);
   expect(said).toEqual([]);
 });
 
 test("what is held stays so", () => {
-  const load = pressure(tap, 10, 100);
+  const load = createBackpressure(tap, 10, 100);
   load.hold();
   load.took(1, 100);
   load.synced(0);

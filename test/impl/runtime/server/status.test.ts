@@ -4,7 +4,7 @@ import { statusText } from "../../../../impl/cli/status.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
-import { askStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
+import { requestStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { until } from "../../until.ts";
@@ -23,7 +23,7 @@ const nodesOf = async () => {
 test("a node of any protocol says how it is, and who is behind", async () => {
   const { nodes, peers } = await nodesOf();
   await nodes[0].put({ key: "colour", value: "blue" });
-  const all = () => Promise.all(Object.values(peers).map((address) => askStatus(address)));
+  const all = () => Promise.all(Object.values(peers).map((address) => requestStatus(address)));
   const leading = async () => (await all()).find(({ role }) => role === "leader");
   await until("all have the entry", async () => {
     const found = await leading();
@@ -60,12 +60,15 @@ test("a node of any protocol says how it is, and who is behind", async () => {
   await metrics.close();
 
   await nodes[2].close();
-  await until("c is missed", async () => (await askStatus(peers.a)).peers.c.silentSeconds! >= 1);
+  await until(
+    "c is missed",
+    async () => (await requestStatus(peers.a)).peers.c.silentSeconds! >= 1,
+  );
 });
 
 test("where nobody listens", async () => {
   const nowhere = await freeAddress();
-  await expect(askStatus(nowhere)).rejects.toThrow(`127.0.0.1:${nowhere.port}: ECONNREFUSED`);
+  await expect(requestStatus(nowhere)).rejects.toThrow(`127.0.0.1:${nowhere.port}: ECONNREFUSED`);
 });
 
 test("as a table", () => {

@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { expect, test } from "vitest";
-import { timers } from "../../../../impl/runtime/server/timers.ts";
+import { createTimers } from "../../../../impl/runtime/server/timers.ts";
 
 test("a timer waits for what sockets have delivered while the process stood still, and may be set anew by it", async () => {
   const fired: string[] = [];
-  const clock = timers<"patience">((name) => void fired.push(name));
+  const clock = createTimers<"patience">((name) => void fired.push(name));
   const server = createServer(
     (socket) => void socket.once("data", () => clock.set("patience", [60_000, 60_000])),
   );

@@ -1,12 +1,12 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Agenda } from "../../../../impl/runtime/simulator/agenda.ts";
+import { Scheduler } from "../../../../impl/runtime/simulator/agenda.ts";
 
 test("what is due comes in order of time, and of two at the same time the first added comes first", async () => {
   const times = fc.array(fc.nat(20), { maxLength: 60 });
   await fc.assert(
     fc.property(times, (all) => {
-      const agenda = new Agenda();
+      const agenda = new Scheduler();
       const seen: (readonly [number, number])[] = [];
       for (const [i, at] of all.entries()) agenda.after(at, () => seen.push([agenda.now, i]));
       while (agenda.advance(Number.POSITIVE_INFINITY)) {}
@@ -17,7 +17,7 @@ test("what is due comes in order of time, and of two at the same time the first 
 });
 
 test("time passes from one to the next, to what they add in turn, and not beyond the end", () => {
-  const agenda = new Agenda();
+  const agenda = new Scheduler();
   const seen: number[] = [];
   const again = () => {
     seen.push(agenda.now);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import {
   drawRates,
-  faultsOf,
   noFaults,
+  resolveFaults,
   usualFaults,
 } from "../../../../impl/runtime/simulator/faults.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
@@ -31,5 +31,5 @@ test.each([
   [{ loss: 0.5, duplication: 0.5 }, "together they must be 1 at most"],
   [{ rain: 1 }, 'There is no fault "rain"; there are loss, duplication, delay'],
 ])("%o is refused", (faults: object, message) => {
-  expect(() => faultsOf(faults)).toThrow(message);
+  expect(() => resolveFaults(faults)).toThrow(message);
 });

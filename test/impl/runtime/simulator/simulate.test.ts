@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import type { Cluster, Event } from "../../../../impl/runtime/cluster.ts";
-import { textOf } from "../../../../impl/runtime/plain-data.ts";
+import type { Cluster, ClusterEvent } from "../../../../impl/runtime/cluster.ts";
+import { canonicalText } from "../../../../impl/runtime/plain-data.ts";
 import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
-import { system } from "../../../../impl/runtime/system.ts";
+import { createSystem } from "../../../../impl/runtime/system.ts";
 import { isLarge } from "../../../large.ts";
 import { append, reply, type Script, type Scripted, scripted, send } from "../scripted.ts";
 import type { Tally } from "../tally.ts";
@@ -49,7 +49,7 @@ describe("the explorer's world and the simulator's are one", () => {
   /** The state that the explorer would have, with this much left of everything. */
   const asExplored = ({ nodes, network, requests, replies }: Cluster<Tally>, open: number) => {
     const sorted = <T>(bag: readonly T[]) =>
-      [...bag].sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
+      [...bag].sort((a, b) => (canonicalText(a) < canonicalText(b) ? -1 : 1));
     const left = { requests: [open], crashes: 1, losses: 1, duplicates: 1, timers: 1 };
     return {
       nodes,
@@ -59,9 +59,9 @@ describe("the explorer's world and the simulator's are one", () => {
       left,
     };
   };
-  const explorer = ({ nodes, core }: Simulation<Tally>, step: Event<Tally>) => {
+  const explorer = ({ nodes, core }: Simulation<Tally>, step: ClusterEvent<Tally>) => {
     const requests = step.action === "request" ? [{ ...step.args, to: step.args.node }] : [];
-    return system({ core, nodes, requests, keepsDiscarded: true });
+    return createSystem({ core, nodes, requests, keepsDiscarded: true });
   };
 
   test.each(seeds(12))(
@@ -82,10 +82,13 @@ describe("the explorer's world and the simulator's are one", () => {
           );
         if (isKnown) continue;
         const found = [...successors(before)].find(
-          ({ action, args }) => action === step.action && textOf(args) === textOf(step.args),
+          ({ action, args }) =>
+            action === step.action && canonicalText(args) === canonicalText(step.args),
         );
         if (found === undefined)
-          throw new Error(`no step ${step.action} ${textOf(step.args)} from ${textOf(before)}`);
+          throw new Error(
+            `no step ${step.action} ${canonicalText(step.args)} from ${canonicalText(before)}`,
+          );
         const { left: _, ...after } = found.state;
         const { left: __, ...observed } = asExplored(step.after, 0);
         expect(observed).toEqual(after);
@@ -97,10 +100,13 @@ describe("the explorer's world and the simulator's are one", () => {
   test("what was shown before a step is what was shown after the one before it, and does not change any more", () => {
     const texts: string[] = [];
     const { steps } = watched(
-      { ...counting(), observe: () => ({ step: ({ after }) => void texts.push(textOf(after)) }) },
+      {
+        ...counting(),
+        observe: () => ({ step: ({ after }) => void texts.push(canonicalText(after)) }),
+      },
       { seed: 3 },
     );
-    expect(steps.map(({ after }) => textOf(after))).toEqual(texts);
+    expect(steps.map(({ after }) => canonicalText(after))).toEqual(texts);
     for (let i = 1; i < steps.length; i++) expect(steps[i].before).toBe(steps[i - 1].after);
   });
 });

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { randomNumbers } from "../../../../impl/runtime/simulator/random.ts";
-import { type Draw, Tape } from "../../../../impl/runtime/simulator/tape.ts";
+import { createRandom } from "../../../../impl/runtime/simulator/random.ts";
+import { type Chooser, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 
-const draws = (draw: Draw) => [
+const draws = (draw: Chooser) => [
   draw.choose(10),
   draw.pick([1, 2, 3]),
   draw.chance(0.5),
@@ -55,12 +55,12 @@ test("a replay takes what was decided, whatever its likelihood", () => {
 });
 
 describe("chances are what they say", () => {
-  const share = (of: (draw: Draw) => boolean) => {
+  const share = (of: (draw: Chooser) => boolean) => {
     const tape = new Tape({ seed: 7 });
     return Array.from({ length: 20_000 }, () => of(tape)).filter(Boolean).length / 20_000;
   };
 
-  test.each<[string, number, (draw: Draw) => boolean]>([
+  test.each<[string, number, (draw: Chooser) => boolean]>([
     ["chance(0.2)", 0.2, (draw) => draw.chance(0.2)],
     ["chance(0)", 0, (draw) => draw.chance(0)],
     ["chance(1)", 1, (draw) => draw.chance(1)],
@@ -80,7 +80,7 @@ describe("chances are what they say", () => {
 });
 
 test("random numbers have 32 bits, all of which vary, and seeds next to one another nothing in common", () => {
-  const numbers = (seed: number) => Array.from({ length: 1_000 }, randomNumbers(seed));
+  const numbers = (seed: number) => Array.from({ length: 1_000 }, createRandom(seed));
   for (const seed of [0, 1, 2, 2 ** 32, 2 ** 40 + 1]) {
     const drawn = numbers(seed);
     expect(drawn.every((n) => Number.isInteger(n) && n >= 0 && n < 2 ** 32)).toBe(true);

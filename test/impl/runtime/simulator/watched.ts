@@ -1,10 +1,10 @@
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type {
-  Observed,
-  Outcome,
+  ObservedStep,
   Simulation,
+  SimulationResult,
 } from "../../../../impl/runtime/simulator/simulation.ts";
-import type { Source } from "../../../../impl/runtime/simulator/tape.ts";
+import type { TapeSource } from "../../../../impl/runtime/simulator/tape.ts";
 import { lostNumber, type Mistake, pair, type Tally, tally } from "../tally.ts";
 
 /** The sample protocol, asked by three clients and held to what it promises. */
@@ -24,13 +24,13 @@ export const counting = (mistake?: Mistake): Simulation<Tally> => ({
 /** A run, and every step of it. */
 export const watched = (
   simulation: Simulation<Tally>,
-  source: Source,
-): { outcome: Outcome; steps: Observed<Tally>[] } => {
-  const steps: Observed<Tally>[] = [];
+  source: TapeSource,
+): { outcome: SimulationResult; steps: ObservedStep<Tally>[] } => {
+  const steps: ObservedStep<Tally>[] = [];
   const observe = () => {
     const inner = simulation.observe?.();
     return {
-      step: (observed: Observed<Tally>) => {
+      step: (observed: ObservedStep<Tally>) => {
         steps.push(observed);
         return inner?.step(observed);
       },
@@ -40,5 +40,5 @@ export const watched = (
 };
 
 /** What happened, when, as text. */
-export const transcript = (steps: readonly Observed<Tally>[]): string[] =>
+export const transcript = (steps: readonly ObservedStep<Tally>[]): string[] =>
   steps.map(({ at, action, args }) => `${at} ${action} ${JSON.stringify(args)}`);

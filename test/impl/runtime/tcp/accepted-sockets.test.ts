@@ -3,8 +3,8 @@ import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
-import { askStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
-import { securityOf } from "../../../../impl/runtime/tcp/security.ts";
+import { requestStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
+import { loadTlsCredentials } from "../../../../impl/runtime/tcp/security.ts";
 import { served } from "../../services/key-value/redis/served.ts";
 import { authority } from "./certificates.ts";
 import { client, parrot } from "./parrots.ts";
@@ -22,7 +22,7 @@ const ends = (promise: Promise<unknown>): Promise<boolean> =>
   Promise.race([promise.then(() => true), sleep(20_000, false)]);
 
 const secureNode = async (limits: object) => {
-  const security = securityOf(authority().issue("ann"));
+  const security = loadTlsCredentials(authority().issue("ann"));
   return { security, ...(await parrot("ann", { security, limits, peers: {} })) };
 };
 
@@ -63,7 +63,7 @@ test("the oldest handshake gives way when too many are pending", async () => {
 test("a status that fails closes the connection, and not the process", async () => {
   const status = () => Promise.reject(new Error("no status"));
   const { transport, events } = await parrot("ann", { peers: {}, status });
-  await expect(askStatus(transport.address, 20_000)).rejects.toThrow();
+  await expect(requestStatus(transport.address, 20_000)).rejects.toThrow();
   expect(events).toContainEqual(
     expect.objectContaining({ why: "the status could not be sent: no status" }),
   );

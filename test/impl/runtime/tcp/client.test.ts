@@ -1,8 +1,8 @@
 import { createServer } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { type Frame, frameOf } from "../../../../impl/runtime/tcp/frame.ts";
-import { frameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
-import { packed } from "../../../../impl/runtime/tcp/payload.ts";
+import { encodeFrame, type Frame } from "../../../../impl/runtime/tcp/frame.ts";
+import { createFrameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
+import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import { until } from "../../until.ts";
 import { client, loopback, nowhere, parrot, say } from "./parrots.ts";
@@ -21,12 +21,12 @@ const failure = async (request: Promise<unknown>): Promise<RequestFailed> => {
 /** It answers the first connection's request by cutting it, and says all that it has to say at once on the second one. */
 const puppetNode = async () => {
   const hello = helloFrame({ node: "ann" });
-  const reply = frameOf("reply", packed([1, { type: "Said", text: "hello again" }]));
+  const reply = encodeFrame("reply", encodePayload([1, { type: "Said", text: "hello again" }]));
   const connections: Frame[][] = [];
   const server = createServer((socket) => {
     const frames: Frame[] = [];
     const number = connections.push(frames);
-    const decoder = frameDecoder(1 << 20);
+    const decoder = createFrameDecoder(1 << 20);
     socket.on("error", () => undefined);
     socket.on("data", (chunk) => {
       decoder.push(chunk);

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type FrameType, frameOf } from "../../../../impl/runtime/tcp/frame.ts";
-import { frameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
+import { encodeFrame, type FrameType } from "../../../../impl/runtime/tcp/frame.ts";
+import { createFrameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
 import { Malformed } from "../../../../impl/runtime/tcp/malformed.ts";
 
 const MOST = 4096;
 
 /** All frames that these chunks make, with their payloads copied out. */
 const decoded = (chunks: readonly Uint8Array[], most = MOST) => {
-  const decoder = frameDecoder(most);
+  const decoder = createFrameDecoder(most);
   const frames = chunks.flatMap((chunk) => {
     decoder.push(chunk);
     return [...rest(decoder)];
@@ -16,7 +16,7 @@ const decoded = (chunks: readonly Uint8Array[], most = MOST) => {
   return { frames, partial: decoder.partial };
 };
 
-function* rest(decoder: ReturnType<typeof frameDecoder>) {
+function* rest(decoder: ReturnType<typeof createFrameDecoder>) {
   for (let frame = decoder.next(); frame; frame = decoder.next())
     yield { type: frame.type, payload: [...frame.payload] };
 }
@@ -35,7 +35,7 @@ const cutAt = (bytes: Buffer, places: readonly number[]): Buffer[] => {
 };
 
 const streamOf = (frames: readonly { type: FrameType; payload: Uint8Array }[]): Buffer =>
-  Buffer.concat(frames.map((each) => frameOf(each.type, each.payload)));
+  Buffer.concat(frames.map((each) => encodeFrame(each.type, each.payload)));
 
 test("frames come out as they went in, however the stream is cut", () => {
   fc.assert(
@@ -72,7 +72,7 @@ test("a stream that ends early gives the frames that are whole, and says that on
     { type: "message", payload: Buffer.from("first") },
     { type: "message", payload: Buffer.from("second") },
   ]);
-  const first = frameOf("message", Buffer.from("first")).length;
+  const first = encodeFrame("message", Buffer.from("first")).length;
   for (let length = 0; length < stream.length; length++) {
     const { frames, partial } = decoded([stream.subarray(0, length)]);
     expect(frames).toHaveLength(length < first ? 0 : 1);
@@ -81,7 +81,7 @@ test("a stream that ends early gives the frames that are whole, and says that on
 });
 
 test("any one bit that is wrong is noticed, or the frame stays unfinished", () => {
-  const good = frameOf("message", Buffer.from("promised"));
+  const good = encodeFrame("message", Buffer.from("promised"));
   for (let bit = 0; bit < good.length * 8; bit++) {
     const bad = Buffer.from(good);
     bad[bit >> 3] ^= 1 << (bit & 7);
@@ -101,7 +101,7 @@ describe("what can never become a frame is refused at once", () => {
     bytes.writeUInt32BE(length);
     return Buffer.concat([bytes, Buffer.from(more)]);
   };
-  const unknown = frameOf("beat", new Uint8Array());
+  const unknown = encodeFrame("beat", new Uint8Array());
   test.each([
     ["a length too small for version and type", header(1), "a frame has length 1; the least is 2"],
     [
@@ -127,14 +127,14 @@ describe("what can never become a frame is refused at once", () => {
   });
 
   test("the longest payload that is allowed is let through", () => {
-    const long = frameOf("message", new Uint8Array(MOST));
+    const long = encodeFrame("message", new Uint8Array(MOST));
     expect(decoded([long]).frames).toHaveLength(1);
   });
 
   test("a limit that is raised holds from then on", () => {
-    const decoder = frameDecoder(4);
-    const long = frameOf("message", new Uint8Array(5));
-    decoder.push(Buffer.concat([frameOf("hello", new Uint8Array(4)), long]));
+    const decoder = createFrameDecoder(4);
+    const long = encodeFrame("message", new Uint8Array(5));
+    decoder.push(Buffer.concat([encodeFrame("hello", new Uint8Array(4)), long]));
     expect(decoder.next()?.type).toBe("hello");
     decoder.allow(5);
     expect(decoder.next()?.type).toBe("message");
@@ -143,8 +143,8 @@ describe("what can never become a frame is refused at once", () => {
 
 test("a long frame that comes byte by byte costs time in proportion to its length", () => {
   const length = 1 << 20;
-  const stream = frameOf("message", new Uint8Array(length));
-  const decoder = frameDecoder(length);
+  const stream = encodeFrame("message", new Uint8Array(length));
+  const decoder = createFrameDecoder(length);
   const before = process.cpuUsage();
   for (let at = 0; at < stream.length; at++) decoder.push(stream.subarray(at, at + 1));
   expect(decoder.next()?.payload.length).toBe(length);

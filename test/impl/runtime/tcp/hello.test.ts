@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { frameOf } from "../../../../impl/runtime/tcp/frame.ts";
+import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
-import { packed } from "../../../../impl/runtime/tcp/payload.ts";
+import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { until } from "../../until.ts";
 import { loopback, parrot } from "./parrots.ts";
 import { clientHello, helloFrame, stranger } from "./stranger.ts";
@@ -63,13 +63,13 @@ describe("a hello that is refused is told why, and the connection closed", () =>
   test.each([
     [
       "a message instead",
-      frameOf("message", packed({ type: "Heard", text: "psst" })),
+      encodeFrame("message", encodePayload({ type: "Heard", text: "psst" })),
       "a message before the hello",
     ],
-    ["no map", frameOf("hello", packed([1])), "the hello is not one of Quorate's"],
+    ["no map", encodeFrame("hello", encodePayload([1])), "the hello is not one of Quorate's"],
     [
       "another magic",
-      frameOf("hello", packed({ magic: "kafka" })),
+      encodeFrame("hello", encodePayload({ magic: "kafka" })),
       "the hello is not one of Quorate's",
     ],
     ["an empty name", helloFrame({ node: "" }), "the hello is not one of Quorate's"],

@@ -3,8 +3,8 @@
 import { randomBytes, randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { frameOf } from "../../../../impl/runtime/tcp/frame.ts";
-import { packed } from "../../../../impl/runtime/tcp/payload.ts";
+import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
+import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { until } from "../../until.ts";
 import { client, heard, nowhere, type Parroting, pair, say } from "./parrots.ts";
 import { clientHello, helloFrame, type Stranger, stranger } from "./stranger.ts";
@@ -57,8 +57,8 @@ const work = async (limits = {}): Promise<Work> => {
   };
 };
 
-const message = (value: unknown) => frameOf("message", packed(value));
-const request = (value: unknown) => frameOf("request", packed(value));
+const message = (value: unknown) => encodeFrame("message", encodePayload(value));
+const request = (value: unknown) => encodeFrame("request", encodePayload(value));
 const wrong = (frame: Buffer) => {
   frame[frame.length - 1] ^= 1;
   return frame;
@@ -68,9 +68,9 @@ const bytes = {
   checksum: wrong(message(heard("psst"))),
   guard: message({ type: "Heard", text: 7 }),
   otherType: message({ type: "Shot" }),
-  notPlain: frameOf("message", Buffer.of(0xc1)),
+  notPlain: encodeFrame("message", Buffer.of(0xc1)),
   huge: Buffer.of(0xff, 0xff, 0xff, 0xff),
-  bomb: frameOf("message", Buffer.from("dd01000000".repeat(400), "hex")),
+  bomb: encodeFrame("message", Buffer.from("dd01000000".repeat(400), "hex")),
 };
 
 describe("after a hello", () => {
@@ -87,7 +87,7 @@ describe("after a hello", () => {
     ["lists that promise gigabytes", bytes.bomb, "ends before its value"],
     ["a request", request([1, say("psst")]), "a request from a node"],
     ["another hello", helloFrame(), "a hello from a node"],
-    ["a reply", frameOf("reply", packed([1, 1])), "a reply from a node"],
+    ["a reply", encodeFrame("reply", encodePayload([1, 1])), "a reply from a node"],
   ] as const;
   const asClient = [
     ["a command that the guard refuses", request([1, { type: "Shout" }]), "no command of parrot"],
@@ -96,12 +96,12 @@ describe("after a hello", () => {
     ["a message", message(heard("psst")), "a message from a client"],
     [
       "a megabyte and one byte",
-      frameOf("request", new Uint8Array(2 ** 20 + 1)),
+      encodeFrame("request", new Uint8Array(2 ** 20 + 1)),
       "here the most is 1048576",
     ],
     [
       "what is nested 17 deep",
-      frameOf("request", Buffer.concat([Buffer.alloc(17, 0x91), Buffer.of(1)])),
+      encodeFrame("request", Buffer.concat([Buffer.alloc(17, 0x91), Buffer.of(1)])),
       "nests deeper than 16",
     ],
   ] as const;

@@ -2,7 +2,7 @@ import { ExtData, encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Malformed } from "../../../../impl/runtime/tcp/malformed.ts";
-import { DEPTH, packed, unpacked } from "../../../../impl/runtime/tcp/payload.ts";
+import { decodePayload, encodePayload, MAX_DEPTH } from "../../../../impl/runtime/tcp/payload.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/record-codec.ts";
 
 const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
@@ -13,13 +13,13 @@ test("plain JSON comes back as it was, but for a key that would reach prototypes
       // MessagePack has no minus zero, as little as JSON text does.
       const text = JSON.stringify(value);
       if (text.includes('"__proto__":'))
-        expect(() => packed(JSON.parse(text))).toThrow("__proto__");
-      else expect(unpacked(packed(JSON.parse(text)))).toEqual(JSON.parse(text));
+        expect(() => encodePayload(JSON.parse(text))).toThrow("__proto__");
+      else expect(decodePayload(encodePayload(JSON.parse(text)))).toEqual(JSON.parse(text));
     }),
     { numRuns: 5000 },
   );
-  expect(unpacked(packed({ key: "__proto__" }))).toEqual({ key: "__proto__" });
-  expect(unpacked(packed("\ufffd"))).toBe("\ufffd");
+  expect(decodePayload(encodePayload({ key: "__proto__" }))).toEqual({ key: "__proto__" });
+  expect(decodePayload(encodePayload("\ufffd"))).toBe("\ufffd");
 });
 
 test("long lists, maps, texts and numbers come back, and a field that is undefined is left out", () => {
@@ -35,14 +35,14 @@ test("long lists, maps, texts and numbers come back, and a field that is undefin
     [-1, -33, -200, -70_000, -5e9, 255, 65_535, 70_000, 5e9, 2 ** 53 - 1, 0.5, 1e300],
     [[], {}, "", [[]], [{}], { a: [] }],
   ];
-  for (const value of values) expect(unpacked(packed(value))).toEqual(value);
-  expect(unpacked(packed({ a: 1, b: undefined }))).toEqual({ a: 1 });
+  for (const value of values) expect(decodePayload(encodePayload(value))).toEqual(value);
+  expect(decodePayload(encodePayload({ a: 1, b: undefined }))).toEqual({ a: 1 });
 });
 
 test("a byte order mark at the start of a text stays, however long the text is", () => {
   const long = `\ufeff${"é".repeat(200)}`;
   for (const value of ["\ufeffa", long, [long, 1], { a: { [long]: long, b: null } }]) {
-    expect(unpacked(packed(value))).toEqual(value);
+    expect(decodePayload(encodePayload(value))).toEqual(value);
     expect(decodeRecords(encodeRecord(value))).toEqual([value]);
   }
 });
@@ -51,8 +51,8 @@ test("any prefix of a value, and any value with more behind it, is malformed", (
   fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 4 }), fc.nat(), (value, place) => {
       const bytes = encode(value);
-      expect(() => unpacked(bytes.subarray(0, place % bytes.length))).toThrow(Malformed);
-      expect(() => unpacked(Buffer.concat([bytes, Buffer.of(0xc0)]))).toThrow(Malformed);
+      expect(() => decodePayload(bytes.subarray(0, place % bytes.length))).toThrow(Malformed);
+      expect(() => decodePayload(Buffer.concat([bytes, Buffer.of(0xc0)]))).toThrow(Malformed);
     }),
     { numRuns: 1000 },
   );
@@ -62,7 +62,7 @@ test("bytes at random are a value or malformed, and nothing else happens", () =>
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       try {
-        unpacked(bytes);
+        decodePayload(bytes);
       } catch (error) {
         expect(error).toBeInstanceOf(Malformed);
       }
@@ -105,16 +105,16 @@ describe("what is refused before anything is made of it", () => {
     ],
     ["a key that would reach prototypes", encode(JSON.parse('{"__proto__": 1}')), "__proto__"],
   ])("%s", (_, bytes, why) => {
-    expect(() => unpacked(bytes)).toThrow(Malformed);
-    expect(() => unpacked(bytes)).toThrow(why);
+    expect(() => decodePayload(bytes)).toThrow(Malformed);
+    expect(() => decodePayload(bytes)).toThrow(why);
   });
 
-  test.each([DEPTH.request, DEPTH.message])(
+  test.each([MAX_DEPTH.request, MAX_DEPTH.message])(
     "%d lists in one another pass on both sides, one more on neither",
     (depth) => {
-      expect(unpacked(packed(nested(depth), depth), depth)).toEqual(nested(depth));
-      expect(() => packed(nested(depth + 1), depth)).toThrow();
-      expect(() => unpacked(deep(depth + 1), depth)).toThrow(Malformed);
+      expect(decodePayload(encodePayload(nested(depth), depth), depth)).toEqual(nested(depth));
+      expect(() => encodePayload(nested(depth + 1), depth)).toThrow();
+      expect(() => decodePayload(deep(depth + 1), depth)).toThrow(Malformed);
     },
   );
 
@@ -126,6 +126,6 @@ describe("what is refused before anything is made of it", () => {
     new Date(0),
     Buffer.of(1),
   ])("nobody sends %s", (value) => {
-    expect(() => packed({ value })).toThrow(Malformed);
+    expect(() => encodePayload({ value })).toThrow(Malformed);
   });
 });

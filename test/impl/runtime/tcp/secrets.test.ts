@@ -3,9 +3,9 @@ import { inspect } from "node:util";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../../../../checker/cli/program.ts";
 import { z } from "../../../../impl/kit/fields.ts";
-import { faultsIn } from "../../../../impl/kit/schema.ts";
-import { placesOf } from "../../../../impl/runtime/tcp/address.ts";
-import { securityOf } from "../../../../impl/runtime/tcp/security.ts";
+import { formatIssues } from "../../../../impl/kit/schema.ts";
+import { toAddresses } from "../../../../impl/runtime/tcp/address.ts";
+import { loadTlsCredentials } from "../../../../impl/runtime/tcp/security.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { authority } from "./certificates.ts";
 
@@ -32,7 +32,7 @@ const stderrOf = async (...args: string[]): Promise<string> => {
 
 test("no TLS error contains a key, wherever and however it was given", () => {
   const ours = authority();
-  const good = securityOf(ours.issue("one"));
+  const good = loadTlsCredentials(ours.issue("one"));
   const key = readFileSync(ours.issue("other").key, "utf8");
   const lines = key.trim().split("\n").slice(1, -1);
   const base64 = Buffer.from(key).toString("base64");
@@ -47,7 +47,7 @@ test("no TLS error contains a key, wherever and however it was given", () => {
   ];
   for (const form of forms)
     for (const mistake of [{ key: form }, { cert: form }, { key: form, ca: lines.join("\n") }]) {
-      const error = errorOf(() => securityOf({ ...good, ...mistake } as never));
+      const error = errorOf(() => loadTlsCredentials({ ...good, ...mistake } as never));
       expect(error).toMatch(/^RangeError: tls\.(key|cert|ca): /);
       for (const secret of [lines[1].slice(0, 20), base64.slice(100, 120)])
         expect(error).not.toContain(secret);
@@ -61,8 +61,8 @@ test.each([
 ])("the password of %s is not repeated", async (url) => {
   const node = ["run", "raft", "--id", "a", "--data", temporaryFolder()];
   const errors = [
-    errorOf(() => placesOf(url)),
-    faultsIn(z.object({ address: z.number() }).safeParse({ address: url }).error!, {
+    errorOf(() => toAddresses(url)),
+    formatIssues(z.object({ address: z.number() }).safeParse({ address: url }).error!, {
       address: url,
     }),
     await stderrOf("status", "--at", url),

@@ -4,9 +4,13 @@ import { freeAddress } from "../../../../checker/testing/protocol/free-address.t
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
 import { connect } from "../../../../impl/kit/client.ts";
 import { start } from "../../../../impl/kit/start.ts";
-import { eventText } from "../../../../impl/runtime/server/node-event.ts";
-import { askStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
-import { isLoopback, securityOf, type TlsOptions } from "../../../../impl/runtime/tcp/security.ts";
+import { formatNodeEvent } from "../../../../impl/runtime/server/node-event.ts";
+import { requestStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
+import {
+  isLoopback,
+  loadTlsCredentials,
+  type TlsOptions,
+} from "../../../../impl/runtime/tcp/security.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { authority } from "./certificates.ts";
 
@@ -42,7 +46,7 @@ test("peers, clients and operators prove who they are, and others get nothing", 
     value: "blue",
   });
   await client.close();
-  const { peers: seen } = await askStatus(peers.a, 10_000, securityOf(tls));
+  const { peers: seen } = await requestStatus(peers.a, 10_000, loadTlsCredentials(tls));
   expect([seen.b.connected, seen.c.connected]).toEqual([true, false]);
 
   const of = async (stranger?: TlsOptions): Promise<string> => {
@@ -70,7 +74,7 @@ test("whoever has no certificate gets none by taking up a session again", async 
   const ours = authority();
   const node = await start(casPaxos, { data: `${temporaryFolder()}/a`, tls: ours.issue("a") });
   onTestFinished(node.close);
-  const { ca } = securityOf(ours.issue("client"));
+  const { ca } = loadTlsCredentials(ours.issue("client"));
   const said = (
     session?: Buffer,
   ): Promise<{ readonly text: string; readonly ticket: Buffer | undefined }> =>
@@ -93,7 +97,7 @@ test("whoever has no certificate gets none by taking up a session again", async 
 });
 
 test("a node that others can reach says that it uses no TLS", () => {
-  expect(eventText({ kind: "unprotected", address: "0.0.0.0:7001" })).toBe(
+  expect(formatNodeEvent({ kind: "unprotected", address: "0.0.0.0:7001" })).toBe(
     "WARNING: 0.0.0.0:7001 can be reached from other machines, and uses no TLS: whoever reaches it can read and change everything",
   );
 });
@@ -101,13 +105,13 @@ test("a node that others can reach says that it uses no TLS", () => {
 test("files that cannot be used are named", () => {
   const ours = authority();
   const [one, other] = [ours.issue("one"), ours.issue("other")];
-  expect(() => securityOf({ ...one, cert: "/nowhere.pem" })).toThrow(
+  expect(() => loadTlsCredentials({ ...one, cert: "/nowhere.pem" })).toThrow(
     "tls.cert: cannot read /nowhere.pem: ENOENT",
   );
-  expect(() => securityOf({ ...one, key: other.key })).toThrow(
+  expect(() => loadTlsCredentials({ ...one, key: other.key })).toThrow(
     `tls.key: ${other.key} is not the key of the certificate ${one.cert}`,
   );
-  expect(() => securityOf({ ...one, ca: __filename })).toThrow("has no certificate in PEM");
+  expect(() => loadTlsCredentials({ ...one, ca: __filename })).toThrow("has no certificate in PEM");
 });
 
 test.each([

@@ -2,11 +2,11 @@
 import { connect, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
-import { type Frame, type FrameType, frameOf } from "../../../../impl/runtime/tcp/frame.ts";
-import { frameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
-import { type Hello, helloPayload } from "../../../../impl/runtime/tcp/hello.ts";
-import { packed } from "../../../../impl/runtime/tcp/payload.ts";
-import { type Refusal, refusalIn } from "../../../../impl/runtime/tcp/refusal.ts";
+import { encodeFrame, type Frame, type FrameType } from "../../../../impl/runtime/tcp/frame.ts";
+import { createFrameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
+import { encodeHello, type Hello } from "../../../../impl/runtime/tcp/hello.ts";
+import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
+import { decodeRefusal, type Refusal } from "../../../../impl/runtime/tcp/refusal.ts";
 import { until } from "../../until.ts";
 import { common } from "./parrots.ts";
 
@@ -24,7 +24,7 @@ export interface Stranger {
 
 export const stranger = (to: Address): Stranger => {
   const socket = connect(to);
-  const decoder = frameDecoder(1 << 20);
+  const decoder = createFrameDecoder(1 << 20);
   const received: Frame[] = [];
   let closed = false;
   socket.on("data", (chunk) => {
@@ -44,20 +44,20 @@ export const stranger = (to: Address): Stranger => {
       return closed;
     },
     send: (bytes) => void socket.write(bytes),
-    sendFrame: (type, value) => void socket.write(frameOf(type, packed(value))),
+    sendFrame: (type, value) => void socket.write(encodeFrame(type, encodePayload(value))),
     refusal: async () => {
       await until("the other side closes", () => closed);
       const frame = received.find(({ type }) => type === "refusal");
-      return frame && refusalIn(frame.payload);
+      return frame && decodeRefusal(frame.payload);
     },
     welcome: () => until("a hello", () => received.some(({ type }) => type === "hello")),
   };
 };
 
 export const helloFrame = (hello: Partial<Hello> = {}): Buffer =>
-  frameOf(
+  encodeFrame(
     "hello",
-    helloPayload({
+    encodeHello({
       ...common,
       role: "node",
       node: "bob",

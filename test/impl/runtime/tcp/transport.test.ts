@@ -1,7 +1,7 @@
 import { type AddressInfo, Server, type Socket } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { LongMessages } from "../../../../impl/runtime/tcp/long-messages.ts";
-import { Parts } from "../../../../impl/runtime/tcp/parts.ts";
+import { LongMessageThrottle } from "../../../../impl/runtime/tcp/long-messages.ts";
+import { MultipartAssembler } from "../../../../impl/runtime/tcp/parts.ts";
 import { until } from "../../until.ts";
 import { client, heard, loopback, pair, parrot, quick, say } from "./parrots.ts";
 import { relay } from "./relay.ts";
@@ -65,7 +65,7 @@ test("messages of several frames arrive whole and in order, up to their own limi
 test("a long message holds back its repetitions for a while, and nothing else", () => {
   const now = vi.spyOn(performance, "now").mockReturnValue(0);
   onTestFinished(() => now.mockRestore());
-  const long = new LongMessages();
+  const long = new LongMessageThrottle();
   long.encoded("bob", "State", 2 ** 25);
   long.encoded("col", "State", 2 ** 24);
   now.mockReturnValue(1_999);
@@ -79,7 +79,7 @@ test("a long message holds back its repetitions for a while, and nothing else", 
 });
 
 test("no more parts are kept than a message may have", () => {
-  const parts = new Parts(10);
+  const parts = new MultipartAssembler(10);
   parts.add(Buffer.alloc(10));
   expect(() => parts.end(Buffer.alloc(1))).toThrow(
     "a message has 11 bytes or more; here the most is 10",

@@ -5,9 +5,9 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
-import { configOf } from "../../../../impl/kit/config-of.ts";
-import { constant } from "../../../../impl/kit/copied.ts";
-import { type CoreOptions, coreOf, liveCoreOf } from "../../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../../impl/kit/config-of.ts";
+import { freezeDeeply } from "../../../../impl/kit/copied.ts";
+import { type CoreOptions, createLiveCore, createPureCore } from "../../../../impl/kit/core-of.ts";
 import { z } from "../../../../impl/kit/fields.ts";
 import { joinFragments, MAX_FRAGMENT_SIZE, splitValue } from "../../../../impl/kit/fragments.ts";
 import { joinRecords, splitRecord } from "../../../../impl/kit/large-records.ts";
@@ -22,7 +22,7 @@ import {
 import type { Protocol } from "../../../../impl/kit/protocol.ts";
 import { replicated } from "../../../../impl/kit/replicated.ts";
 import type { Schema, Tagged } from "../../../../impl/kit/schema.ts";
-import { sizeOf } from "../../../../impl/kit/size-of.ts";
+import { estimateSize } from "../../../../impl/kit/size-of.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/record-codec.ts";
@@ -42,7 +42,7 @@ describe("fragments", () => {
   test("join to the value that was split, with its fields in order", () =>
     fc.assert(
       fc.property(anyJson, maxSize, (value, max) => {
-        const fragments = constant([...splitValue(value, max)]);
+        const fragments = freezeDeeply([...splitValue(value, max)]);
         expect(JSON.stringify(joinFragments(fragments))).toBe(JSON.stringify(value));
       }),
     ));
@@ -55,9 +55,9 @@ describe("fragments", () => {
       constructor: keys,
     };
     const fragments = [...splitValue(value, 100)];
-    expect(Math.max(...fragments.map((fragment) => sizeOf(fragment.value)))).toBeLessThanOrEqual(
-      102,
-    );
+    expect(
+      Math.max(...fragments.map((fragment) => estimateSize(fragment.value))),
+    ).toBeLessThanOrEqual(102);
     expect(
       JSON.stringify(joinFragments(fragments.map(encodeRecord).flatMap(decodeRecords) as never)),
     ).toBe(JSON.stringify(value));
@@ -124,7 +124,7 @@ const boot = (
   protocol: AnyProtocol,
   options: CoreOptions,
   found: readonly Tagged[],
-  makeCore = liveCoreOf,
+  makeCore = createLiveCore,
 ) => {
   const core = makeCore(protocol, options);
   const node = { log: [...found], discarded: 0, push: (_item: string): unknown => undefined };
@@ -155,7 +155,7 @@ const boot = (
         if (timers.delete(timer)) settle(core.step(memory, { kind: "timer", timer }));
     return result;
   };
-  const config = configOf(protocol, { nodes: ["a"] });
+  const config = resolveConfig(protocol, { nodes: ["a"] });
   settle(core.boot(config, "a", { lsn: found.length, records: structuredClone(found) as never }));
   return node;
 };
@@ -168,7 +168,7 @@ describe.for([
 ] as unknown as AnyProtocol[])("$name", (protocol) => {
   const options = { slack: 4, maxRecordSize: 200 };
 
-  test.for([liveCoreOf, coreOf])(
+  test.for([createLiveCore, createPureCore])(
     "writes bounded records, and loses nothing if a restart is cut off anywhere (%#)",
     (makeCore) => {
       const first = boot(protocol, { maxRecordSize: 200 }, [], makeCore);
@@ -176,7 +176,7 @@ describe.for([
       // The restart finds a long log, and writes a checkpoint.
       const { log, discarded } = boot(protocol, options, first.log, makeCore);
       expect(discarded).toBeGreaterThan(0);
-      expect(Math.max(...log.map(sizeOf))).toBeLessThan(330);
+      expect(Math.max(...log.map(estimateSize))).toBeLessThan(330);
       const expected = { type: "pushed", length: 13, characters: 601 };
       for (let end = first.log.length; end <= log.length; end++)
         expect(boot(protocol, options, log.slice(0, end), makeCore).push("y")).toEqual(expected);
@@ -187,7 +187,7 @@ describe.for([
     const node = boot(protocol, options, []);
     for (let i = 0; i < 20; i++) node.push("x".repeat(300));
     expect(node.discarded).toBeGreaterThan(0);
-    expect(Math.max(...node.log.map(sizeOf))).toBeLessThan(330);
+    expect(Math.max(...node.log.map(estimateSize))).toBeLessThan(330);
     for (let from = Math.max(0, node.discarded - 40); from <= node.discarded; from++)
       expect(boot(protocol, options, node.log.slice(from)).push("y")).toEqual({
         type: "pushed",
@@ -203,7 +203,7 @@ test("by default, Raft splits a long tail of its log when it restarts", () => {
   for (let i = 0; i < 18; i++) first.push("x".repeat(2 ** 20));
   const second = boot(protocol, { slack: 4 }, first.log);
   expect(second.discarded).toBeGreaterThan(0);
-  expect(Math.max(...second.log.map(sizeOf))).toBeLessThan(MAX_FRAGMENT_SIZE + 200);
+  expect(Math.max(...second.log.map(estimateSize))).toBeLessThan(MAX_FRAGMENT_SIZE + 200);
 });
 
 test.for([

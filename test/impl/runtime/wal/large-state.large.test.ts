@@ -6,7 +6,7 @@ import { natural, z } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/replicated.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
-import { addressText } from "../../../../impl/runtime/tcp/address.ts";
+import { formatAddress } from "../../../../impl/runtime/tcp/address.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 
 const MB = 1_000_000;
@@ -78,7 +78,7 @@ test("Raft sends a new member a snapshot that exceeds a string", async () => {
   });
   onTestFinished(second.close);
   await first.node.request(
-    { type: "add-member", id: "b", address: addressText(b) } as never,
+    { type: "add-member", id: "b", address: formatAddress(b) } as never,
     600_000,
   );
   const { blocks, pads } = second.node.state.state.machine as ReturnType<typeof ballast.initial>;

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import { type Folders, makeFolder } from "../../../../impl/runtime/wal/make-folder.ts";
+import { type FolderOperations, makeFolder } from "../../../../impl/runtime/wal/make-folder.ts";
 
 /** Folders, those of them that a power failure leaves, and what was called. */
 class Tree {
@@ -11,7 +11,7 @@ class Tree {
   left = Number.POSITIVE_INFINITY;
   closed = "";
 
-  readonly folders: Folders = {
+  readonly folders: FolderOperations = {
     exists: async (folder) => this.there.has(folder),
     make: async (folder) => {
       this.#call(`make ${folder}`);

@@ -1,7 +1,7 @@
 // What opening a log makes of a directory that is not as the log left it.
 import { describe, expect, test } from "vitest";
 import { checksum } from "../../../../impl/runtime/wal/checksum.ts";
-import { FRAME_HEADER, frameOf } from "../../../../impl/runtime/wal/frame.ts";
+import { encodeLogFrame, FRAME_HEADER_BYTES } from "../../../../impl/runtime/wal/frame.ts";
 import type { LogError } from "../../../../impl/runtime/wal/log-error.ts";
 import type { LogOptions } from "../../../../impl/runtime/wal/open-log.ts";
 import { expectGolden } from "../../../golden.ts";
@@ -138,7 +138,7 @@ describe("a tail that a crash can leave is cut off", () => {
 /** A header of a frame, as a client would forge it that does not know the salt, in text that is written as it is. */
 const forged = (): string => {
   const headers = Array.from({ length: 10_000 }, (_, payload) =>
-    frameOf([Buffer.from(`x${payload}`)], 9, 0, 0).bytes.subarray(0, FRAME_HEADER),
+    encodeLogFrame([Buffer.from(`x${payload}`)], 9, 0, 0).bytes.subarray(0, FRAME_HEADER_BYTES),
   );
   return headers.find((header) => header.every((byte) => byte < 0x80))!.toString("latin1");
 };
@@ -322,8 +322,8 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     "corrupt",
     (disk, [, , last]) =>
       disk.edit(LAST, (bytes) => {
-        const { bytes: frame } = frameOf(
-          [bytes.subarray(last + FRAME_HEADER)],
+        const { bytes: frame } = encodeLogFrame(
+          [bytes.subarray(last + FRAME_HEADER_BYTES)],
           8,
           0x12345678,
           bytes.readUInt32BE(16),

@@ -1,4 +1,4 @@
-import type { Draw } from "../../../../impl/runtime/simulator/tape.ts";
+import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
 import type { Database } from "../../../../impl/services/database/client/open.ts";
 import type { Timing } from "../../../../impl/services/database/client/timing.ts";
 
@@ -9,7 +9,7 @@ export interface Client extends Database {
 
 /** Nodes of a database, in memory or as processes, and what goes wrong with them. */
 export interface Cluster {
-  readonly draw: Draw;
+  readonly draw: Chooser;
   readonly time: Timing;
   client(): Client;
   /** Lets time pass until it is done. */

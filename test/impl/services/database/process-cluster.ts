@@ -4,7 +4,7 @@ import { onTestFinished } from "vitest";
 import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { connect } from "../../../../impl/kit/client.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
-import { type Address, addressText } from "../../../../impl/runtime/tcp/address.ts";
+import { type Address, formatAddress } from "../../../../impl/runtime/tcp/address.ts";
 import { askingOf } from "../../../../impl/services/database/client/asking.ts";
 import { openDatabase } from "../../../../impl/services/database/client/open.ts";
 import { realTime } from "../../../../impl/services/database/client/timing.ts";
@@ -45,7 +45,7 @@ export const processCluster = async (
   const nodes = {} as Record<Name, Process>;
   const start = async (node: Name, ...more: string[]): Promise<void> => {
     const peers = NODES.map(
-      (peer) => `${peer}=${addressText(links[node][peer]?.at ?? addresses[peer])}`,
+      (peer) => `${peer}=${formatAddress(links[node][peer]?.at ?? addresses[peer])}`,
     ).join();
     const place = ["--id", node, "--peers", peers, "--data", join(home, node), ...more];
     nodes[node] = quorate("run", "database", "--isolation", isolation, "--keep", "200", ...place);

@@ -1,18 +1,18 @@
 // The real database in memory: its nodes in the simulator's virtual time, with faults drawn from a seed, and the real client.
 
-import { configOf } from "../../../../impl/kit/config-of.ts";
-import { liveCoreOf, type Words } from "../../../../impl/kit/core-of.ts";
-import { plainDriver } from "../../../../impl/runtime/driver.ts";
+import { resolveConfig } from "../../../../impl/kit/config-of.ts";
+import { createLiveCore, type RuntimeTypes } from "../../../../impl/kit/core-of.ts";
+import { createDirectDriver } from "../../../../impl/runtime/driver.ts";
 import {
   drawRates,
   type Faults,
-  faultsOf,
   noFaults,
+  resolveFaults,
 } from "../../../../impl/runtime/simulator/faults.ts";
-import { Machine } from "../../../../impl/runtime/simulator/machine.ts";
+import { SimulatedNode } from "../../../../impl/runtime/simulator/machine.ts";
 import { Nemesis } from "../../../../impl/runtime/simulator/nemesis.ts";
-import { Post } from "../../../../impl/runtime/simulator/post.ts";
-import { noStatistics } from "../../../../impl/runtime/simulator/statistics.ts";
+import { SimulatedNetwork } from "../../../../impl/runtime/simulator/post.ts";
+import { createStatistics } from "../../../../impl/runtime/simulator/statistics.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { World } from "../../../../impl/runtime/simulator/world.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
@@ -25,7 +25,7 @@ import type { Isolation } from "../../../../impl/services/database/directory.ts"
 import type { Client, Cluster } from "./cluster.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the database's words are those of its groups.
-type P = Words<any, any>;
+type P = RuntimeTypes<any, any>;
 
 export interface VirtualOptions {
   readonly seed: number;
@@ -55,17 +55,17 @@ export const virtualCluster = ({
   faults,
 }: VirtualOptions): VirtualCluster => {
   const tape = new Tape({ seed });
-  const config = configOf(protocol, { nodes: NODES, isolation, keep: 50 });
-  const driver = plainDriver<P>(liveCoreOf(protocol, { slack: 300 }) as never, {
+  const config = resolveConfig(protocol, { nodes: NODES, isolation, keep: 50 });
+  const driver = createDirectDriver<P>(createLiveCore(protocol, { slack: 300 }) as never, {
     a: config,
     b: config,
     c: config,
   });
-  const rates = faults === undefined ? noFaults : drawRates(tape, faultsOf(faults));
-  const world = new World<P>(driver, tape, rates, noStatistics(), 50_000_000, undefined);
+  const rates = faults === undefined ? noFaults : drawRates(tape, resolveFaults(faults));
+  const world = new World<P>(driver, tape, rates, createStatistics(), 50_000_000, undefined);
   const { agenda } = world;
-  const machines = Object.fromEntries(NODES.map((node) => [node, new Machine(world, node)]));
-  const post = new Post(world, machines);
+  const machines = Object.fromEntries(NODES.map((node) => [node, new SimulatedNode(world, node)]));
+  const post = new SimulatedNetwork(world, machines);
   const booted = Object.values(machines).map((machine) => machine.boot());
   world.begin();
   for (const goOn of booted) goOn();
