@@ -4,7 +4,7 @@ import { DEADLOCK } from "../model/definition/properties.ts";
 import type { CheckOptions, Verdict } from "../result.ts";
 import { check } from "./check.ts";
 
-export interface AlsoBroken {
+export interface OtherFailures {
   readonly found: readonly string[];
   readonly states: number;
   readonly seconds: number;
@@ -13,17 +13,17 @@ export interface AlsoBroken {
 }
 
 /** What a property that is broken may be. */
-export const BROKEN: readonly Verdict[] = ["violated", "deadlocked", "unwitnessed"];
+export const FAILING_VERDICTS: readonly Verdict[] = ["violated", "deadlocked", "unwitnessed"];
 
 /**
  * Which other properties a mutant breaks, each as if it were checked alone: one search decides all, unless it runs into an error,
  * which may be that of a property beyond its violation. Those found broken are then left out of the next.
  */
-export const alsoBroken = async (
+export const findOtherFailures = async (
   mutant: Mutant<AnySpec>,
   options: CheckOptions,
-): Promise<AlsoBroken> => {
-  const others = othersOf(mutant);
+): Promise<OtherFailures> => {
+  const others = listOtherProperties(mutant);
   const found = new Set<string>();
   let states = 0;
   let seconds = 0;
@@ -35,7 +35,8 @@ export const alsoBroken = async (
     states += result.states;
     seconds += result.seconds;
     const properties = Object.entries(result.properties);
-    for (const [name, { verdict }] of properties) if (BROKEN.includes(verdict)) found.add(name);
+    for (const [name, { verdict }] of properties)
+      if (FAILING_VERDICTS.includes(verdict)) found.add(name);
     if (
       result.verdict !== "error" &&
       properties.every(([, { verdict }]) => verdict !== "incomplete")
@@ -50,11 +51,11 @@ export const alsoBroken = async (
 };
 
 /** Without the witnesses that the instance declares out of its reach, and the deadlock that it allows. */
-const othersOf = (mutant: Mutant<AnySpec>): readonly string[] => {
+const listOtherProperties = (mutant: Mutant<AnySpec>): readonly string[] => {
   const { outOfReach = [], deadlockAllowed } = mutant.options;
   const { invariants, steps, witnesses, refinements, liveness } = buildModel(
     mutant,
-    [...mutant.spec.properties].filter((name) => isChecked(mutant, name)),
+    [...mutant.spec.properties].filter((name) => isPropertyEnabled(mutant, name)),
     // What cannot be decided up to symmetry has a name as well.
     false,
   );
@@ -66,7 +67,7 @@ const othersOf = (mutant: Mutant<AnySpec>): readonly string[] => {
   );
 };
 
-const isChecked = ({ spec }: Mutant<AnySpec>, name: string): boolean => {
+const isPropertyEnabled = ({ spec }: Mutant<AnySpec>, name: string): boolean => {
   const property = [spec.invariants, spec.steps, spec.witnesses, spec.refines, spec.liveness]
     .map((named) => named?.[name])
     .find((found) => found !== undefined);

@@ -11,10 +11,10 @@ import { runSearch, type SearchOutcome } from "../search/run-search.ts";
 import type { Search, SearchSummary } from "../search/search.ts";
 import { validateOptions } from "../search/validate-options.ts";
 import { traceOf } from "../trace/trace-of.ts";
-import { type Engine, engineFor } from "./engine.ts";
-import { checkedOf } from "./verdict/checked-instances.ts";
-import { concluded } from "./verdict/concluded.ts";
-import { propertyResults } from "./verdict/property-results.ts";
+import { createEngine, type Engine } from "./engine.ts";
+import { rememberInstance } from "./verdict/checked-instances.ts";
+import { concludeSearch } from "./verdict/concluded.ts";
+import { buildPropertyResults } from "./verdict/property-results.ts";
 
 type AnyInstance = Instance<AnySpec>;
 
@@ -27,9 +27,9 @@ type AnyInstance = Instance<AnySpec>;
  * ```
  */
 export const check = async (instance: AnyInstance, options: CheckOptions = {}): Promise<Result> =>
-  checkedOf(await resultFor(instance, options), instance);
+  rememberInstance(await runCheck(instance, options), instance);
 
-const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<Result> => {
+const runCheck = async (instance: AnyInstance, options: CheckOptions): Promise<Result> => {
   // The module that a worker imports may itself say what is to be checked: that is under way.
   if (isWorker()) return new Promise(() => {});
   let model: Model;
@@ -37,37 +37,37 @@ const resultFor = async (instance: AnyInstance, options: CheckOptions): Promise<
   try {
     validateOptions(options);
     model = buildModel(instance, options.properties, options.symmetry);
-    refuseHash(model, options);
+    rejectHashWithSymmetry(model, options);
     if (options.cluster !== undefined)
-      return await decidedByCluster(model, options.cluster, options);
-    engine = await engineFor(model, options);
+      return await searchOnCluster(model, options.cluster, options);
+    engine = await createEngine(model, options);
   } catch (error) {
-    return failed(emptyResult(instance, options), error);
+    return toErrorResult(createEmptyResult(instance, options), error);
   }
   const { search } = engine;
   let kept: Checkpointer | undefined;
   try {
-    kept = await keptSearch(search, model, options);
+    kept = await openCheckpoint(search, model, options);
     // Not spread: an error's stack, which is not for printing, would be lost.
     return Object.assign(
-      await decided(model, engine, options, kept),
-      workersOf(engine, options),
+      await searchLocally(model, engine, options, kept),
+      describeWorkers(engine, options),
       engine.reduction ? { partialOrder: engine.reduction() } : {},
       kept ? { checkpoint: kept.report() } : {},
-      profileOf(search, options),
+      buildProfile(search, options),
     );
   } catch (error) {
     if (kept !== undefined) throw error;
-    return failed(emptyResult(instance, options), error);
+    return toErrorResult(createEmptyResult(instance, options), error);
   } finally {
     await search.end?.();
   }
 };
 
-const keptSearch = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
+const openCheckpoint = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
   if (checkpoint === undefined) return undefined;
   const { KeptSearch: Checkpointer } = await import("../search/checkpoint/kept-search.ts");
-  const { mutant } = mutantOf(model.instance);
+  const { mutant } = getMutantField(model.instance);
   return new KeptSearch(
     search,
     model,
@@ -76,9 +76,9 @@ const keptSearch = async (search: Search, model: Model, { checkpoint }: CheckOpt
   );
 };
 
-const MOST_PROFILED = 5;
+const MAX_PROFILE_ENTRIES = 5;
 
-const profileOf = (
+const buildProfile = (
   search: Search,
   { profile }: CheckOptions,
 ): Pick<Result, "profile" | "width"> => {
@@ -88,16 +88,18 @@ const profileOf = (
   );
   return {
     ...(search.width && { width: search.width() }),
-    profile: costs.slice(0, MOST_PROFILED).map(({ of, milliseconds, learnt, isRemembered }) => ({
-      of,
-      seconds: Number((milliseconds / 1_000).toFixed(3)),
-      ways: learnt,
-      remembered: isRemembered,
-    })),
+    profile: costs
+      .slice(0, MAX_PROFILE_ENTRIES)
+      .map(({ of, milliseconds, learnt, isRemembered }) => ({
+        of,
+        seconds: Number((milliseconds / 1_000).toFixed(3)),
+        ways: learnt,
+        remembered: isRemembered,
+      })),
   };
 };
 
-const decided = async (
+const searchLocally = async (
   model: Model,
   engine: Engine,
   options: CheckOptions,
@@ -118,7 +120,7 @@ const decided = async (
       ? await runLiveness(model, search, seconds, left)
       : LIVENESS_NOT_CHECKED;
   const ending = searched === "exhausted" ? live.ending : searched;
-  return judged(
+  return buildResult(
     model,
     search,
     { ending, live, seconds: ofProof.seconds + seconds + live.seconds, searched },
@@ -126,14 +128,14 @@ const decided = async (
   );
 };
 
-const decidedByCluster = async (
+const searchOnCluster = async (
   model: Model,
   cluster: ClusterOptions,
   options: CheckOptions,
 ): Promise<Result> => {
   const { runClusterCheck: coordinate } = await import("../engines/cluster/coordinate.ts");
   const { search, ending, seconds } = await coordinate(model, cluster, options);
-  return judged(
+  return buildResult(
     model,
     search,
     { ending, live: LIVENESS_NOT_CHECKED, seconds, searched: ending },
@@ -141,22 +143,25 @@ const decidedByCluster = async (
   );
 };
 
-const judged = (
+const buildResult = (
   model: Model,
   search: SearchSummary,
   ended: Ended,
   options: CheckOptions,
 ): Result => {
   const { ending, live } = ended;
-  const result = resultOf(model, search, ended);
+  const result = collectStatistics(model, search, ended);
   if (typeof ending === "object" && search.findings.length === 0)
-    return failed({ ...result, ...ranInto(model, search, ending.thrown) }, ending.thrown);
+    return toErrorResult(
+      { ...result, ...buildErrorTrace(model, search, ending.thrown) },
+      ending.thrown,
+    );
   if (ending === "exhausted" && search.states === 0)
-    return failed(result, nothingWithin(model, search));
+    return toErrorResult(result, createEmptySearchError(model, search));
   try {
     return {
       ...result,
-      ...concluded(
+      ...concludeSearch(
         model,
         search,
         { ...live, ending, findings: [...search.findings, ...live.findings] },
@@ -164,12 +169,12 @@ const judged = (
       ),
     };
   } catch (error) {
-    return failed(result, error);
+    return toErrorResult(result, error);
   }
 };
 
 /** What was not looked at must not count as verified. */
-const nothingWithin = ({ target }: Model, { cut }: SearchSummary): SpecError => {
+const createEmptySearchError = ({ target }: Model, { cut }: SearchSummary): SpecError => {
   const bounds = Object.entries(cut).flatMap(([name, times]) =>
     times > 0 ? [`${name} cuts off ${times}`] : [],
   );
@@ -179,19 +184,22 @@ const nothingWithin = ({ target }: Model, { cut }: SearchSummary): SpecError => 
 };
 
 /** Which state stands for its orbit is the engine's choice. */
-const refuseHash = ({ symmetric }: Model, { hash }: CheckOptions): void => {
+const rejectHashWithSymmetry = ({ symmetric }: Model, { hash }: CheckOptions): void => {
   if (hash && symmetric.length > 0)
     throw new SpecError(
       "the hash of all states is not told with symmetry. Leave the one or the other out.",
     );
 };
 
-const emptyResult = (instance: AnyInstance, { engine = "compiled" }: CheckOptions): Result => ({
+const createEmptyResult = (
+  instance: AnyInstance,
+  { engine = "compiled" }: CheckOptions,
+): Result => ({
   schema: 1,
   verdict: "error",
   expected: instance?.options?.expect?.verdict ?? "verified",
   target: instance?.target ?? "unknown",
-  ...mutantOf(instance),
+  ...getMutantField(instance),
   engine,
   states: 0,
   generated: 0,
@@ -207,7 +215,7 @@ const emptyResult = (instance: AnyInstance, { engine = "compiled" }: CheckOption
   mismatches: [],
 });
 
-const mutantOf = (instance: AnyInstance): { readonly mutant?: string } => {
+const getMutantField = (instance: AnyInstance): { readonly mutant?: string } => {
   const { mutant } = (instance ?? {}) as Partial<Mutant<AnySpec>>;
   return mutant === undefined ? {} : { mutant };
 };
@@ -221,7 +229,7 @@ interface Ended {
 }
 
 /** The counts of a search, as far as it came. */
-const resultOf = (
+const collectStatistics = (
   model: Model,
   search: SearchSummary,
   { ending, searched, live, seconds }: Ended,
@@ -231,8 +239,8 @@ const resultOf = (
   const { engine, states, generated, depth, cut, taken, bytes } = search;
   const rate = (count: number) => (seconds > 0 ? Math.round(count / seconds) : 0);
   return {
-    ...emptyResult(model.instance, { engine }),
-    ...symmetricOf(model, search),
+    ...createEmptyResult(model.instance, { engine }),
+    ...describeSymmetry(model, search),
     states,
     generated,
     depth,
@@ -241,13 +249,13 @@ const resultOf = (
     statesPerSecond: rate(states),
     generatedPerSecond: rate(generated),
     bytesPerState: states > 0 ? Math.round(bytes / states) : 0,
-    properties: propertyResults(model, search, isComplete, live),
+    properties: buildPropertyResults(model, search, isComplete, live),
     actions: { ...taken },
   };
 };
 
 /** How many have searched, where more than one were asked for. */
-const workersOf = (
+const describeWorkers = (
   { search, alone }: Engine,
   { workers = 1 }: CheckOptions,
 ): Pick<Result, "workers"> => {
@@ -258,7 +266,7 @@ const workersOf = (
   };
 };
 
-const symmetricOf = (
+const describeSymmetry = (
   { symmetric }: Model,
   { perRepresentative, sampled = [] }: SearchSummary,
 ): Pick<Result, "symmetric"> => {
@@ -270,7 +278,7 @@ const symmetricOf = (
 };
 
 /** The run to the state at which the spec turned out to be wrong, where the search knows it. */
-const ranInto = (model: Model, search: SearchSummary, thrown: unknown): Partial<Result> => {
+const buildErrorTrace = (model: Model, search: SearchSummary, thrown: unknown): Partial<Result> => {
   if (!search.failure || !(thrown instanceof SpecError)) return {};
   try {
     return {
@@ -284,7 +292,7 @@ const ranInto = (model: Model, search: SearchSummary, thrown: unknown): Partial<
   }
 };
 
-const failed = (result: Result, error: unknown): Result => {
+const toErrorResult = (result: Result, error: unknown): Result => {
   const said = error instanceof Error ? error.message : String(error);
   const message =
     error instanceof SpecError

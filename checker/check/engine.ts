@@ -19,7 +19,7 @@ export const PACE_OPTION: unique symbol = Symbol("pace");
 export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Pace> };
 
 /** A search by the engine asked for: the compiled one, unless another is named. Its code is loaded when it is first needed. */
-export const searchBy = async (
+export const createSearch = async (
   engine: CheckOptions["engine"] = "compiled",
   model: Model,
   crew?: WorkerPool,
@@ -34,7 +34,7 @@ export const searchBy = async (
 };
 
 /** The same, by as many threads as are asked for where they can be had. */
-export const engineFor = async (model: Model, options: EngineOptions): Promise<Engine> => {
+export const createEngine = async (model: Model, options: EngineOptions): Promise<Engine> => {
   const { engine, workers = 1 } = options;
   if (options.partialOrder)
     return (await import("../engines/reduction/reduced-search.ts")).createReducedSearch(
@@ -43,16 +43,16 @@ export const engineFor = async (model: Model, options: EngineOptions): Promise<E
     );
   if (workers === 1)
     return {
-      search: await searchBy(engine, model, undefined, options.compress, options[PACE_OPTION]),
+      search: await createSearch(engine, model, undefined, options.compress, options[PACE_OPTION]),
     };
   if (engine === "reference")
-    return { search: await searchBy(engine, model), alone: { why: "reference" } };
-  const crew = await crewFor(model, options, workers);
-  if ("why" in crew) return { search: await searchBy(engine, model), alone: crew };
-  return { search: await searchBy(engine, model, crew) };
+    return { search: await createSearch(engine, model), alone: { why: "reference" } };
+  const crew = await createWorkerPool(model, options, workers);
+  if ("why" in crew) return { search: await createSearch(engine, model), alone: crew };
+  return { search: await createSearch(engine, model, crew) };
 };
 
-const crewFor = async (
+const createWorkerPool = async (
   model: Model,
   { properties, symmetry }: CheckOptions,
   workers: number,

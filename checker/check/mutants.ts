@@ -1,6 +1,6 @@
 import type { AnySpec, Mutant } from "../../specs/language/index.ts";
 import type { CheckOptions, Result, Trace, Verdict } from "../result.ts";
-import { alsoBroken, BROKEN } from "./also-broken.ts";
+import { FAILING_VERDICTS, findOtherFailures } from "./also-broken.ts";
 import { check } from "./check.ts";
 
 /** What became of a mutant: whether the checker noticed the mistake, and whether all that was promised came true. */
@@ -44,13 +44,15 @@ export const checkMutant = async (
   const { base: atHand, ...limits } = options;
   const base = atHand ?? (await check(mutant.base, limits));
   const alone = await check(mutant, { ...limits, properties: [mutant.breaks] });
-  const isBroken = BROKEN.includes(alone.verdict);
-  const also = isBroken ? await alsoBroken(mutant, limits) : { found: [], states: 0, seconds: 0 };
+  const isBroken = FAILING_VERDICTS.includes(alone.verdict);
+  const also = isBroken
+    ? await findOtherFailures(mutant, limits)
+    : { found: [], states: 0, seconds: 0 };
   const [trace] = alone.violations;
   const foundAfter = trace && trace.steps.length - 1;
   const { after: expectedAfter, also: expected } = mutant;
-  const complaint = complaintOf(base, alone, isBroken, expectedAfter, foundAfter);
-  const message = complaint ?? also.message ?? alsoText(expected, also.found);
+  const complaint = explainWhyNotKilled(base, alone, isBroken, expectedAfter, foundAfter);
+  const message = complaint ?? also.message ?? describeAlsoMismatch(expected, also.found);
   return {
     schema: 1,
     target: mutant.target,
@@ -71,7 +73,7 @@ export const checkMutant = async (
   };
 };
 
-const complaintOf = (
+const explainWhyNotKilled = (
   base: Result,
   alone: Result,
   isBroken: boolean,
@@ -85,7 +87,10 @@ const complaintOf = (
   return `it is broken after ${foundAfter ?? "no"} actions, and ${expectedAfter} were promised`;
 };
 
-const alsoText = (expected: readonly string[], found: readonly string[]): string | undefined => {
+const describeAlsoMismatch = (
+  expected: readonly string[],
+  found: readonly string[],
+): string | undefined => {
   const unexpected = found.filter((name) => !expected.includes(name));
   const missing = expected.filter((name) => !found.includes(name));
   if (unexpected.length === 0 && missing.length === 0) return undefined;

@@ -21,7 +21,7 @@ export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult 
   try {
     const wrong = malformed(trace);
     if (wrong !== undefined) throw new Differs(wrong.message, wrong.step);
-    belongs(trace, instance);
+    assertSameInstance(trace, instance);
     // A run is one of the spec itself, whichever states its search took for one.
     const model = buildModel(
       instance,
@@ -34,8 +34,8 @@ export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult 
     const then =
       trace.verdict === "incomplete"
         ? ", as they were taken"
-        : `, and then: ${error ?? said(trace, model)}`;
-    return { confirmed: true, message: `${steps(trace)} again${then}` };
+        : `, and then: ${error ?? describeEnding(trace, model)}`;
+    return { confirmed: true, message: `${formatActionCount(trace)} again${then}` };
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     return {
@@ -46,7 +46,7 @@ export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult 
   }
 };
 
-const belongs = (trace: Trace, instance: Instance<AnySpec>): void => {
+const assertSameInstance = (trace: Trace, instance: Instance<AnySpec>): void => {
   const { mutant } = instance as Partial<Mutant<AnySpec>>;
   const named = (target: string, mistake: string | undefined) =>
     mistake === undefined ? target : `${target} with the mistake "${mistake}"`;
@@ -56,10 +56,10 @@ const belongs = (trace: Trace, instance: Instance<AnySpec>): void => {
   );
 };
 
-const steps = ({ steps: { length } }: Trace): string =>
+const formatActionCount = ({ steps: { length } }: Trace): string =>
   length === 2 ? "1 action" : `${length - 1} actions`;
 
-const said = ({ kind, property }: Trace, model: Model): string => {
+const describeEnding = ({ kind, property }: Trace, model: Model): string => {
   if (kind === "deadlock") return "nothing more can happen";
   if (kind === "witness") return `${property} is reached`;
   return `${property} of ${model.spec.name} does not hold`;

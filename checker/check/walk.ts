@@ -6,11 +6,15 @@ import type { Json, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";
 
 /** An argument by name: ids as `"node1"`, scalars as they are, messages as JSON. */
-type Named<V> = V extends symbol ? string : V extends string | number | boolean | null ? V : Json;
-type NamedArgs<P> = { readonly [N in keyof P]: Named<P[N]> };
-type GivenArgs<P> = { readonly [N in keyof P]: P[N] | Named<P[N]> };
+type NamedValue<V> = V extends symbol
+  ? string
+  : V extends string | number | boolean | null
+    ? V
+    : Json;
+type NamedArgs<P> = { readonly [N in keyof P]: NamedValue<P[N]> };
+type StepArgs<P> = { readonly [N in keyof P]: P[N] | NamedValue<P[N]> };
 /** Arguments may be left out where there are none, or one choice alone. */
-type Given<P> = [args?: GivenArgs<P>];
+type OptionalArgs<P> = [args?: StepArgs<P>];
 
 /** An action with its arguments by name, as `take` has them. */
 export type WalkStep<D extends AnySpec> = {
@@ -46,7 +50,7 @@ export interface Walk<D extends AnySpec> {
    * Takes a step: `take("rmPrepare", { rm: "rm1" })`. Arguments can be left out where one choice alone is possible.
    * @throws SpecError if the step is not possible now.
    */
-  take<K extends keyof ActionsOf<D>>(action: K, ...args: Given<ActionsOf<D>[K]>): this;
+  take<K extends keyof ActionsOf<D>>(action: K, ...args: OptionalArgs<ActionsOf<D>[K]>): this;
   /** Goes back by one step, or by several. */
   back(steps?: number): this;
   /** The properties that the present state breaks, or the step that led to it. */

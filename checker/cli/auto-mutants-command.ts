@@ -2,20 +2,20 @@
 import { fileURLToPath } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Site } from "../check/mutation/instrument.ts";
-import { displayPath, InstrumentingLoader } from "../check/mutation/instrumenting-loader.ts";
+import { formatSourcePath, InstrumentingLoader } from "../check/mutation/instrumenting-loader.ts";
 import type { AutoMutantResult, AutoMutantSummary } from "../check/mutation/results.ts";
 import { DEFAULT_MAX_STATES, planMutants, runMutant } from "../check/mutation/run-mutants.ts";
-import { autoMutantLines, autoSummaryLines } from "../report/auto-mutant-lines.ts";
-import { paintFor } from "../report/paint.ts";
-import { type Places, usualPlaces } from "./catalogue.ts";
-import { type AnyInstance, exportsOf } from "./exports.ts";
+import { formatAutoMutant, formatAutoSummary } from "../report/auto-mutant-lines.ts";
+import { chooseColors } from "../report/paint.ts";
+import { createTargetSources, type TargetSources } from "./catalogue.ts";
+import { type AnyInstance, classifyExports } from "./exports.ts";
 import { findTargets } from "./find-targets.ts";
 import type { MutantsFlags, SourceRange } from "./flags.ts";
-import { interruptible } from "./interrupt.ts";
-import { searchOptions } from "./search-options.ts";
-import { type StatusLine, statusLine } from "./status-line.ts";
+import { listenForInterrupt } from "./interrupt.ts";
+import { toSearchOptions } from "./search-options.ts";
+import { createStatusLine, type StatusLine } from "./status-line.ts";
 
-interface Run {
+interface MutationContext {
   readonly flags: MutantsFlags;
   readonly loader: InstrumentingLoader;
   readonly signal: AbortSignal;
@@ -31,9 +31,12 @@ export const autoMutantsCommand = async (
       "--auto checks mutants in one thread. Leave out --workers, or run one command for each spec.",
     );
   const loader = new InstrumentingLoader();
-  const instances = await findTargets({ targets }, instrumentedPlaces(process.cwd(), loader));
-  const status = statusLine(process.stderr);
-  const { signal, release } = interruptible((line) => {
+  const instances = await findTargets(
+    { targets },
+    createInstrumentedSources(process.cwd(), loader),
+  );
+  const status = createStatusLine(process.stderr);
+  const { signal, release } = listenForInterrupt((line) => {
     status.clear();
     process.stderr.write(`${line}\n`);
   });
@@ -64,19 +67,19 @@ export const autoMutantsCommand = async (
 };
 
 /** Finds targets as every command does, but returns their instrumented copies. */
-const instrumentedPlaces = (cwd: string, loader: InstrumentingLoader): Places => {
-  const usual = usualPlaces(cwd);
+const createInstrumentedSources = (cwd: string, loader: InstrumentingLoader): TargetSources => {
+  const usual = createTargetSources(cwd);
   return {
     ...usual,
     load: async (path) => {
       // The usual loader goes first, so that a file that cannot be loaded gets the usual message.
       await usual.load(path);
-      return exportsOf(await loader.load(path), path);
+      return classifyExports(await loader.load(path), path);
     },
     catalogue: async () =>
       (await usual.catalogue()).map((entry) => ({
         ...entry,
-        load: async () => loader.load(fileURLToPath(exportsOf(await entry.load()).module!)),
+        load: async () => loader.load(fileURLToPath(classifyExports(await entry.load()).module!)),
       })),
   };
 };
@@ -93,17 +96,17 @@ const isWithin = (site: Site, { file, firstLine, lastLine }: SourceRange): boole
 const mutateSpec = async (
   spec: string,
   instances: readonly AnyInstance[],
-  run: Run,
+  run: MutationContext,
 ): Promise<AutoMutantSummary> => {
   const { flags, loader, signal, status } = run;
-  const paint = paintFor(process.stdout, process.env);
+  const paint = chooseColors(process.stdout, process.env);
   const print = (json: object, lines: readonly string[]) => {
     status.clear();
     for (const line of flags.json ? [JSON.stringify(json)] : lines)
       process.stdout.write(`${line}\n`);
   };
 
-  const options = { states: DEFAULT_MAX_STATES, ...searchOptions(flags), signal };
+  const options = { states: DEFAULT_MAX_STATES, ...toSearchOptions(flags), signal };
   const plan = await planMutants(instances, loader, options);
   const mutants = plan.mutants.filter(
     ({ site }) => flags.at?.some((range) => isWithin(site, range)) ?? true,
@@ -126,7 +129,7 @@ const mutateSpec = async (
       schema: 1,
       type: "mutant",
       spec,
-      file: displayPath(site.file, process.cwd()),
+      file: formatSourcePath(site.file, process.cwd()),
       line: site.line,
       column: site.column,
       operator,
@@ -134,7 +137,7 @@ const mutateSpec = async (
       replacement,
       ...outcome,
     };
-    print(result, autoMutantLines(result, paint));
+    print(result, formatAutoMutant(result, paint));
   }
 
   const summary: AutoMutantSummary = {
@@ -147,6 +150,6 @@ const mutateSpec = async (
     instances: plan.baselines.map(({ instance }) => instance.target),
     leftOut: plan.leftOut,
   };
-  print(summary, autoSummaryLines(summary));
+  print(summary, formatAutoSummary(summary));
   return summary;
 };

@@ -1,5 +1,5 @@
 import { relative } from "node:path";
-import type { Exports } from "./exports.ts";
+import type { ModuleExports } from "./exports.ts";
 
 /** A protocol as the catalogue knows it before its module is loaded. */
 export interface CatalogueEntry {
@@ -9,29 +9,29 @@ export interface CatalogueEntry {
 }
 
 /** Where targets are looked for. */
-export interface Places {
+export interface TargetSources {
   readonly cwd: string;
   readonly catalogue: () => Promise<readonly CatalogueEntry[]>;
-  readonly load: (path: string) => Promise<Exports>;
+  readonly load: (path: string) => Promise<ModuleExports>;
   /** The files of specs that are meant where no target is given; the catalogue is, where there are none. */
-  readonly own?: () => Promise<readonly string[]>;
+  readonly findProjectFiles?: () => Promise<readonly string[]>;
   /** Shows a note that is not part of the result. */
   readonly notify?: (message: string) => void;
 }
 
-export const usualPlaces = (cwd: string): Places => ({
+export const createTargetSources = (cwd: string): TargetSources => ({
   cwd,
   notify: (message) => process.stderr.write(`${message}\n`),
   catalogue: async () => (await import("../../specs/index.ts")).catalogue,
   load: async (path) => {
-    const [{ loadModule }, { exportsOf }] = await Promise.all([
+    const [{ loadModule }, { classifyExports: exportsOf }] = await Promise.all([
       import("./load-module.ts"),
       import("./exports.ts"),
     ]);
     return exportsOf(await loadModule(path, cwd), path);
   },
-  own: async () => {
-    const files = (await import("./own-specs.ts")).ownSpecFiles(cwd);
+  findProjectFiles: async () => {
+    const files = (await import("./own-specs.ts")).findProjectSpecFiles(cwd);
     const names = files.map((file) => relative(cwd, file)).join(", ");
     if (files.length > 0)
       process.stderr.write(

@@ -19,7 +19,7 @@ import {
   workerOptions,
 } from "./options.ts";
 
-const TARGETS = `A target is one of these:
+const TARGETS_HELP = `A target is one of these:
   protocol                 the default instances of a protocol of the catalogue
   protocol/instance        one of them
   path/to/spec.ts          every instance that the file exports
@@ -30,7 +30,7 @@ const TARGETS = `A target is one of these:
 export const list: CommandRow<ListFlags> = {
   usage: "list [target...]",
   says: "list what there is: protocols, and how they run; of a target its instances, properties and mutants",
-  more: `${TARGETS}
+  more: `${TARGETS_HELP}
 
 Without a target, the specs of your project are listed, or else the catalogue.
 
@@ -45,7 +45,7 @@ Examples:
 export const check: CommandRow<CheckFlags> = {
   usage: "check [target...]",
   says: "check specs exhaustively (default: those of your project, or the catalogue)",
-  more: `${TARGETS}
+  more: `${TARGETS_HELP}
 
 Examples:
   quorate check two-phase-commit/3
@@ -81,7 +81,7 @@ Example:
 export const simulate: CommandRow<SimulateFlags> = {
   usage: "simulate [target...]",
   says: "check random runs, for specs with too many states to explore",
-  more: `${TARGETS}
+  more: `${TARGETS_HELP}
 
 In each state of a run all possible steps are checked, and a random one is taken. A run that ends in a violation is
 shortened before it is shown. The same seed gives the same runs. The printed number of states is an estimate.
@@ -103,7 +103,7 @@ Exit status, the first that applies to any target:
 export const mutants: CommandRow<MutantsFlags> = {
   usage: "mutants [target...]",
   says: "check that every mutant is killed: its mistake is found as it says",
-  more: `${TARGETS}
+  more: `${TARGETS_HELP}
 
 Examples:
   quorate mutants
@@ -144,7 +144,7 @@ Exit status:
 export const explore: CommandRow<ExploreFlags> = {
   usage: "explore <target>",
   says: "step through a spec by hand, in the browser",
-  more: `${TARGETS}
+  more: `${TARGETS_HELP}
   run.trace.json           a saved run: its steps are taken first
 
 The page is served on this machine alone. Its address names the steps that were taken.

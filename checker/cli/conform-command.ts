@@ -5,11 +5,11 @@ import { interleave } from "../conform/logs/interleave.ts";
 import type { LogOptions, LogResult } from "../conform/logs/log-result.ts";
 import { filesPool, nodesPool } from "../conform/logs/pool.ts";
 import { readLog } from "../conform/logs/read-log.ts";
-import { around } from "../report/around.ts";
-import type { ConformSurroundings } from "../report/conform-surroundings.ts";
-import { logLines } from "../report/log-lines.ts";
-import { paintFor } from "../report/paint.ts";
-import { usualPlaces } from "./catalogue.ts";
+import { createReportContext } from "../report/around.ts";
+import type { ConformanceContext } from "../report/conform-surroundings.ts";
+import { formatLogResult } from "../report/log-lines.ts";
+import { chooseColors } from "../report/paint.ts";
+import { createTargetSources } from "./catalogue.ts";
 import type { AnyInstance } from "./exports.ts";
 import { findTargets } from "./find-targets.ts";
 import type { ConformFlags } from "./log-options.ts";
@@ -20,10 +20,10 @@ export const conformCommand = async (
   { constants, byNode, json, format, ...flags }: ConformFlags,
 ): Promise<number> => {
   const cwd = process.cwd();
-  if (format === "etcd-raft") return etcdCommand(target, files, cwd, json ?? false);
+  if (format === "etcd-raft") return checkEtcdTrace(target, files, cwd, json ?? false);
   const found = await findTargets(
     { targets: [target], ...(constants === undefined ? {} : { constants }) },
-    usualPlaces(cwd),
+    createTargetSources(cwd),
   );
   if (found.length !== 1)
     throw new SpecError(
@@ -34,16 +34,16 @@ export const conformCommand = async (
       "--by-node is for one file with the lines of all nodes. Several files are taken to be one a node.",
     );
   const [instance] = found;
-  return told(
+  return printResult(
     instance,
-    await follow(instance, files, cwd, byNode ?? false, optionsOf(flags)),
+    await checkLogs(instance, files, cwd, byNode ?? false, toLogOptions(flags)),
     cwd,
     json ?? false,
   );
 };
 
 /** The spec takes its bounds from the trace, which is therefore read twice. */
-const etcdCommand = async (
+const checkEtcdTrace = async (
   target: string,
   files: readonly string[],
   cwd: string,
@@ -62,7 +62,7 @@ const etcdCommand = async (
   for await (const _ of first);
   const { bounds } = survey;
   // These constants come from the trace, so a note about --constants would mislead.
-  const places = { ...usualPlaces(cwd), notify: () => {} };
+  const places = { ...createTargetSources(cwd), notify: () => {} };
   const [instance] = await findTargets({ targets: [target], constants: bounds.constants }, places);
   const reader = new EtcdReader(bounds);
   const result = await followLog(
@@ -71,7 +71,7 @@ const etcdCommand = async (
     {},
   );
   const isPart = reader.beyond !== undefined && result.verdict === "conforms";
-  return told(
+  return printResult(
     instance,
     isPart ? { ...result, verdict: "inconclusive", because: reader.beyond as string } : result,
     cwd,
@@ -79,24 +79,33 @@ const etcdCommand = async (
   );
 };
 
-const told = (instance: AnyInstance, result: LogResult, cwd: string, json: boolean): number => {
+const printResult = (
+  instance: AnyInstance,
+  result: LogResult,
+  cwd: string,
+  json: boolean,
+): number => {
   const lines = json
     ? [JSON.stringify(result)]
-    : logLines(instance, result, surroundingsOf(instance, cwd));
+    : formatLogResult(instance, result, createLogContext(instance, cwd));
   process.stdout.write(`${lines.join("\n")}\n`);
   return { conforms: 0, diverges: 1, inconclusive: 3 }[result.verdict];
 };
 
-const surroundingsOf = (instance: AnyInstance, cwd: string): ConformSurroundings => {
-  const { paint, spec, original } = around(instance, cwd, paintFor(process.stdout, process.env));
+const createLogContext = (instance: AnyInstance, cwd: string): ConformanceContext => {
+  const {
+    colors: paint,
+    spec,
+    findOriginal: original,
+  } = createReportContext(instance, cwd, chooseColors(process.stdout, process.env));
   return {
-    paint,
-    original: original ?? (() => undefined),
+    colors: paint,
+    findOriginal: original ?? (() => undefined),
     ...(spec === undefined ? {} : { spec }),
   };
 };
 
-const follow = (
+const checkLogs = (
   instance: AnyInstance,
   files: readonly string[],
   cwd: string,
@@ -110,7 +119,7 @@ const follow = (
     : interleave(instance, filesPool(logs), options);
 };
 
-const optionsOf = ({ hidden, maxHidden, candidates, eager }: ConformFlags): LogOptions => ({
+const toLogOptions = ({ hidden, maxHidden, candidates, eager }: ConformFlags): LogOptions => ({
   ...(hidden === undefined ? {} : { hidden }),
   ...(maxHidden === undefined ? {} : { maxHidden }),
   ...(candidates === undefined ? {} : { candidates }),

@@ -5,15 +5,15 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { findExportedInstances } from "../loader/exported-instances.ts";
 import { importModule } from "../loader/import-module.ts";
 import { buildModel } from "../model/definition/model-of.ts";
-import { type Imported, testFile } from "../report/formats/test-file.ts";
+import { formatTestFile, type InstanceImport } from "../report/formats/test-file.ts";
 import type { Trace } from "../result.ts";
 import { routeAlong } from "../trace/route.ts";
 import type { AnyInstance } from "./exports.ts";
 import type { TestRunner } from "./flags.ts";
-import { importSpecifier } from "./paths.ts";
+import { toImportSpecifier } from "./paths.ts";
 
 /** A run as a test file for the folder in which the command runs. */
-export const emittedTest = async (
+export const generateTest = async (
   trace: Trace,
   instance: AnyInstance,
   runner: TestRunner,
@@ -34,11 +34,20 @@ export const emittedTest = async (
       : runner === "node"
         ? "node:test"
         : "vitest";
-  return testFile(trace, await importOf(instance, initial, cwd), chosen, isExpected);
+  return formatTestFile(
+    trace,
+    await findInstanceImport(instance, initial, cwd),
+    chosen,
+    isExpected,
+  );
 };
 
 /** How a test imports the instance. */
-const importOf = async (instance: AnyInstance, initial: number, cwd: string): Promise<Imported> => {
+const findInstanceImport = async (
+  instance: AnyInstance,
+  initial: number,
+  cwd: string,
+): Promise<InstanceImport> => {
   const { target, address } = instance;
   const { mutant } = instance as { readonly mutant?: string };
   if (address !== undefined) {
@@ -56,7 +65,7 @@ const importOf = async (instance: AnyInstance, initial: number, cwd: string): Pr
         name,
         expression: expression(identifier),
         initial,
-        from: specifierOf(address.module, cwd),
+        from: getModuleSpecifier(address.module, cwd),
       };
     }
   }
@@ -66,11 +75,11 @@ const importOf = async (instance: AnyInstance, initial: number, cwd: string): Pr
 };
 
 /** A module of the catalogue goes by the package, any other by its place. */
-const specifierOf = (module: string, cwd: string): string => {
+const getModuleSpecifier = (module: string, cwd: string): string => {
   const catalogue = new URL("../../specs/", import.meta.url).href;
   if (module.startsWith(catalogue))
     return `quorate/specs/${module.slice(catalogue.length).replace(/\.[jt]s$/, "")}`;
-  return importSpecifier(cwd, fileURLToPath(module));
+  return toImportSpecifier(cwd, fileURLToPath(module));
 };
 
 const usesVitest = (folder: string): boolean => {

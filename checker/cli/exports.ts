@@ -9,7 +9,7 @@ export type AnyMutant = Mutant<AnySpec>;
 type SpecFunction = (constants: unknown) => unknown;
 
 /** What a module offers to the command line, by the names it exports. */
-export interface Exports {
+export interface ModuleExports {
   /** The module's URL, as far as it is known. */
   readonly module: string | undefined;
   readonly instances: ReadonlyMap<string, AnyInstance>;
@@ -24,7 +24,10 @@ export interface Exports {
  * Sorts a module's exports by what they are. Only their data tells: a spec may have been made with another copy of the
  * language. An instance without an address is given the file's, so that its traces can be replayed.
  */
-export const exportsOf = (module: Readonly<Record<string, unknown>>, file?: string): Exports => {
+export const classifyExports = (
+  module: Readonly<Record<string, unknown>>,
+  file?: string,
+): ModuleExports => {
   const instances = new Map<string, AnyInstance>();
   const mutants = new Map<string, AnyMutant>();
   const functions = new Map<string, SpecFunction>();
@@ -32,7 +35,7 @@ export const exportsOf = (module: Readonly<Record<string, unknown>>, file?: stri
   const names = new Map<string, AnyInstance>();
   const seen = new Map<AnyInstance, AnyInstance>();
   for (const { name, instance } of findExportedInstances(module)) {
-    const located = seen.get(instance) ?? addressed(instance, href);
+    const located = seen.get(instance) ?? withAddress(instance, href);
     names.set(name, located);
     if (seen.has(instance)) continue;
     seen.set(instance, located);
@@ -46,15 +49,17 @@ export const exportsOf = (module: Readonly<Record<string, unknown>>, file?: stri
   const known = [...instances.values()].find(({ address }) => address !== undefined);
   return {
     module: href ?? known?.address?.module,
-    instances: sorted(instances),
-    mutants: sorted(mutants),
+    instances: sortByTarget(instances),
+    mutants: sortByTarget(mutants),
     functions,
     names,
   };
 };
 
 /** By target, numbers as numbers: a module's namespace has lost the order in which its exports are written. */
-const sorted = <I extends AnyInstance>(instances: ReadonlyMap<string, I>): ReadonlyMap<string, I> =>
+const sortByTarget = <I extends AnyInstance>(
+  instances: ReadonlyMap<string, I>,
+): ReadonlyMap<string, I> =>
   new Map(
     [...instances].sort(([, one], [, other]) =>
       one.target.localeCompare(other.target, "en", { numeric: true }),
@@ -62,7 +67,7 @@ const sorted = <I extends AnyInstance>(instances: ReadonlyMap<string, I>): Reado
   );
 
 /** The loader of TypeScript marks its modules' URLs, so that a file may not know itself by its own. */
-const addressed = <I extends AnyInstance>(instance: I, module: string | undefined): I => {
+const withAddress = <I extends AnyInstance>(instance: I, module: string | undefined): I => {
   const own = instance.address?.module;
   if (module === undefined || own === module) return instance;
   return own === undefined || own.startsWith(`${module}?`)
@@ -74,7 +79,7 @@ export const isMutant = (instance: AnyInstance): instance is AnyMutant =>
   typeof (instance as Partial<AnyMutant>).mutant === "string";
 
 /** The instances and mutants inside the exported array or object of this name. */
-export const membersOfExport = ({ names }: Exports, container: string): AnyInstance[] => [
+export const listExportMembers = ({ names }: ModuleExports, container: string): AnyInstance[] => [
   ...new Set(
     [...names]
       .filter(([name]) => name.startsWith(`${container}[`) || name.startsWith(`${container}.`))

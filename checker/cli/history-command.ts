@@ -2,9 +2,9 @@ import { DEFAULT_SECONDS, type HistoryProgress, judge } from "../history/check-h
 import type { HistoryResult } from "../history/history-result.ts";
 import { printable } from "../history/printable.ts";
 import { readHistory } from "../history/read-history.ts";
-import { historyLines } from "../report/history-text.ts";
-import { paintFor } from "../report/paint.ts";
-import { complain, errorText } from "./complain.ts";
+import { formatHistoryResult } from "../report/history-text.ts";
+import { chooseColors } from "../report/paint.ts";
+import { formatError, reportError } from "./complain.ts";
 import type { HistoryFlags } from "./log-options.ts";
 
 const EXIT_STATUS = { holds: 0, violated: 1, incomplete: 3 } as const;
@@ -21,13 +21,15 @@ export const historyCommand = async (
       const result = await checkFile(file, flags);
       const lines = flags.json
         ? [JSON.stringify({ file, ...result })]
-        : historyLines(result, file, paintFor(process.stdout, process.env));
+        : formatHistoryResult(result, file, chooseColors(process.stdout, process.env));
       process.stdout.write(`${lines.join("\n")}\n`);
       statuses.push(EXIT_STATUS[result.verdict]);
     } catch (error) {
-      const message = errorText(error, flags.stack === true);
+      const message = formatError(error, flags.stack === true);
       statuses.push(
-        complain(message.includes(file === "-" ? "stdin" : file) ? message : `${file}: ${message}`),
+        reportError(
+          message.includes(file === "-" ? "stdin" : file) ? message : `${file}: ${message}`,
+        ),
       );
     }
   }

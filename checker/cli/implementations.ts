@@ -5,7 +5,7 @@ import { kitProtocols } from "../../impl/cli/kit-protocols.ts";
  * Implementations that `quorate run` does not know by the protocol's own name. The rows of kit-protocols.ts are added by themselves.
  * A protocol without an implementation has no row.
  */
-const others: Readonly<Record<string, readonly string[]>> = {
+const OTHER_IMPLEMENTATIONS: Readonly<Record<string, readonly string[]>> = {
   "two-phase-commit": ["quorate run two-phase-commit"],
   "two-phase-commit-replacement": ["quorate run two-phase-commit"],
   "two-phase-commit-recovery": ["quorate run two-phase-commit"],
@@ -40,17 +40,17 @@ const others: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The commands and modules by which a protocol of the catalogue runs; none if it is only specified. */
-export const implementationsOf = (protocol: string): readonly string[] => [
+export const listImplementations = (protocol: string): readonly string[] => [
   ...Object.entries(kitProtocols)
     .filter(([name, { of = [name] }]) => of.includes(protocol))
     .map(([name]) => `quorate run ${name}`),
-  ...(others[protocol] ?? []),
+  ...(OTHER_IMPLEMENTATIONS[protocol] ?? []),
 ];
 
 /** All protocols that these tables name. */
-export const implemented: readonly string[] = [
+export const IMPLEMENTED_PROTOCOLS: readonly string[] = [
   ...new Set([
     ...Object.entries(kitProtocols).flatMap(([name, { of = [name] }]) => of),
-    ...Object.keys(others),
+    ...Object.keys(OTHER_IMPLEMENTATIONS),
   ]),
 ];

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { CommonFlags } from "../../impl/cli/command-table.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 
-const SPEC = `import { ids, instance, mapOf, mutant, oneOf, record, spec } from "quorate";
+const SPEC_TEMPLATE = `import { ids, instance, mapOf, mutant, oneOf, record, spec } from "quorate";
 
 /** A lock that one client holds at a time. */
 export const lock = (constants: { clients: number }) => {
@@ -44,13 +44,13 @@ export const careless = mutant(two, "a client does not look whether the lock is 
 });
 `;
 
-const VITEST = `import { testSpecs } from "quorate/vitest";
+const VITEST_TEMPLATE = `import { testSpecs } from "quorate/vitest";
 
 testSpecs(import("./lock.ts"));
 `;
 
 /** For Node's own runner, where the project has no vitest. It may have no @types/node either, and `tsc` must pass all the same. */
-const nodeTest = (folder: string) => `// Run it with: npx tsx --test ${folder}/lock.test.ts
+const generateNodeTest = (folder: string) => `// Run it with: npx tsx --test ${folder}/lock.test.ts
 // @ts-ignore: its types are in @types/node, which the test itself does not need
 import { test } from "node:test";
 import { assertHolds, assertKilled } from "quorate";
@@ -63,7 +63,7 @@ test("a careless client is noticed", () => assertKilled(careless));
 /** Pnpm asks of each package whether its scripts may run; esbuild, which reads TypeScript, works without. */
 const ALLOW_BUILDS = "allowBuilds:\n  esbuild: false\n";
 
-const TYPES = `{
+const TSCONFIG_TEMPLATE = `{
   "compilerOptions": {
     "strict": true, "target": "es2023", "module": "nodenext", "noEmit": true,
     "allowImportingTsExtensions": true, "skipLibCheck": true
@@ -71,8 +71,8 @@ const TYPES = `{
 }
 `;
 
-interface Manager {
-  readonly lock: string;
+interface PackageManager {
+  readonly lockFile: string;
   /** How it gets onto GitHub's machine, if it is not there. */
   readonly setup?: string;
   readonly install: string;
@@ -80,16 +80,16 @@ interface Manager {
   readonly run: string;
 }
 
-const NPM: Manager = { lock: "package-lock.json", install: "npm ci", run: "npx" };
-const MANAGERS: readonly Manager[] = [
+const NPM: PackageManager = { lockFile: "package-lock.json", install: "npm ci", run: "npx" };
+const PACKAGE_MANAGERS: readonly PackageManager[] = [
   {
-    lock: "pnpm-lock.yaml",
+    lockFile: "pnpm-lock.yaml",
     install: "corepack enable && pnpm install --frozen-lockfile",
     run: "pnpm exec",
   },
-  { lock: "yarn.lock", install: "corepack enable && yarn install", run: "yarn" },
+  { lockFile: "yarn.lock", install: "corepack enable && yarn install", run: "yarn" },
   {
-    lock: "bun.lock",
+    lockFile: "bun.lock",
     setup: "oven-sh/setup-bun@v2",
     install: "bun install --frozen-lockfile",
     run: "bunx",
@@ -97,7 +97,10 @@ const MANAGERS: readonly Manager[] = [
   NPM,
 ];
 
-const workflow = (folder: string, { setup, install, run }: Manager): string => `name: specs
+const generateWorkflow = (
+  folder: string,
+  { setup, install, run }: PackageManager,
+): string => `name: specs
 on: [push, pull_request]
 jobs:
   check:
@@ -121,13 +124,13 @@ export const initCommand = async (
   if (!existsSync(join(cwd, "package.json")))
     throw new SpecError("init: there is no package.json here. Run it at the top of a project.");
   const hasVitest = /"vitest"\s*:/.test(readFileSync(join(cwd, "package.json"), "utf8"));
-  const manager = MANAGERS.find(({ lock }) => existsSync(join(cwd, lock))) ?? NPM;
+  const manager = PACKAGE_MANAGERS.find(({ lockFile: lock }) => existsSync(join(cwd, lock))) ?? NPM;
   const files = {
-    [`${folder}/lock.ts`]: SPEC,
-    [`${folder}/lock.test.ts`]: hasVitest ? VITEST : nodeTest(folder),
-    [`${folder}/tsconfig.json`]: TYPES,
-    ".github/workflows/specs.yml": workflow(folder, manager),
-    ...(manager.lock === "pnpm-lock.yaml" && { "pnpm-workspace.yaml": ALLOW_BUILDS }),
+    [`${folder}/lock.ts`]: SPEC_TEMPLATE,
+    [`${folder}/lock.test.ts`]: hasVitest ? VITEST_TEMPLATE : generateNodeTest(folder),
+    [`${folder}/tsconfig.json`]: TSCONFIG_TEMPLATE,
+    ".github/workflows/specs.yml": generateWorkflow(folder, manager),
+    ...(manager.lockFile === "pnpm-lock.yaml" && { "pnpm-workspace.yaml": ALLOW_BUILDS }),
   };
   for (const [file, text] of Object.entries(files)) {
     const path = join(cwd, file);
@@ -139,7 +142,7 @@ export const initCommand = async (
     process.stdout.write(`${isThere ? "kept   " : "written"}  ${file}\n`);
   }
   const settings = join(cwd, "pnpm-workspace.yaml");
-  if (manager.lock === "pnpm-lock.yaml" && !/\besbuild\b/.test(readFileSync(settings, "utf8")))
+  if (manager.lockFile === "pnpm-lock.yaml" && !/\besbuild\b/.test(readFileSync(settings, "utf8")))
     process.stdout.write(
       `\nadd to pnpm-workspace.yaml, or pnpm asks about it at each install:\n${ALLOW_BUILDS}`,
     );

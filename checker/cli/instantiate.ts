@@ -3,15 +3,15 @@ import { findNearestNames, suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { findSharedBounds, getDeclaredOptions } from "../model/definition/declared-options.ts";
 import { type AnyInstance, isSpec } from "./exports.ts";
-import { goesBy, type Place } from "./place.ts";
+import { matchesName, type ResolvedTarget } from "./place.ts";
 
 /**
  * The spec at a place with other constants. Named with an instance, it keeps that instance's bounds, and never what is
  * recorded of it: that was counted with its own constants. Named as a protocol, it gets the `bounds` that its instances share.
  * The constants replace all of the target's own, and `notify` is told which of those are left out.
  */
-export const instantiated = (
-  place: Place,
+export const instantiateWithConstants = (
+  place: ResolvedTarget,
   constants: unknown,
   notify?: (message: string) => void,
 ): AnyInstance => {
@@ -20,20 +20,20 @@ export const instantiated = (
     name === undefined
       ? undefined
       : [...exports.instances].find(([exported, instance]) =>
-          goesBy(name, exported, instance),
+          matchesName(name, exported, instance),
         )?.[1];
   const only = name !== undefined && like === undefined ? name : undefined;
-  const specOf = specFunction(place, constants, like?.spec.name, only);
+  const specOf = findSpecFunction(place, constants, like?.spec.name, only);
   const spec = specOf(constants) as AnySpec;
   // Whoever names the function itself may well give what no instance does: an optional constant.
-  if (only === undefined) refuseStrangers(place, constants, spec);
-  else refuseMisspelt(place, constants, specOf);
+  if (only === undefined) rejectUnknownConstants(place, constants, spec);
+  else rejectMisspelledConstants(place, constants, specOf);
   const ofSpec = [...exports.instances.values()].filter(
     (instance) => only === undefined && instance.spec.name === spec.name,
   );
   const replaced =
     like === undefined
-      ? ofSpec.filter(({ options }) => place.everything || options.default !== false)
+      ? ofSpec.filter(({ options }) => place.isFile || options.default !== false)
       : [like];
   const dropped = describeDroppedConstants(replaced, constants);
   if (dropped.length > 0) {
@@ -68,8 +68,8 @@ const describeDroppedConstants = (instances: readonly AnyInstance[], given: unkn
 };
 
 /** The one function of the module that makes a spec of these constants; of several, the one whose spec has the name. */
-const specFunction = (
-  place: Place,
+const findSpecFunction = (
+  place: ResolvedTarget,
   constants: unknown,
   spec: string | undefined,
   only: string | undefined,
@@ -97,7 +97,7 @@ const specFunction = (
   const failed = made.find(({ error }) => error !== undefined);
   if (failed !== undefined) {
     throw new SpecError(
-      `${text}#${failed.exported} cannot make a spec with the constants ${given}: ${failed.error}. ${examples(place)}`,
+      `${text}#${failed.exported} cannot make a spec with the constants ${given}: ${failed.error}. ${describeExampleConstants(place)}`,
       { cause: failed.cause },
     );
   }
@@ -117,7 +117,11 @@ const attempt = (
 };
 
 /** A misspelt constant would be ignored, and another model verified than the one asked for. */
-const refuseStrangers = ({ text, exports }: Place, constants: unknown, spec: AnySpec): void => {
+const rejectUnknownConstants = (
+  { text, exports }: ResolvedTarget,
+  constants: unknown,
+  spec: AnySpec,
+): void => {
   const known = [...exports.instances.values()]
     .filter((instance) => instance.spec.name === spec.name)
     .flatMap((instance) => Object.keys(instance.constants ?? {}));
@@ -131,8 +135,8 @@ const refuseStrangers = ({ text, exports }: Place, constants: unknown, spec: Any
 };
 
 /** The same where no instance says what there is: one that is not read, and much like one that is read and not given. */
-const refuseMisspelt = (
-  { text, name }: Place,
+const rejectMisspelledConstants = (
+  { text, name }: ResolvedTarget,
   constants: unknown,
   specOf: (constants: unknown) => unknown,
 ): void => {
@@ -161,7 +165,7 @@ const refuseMisspelt = (
   );
 };
 
-const examples = ({ exports }: Place): string => {
+const describeExampleConstants = ({ exports }: ResolvedTarget): string => {
   const [some] = exports.instances.values();
   return some === undefined
     ? ""

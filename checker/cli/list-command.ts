@@ -1,14 +1,19 @@
 import { dirname } from "node:path";
 import type { AnySpec } from "../../specs/language/index.ts";
-import { type ListedProtocol, listJson, listLines, overviewLines } from "../report/list-lines.ts";
-import { paintFor } from "../report/paint.ts";
+import {
+  formatOverview,
+  formatProtocolJson,
+  formatProtocols,
+  type ListedProtocol,
+} from "../report/list-lines.ts";
+import { chooseColors } from "../report/paint.ts";
 import type { Json, PropertyKind } from "../result.ts";
-import { usualPlaces } from "./catalogue.ts";
+import { createTargetSources } from "./catalogue.ts";
 import type { ListFlags } from "./flags.ts";
-import { implementationsOf } from "./implementations.ts";
-import { type Place, placesOf } from "./place.ts";
+import { listImplementations } from "./implementations.ts";
+import { type ResolvedTarget, resolveTargets } from "./place.ts";
 
-const FOR_MORE =
+const CATALOGUE_FOOTER =
   "\n`quorate list PROTOCOL` lists its instances, properties and mutants. `quorate check PROTOCOL` checks it.";
 
 /** Prints what targets hold, or what is meant without any; nothing is checked. The whole catalogue gets a line for each protocol. */
@@ -16,22 +21,26 @@ export const listCommand = async (
   targets: readonly string[],
   { json }: ListFlags,
 ): Promise<number> => {
-  const places = await placesOf(targets, usualPlaces(process.cwd()));
-  const protocols = places.map(listed);
-  const paint = paintFor(process.stdout, process.env);
+  const places = await resolveTargets(targets, createTargetSources(process.cwd()));
+  const protocols = places.map(describeProtocol);
+  const paint = chooseColors(process.stdout, process.env);
   const isCatalogue =
     targets.every((target) => target === "catalogue") &&
     places.every(({ family }) => family !== undefined);
   const lines = json
-    ? protocols.map(listJson)
+    ? protocols.map(formatProtocolJson)
     : isCatalogue
-      ? [...overviewLines(protocols, paint), FOR_MORE]
-      : listLines(protocols, paint);
+      ? [...formatOverview(protocols, paint), CATALOGUE_FOOTER]
+      : formatProtocols(protocols, paint);
   process.stdout.write(lines.map((line) => `${line}\n`).join(""));
   return 0;
 };
 
-const listed = ({ text, family, exports: { instances, mutants } }: Place): ListedProtocol => {
+const describeProtocol = ({
+  text,
+  family,
+  exports: { instances, mutants },
+}: ResolvedTarget): ListedProtocol => {
   return {
     family: family ?? dirname(text),
     protocol: text,
@@ -41,7 +50,7 @@ const listed = ({ text, family, exports: { instances, mutants } }: Place): Liste
       default: options.default !== false,
       expected: options.expect?.verdict ?? "verified",
     })),
-    properties: uniqueByName([...instances.values()].flatMap(({ spec }) => propertiesOf(spec))),
+    properties: uniqueByName([...instances.values()].flatMap(({ spec }) => listProperties(spec))),
     mutants: [...mutants.values()].map(({ mutant, target, breaks, after, also }) => ({
       mutant,
       target,
@@ -49,11 +58,11 @@ const listed = ({ text, family, exports: { instances, mutants } }: Place): Liste
       ...(after === undefined ? {} : { after }),
       also,
     })),
-    ...(family !== undefined && { implementations: implementationsOf(text) }),
+    ...(family !== undefined && { implementations: listImplementations(text) }),
   };
 };
 
-const propertiesOf = ({ invariants, steps, witnesses, refines, liveness }: AnySpec) => {
+const listProperties = ({ invariants, steps, witnesses, refines, liveness }: AnySpec) => {
   const of = (kind: PropertyKind, properties: object | undefined) =>
     Object.entries(properties ?? {})
       // One with a condition that does not hold here is no promise of this instance.

@@ -35,20 +35,20 @@ export interface ConformFlags extends CommonFlags {
   readonly json?: true;
 }
 
-const PROMISES: readonly Consistency[] = [
+const CONSISTENCY_NAMES: readonly Consistency[] = [
   "linearizable",
   "sequential",
   ...SESSION_GUARANTEES,
   ...ISOLATION_LEVELS,
 ];
 
-const oneOf = <T extends string>(names: readonly T[], text: string): T => {
+const parseChoice = <T extends string>(names: readonly T[], text: string): T => {
   const found = names.find((name) => name === text);
   if (found !== undefined) return found;
   throw new InvalidArgumentError(`Allowed choices are ${names.join(", ")}.`);
 };
 
-const jsonValue = (text: string): { readonly value: Json } => {
+const parseJsonValue = (text: string): { readonly value: Json } => {
   try {
     return { value: JSON.parse(protectBigIntegers(text)) as Json };
   } catch {
@@ -60,25 +60,25 @@ export const historyOptions: OptionTable<HistoryFlags> = {
   model: {
     flags: "--model <name>",
     says: `what the store is (default: what its operations speak of): ${MODEL_NAMES.join(", ")}`,
-    parse: (text) => oneOf(MODEL_NAMES, text),
+    parse: (text) => parseChoice(MODEL_NAMES, text),
   },
   consistency: {
     flags: "--consistency <name>",
-    says: `what it is held to (default: the strongest for its model); may be repeated: ${PROMISES.join(", ")}`,
+    says: `what it is held to (default: the strongest for its model); may be repeated: ${CONSISTENCY_NAMES.join(", ")}`,
     parse: (text, before = []) => [
       ...before,
-      ...text.split(",").map((name) => oneOf(PROMISES, name.trim())),
+      ...text.split(",").map((name) => parseChoice(CONSISTENCY_NAMES, name.trim())),
     ],
   },
   initial: {
     flags: "--initial <json>",
     says: "the value of a register, counter or string that nobody has written, or a bank's balances (default for registers: null)",
-    parse: jsonValue,
+    parse: parseJsonValue,
   },
   keys: {
     flags: "--keys <style>",
     says: "field, or pairs: each value is [key, value], as in Jepsen's tests of independent keys (default: detected)",
-    parse: (text) => oneOf(["field", "pairs"], text),
+    parse: (text) => parseChoice(["field", "pairs"], text),
   },
   time: {
     flags: "--time <s>",
@@ -120,7 +120,7 @@ export const conformOptions: OptionTable<ConformFlags> = {
   format: {
     flags: "--format <name>",
     says: "events (default), or etcd-raft: the trace events of etcd's raft, for the target raft",
-    parse: (text) => oneOf(["events", "etcd-raft"], text),
+    parse: (text) => parseChoice(["events", "etcd-raft"], text),
   },
   json: { flags: "--json", says: "print the result as one line of JSON" },
   ...common,

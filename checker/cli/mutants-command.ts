@@ -1,16 +1,22 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";
-import { columnsOf, type Fate, fateOf, mutantLines, mutantsLine } from "../report/mutant-lines.ts";
-import { paintFor } from "../report/paint.ts";
-import { progressLine } from "../report/progress-line.ts";
+import {
+  formatMutantResult,
+  formatMutantSummary,
+  getMutantStatus,
+  type MutantStatus,
+  measureColumns,
+} from "../report/mutant-lines.ts";
+import { chooseColors } from "../report/paint.ts";
+import { formatProgress } from "../report/progress-line.ts";
 import type { Result } from "../result.ts";
-import { usualPlaces } from "./catalogue.ts";
+import { createTargetSources } from "./catalogue.ts";
 import type { AnyInstance } from "./exports.ts";
 import { findMutants } from "./find-targets.ts";
 import type { MutantsFlags } from "./flags.ts";
-import { oneByOne } from "./one-by-one.ts";
-import { searchOptions } from "./search-options.ts";
+import { runEachTarget } from "./one-by-one.ts";
+import { toSearchOptions } from "./search-options.ts";
 
 /** Runs mutant after mutant, each with a row as soon as it is decided. */
 export const mutantsCommand = async (
@@ -21,34 +27,36 @@ export const mutantsCommand = async (
     return (await import("./auto-mutants-command.ts")).autoMutantsCommand(targets, flags);
   if (flags.at !== undefined)
     throw new SpecError("--at selects among generated mutants. Add --auto.");
-  const mutants = await findMutants(targets, usualPlaces(process.cwd()));
+  const mutants = await findMutants(targets, createTargetSources(process.cwd()));
   if (mutants.length === 0)
     throw new SpecError(
       `${targets.join(", ") || "the catalogue"} has no mutants; make one with mutant(instance, "its mistake", { ... }), or generate them with --auto`,
     );
-  const paint = paintFor(process.stdout, process.env);
-  const columns = columnsOf(mutants);
-  const fates: Fate[] = [];
+  const paint = chooseColors(process.stdout, process.env);
+  const columns = measureColumns(mutants);
+  const fates: MutantStatus[] = [];
   const bases = new Map<AnyInstance, Result>();
-  const { interrupted } = await oneByOne(mutants, async (mutant, { signal, status }) => {
+  const { interrupted } = await runEachTarget(mutants, async (mutant, { signal, status }) => {
     const onProgress: MutantOptions["onProgress"] = (progress) =>
-      status.show((width) => progressLine(`${mutant.target} "${mutant.mutant}"`, progress, width));
-    const options: MutantOptions = { ...searchOptions(flags), signal, onProgress };
+      status.show((width) =>
+        formatProgress(`${mutant.target} "${mutant.mutant}"`, progress, width),
+      );
+    const options: MutantOptions = { ...toSearchOptions(flags), signal, onProgress };
     // Many mutants share their unbroken twin.
     const base = bases.get(mutant.base) ?? (await check(mutant.base, options));
     bases.set(mutant.base, base);
     const result = await checkMutant(mutant, { ...options, base });
     status.clear();
     process.stdout.write(
-      `${flags.json ? JSON.stringify(result) : mutantLines(result, columns, paint).join("\n")}\n`,
+      `${flags.json ? JSON.stringify(result) : formatMutantResult(result, columns, paint).join("\n")}\n`,
     );
-    fates.push(fateOf(result));
+    fates.push(getMutantStatus(result));
   });
-  if (!flags.json) process.stdout.write(`${mutantsLine(fates, mutants.length)}\n`);
-  return statusOf(fates, interrupted);
+  if (!flags.json) process.stdout.write(`${formatMutantSummary(fates, mutants.length)}\n`);
+  return getExitStatus(fates, interrupted);
 };
 
-const statusOf = (fates: readonly Fate[], interrupted: boolean): number => {
+const getExitStatus = (fates: readonly MutantStatus[], interrupted: boolean): number => {
   if (fates.includes("error")) return 2;
   if (fates.includes("survived") || fates.includes("differs")) return 1;
   return interrupted || fates.includes("incomplete") ? 3 : 0;

@@ -21,23 +21,23 @@ import type {
   TestRunner,
   WorkerFlags,
 } from "./flags.ts";
-import { formatNamed } from "./format-name.ts";
-import { reporterNamed } from "./reporter-name.ts";
+import { parseFormat } from "./format-name.ts";
+import { parseReporter } from "./reporter-name.ts";
 
-const seed = (text: string): number => {
+const parseSeed = (text: string): number => {
   const value = Number(text);
   if (text.trim() === "" || !Number.isSafeInteger(value) || value < 0)
     throw new InvalidArgumentError("Expected a whole number from 0 to 2^53 - 1.");
   return value;
 };
 
-const guide = (text: string): Guide => {
+const parseGuide = (text: string): Guide => {
   const found = GUIDES.find((name) => name === text);
   if (found !== undefined) return found;
   throw new InvalidArgumentError(`Allowed choices are ${GUIDES.join(", ")}.`);
 };
 
-const json = (text: string): object => {
+const parseJsonObject = (text: string): object => {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
@@ -47,24 +47,24 @@ const json = (text: string): object => {
   throw new InvalidArgumentError(`Expected a JSON object, for example '{"resourceManagers":3}'.`);
 };
 
-const workers = (text: string): number => {
+const parseWorkerCount = (text: string): number => {
   const value = Number(text);
   if (Number.isInteger(value) && value >= 1 && value <= MAX_WORKERS) return value;
   throw new InvalidArgumentError(`Expected a whole number from 1 to ${MAX_WORKERS}.`);
 };
 
-const port = (text: string): number => {
+const parsePort = (text: string): number => {
   const value = Number(text);
   if (text.trim() !== "" && Number.isInteger(value) && value >= 0 && value <= 65535) return value;
   throw new InvalidArgumentError("Expected a port from 0 to 65535.");
 };
 
-const testRunner = (text: string): TestRunner => {
+const parseTestRunner = (text: string): TestRunner => {
   if (text === "vitest" || text === "node") return text;
   throw new InvalidArgumentError("Allowed choices are vitest, node.");
 };
 
-const engine = (text: string): "compiled" | "reference" => {
+const parseEngine = (text: string): "compiled" | "reference" => {
   if (text === "compiled" || text === "reference") return text;
   throw new InvalidArgumentError("Allowed choices are compiled, reference.");
 };
@@ -74,16 +74,16 @@ export const listOptions: OptionTable<ListFlags> = {
   ...common,
 };
 
-const hide: OptionRow<readonly string[] | undefined> = {
+const hideOption: OptionRow<readonly string[] | undefined> = {
   flags: "--hide <names>",
   says: "leave variables, or fields of them, out of printed runs: --hide network,node.log",
   parse: (text, before = []) => [...before, ...text.split(",").map((name) => name.trim())],
 };
 
-const FORMATS_SAY =
+const FORMATS_HELP =
   "json; mermaid: a sequence diagram; dot: a graph for Graphviz; itf: for Apalache and Quint; shiviz: a log with vector clocks; tla: a TLA+ module";
 
-const search: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
+const searchOptions: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
   states: {
     flags: "--states <n>",
     says: "stop after n states",
@@ -102,12 +102,12 @@ const search: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
   workers: {
     flags: "--workers <n>",
     says: "search with up to n threads (default: 1); the result is the same",
-    parse: workers,
+    parse: parseWorkerCount,
   },
   engine: {
     flags: "--engine <name>",
     says: "compiled (default), or reference, which is slow and simple",
-    parse: engine,
+    parse: parseEngine,
   },
   symmetry: {
     flags: "--symmetry",
@@ -128,7 +128,7 @@ export const checkOptions: OptionTable<CheckFlags> = {
   constants: {
     flags: "--constants <json>",
     says: "give the spec these constants instead of those of the target",
-    parse: json,
+    parse: parseJsonObject,
   },
   all: { flags: "--all", says: "print a run for every violated property, not only for the first" },
   keepGoing: {
@@ -136,7 +136,7 @@ export const checkOptions: OptionTable<CheckFlags> = {
     says: "continue after a violation until every property is decided",
   },
   watch: { flags: "--watch", says: "check again whatever a saved file is part of, until Ctrl-C" },
-  ...search,
+  ...searchOptions,
   compress: {
     flags: "--compress",
     says: "store states in about half the memory; slower, and the result is the same",
@@ -164,19 +164,19 @@ export const checkOptions: OptionTable<CheckFlags> = {
   },
   format: {
     flags: "--format <name>",
-    says: `text (default), or the first counterexample alone on stdout, everything else on stderr. ${FORMATS_SAY}`,
-    parse: formatNamed,
+    says: `text (default), or the first counterexample alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
+    parse: parseFormat,
   },
   reporter: {
     flags: "--reporter <name>",
     says: "report to a CI service. github: annotations (default on GitHub Actions); junit, sarif: a document on stdout, everything else on stderr",
-    parse: reporterNamed,
+    parse: parseReporter,
   },
   json: {
     flags: "--json",
     says: "print one line of JSON for each target on stdout, everything else on stderr; runs are part of it, and are saved, too",
   },
-  hide,
+  hide: hideOption,
   hash: { flags: "--hash", says: "add a hash of the set of states to the JSON" },
   ...common,
 };
@@ -209,7 +209,7 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
   seed: {
     flags: "--seed <n>",
     says: "repeat the runs of this seed (default: random, and printed)",
-    parse: seed,
+    parse: parseSeed,
   },
   run: {
     flags: "--run <n>",
@@ -219,20 +219,20 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
   guide: {
     flags: "--guide <name>",
     says: "how steps are chosen. uniform: all alike; rare: prefer actions that were rarely taken; swarm: each run prefers other actions; fresh: prefer states that few runs have visited; mixed (default): each in turn",
-    parse: guide,
+    parse: parseGuide,
   },
-  time: search.time,
+  time: searchOptions.time,
   memory: {
     flags: "--memory <MiB>",
     says: "memory for known states (default: 128); it affects only the speed",
     parse: positive("a number of MiB above 0"),
   },
   json: checkOptions.json,
-  hide,
+  hide: hideOption,
   ...common,
 };
 
-const sourceRange = (text: string): SourceRange => {
+const parseSourceRange = (text: string): SourceRange => {
   const found = /^(.+?)(?::(\d+)(?:-(\d+))?)?$/.exec(text);
   if (found === null)
     throw new InvalidArgumentError("Expected a file, with or without lines: lock.ts:20-35.");
@@ -252,27 +252,27 @@ export const mutantsOptions: OptionTable<MutantsFlags> = {
   at: {
     flags: "--at <file:lines>",
     says: "with --auto: mutate only this file, line or range, such as lock.ts:20-35; may be repeated",
-    parse: (text, before = []) => [...before, sourceRange(text)],
+    parse: (text, before = []) => [...before, parseSourceRange(text)],
   },
   json: {
     flags: "--json",
     says: "print one line of JSON for each mutant on stdout, with its run, and nothing else",
   },
-  ...search,
+  ...searchOptions,
   ...common,
 };
 export const replayOptions: OptionTable<ReplayFlags> = {
   emitTest: {
     flags: "--emit-test [runner]",
     says: "print the run as a test file, everything else on stderr. For vitest, or node (default: vitest where the project has it)",
-    parse: testRunner,
+    parse: parseTestRunner,
   },
-  hide,
+  hide: hideOption,
   html: { flags: "--html <file>", says: "draw the run as a page that opens in a browser" },
   format: {
     flags: "--format <name>",
-    says: `text (default), or the run alone on stdout, everything else on stderr. ${FORMATS_SAY}`,
-    parse: formatNamed,
+    says: `text (default), or the run alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
+    parse: parseFormat,
   },
   ...common,
 };
@@ -286,7 +286,7 @@ export const exploreOptions: OptionTable<ExploreFlags> = {
   port: {
     flags: "--port <n>",
     says: "listen on this port of this machine (0: any free one)",
-    parse: port,
+    parse: parsePort,
   },
   open: { flags: "--open", says: "open the page in the browser" },
   text: { flags: "--text", says: "explore in this terminal, without a browser" },

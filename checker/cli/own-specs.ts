@@ -2,24 +2,26 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-const OTHERS = new Set(["node_modules", "dist", "build", "coverage"]);
-const MODULE = /(?<!\.d|\.test)\.[cm]?[jt]s$/;
+const SKIPPED_FOLDERS = new Set(["node_modules", "dist", "build", "coverage"]);
+const MODULE_FILE = /(?<!\.d|\.test)\.[cm]?[jt]s$/;
 const EXPORTS_INSTANCE = /^export\b.*\binstance\s*\(/m;
 const IMPORTS_INSTANCE = /^import\s*\{[^}]*\binstance(sOf)?\b/m;
 
 /** The files in a folder, and in those below it, that export instances; sorted by path. */
-export const specFilesIn = (folder: string): string[] =>
+export const findSpecFiles = (folder: string): string[] =>
   readdirSync(folder, { withFileTypes: true })
     .sort((one, other) => (one.name < other.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(folder, entry.name);
       if (entry.isDirectory())
-        return entry.name.startsWith(".") || OTHERS.has(entry.name) ? [] : specFilesIn(path);
+        return entry.name.startsWith(".") || SKIPPED_FOLDERS.has(entry.name)
+          ? []
+          : findSpecFiles(path);
       return entry.isFile() && isSpecFile(path) ? [path] : [];
     });
 
 export const isSpecFile = (path: string): boolean =>
-  MODULE.test(path) &&
+  MODULE_FILE.test(path) &&
   existsSync(path) &&
   mayExportInstances(readFileSync(path, "utf8").trimStart());
 
@@ -29,13 +31,14 @@ const mayExportInstances = (text: string): boolean =>
   (IMPORTS_INSTANCE.test(text) && /\binstance\s*\(/.test(text) && /^export\b/m.test(text));
 
 /** Those of the project that a folder belongs to; none in a clone of Quorate, whose specs are the catalogue, or outside of all projects. */
-export const ownSpecFiles = (folder: string): string[] => {
+export const findProjectSpecFiles = (folder: string): string[] => {
   const manifest = join(folder, "package.json");
-  if (existsSync(manifest)) return nameIn(manifest) === "quorate" ? [] : specFilesIn(folder);
-  return dirname(folder) === folder ? [] : ownSpecFiles(dirname(folder));
+  if (existsSync(manifest))
+    return readPackageName(manifest) === "quorate" ? [] : findSpecFiles(folder);
+  return dirname(folder) === folder ? [] : findProjectSpecFiles(dirname(folder));
 };
 
-const nameIn = (manifest: string): unknown => {
+const readPackageName = (manifest: string): unknown => {
   try {
     return JSON.parse(readFileSync(manifest, "utf8"))?.name;
   } catch {

@@ -2,16 +2,16 @@
 import nodePath, { type PlatformPath } from "node:path";
 
 /** A relative path with forward slashes, which every shell on Windows accepts too. It is absolute on another drive. */
-export const portablePath = (from: string, to: string, path: PlatformPath = nodePath): string =>
+export const toPortablePath = (from: string, to: string, path: PlatformPath = nodePath): string =>
   path.relative(from, to).replaceAll(path.sep, "/");
 
 /** The specifier with which a module in `folder` imports `file`. */
-export const importSpecifier = (
+export const toImportSpecifier = (
   folder: string,
   file: string,
   path: PlatformPath = nodePath,
 ): string => {
-  const relative = portablePath(folder, file, path);
+  const relative = toPortablePath(folder, file, path);
   if (path.isAbsolute(relative))
     return `file:${relative.startsWith("//") ? "" : "///"}${encodeURI(relative)}`;
   return relative.startsWith("../") ? relative : `./${relative}`;

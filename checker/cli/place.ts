@@ -3,45 +3,53 @@ import { resolve } from "node:path";
 import { match } from "ts-pattern";
 import { findNearestNames } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { CatalogueEntry, Places } from "./catalogue.ts";
-import { type AnyInstance, type Exports, exportsOf } from "./exports.ts";
-import { specFilesIn } from "./own-specs.ts";
-import { portablePath } from "./paths.ts";
-import { type Target, target } from "./target.ts";
+import type { CatalogueEntry, TargetSources } from "./catalogue.ts";
+import { type AnyInstance, classifyExports, type ModuleExports } from "./exports.ts";
+import { findSpecFiles } from "./own-specs.ts";
+import { toPortablePath } from "./paths.ts";
+import { type ParsedTarget, parseTarget } from "./target.ts";
 
 /** Where a target was found: a module's exports, and the one of them that is meant, if one is. */
-export interface Place {
+export interface ResolvedTarget {
   /** The target as a person gave it, or would. */
   readonly text: string;
-  readonly exports: Exports;
+  readonly exports: ModuleExports;
   readonly name: string | undefined;
   /** Of a file: what is exported there is all meant. Of a protocol: only its default instances are. */
-  readonly everything: boolean;
+  readonly isFile: boolean;
   /** Of one found among others: it need not have any instance that is meant. */
-  readonly isFound?: true;
+  readonly isDiscovered?: true;
   /** Of the catalogue: under what it stands there. */
   readonly family?: string;
 }
 
 /** Finds the modules that targets stand for; without any, those of the project at hand, or else of the whole catalogue. */
-export const placesOf = async (targets: readonly string[], places: Places): Promise<Place[]> => {
+export const resolveTargets = async (
+  targets: readonly string[],
+  places: TargetSources,
+): Promise<ResolvedTarget[]> => {
   if (targets.length > 0)
     return (
-      await Promise.all(targets.map((text) => placesAt(target(text, places.cwd), places)))
+      await Promise.all(targets.map((text) => resolveTarget(parseTarget(text, places.cwd), places)))
     ).flat();
-  const own = (await places.own?.()) ?? [];
-  return own.length > 0 ? foundIn(own, places) : wholeCatalogue(places);
+  const own = (await places.findProjectFiles?.()) ?? [];
+  return own.length > 0 ? resolveDiscoveredFiles(own, places) : resolveCatalogue(places);
 };
 
-const wholeCatalogue = async (places: Places): Promise<Place[]> =>
+const resolveCatalogue = async (places: TargetSources): Promise<ResolvedTarget[]> =>
   Promise.all(
-    (await places.catalogue()).map((entry) => placeOfEntry(entry, entry.protocol, undefined)),
+    (await places.catalogue()).map((entry) =>
+      resolveCatalogueEntry(entry, entry.protocol, undefined),
+    ),
   );
 
-const foundIn = (files: readonly string[], places: Places): Promise<Place[]> =>
+const resolveDiscoveredFiles = (
+  files: readonly string[],
+  places: TargetSources,
+): Promise<ResolvedTarget[]> =>
   Promise.all(
     files.map(async (path) => {
-      const text = portablePath(places.cwd, path);
+      const text = toPortablePath(places.cwd, path);
       return {
         text,
         exports: await places.load(path),
@@ -52,47 +60,53 @@ const foundIn = (files: readonly string[], places: Places): Promise<Place[]> =>
     }),
   );
 
-const placesAt = async (wanted: Target, places: Places): Promise<Place[]> => {
-  if (wanted.kind === "catalogue") return wholeCatalogue(places);
-  if (wanted.kind !== "folder") return [await placeOf(wanted, places)];
+const resolveTarget = async (
+  wanted: ParsedTarget,
+  places: TargetSources,
+): Promise<ResolvedTarget[]> => {
+  if (wanted.kind === "catalogue") return resolveCatalogue(places);
+  if (wanted.kind !== "folder") return [await resolveModule(wanted, places)];
   if (!existsSync(wanted.path))
     throw new SpecError(`there is no folder ${wanted.text}; a path is taken from ${places.cwd}`);
-  const files = specFilesIn(wanted.path);
+  const files = findSpecFiles(wanted.path);
   if (files.length === 0)
     throw new SpecError(
       `no file in ${wanted.text} exports an instance: export const small = instance(spec, constants)`,
     );
-  return foundIn(files, places);
+  return resolveDiscoveredFiles(files, places);
 };
 
-const placeOf = (
-  wanted: Exclude<Target, { kind: "folder" | "catalogue" }>,
-  places: Places,
-): Promise<Place> =>
+const resolveModule = (
+  wanted: Exclude<ParsedTarget, { kind: "folder" | "catalogue" }>,
+  places: TargetSources,
+): Promise<ResolvedTarget> =>
   match(wanted)
     .with({ kind: "file" }, async ({ path, name }) => {
-      const near = portablePath(places.cwd, path) || path;
+      const near = toPortablePath(places.cwd, path) || path;
       return { text: near, exports: await places.load(path), name, everything: true };
     })
     .with({ kind: "protocol" }, async ({ text, protocol, instance }) => {
       const entries = await places.catalogue();
       const entry = entries.find((known) => known.protocol === protocol);
-      if (entry !== undefined) return placeOfEntry(entry, protocol, instance);
-      return (await placeBySpec(text, entries)) ?? unknown(text, protocol, entries, places.cwd);
+      if (entry !== undefined) return resolveCatalogueEntry(entry, protocol, instance);
+      return (
+        (await resolveBySpecName(text, entries)) ??
+        throwUnknownProtocol(text, protocol, entries, places.cwd)
+      );
     })
     .exhaustive();
 
-const placeOfEntry = async (
+const resolveCatalogueEntry = async (
   entry: CatalogueEntry,
   text: string,
   name: string | undefined,
-): Promise<Place> => {
+): Promise<ResolvedTarget> => {
   try {
     return {
       text,
-      exports: exportsOf(await entry.load()),
+      exports: classifyExports(await entry.load()),
       name,
-      everything: false,
+      isFile: false,
       family: entry.family,
     };
   } catch (cause) {
@@ -104,19 +118,19 @@ const placeOfEntry = async (
 };
 
 /** A protocol may hold several specs, and each target bears its spec's name. */
-const placeBySpec = async (
+const resolveBySpecName = async (
   text: string,
   entries: readonly CatalogueEntry[],
-): Promise<Place | undefined> => {
+): Promise<ResolvedTarget | undefined> => {
   for (const entry of entries) {
-    const place = await placeOfEntry(entry, entry.protocol, text);
+    const place = await resolveCatalogueEntry(entry, entry.protocol, text);
     if ([...place.exports.instances.values()].some((instance) => instance.target === text))
       return place;
   }
   return undefined;
 };
 
-const unknown = (
+const throwUnknownProtocol = (
   text: string,
   protocol: string,
   entries: readonly CatalogueEntry[],
@@ -138,5 +152,5 @@ const unknown = (
 };
 
 /** Whether a name means this instance: its own, its whole target, or the one under which it is exported. */
-export const goesBy = (name: string, exported: string, instance: AnyInstance): boolean =>
+export const matchesName = (name: string, exported: string, instance: AnyInstance): boolean =>
   name === exported || name === instance.name || name === instance.target;

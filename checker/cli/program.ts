@@ -18,11 +18,11 @@ import {
 import { createQueryRow } from "../../impl/cli/query/query-row.ts";
 import { redactSecrets } from "../../impl/runtime/redact.ts";
 import { check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
-import { complain } from "./complain.ts";
+import { reportError } from "./complain.ts";
 import { loadModule } from "./load-module.ts";
 import { conform, history } from "./log-commands.ts";
-import { isDocument, type ReporterName } from "./reporter-name.ts";
-import { version } from "./version.ts";
+import { isDocumentReporter, type ReporterName } from "./reporter-name.ts";
+import { readVersion } from "./version.ts";
 
 /** Runs the command line and returns the exit status. A mistake in the call itself is status 2. */
 export const run = async (argv: readonly string[]): Promise<number> => {
@@ -31,7 +31,7 @@ export const run = async (argv: readonly string[]): Promise<number> => {
     .description(
       "Check distributed protocols exhaustively, and run their reference implementations.",
     )
-    .version(version())
+    .version(readVersion())
     .showHelpAfterError("(see --help)")
     .configureOutput({ outputError: (text, write) => write(redactSecrets(text)) })
     .exitOverride();
@@ -39,52 +39,52 @@ export const run = async (argv: readonly string[]): Promise<number> => {
     status = result;
   };
   program.commandsGroup("Check specs:");
-  install(program, list, done);
-  install(program, check, done);
-  install(program, mutants, done);
-  install(program, simulate, done);
-  install(program, replay, done);
-  install(program, explore, done);
-  install(program, init, done);
-  install(program, worker, done);
+  addCommand(program, list, done);
+  addCommand(program, check, done);
+  addCommand(program, mutants, done);
+  addCommand(program, simulate, done);
+  addCommand(program, replay, done);
+  addCommand(program, explore, done);
+  addCommand(program, init, done);
+  addCommand(program, worker, done);
   program.commandsGroup("Judge what a program did:");
-  install(program, conform, done);
-  install(program, history, done);
+  addCommand(program, conform, done);
+  addCommand(program, history, done);
   program.commandsGroup("Run protocols as processes:");
   const running = program.command("run").description("run one node of a protocol");
-  install(running, runStore, done);
-  install(running, runCommit, done);
+  addCommand(running, runStore, done);
+  addCommand(running, runCommit, done);
   const asking = program
     .command("ask")
     .description("send a request to a node of any protocol, and print the answer");
-  install(program, statusOf, done);
-  installKv(program, (kv, row) => install(kv, row, done));
-  install(program, put, done);
-  install(program, get, done);
+  addCommand(program, statusOf, done);
+  installKv(program, (kv, row) => addCommand(kv, row, done));
+  addCommand(program, put, done);
+  addCommand(program, get, done);
   const accounts = program
     .command("account")
     .description("open and read accounts of a store that runs two-phase-commit");
-  install(accounts, openAccount, done);
-  install(accounts, balance, done);
-  install(program, transfer, done);
+  addCommand(accounts, openAccount, done);
+  addCommand(accounts, balance, done);
+  addCommand(program, transfer, done);
   const inDoubt = program
     .command("in-doubt")
     .description("finish the transfers of a coordinator that was replaced");
-  install(inDoubt, listInDoubt, done);
-  install(inDoubt, resolveInDoubt, done);
+  addCommand(inDoubt, listInDoubt, done);
+  addCommand(inDoubt, resolveInDoubt, done);
   program.commandsGroup("Query tables over several sites:");
-  install(program, createQueryRow(loadModule), done);
+  addCommand(program, createQueryRow(loadModule), done);
   try {
     await installKit({ running, asking, loadModule }, argv, done);
     await program.parseAsync(argv, { from: "user" });
     return status;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-    return complain(error, argv.includes("--stack"));
+    return reportError(error, argv.includes("--stack"));
   }
 };
 
-const install = <F extends object>(
+const addCommand = <F extends object>(
   program: Command,
   row: CommandRow<F>,
   done: (status: number) => void,
@@ -104,7 +104,7 @@ const install = <F extends object>(
     if (
       "json" in flags ||
       "emitTest" in flags ||
-      ("reporter" in flags && isDocument(flags.reporter as ReporterName)) ||
+      ("reporter" in flags && isDocumentReporter(flags.reporter as ReporterName)) ||
       ("format" in flags && flags.format !== "text")
     )
       globalThis.console = new Console(process.stderr);

@@ -1,21 +1,21 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { printable } from "../report/printable.ts";
+import { escapeControlCharacters } from "../report/printable.ts";
 import type { Trace } from "../result.ts";
 import { type Itf, isItf } from "../trace/itf-run.ts";
 import { malformed } from "../trace/malformed.ts";
 
 /** A trace from a file: one that was saved, or the first in what `check --json` or `simulate --json` printed. */
 export const readTrace = (file: string, cwd: string): Trace => {
-  const text = textOf(file, cwd);
-  const traces = valuesIn(text).flatMap((value) => [
+  const text = readText(file, cwd);
+  const traces = parseJsonOrJsonLines(text).flatMap((value) => [
     value,
     ...(Array.isArray(value?.violations) ? value.violations : []),
     value?.shown,
   ]);
   const trace = traces.find(isTrace);
-  if (trace !== undefined) return wellFormed(trace, file);
+  if (trace !== undefined) return validateTrace(trace, file);
   throw new SpecError(
     `${file} is not a trace; expected a file saved by quorate check, the output of check --json with a violation, or a run in the Informal Trace Format${describeSyntaxError(text)}`,
   );
@@ -24,12 +24,13 @@ export const readTrace = (file: string, cwd: string): Trace => {
 /** Says why the text is neither one JSON value nor one value per line, or nothing if it is. */
 const describeSyntaxError = (text: string): string => {
   if (text.trim() === "") return ". The file is empty";
-  if (splitLines(text).every((line) => line.trim() === "" || parsed(line) !== undefined)) return "";
+  if (splitLines(text).every((line) => line.trim() === "" || tryParseJson(line) !== undefined))
+    return "";
   try {
     JSON.parse(text.trim());
     return "";
   } catch (error) {
-    return `. The file is not valid JSON: ${printable((error as Error).message)}`;
+    return `. The file is not valid JSON: ${escapeControlCharacters((error as Error).message)}`;
   }
 };
 
@@ -37,11 +38,11 @@ const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 
 /** What a file in the Informal Trace Format holds; undefined of any other. */
 export const readItf = (file: string, cwd: string): Itf | undefined => {
-  const value = parsed(textOf(file, cwd));
+  const value = tryParseJson(readText(file, cwd));
   return isItf(value) ? value : undefined;
 };
 
-const wellFormed = (trace: Trace, file: string): Trace => {
+const validateTrace = (trace: Trace, file: string): Trace => {
   const { message, step } = malformed(trace) ?? {};
   if (message === undefined) return trace;
   throw new SpecError(
@@ -49,7 +50,7 @@ const wellFormed = (trace: Trace, file: string): Trace => {
   );
 };
 
-const textOf = (file: string, cwd: string): string => {
+const readText = (file: string, cwd: string): string => {
   try {
     return decode(readFileSync(resolve(cwd, file)));
   } catch (cause) {
@@ -68,16 +69,16 @@ const decode = (bytes: Buffer): string => {
   ).decode(bytes);
 };
 
-interface Loose {
+interface JsonRecord {
   readonly [name: string]: unknown;
 }
 
-const valuesIn = (text: string): (Loose | undefined)[] => {
-  const whole = parsed(text);
-  return whole !== undefined ? [whole] : splitLines(text).map(parsed);
+const parseJsonOrJsonLines = (text: string): (JsonRecord | undefined)[] => {
+  const whole = tryParseJson(text);
+  return whole !== undefined ? [whole] : splitLines(text).map(tryParseJson);
 };
 
-const parsed = (text: string): Loose | undefined => {
+const tryParseJson = (text: string): JsonRecord | undefined => {
   try {
     return JSON.parse(text.trim()) ?? undefined;
   } catch {
@@ -86,7 +87,7 @@ const parsed = (text: string): Loose | undefined => {
 };
 
 const isTrace = (value: unknown): value is Trace => {
-  const { schema, target, verdict, steps } = (value ?? {}) as Loose;
+  const { schema, target, verdict, steps } = (value ?? {}) as JsonRecord;
   return (
     schema === 1 &&
     typeof target === "string" &&

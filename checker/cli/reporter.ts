@@ -1,31 +1,31 @@
 import { appendFileSync } from "node:fs";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { type Finding, findingsOf } from "../report/ci/findings.ts";
-import { githubAnnotations } from "../report/ci/github.ts";
-import { junitReport } from "../report/ci/junit.ts";
-import { sarifReport } from "../report/ci/sarif.ts";
-import { jobSummary, type Summarised } from "../report/ci/summary.ts";
+import { type CiFinding, collectFindings } from "../report/ci/findings.ts";
+import { formatGithubAnnotations } from "../report/ci/github.ts";
+import { formatJunitReport } from "../report/ci/junit.ts";
+import { formatSarifReport } from "../report/ci/sarif.ts";
+import { formatJobSummary, type SummaryEntry } from "../report/ci/summary.ts";
 import type { Result } from "../result.ts";
 import type { AnyInstance } from "./exports.ts";
-import { isDocument, type ReporterName } from "./reporter-name.ts";
-import { version } from "./version.ts";
+import { isDocumentReporter, type ReporterName } from "./reporter-name.ts";
+import { readVersion } from "./version.ts";
 
-interface Asked {
+interface ReporterFlags {
   readonly reporter?: ReporterName;
   readonly json?: true;
 }
 
 /** Collects what CI services are told, and prints it at the end. On GitHub Actions there are annotations without being asked for. */
-export class Reporter {
-  readonly #asked: Asked;
+export class CiReporter {
+  readonly #asked: ReporterFlags;
   readonly #annotates: boolean;
   readonly #root: string;
   /** The file whose text the page of a job shows. */
   readonly #summary: string | undefined;
-  readonly #reported: Summarised[] = [];
+  readonly #reported: SummaryEntry[] = [];
 
-  constructor(asked: Asked, cwd: string, env: NodeJS.ProcessEnv) {
-    if (asked.json && isDocument(asked.reporter))
+  constructor(asked: ReporterFlags, cwd: string, env: NodeJS.ProcessEnv) {
+    if (asked.json && isDocumentReporter(asked.reporter))
       throw new SpecError(
         `--json and --reporter ${asked.reporter} both print to stdout: choose one`,
       );
@@ -38,25 +38,29 @@ export class Reporter {
 
   add(result: Result, instance: AnyInstance): void {
     if (!this.#annotates && this.#asked.reporter === undefined) return;
-    this.#reported.push({ result, findings: findingsOf(result, instance, this.#root), instance });
+    this.#reported.push({
+      result,
+      findings: collectFindings(result, instance, this.#root),
+      instance,
+    });
   }
 
   end(): void {
     const { reporter, json } = this.#asked;
-    const findings: readonly Finding[] = this.#reported.flatMap((one) => one.findings);
+    const findings: readonly CiFinding[] = this.#reported.flatMap((one) => one.findings);
     if (this.#annotates) {
-      const to = json || isDocument(reporter) ? process.stderr : process.stdout;
-      for (const line of githubAnnotations(findings)) to.write(`${line}\n`);
+      const to = json || isDocumentReporter(reporter) ? process.stderr : process.stdout;
+      for (const line of formatGithubAnnotations(findings)) to.write(`${line}\n`);
     }
     if (this.#summary !== undefined) this.#summarise(this.#summary);
-    if (reporter === "junit") process.stdout.write(junitReport(this.#reported));
-    if (reporter === "sarif") process.stdout.write(sarifReport(findings, version()));
+    if (reporter === "junit") process.stdout.write(formatJunitReport(this.#reported));
+    if (reporter === "sarif") process.stdout.write(formatSarifReport(findings, readVersion()));
   }
 
   /** Steps of a job share the file. That it cannot be written is no result of the check. */
   #summarise(file: string): void {
     try {
-      appendFileSync(file, jobSummary(this.#reported));
+      appendFileSync(file, formatJobSummary(this.#reported));
     } catch (error) {
       process.stderr.write(
         `cannot write the summary for GitHub: ${error instanceof Error ? error.message : String(error)}\n`,

@@ -2,7 +2,7 @@ import type { CheckOptions } from "../result.ts";
 import type { SearchFlags } from "./flags.ts";
 
 /** What the command line says of a search, as the checker takes it. */
-export const searchOptions = ({
+export const toSearchOptions = ({
   states,
   memory,
   time,

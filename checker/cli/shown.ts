@@ -1,19 +1,19 @@
-import { around } from "../report/around.ts";
-import { paintFor } from "../report/paint.ts";
-import type { Surroundings } from "../report/surroundings.ts";
+import { createReportContext } from "../report/around.ts";
+import { chooseColors } from "../report/paint.ts";
+import type { ReportContext } from "../report/surroundings.ts";
 import type { Trace } from "../result.ts";
 import type { AnyInstance } from "./exports.ts";
-import { saveTrace, traceName } from "./save-trace.ts";
+import { formatTraceFileName, saveTrace } from "./save-trace.ts";
 
-export interface Saved {
+export interface SavedTraces {
   /** How to see each run again, or why it could not be saved. */
   readonly commands: ReadonlyMap<Trace, string>;
   readonly files: readonly string[];
 }
 
 /** Saves runs, each under a name of its own. */
-export const savedRuns = (violations: readonly Trace[], cwd: string): Saved => {
-  const names = violations.map(traceName);
+export const saveTraces = (violations: readonly Trace[], cwd: string): SavedTraces => {
+  const names = violations.map(formatTraceFileName);
   // Properties that differ in signs alone would be saved one over the other.
   const named = (i: number) => {
     const before = names.slice(0, i).filter((name) => name === names[i]).length;
@@ -27,7 +27,11 @@ export const savedRuns = (violations: readonly Trace[], cwd: string): Saved => {
 };
 
 /** What a report on stdout is given beside what it reports, so that it can say how to see its runs again. */
-export const shown = ({ commands }: Saved, instance: AnyInstance, cwd: string): Surroundings => ({
-  ...around(instance, cwd, paintFor(process.stdout, process.env)),
-  again: (trace) => commands.get(trace),
+export const createStdoutContext = (
+  { commands }: SavedTraces,
+  instance: AnyInstance,
+  cwd: string,
+): ReportContext => ({
+  ...createReportContext(instance, cwd, chooseColors(process.stdout, process.env)),
+  getReplayCommand: (trace) => commands.get(trace),
 });

@@ -5,41 +5,46 @@ import { startWorker } from "../loader/start-worker.ts";
 import { createLocator, isCloneable } from "../loader/whereabouts.ts";
 import type { Progress, Result } from "../result.ts";
 import type { AnyInstance } from "./exports.ts";
-import type { FromTargetWorker, Printed, SentOptions, ToTargetWorker } from "./target-messages.ts";
+import type {
+  CapturedOutput,
+  CloneableOptions,
+  FromTargetWorker,
+  ToTargetWorker,
+} from "./target-messages.ts";
 
 /** Milliseconds that one thread has the targets for itself: as much as it takes to begin another. */
-const ALONE = 500;
+const THREAD_START_DELAY_MS = 500;
 
-export interface Checked {
+export interface CheckedTarget {
   readonly result: Result;
-  readonly printed: Printed;
+  readonly printed: CapturedOutput;
 }
 
-export interface Job {
+export interface ParallelCheck {
   readonly instances: readonly AnyInstance[];
-  readonly options: SentOptions;
+  readonly options: CloneableOptions;
   readonly signal: AbortSignal;
   /** Checks one in this thread. */
-  here(instance: AnyInstance, at: number): Promise<Result>;
+  checkInMainThread(instance: AnyInstance, at: number): Promise<Result>;
   onProgress(at: number, progress: Progress): void;
   /** Is told of each as soon as it and all before it are decided, in their order. */
-  decided(checked: Checked, instance: AnyInstance): void;
+  onResult(checked: CheckedTarget, instance: AnyInstance): void;
 }
 
 /** Gives how many were begun: after an interruption no more are. */
-export const sideBySide = async (
-  job: Job,
+export const checkInParallel = async (
+  job: ParallelCheck,
   threads = availableParallelism(),
-  alone = ALONE,
+  alone = THREAD_START_DELAY_MS,
 ): Promise<number> => {
   const { instances, signal } = job;
-  const checked: (Checked | undefined)[] = instances.map(() => undefined);
+  const checked: (CheckedTarget | undefined)[] = instances.map(() => undefined);
   const left = new Set(instances.keys());
   let next = 0;
-  const decide = (at: number, one: Checked) => {
+  const decide = (at: number, one: CheckedTarget) => {
     checked[at] = one;
     for (let ready = checked[next]; ready !== undefined; ready = checked[next])
-      job.decided(ready, instances[next++]);
+      job.onResult(ready, instances[next++]);
   };
   const take = (canTake: (at: number) => boolean): number | undefined => {
     if (signal.aborted) return undefined;
@@ -51,7 +56,7 @@ export const sideBySide = async (
     return undefined;
   };
   const checkHere = async (at: number) =>
-    decide(at, { result: await job.here(instances[at], at), printed: [] });
+    decide(at, { result: await job.checkInMainThread(instances[at], at), printed: [] });
 
   const others: Promise<void>[] = [];
   const begin = () => {
@@ -88,13 +93,13 @@ export const sideBySide = async (
 
 /** A thread that checks targets, by their places among the job's. */
 class TargetThread {
-  readonly #job: Job;
+  readonly #job: ParallelCheck;
   readonly #worker: Worker;
   #at = -1;
-  #answer: (checked: Checked | undefined) => void = () => {};
+  #answer: (checked: CheckedTarget | undefined) => void = () => {};
   readonly #abort = () => this.#say({ kind: "abort" });
 
-  constructor(job: Job) {
+  constructor(job: ParallelCheck) {
     this.#job = job;
     this.#worker = startWorker(new URL("./target-worker.ts", import.meta.url), {});
     this.#worker.on("message", (message: FromTargetWorker) => this.#hear(message));
@@ -117,7 +122,7 @@ class TargetThread {
   }
 
   /** Undefined where it cannot be checked there. */
-  check(at: number): Promise<Checked | undefined> {
+  check(at: number): Promise<CheckedTarget | undefined> {
     this.#at = at;
     return new Promise((resolve) => {
       this.#answer = resolve;

@@ -1,18 +1,22 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { refuseUnknownHidden } from "../report/hidden.ts";
-import { simulateJson } from "../report/simulate-json.ts";
-import { type Again, simulateLines, simulateProgressLine } from "../report/simulate-lines.ts";
+import { validateHiddenVariables } from "../report/hidden.ts";
+import { formatSimulationJson } from "../report/simulate-json.ts";
+import {
+  formatSimulationProgress,
+  formatSimulationResult,
+  type RerunFormatter,
+} from "../report/simulate-lines.ts";
 import { simulate } from "../simulate/simulate.ts";
 import type { SimulateOptions, SimulateResult } from "../simulate/simulate-result.ts";
-import { usualPlaces } from "./catalogue.ts";
+import { createTargetSources } from "./catalogue.ts";
 import type { AnyInstance } from "./exports.ts";
 import { findTargets } from "./find-targets.ts";
 import type { SimulateFlags } from "./flags.ts";
-import { oneByOne } from "./one-by-one.ts";
-import { quoted } from "./quoted.ts";
-import { savedRuns, shown } from "./shown.ts";
+import { runEachTarget } from "./one-by-one.ts";
+import { quoteForShell } from "./quoted.ts";
+import { createStdoutContext, saveTraces } from "./shown.ts";
 
-const SEEDS = 2 ** 32;
+const SEED_RANGE = 2 ** 32;
 
 /** Takes the random runs of one target after another and prints each as soon as its runs are through. */
 export const simulateCommand = async (
@@ -30,32 +34,32 @@ export const simulateCommand = async (
     ...(constants === undefined ? {} : { constants }),
     ...(mutant === undefined ? {} : { mutant }),
   };
-  const instances = await findTargets(wanted, usualPlaces(cwd));
+  const instances = await findTargets(wanted, createTargetSources(cwd));
   const options = {
-    ...simulateOptions(flags),
-    seed: flags.seed ?? Math.floor(Math.random() * SEEDS),
+    ...toSimulateOptions(flags),
+    seed: flags.seed ?? Math.floor(Math.random() * SEED_RANGE),
   };
-  for (const { spec } of instances) refuseUnknownHidden(spec, hide);
+  for (const { spec } of instances) validateHiddenVariables(spec, hide);
   const results: SimulateResult[] = [];
-  const { interrupted } = await oneByOne(instances, async (instance, { signal, status }) => {
+  const { interrupted } = await runEachTarget(instances, async (instance, { signal, status }) => {
     const onProgress: SimulateOptions["onProgress"] = (progress) =>
-      status.show((columns) => simulateProgressLine(instance.target, progress, columns));
+      status.show((columns) => formatSimulationProgress(instance.target, progress, columns));
     const simulated = await simulate(instance, { ...options, signal, onProgress });
     const { result, line } = json
-      ? simulateJson(simulated)
+      ? formatSimulationJson(simulated)
       : { result: simulated, line: undefined };
     status.clear();
-    if (json) savedRuns(result.violations, cwd);
+    if (json) saveTraces(result.violations, cwd);
     if (stack && "stack" in result) process.stderr.write(`${result.stack}\n`);
     process.stdout.write(
-      `${line ?? blockOf(result, instance, againBy(targets, flags), cwd, hide)}\n`,
+      `${line ?? formatBlock(result, instance, createRerunFormatter(targets, flags), cwd, hide)}\n`,
     );
     results.push(result);
   });
-  return statusOf(results, interrupted);
+  return getExitStatus(results, interrupted);
 };
 
-const simulateOptions = ({
+const toSimulateOptions = ({
   runs,
   run,
   depth,
@@ -73,32 +77,38 @@ const simulateOptions = ({
   ...(property === undefined ? {} : { properties: property }),
 });
 
-const blockOf = (
+const formatBlock = (
   result: SimulateResult,
   instance: AnyInstance,
-  again: Again,
+  again: RerunFormatter,
   cwd: string,
   hidden: readonly string[],
 ): string => {
-  const around = { ...shown(savedRuns(result.violations, cwd), instance, cwd), hidden };
-  return `${simulateLines(result, around, again).join("\n")}\n`;
+  const around = {
+    ...createStdoutContext(saveTraces(result.violations, cwd), instance, cwd),
+    hidden,
+  };
+  return `${formatSimulationResult(result, around, again).join("\n")}\n`;
 };
 
 /** The command that takes the same runs up to the one that found something. */
-const againBy =
-  (targets: readonly string[], { constants, mutant, property = [] }: SimulateFlags): Again =>
+const createRerunFormatter =
+  (
+    targets: readonly string[],
+    { constants, mutant, property = [] }: SimulateFlags,
+  ): RerunFormatter =>
   ({ seed, depth, guide }, runs) =>
     [
       "quorate simulate",
-      ...targets.map(quoted),
-      ...(constants === undefined ? [] : ["--constants", quoted(JSON.stringify(constants))]),
-      ...(mutant === undefined ? [] : ["--mutant", quoted(mutant)]),
-      ...property.flatMap((name) => ["--property", quoted(name)]),
+      ...targets.map(quoteForShell),
+      ...(constants === undefined ? [] : ["--constants", quoteForShell(JSON.stringify(constants))]),
+      ...(mutant === undefined ? [] : ["--mutant", quoteForShell(mutant)]),
+      ...property.flatMap((name) => ["--property", quoteForShell(name)]),
       `--seed ${seed} --runs ${runs} --depth ${depth} --guide ${guide}`,
     ].join(" ");
 
 /** The first that applies to any target: 2 error, 1 a verdict other than recorded, 3 where nothing was found, 0 where what is recorded was. */
-const statusOf = (results: readonly SimulateResult[], interrupted: boolean): number => {
+const getExitStatus = (results: readonly SimulateResult[], interrupted: boolean): number => {
   if (results.some(({ verdict }) => verdict === "error")) return 2;
   if (results.some(({ verdict, expected }) => verdict !== "incomplete" && verdict !== expected))
     return 1;

@@ -7,11 +7,11 @@ export interface StatusLine {
 }
 
 const REFRESH_MS = 100;
-const LOG_MS = 30_000;
+const LOG_INTERVAL_MS = 30_000;
 const LOG_COLUMNS = 120;
 
 /** Time is told in milliseconds. */
-export const statusLine = (
+export const createStatusLine = (
   stream: NodeJS.WriteStream,
   clock = () => performance.now(),
 ): StatusLine => {
@@ -25,7 +25,7 @@ export const statusLine = (
     show: (text) => {
       const now = clock();
       if (!stream.isTTY) {
-        if (now - last < LOG_MS) return;
+        if (now - last < LOG_INTERVAL_MS) return;
         stream.write(`${text(LOG_COLUMNS)}\n`);
         last = now;
         return;

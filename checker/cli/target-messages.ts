@@ -4,14 +4,14 @@ import type { InstanceLocator } from "../loader/whereabouts.ts";
 import type { CheckOptions, Progress, Result } from "../result.ts";
 
 /** Options that can be handed over. */
-export type SentOptions = Omit<CheckOptions, "signal" | "onProgress">;
+export type CloneableOptions = Omit<CheckOptions, "signal" | "onProgress">;
 
 export type ToTargetWorker =
-  | { readonly kind: "check"; readonly where: InstanceLocator; readonly options: SentOptions }
+  | { readonly kind: "check"; readonly where: InstanceLocator; readonly options: CloneableOptions }
   | { readonly kind: "abort" };
 
 /** What a spec has printed meanwhile, and where to. */
-export type Printed = readonly (readonly [to: "stdout" | "stderr", text: string])[];
+export type CapturedOutput = readonly (readonly [to: "stdout" | "stderr", text: string])[];
 
 export type FromTargetWorker =
   | { readonly kind: "progress"; readonly progress: Progress }
@@ -19,6 +19,6 @@ export type FromTargetWorker =
       readonly kind: "checked";
       readonly result: Result;
       readonly stack: string | undefined;
-      readonly printed: Printed;
+      readonly printed: CapturedOutput;
     }
   | { readonly kind: "unfound" };

@@ -2,31 +2,39 @@
 import { parentPort } from "node:worker_threads";
 import { check } from "../check/check.ts";
 import { type InstanceLocator, loadInstance } from "../loader/whereabouts.ts";
-import type { FromTargetWorker, Printed, SentOptions, ToTargetWorker } from "./target-messages.ts";
+import type {
+  CapturedOutput,
+  CloneableOptions,
+  FromTargetWorker,
+  ToTargetWorker,
+} from "./target-messages.ts";
 
-const say = (message: FromTargetWorker) => parentPort!.postMessage(message);
+const send = (message: FromTargetWorker) => parentPort!.postMessage(message);
 let controller = new AbortController();
 
 /** What is printed in a thread would come at any time: it is handed over with the result. */
-let printed: [to: "stdout" | "stderr", text: string][] = [];
+let captured: [to: "stdout" | "stderr", text: string][] = [];
 for (const to of ["stdout", "stderr"] as const) {
   process[to].write = ((text: string | Uint8Array) => {
-    printed.push([to, typeof text === "string" ? text : Buffer.from(text).toString()]);
+    captured.push([to, typeof text === "string" ? text : Buffer.from(text).toString()]);
     return true;
   }) as typeof process.stdout.write;
 }
 
-const take = async (where: InstanceLocator, options: SentOptions): Promise<FromTargetWorker> => {
+const checkTarget = async (
+  where: InstanceLocator,
+  options: CloneableOptions,
+): Promise<FromTargetWorker> => {
   const instance = await loadInstance(where).catch(() => undefined);
   if (instance === undefined) return { kind: "unfound" };
   // What the module printed when it was imported was seen when the command imported it.
-  printed = [];
+  captured = [];
   const onProgress = (
     progress: Parameters<NonNullable<Parameters<typeof check>[1]>["onProgress"] & {}>[0],
-  ) => say({ kind: "progress", progress });
+  ) => send({ kind: "progress", progress });
   const result = await check(instance, { ...options, signal: controller.signal, onProgress });
   const { stack } = result as { readonly stack?: string };
-  return { kind: "checked", result, stack, printed: printed satisfies Printed };
+  return { kind: "checked", result, stack, printed: captured satisfies CapturedOutput };
 };
 
 parentPort!.on("message", async (message: ToTargetWorker) => {
@@ -35,5 +43,5 @@ parentPort!.on("message", async (message: ToTargetWorker) => {
     return;
   }
   controller = controller.signal.aborted ? controller : new AbortController();
-  say(await take(message.where, message.options));
+  send(await checkTarget(message.where, message.options));
 });

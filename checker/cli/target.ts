@@ -1,7 +1,7 @@
 import nodePath, { type PlatformPath } from "node:path";
 
 /** What a target on the command line names. */
-export type Target =
+export type ParsedTarget =
   | {
       readonly kind: "protocol";
       readonly text: string;
@@ -21,7 +21,11 @@ export type Target =
  * `protocol`, `protocol/instance`, `path/to/spec.ts` or `path/to/spec.ts#export`; a path is told by
  * a module's extension, or by its beginning or end where it is a folder's: `./specs`, `specs/`. On Windows, a backslash or a drive also marks a path.
  */
-export const target = (text: string, cwd: string, path: PlatformPath = nodePath): Target => {
+export const parseTarget = (
+  text: string,
+  cwd: string,
+  path: PlatformPath = nodePath,
+): ParsedTarget => {
   const file = /^(.+\.[cm]?[jt]s)(?:#(.*))?$/.exec(text);
   if (file)
     return { kind: "file", text, path: path.resolve(cwd, file[1]), name: file[2] || undefined };

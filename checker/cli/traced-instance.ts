@@ -4,28 +4,34 @@ import { fileURLToPath } from "node:url";
 import { type AnySpec, instancesOf } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Trace } from "../result.ts";
-import type { Places } from "./catalogue.ts";
-import { type AnyInstance, type Exports, exportsOf, isMutant, isSpec } from "./exports.ts";
+import type { TargetSources } from "./catalogue.ts";
+import {
+  type AnyInstance,
+  classifyExports,
+  isMutant,
+  isSpec,
+  type ModuleExports,
+} from "./exports.ts";
 import { findTargets } from "./find-targets.ts";
-import { portablePath } from "./paths.ts";
-import { placesOf } from "./place.ts";
-import { quoted } from "./quoted.ts";
-import { target } from "./target.ts";
+import { toPortablePath } from "./paths.ts";
+import { resolveTargets } from "./place.ts";
+import { quoteForShell } from "./quoted.ts";
+import { parseTarget } from "./target.ts";
 
 /** Where a trace was found, and where its instance now stands, if someone says so. */
-interface Given {
+interface TraceOrigin {
   readonly file: string;
   readonly target?: string;
 }
 
 /** The instance that a trace is of: where it is said to stand, in the module that the trace names, or in the catalogue. */
-export const tracedInstance = async (
+export const findTraceInstance = async (
   trace: Trace,
-  given: Given,
-  places: Places,
+  given: TraceOrigin,
+  places: TargetSources,
 ): Promise<AnyInstance> => {
   const text = given.target;
-  if (text !== undefined && isExport(text, places)) {
+  if (text !== undefined && namesAnExport(text, places)) {
     // The export may be an array or object of several instances.
     const found = await findTargets({ targets: [text] }, places);
     const mutantOf = (instance: AnyInstance) => (isMutant(instance) ? instance.mutant : undefined);
@@ -36,34 +42,37 @@ export const tracedInstance = async (
     );
   }
   for await (const exports of text === undefined
-    ? modulesFor(trace, given, places)
-    : named(text, places)) {
-    const found = exported(trace, exports) ?? remade(trace, exports);
+    ? loadCandidateModules(trace, given, places)
+    : loadTargetModules(text, places)) {
+    const found = findExportedInstance(trace, exports) ?? recreateInstance(trace, exports);
     if (found !== undefined) return found;
   }
   const mutant = trace.mutant === undefined ? "" : ` with the mistake "${trace.mutant}"`;
   throw new SpecError(
-    `cannot find ${trace.target}${mutant} ${text === undefined ? whereIn(trace, given, places) : `in ${text}`}. Say where it is now: quorate replay ${quoted(portablePath(places.cwd, given.file))} path/to/spec.ts#export`,
+    `cannot find ${trace.target}${mutant} ${text === undefined ? describeSearchedLocations(trace, given, places) : `in ${text}`}. Say where it is now: quorate replay ${quoteForShell(toPortablePath(places.cwd, given.file))} path/to/spec.ts#export`,
   );
 };
 
-const isExport = (text: string, { cwd }: Places): boolean => {
-  const where = target(text, cwd);
+const namesAnExport = (text: string, { cwd }: TargetSources): boolean => {
+  const where = parseTarget(text, cwd);
   return where.kind === "file" && where.name !== undefined;
 };
 
-async function* named(text: string, places: Places): AsyncIterable<Exports> {
-  for (const { exports } of await placesOf([text], places)) yield exports;
+async function* loadTargetModules(
+  text: string,
+  places: TargetSources,
+): AsyncIterable<ModuleExports> {
+  for (const { exports } of await resolveTargets([text], places)) yield exports;
 }
 
 /** The files that a trace may be of: the one it names, and the one as far from it as when it was saved. */
-const filesOf = ({ module, path }: Trace, { file }: Given): string[] => [
-  ...(module?.startsWith("file:") ? pathOf(module) : []),
+const listCandidateFiles = ({ module, path }: Trace, { file }: TraceOrigin): string[] => [
+  ...(module?.startsWith("file:") ? toLocalPath(module) : []),
   ...(path === undefined ? [] : [resolve(dirname(file), path)]),
 ];
 
 /** None of a share on another system. */
-const pathOf = (url: string): string[] => {
+const toLocalPath = (url: string): string[] => {
   try {
     return [fileURLToPath(url)];
   } catch {
@@ -71,8 +80,12 @@ const pathOf = (url: string): string[] => {
   }
 };
 
-const whereIn = (trace: Trace, given: Given, { cwd }: Places): string => {
-  const files = filesOf(trace, given);
+const describeSearchedLocations = (
+  trace: Trace,
+  given: TraceOrigin,
+  { cwd }: TargetSources,
+): string => {
+  const files = listCandidateFiles(trace, given);
   const there = files.filter((file) => existsSync(file));
   if (files.length === 0) return "in the catalogue, and the trace names no file";
   return there.length > 0
@@ -80,18 +93,22 @@ const whereIn = (trace: Trace, given: Given, { cwd }: Places): string => {
     : `in the catalogue, and there is no file ${relative(cwd, files[0])}`;
 };
 
-async function* modulesFor(trace: Trace, given: Given, places: Places): AsyncIterable<Exports> {
-  for (const path of new Set(filesOf(trace, given)))
+async function* loadCandidateModules(
+  trace: Trace,
+  given: TraceOrigin,
+  places: TargetSources,
+): AsyncIterable<ModuleExports> {
+  for (const path of new Set(listCandidateFiles(trace, given)))
     if (existsSync(path)) yield await places.load(path);
   const entries = await places.catalogue();
   const first = entries.filter(({ protocol }) => trace.target.startsWith(`${protocol}/`));
   for (const entry of [...first, ...entries.filter((other) => !first.includes(other))])
-    yield exportsOf(await entry.load());
+    yield classifyExports(await entry.load());
 }
 
-const exported = (
+const findExportedInstance = (
   { target, mutant, constants }: Trace,
-  exports: Exports,
+  exports: ModuleExports,
 ): AnyInstance | undefined =>
   [...exports.instances.values(), ...exports.mutants.values()].find(
     (instance) =>
@@ -101,9 +118,9 @@ const exported = (
   );
 
 /** An instance that the command line had made with constants of its own. */
-const remade = (
+const recreateInstance = (
   { target, mutant, constants }: Trace,
-  exports: Exports,
+  exports: ModuleExports,
 ): AnyInstance | undefined => {
   if (mutant !== undefined) return undefined;
   const [spec, name] = [

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 /** Of the package that this file is part of, whether it runs from its source or from what was built into `dist`. */
-export const version = (): string => {
+export const readVersion = (): string => {
   for (const up of ["../../", "../../../"]) {
     try {
       const { name, version } = JSON.parse(

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { startClusterWorker } from "../engines/cluster/work.ts";
-import { printable } from "../report/printable.ts";
+import { escapeControlCharacters } from "../report/printable.ts";
 import type { WorkerFlags } from "./flags.ts";
-import { interruptible } from "./interrupt.ts";
+import { listenForInterrupt } from "./interrupt.ts";
 
 /** Works for a cluster until Ctrl-C. */
 export const workerCommand = async (
@@ -12,9 +12,9 @@ export const workerCommand = async (
 ): Promise<number> => {
   if (!cluster || !store)
     throw new SpecError("a worker needs --cluster redis://HOST:PORT and --store DIR");
-  const say = (line: string) => void process.stderr.write(`${printable(line)}\n`);
+  const say = (line: string) => void process.stderr.write(`${escapeControlCharacters(line)}\n`);
   const end = await startClusterWorker({ redis: cluster, store, memory, log: say });
-  const { signal, release } = interruptible(() =>
+  const { signal, release } = listenForInterrupt(() =>
     say("ending after the job at hand; once more to leave at once"),
   );
   say("ready for jobs");

@@ -8,14 +8,14 @@ import type {
   MatchedStep,
   NamedStep,
 } from "../conform/divergence.ts";
-import { fieldChanges, fieldLines, partText } from "./conform-fields.ts";
-import type { ConformSurroundings } from "./conform-surroundings.ts";
-import { indented } from "./rows.ts";
-import { stateText } from "./state-text.ts";
-import { actionText, isObject, valueText } from "./value-text.ts";
-import { counted } from "./words.ts";
+import { formatFieldChanges, formatFields, formatValueAtPath } from "./conform-fields.ts";
+import type { ConformanceContext } from "./conform-surroundings.ts";
+import { indent } from "./rows.ts";
+import { formatState } from "./state-text.ts";
+import { formatAction, formatValue, isObject } from "./value-text.ts";
+import { formatCount } from "./words.ts";
 
-const CLASSES: Readonly<Record<DivergenceClass, string>> = {
+const CLASS_DESCRIPTIONS: Readonly<Record<DivergenceClass, string>> = {
   "initial-mismatch": "no initial state of the spec looks so",
   "pre-mismatch": "the spec can be in no state that looks as it was observed before the step",
   "no-action-enabled": "no action that was hinted at can be given such arguments",
@@ -27,82 +27,82 @@ const CLASSES: Readonly<Record<DivergenceClass, string>> = {
   inconclusive: "the spec can be in too many states to follow them all",
   "nothing-observed": "no step named an action or showed any state, so nothing was checked",
 };
-const MOST_ENABLED = 12;
+const MAX_LISTED_STEPS = 12;
 
-export const divergenceLines = (divergence: Divergence, around: ConformSurroundings): string[] => {
+export const formatDivergence = (divergence: Divergence, around: ConformanceContext): string[] => {
   const { run, step, start, omitted } = divergence;
   const last = omitted + run.length + (step ? 1 : 0);
   const width = String(last).length;
   const numbered = (i: number, title: string, lines: readonly string[]) => [
     `  ${String(i).padStart(width)}  ${title}`,
-    ...indented(lines, 6 + width),
+    ...indent(lines, 6 + width),
   ];
   const beginning = numbered(
     omitted,
     omitted > 0 ? "(steps before are no longer known)" : "initially",
-    fieldLines(start, around.spec),
+    formatFields(start, around.spec),
   );
   let before = start;
   const matched = run.flatMap((taken, i) => {
-    const lines = [readAs(taken), ...fieldChanges(before, taken.seen, around.spec)];
+    const lines = [formatMatches(taken), ...formatFieldChanges(before, taken.seen, around.spec)];
     before = { ...before, ...taken.seen };
-    return numbered(omitted + i + 1, stepText(taken), lines);
+    return numbered(omitted + i + 1, formatObservedStep(taken), lines);
   });
   const unmatched = step
     ? numbered(
         last,
-        stepText(step),
-        unmatchedLines(divergence, { ...before, ...step.before }, around),
+        formatObservedStep(step),
+        formatUnmatchedStep(divergence, { ...before, ...step.before }, around),
       )
     : [];
-  const why = `  ${around.paint.bad("×")} ${divergence.class}: ${CLASSES[divergence.class]}`;
+  const why = `  ${around.colors.bad("×")} ${divergence.class}: ${CLASS_DESCRIPTIONS[divergence.class]}`;
   return [
     ...beginning,
     ...matched,
     ...unmatched,
     why,
-    ...indented(whyLines(divergence, around), 4),
+    ...indent(explainDivergence(divergence, around), 4),
   ];
 };
 
-const stepText = ({ action, args }: Pick<MatchedStep, "action" | "args">): string => {
-  if (isObject(args)) return actionText(action, args);
-  return args === null ? `${action}()` : `${action}(${valueText(args)})`;
+const formatObservedStep = ({ action, args }: Pick<MatchedStep, "action" | "args">): string => {
+  if (isObject(args)) return formatAction(action, args);
+  return args === null ? `${action}()` : `${action}(${formatValue(args)})`;
 };
 
-const named = ({ action, args }: NamedStep): string => actionText(action, args);
+const formatSpecStep = ({ action, args }: NamedStep): string => formatAction(action, args);
 
 /** What the step may have been to the spec. */
-const readAs = ({ as, stutter, candidates }: MatchedStep): string => {
-  const ways = [...as.map(named), ...(stutter ? ["nothing"] : [])];
+const formatMatches = ({ as, stutter, candidates }: MatchedStep): string => {
+  const ways = [...as.map(formatSpecStep), ...(stutter ? ["nothing"] : [])];
   const many = candidates > 1 ? `, ${candidates} candidates` : "";
   return `as ${ways.join(" or ")}${many}`;
 };
 
-const unmatchedLines = (
+const formatUnmatchedStep = (
   { step }: Divergence,
   before: Divergence["start"],
-  { spec }: ConformSurroundings,
+  { spec }: ConformanceContext,
 ): string[] => {
-  const changes = fieldChanges(before, step?.seen ?? {}, spec);
+  const changes = formatFieldChanges(before, step?.seen ?? {}, spec);
   return changes.length > 0 ? changes : ["(nothing that is observed changes)"];
 };
 
-const whyLines = (divergence: Divergence, around: ConformSurroundings): string[] => {
+const explainDivergence = (divergence: Divergence, around: ConformanceContext): string[] => {
   const { candidates, closest, fitting, hidden, broken, cap, threw } = divergence;
   if (divergence.class === "nothing-observed") return [];
   if (threw) {
-    const at = around.place?.(threw.stack);
+    const at = around.locateError?.(threw.stack);
     return [...threw.message.split("\n"), ...(at === undefined ? [] : [`at ${at}`])];
   }
   const fits =
     fitting.length > 0
-      ? [`what would fit, and was not hinted at: ${listed(fitting.map(named))}`]
+      ? [`what would fit, and was not hinted at: ${formatStepList(fitting.map(formatSpecStep))}`]
       : [];
   if (broken)
     return [
       `${broken.invariants.join(", ")} does not hold in`,
-      ...indented(stateText(broken.state, around.spec?.state), 2),
+      ...indent(formatState(broken.state, around.spec?.state), 2),
     ];
   if (cap !== undefined)
     return [`there are more than ${cap} candidates; observe more, or raise the option candidates`];
@@ -114,48 +114,55 @@ const whyLines = (divergence: Divergence, around: ConformSurroundings): string[]
         ]
       : []),
     ...(hidden
-      ? [`with maxHidden: ${hidden.needed} it follows, by ${listed(hidden.path.map(named))}`]
+      ? [
+          `with maxHidden: ${hidden.needed} it follows, by ${formatStepList(hidden.path.map(formatSpecStep))}`,
+        ]
       : []),
     divergence.step
-      ? `the spec can be in ${counted(candidates, "state")}${shown}`
-      : `the spec begins in ${counted(candidates, "state")}${shown}`,
+      ? `the spec can be in ${formatCount(candidates, "state")}${shown}`
+      : `the spec begins in ${formatCount(candidates, "state")}${shown}`,
     ...closest.flatMap((candidate) =>
-      divergence.step ? candidateLines(candidate, around) : initialLines(candidate, around),
+      divergence.step
+        ? formatCandidate(candidate, around)
+        : formatInitialCandidate(candidate, around),
     ),
     ...fits,
   ];
 };
 
-const candidateLines = (
+const formatCandidate = (
   { state, enabled, attempts }: Candidate,
-  around: ConformSurroundings,
+  around: ConformanceContext,
 ): string[] => [
-  ...stateLines(state, around),
-  ...indented(
+  ...formatCandidateState(state, around),
+  ...indent(
     [
-      `enabled: ${listed(enabled.map(named)) || "nothing"}`,
-      ...attempts.flatMap((attempt) => attemptLines(attempt, around)),
+      `enabled: ${formatStepList(enabled.map(formatSpecStep)) || "nothing"}`,
+      ...attempts.flatMap((attempt) => formatAttempt(attempt, around)),
     ],
     4,
   ),
 ];
 
-const initialLines = ({ state, attempts }: Candidate, around: ConformSurroundings): string[] => [
-  ...stateLines(state, around),
+const formatInitialCandidate = (
+  { state, attempts }: Candidate,
+  around: ConformanceContext,
+): string[] => [
+  ...formatCandidateState(state, around),
   ...attempts.flatMap(({ outcome }) =>
     outcome.kind === "before"
-      ? indented(
-          outcome.differences.map((difference) => differenceText(difference, around)),
+      ? indent(
+          outcome.differences.map((difference) => formatDifference(difference, around)),
           4,
         )
       : [],
   ),
 ];
 
-const stateLines = (state: Candidate["state"], { spec }: ConformSurroundings): string[] =>
-  stateText(state, spec?.state).map((line, i) => `${i === 0 ? "- " : "  "}${line}`);
+const formatCandidateState = (state: Candidate["state"], { spec }: ConformanceContext): string[] =>
+  formatState(state, spec?.state).map((line, i) => `${i === 0 ? "- " : "  "}${line}`);
 
-const attemptLines = ({ way, stuck, outcome }: Attempt, around: ConformSurroundings): string[] => {
+const formatAttempt = ({ way, stuck, outcome }: Attempt, around: ConformanceContext): string[] => {
   const title =
     way.length === 0
       ? "doing nothing"
@@ -167,8 +174,8 @@ const attemptLines = ({ way, stuck, outcome }: Attempt, around: ConformSurroundi
       return [`${title}: cannot be given such arguments`];
     case "refused":
       return outcome.refusals.flatMap(({ args, condition, text }) => {
-        const called = actionText(way[stuck ?? 0].replace(/\(.*/s, ""), args);
-        const source = around.original(text) ?? text;
+        const called = formatAction(way[stuck ?? 0].replace(/\(.*/s, ""), args);
+        const source = around.findOriginal(text) ?? text;
         return [
           `${called} is refused: ${condition === undefined ? "" : `${condition}: `}${source}`,
         ];
@@ -176,42 +183,43 @@ const attemptLines = ({ way, stuck, outcome }: Attempt, around: ConformSurroundi
     case "before":
       return [
         `${title}: before it`,
-        ...indented(
-          outcome.differences.map((difference) => differenceText(difference, around)),
+        ...indent(
+          outcome.differences.map((difference) => formatDifference(difference, around)),
           2,
         ),
       ];
     case "after":
       return [
         `${title}: after it`,
-        ...indented(
-          outcome.differences.map((difference) => differenceText(difference, around)),
+        ...indent(
+          outcome.differences.map((difference) => formatDifference(difference, around)),
           2,
         ),
       ];
   }
 };
 
-const ASKED = {
+const OBSERVATION_PHRASES = {
   is: "observed",
   has: "observed to hold",
   lacks: "observed not to hold",
   size: "observed to be of size",
 } as const;
 
-const differenceText = (
+const formatDifference = (
   { path, asked, observed, spec, foreign }: Difference,
-  around: ConformSurroundings,
+  around: ConformanceContext,
 ): string => {
-  const there = spec === undefined ? "nothing of that name" : partText(around.spec, path, spec);
+  const there =
+    spec === undefined ? "nothing of that name" : formatValueAtPath(around.spec, path, spec);
   const seen =
     asked === "is" && foreign === undefined
-      ? partText(around.spec, path, observed)
-      : valueText(observed);
-  return `${path}: ${ASKED[asked]} ${seen}${foreign === undefined ? "" : ` (${foreign})`}, in the spec ${there}`;
+      ? formatValueAtPath(around.spec, path, observed)
+      : formatValue(observed);
+  return `${path}: ${OBSERVATION_PHRASES[asked]} ${seen}${foreign === undefined ? "" : ` (${foreign})`}, in the spec ${there}`;
 };
 
-const listed = (texts: readonly string[]): string =>
-  texts.length <= MOST_ENABLED
+const formatStepList = (texts: readonly string[]): string =>
+  texts.length <= MAX_LISTED_STEPS
     ? texts.join(", ")
-    : `${texts.slice(0, MOST_ENABLED).join(", ")} and ${texts.length - MOST_ENABLED} more`;
+    : `${texts.slice(0, MAX_LISTED_STEPS).join(", ")} and ${texts.length - MAX_LISTED_STEPS} more`;

@@ -1,13 +1,13 @@
 // What came of holding an implementation against its spec, a block a result.
 import type { ConformResult, Coverage, Inconclusive } from "../conform/conform-result.ts";
 import type { RunReport } from "../conform/matcher.ts";
-import { divergenceLines } from "./conform-divergence.ts";
-import type { ConformSurroundings } from "./conform-surroundings.ts";
-import type { Paint } from "./paint.ts";
-import { type Row, rows } from "./rows.ts";
-import { counted, listed } from "./words.ts";
+import { formatDivergence } from "./conform-divergence.ts";
+import type { ConformanceContext } from "./conform-surroundings.ts";
+import type { Colors } from "./paint.ts";
+import { formatRows, type Row } from "./rows.ts";
+import { formatCount, formatList } from "./words.ts";
 
-const BECAUSE: Readonly<Record<Inconclusive, string>> = {
+const INCONCLUSIVE_REASONS: Readonly<Record<Inconclusive, string>> = {
   states: "the limit on states was reached",
   time: "the time was up",
   interrupted: "it was interrupted",
@@ -17,43 +17,48 @@ const BECAUSE: Readonly<Record<Inconclusive, string>> = {
 };
 
 /** The last line greps: `conforms lock/2 states=36 transitions=72 product=36 specStates=8 depth=9 seconds=0.0`. */
-export const conformLines = (result: ConformResult, around: ConformSurroundings): string[] => {
+export const formatConformResult = (
+  result: ConformResult,
+  around: ConformanceContext,
+): string[] => {
   const { divergence, because, cut, eager } = result;
   const more: Row[] = [
     [
       "cut",
-      listed(Object.entries(cut).map(([bound, states]) => `${bound} ${counted(states, "state")}`)),
+      formatList(
+        Object.entries(cut).map(([bound, states]) => `${bound} ${formatCount(states, "state")}`),
+      ),
     ],
     ["hidden", eager ? "steps were followed wherever they were possible" : undefined],
-    ["unknown", because === undefined ? undefined : BECAUSE[because]],
+    ["unknown", because === undefined ? undefined : INCONCLUSIVE_REASONS[because]],
   ];
   return [
     result.target,
-    ...(divergence ? divergenceLines(divergence, around) : []),
-    ...rows([...coverageRows(result), ...more], around.paint),
-    lastLine(result, around.paint),
+    ...(divergence ? formatDivergence(divergence, around) : []),
+    ...formatRows([...buildCoverageRows(result), ...more], around.colors),
+    formatConformLastLine(result, around.colors),
   ];
 };
 
 /** What a run that was watched came to. */
-export const runLines = (
+export const formatRunReport = (
   target: string,
   report: RunReport,
-  around: ConformSurroundings,
+  around: ConformanceContext,
 ): string[] => {
   const { outcome, steps } = report;
   const divergence =
-    outcome.verdict === "conforms" ? [] : divergenceLines(outcome.divergence, around);
-  const verdict = verdictText(outcome.verdict, around.paint);
+    outcome.verdict === "conforms" ? [] : formatDivergence(outcome.divergence, around);
+  const verdict = colorVerdict(outcome.verdict, around.colors);
   return [
     target,
     ...divergence,
-    ...rows(coverageRows(report), around.paint),
+    ...formatRows(buildCoverageRows(report), around.colors),
     `${verdict} ${target} steps=${steps} specStates=${report.specStates}`,
   ];
 };
 
-const coverageRows = ({
+const buildCoverageRows = ({
   actions,
   neverMatched,
   sensitivity,
@@ -64,12 +69,12 @@ const coverageRows = ({
   const matched = Object.entries(actions).filter(([, count]) => count.matched > 0);
   const noticed = Object.entries(sensitivity).filter(([, { rejected }]) => rejected > 0);
   return [
-    ["matched", matched.map(([name, count]) => `${name} ${timesText(count)}`).join(", ")],
+    ["matched", matched.map(([name, count]) => `${name} ${formatMatchCount(count)}`).join(", ")],
     ["never", neverMatched.join(", ")],
     [
       "noticed",
       noticed
-        .map(([field, { rejected, perturbed }]) => `${field} ${percent(rejected, perturbed)}`)
+        .map(([field, { rejected, perturbed }]) => `${field} ${formatPercent(rejected, perturbed)}`)
         .join(", "),
     ],
     ["missed", insensitive.join(", ")],
@@ -78,17 +83,18 @@ const coverageRows = ({
   ];
 };
 
-const timesText = ({ matched, certain }: Coverage["actions"][string]): string =>
+const formatMatchCount = ({ matched, certain }: Coverage["actions"][string]): string =>
   certain === matched ? `${matched}` : `${matched} (${certain} for certain)`;
 
-const percent = (part: number, whole: number): string => `${Math.floor((100 * part) / whole)} %`;
+const formatPercent = (part: number, whole: number): string =>
+  `${Math.floor((100 * part) / whole)} %`;
 
-const verdictText = (verdict: ConformResult["verdict"], paint: Paint): string => {
+const colorVerdict = (verdict: ConformResult["verdict"], paint: Colors): string => {
   const colour = { conforms: paint.good, diverges: paint.bad, inconclusive: paint.unsure }[verdict];
   return colour(verdict);
 };
 
-const lastLine = (
+const formatConformLastLine = (
   {
     verdict,
     target,
@@ -100,9 +106,9 @@ const lastLine = (
     seconds,
     divergence,
   }: ConformResult,
-  paint: Paint,
+  paint: Colors,
 ) => {
   const kind = divergence ? ` class=${divergence.class}` : "";
   const counts = `states=${states} transitions=${transitions} product=${product} specStates=${specStates} depth=${depth}`;
-  return `${verdictText(verdict, paint)} ${target} ${counts} seconds=${seconds.toFixed(1)}${kind}`;
+  return `${colorVerdict(verdict, paint)} ${target} ${counts} seconds=${seconds.toFixed(1)}${kind}`;
 };

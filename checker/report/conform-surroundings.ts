@@ -1,15 +1,18 @@
 import type { AnySpec } from "../../specs/language/index.ts";
-import type { Original } from "./original.ts";
-import { type Paint, plain } from "./paint.ts";
+import type { OriginalTextFinder } from "./original.ts";
+import { type Colors, NO_COLORS } from "./paint.ts";
 
 /** What a report of conformance is given beside what it reports. */
-export interface ConformSurroundings {
-  readonly paint: Paint;
+export interface ConformanceContext {
+  readonly colors: Colors;
   /** By which a state's parts are told apart: sets from lists. */
   readonly spec?: AnySpec;
   /** Where the code under test threw. */
-  readonly place?: (stack: string | undefined) => string | undefined;
-  readonly original: Original;
+  readonly locateError?: (stack: string | undefined) => string | undefined;
+  readonly findOriginal: OriginalTextFinder;
 }
 
-export const nothingAround: ConformSurroundings = { paint: plain, original: () => undefined };
+export const EMPTY_CONFORMANCE_CONTEXT: ConformanceContext = {
+  colors: NO_COLORS,
+  findOriginal: () => undefined,
+};

@@ -1,11 +1,11 @@
 import type { Refusal, ToursResult } from "../conform/replay-tours.ts";
-import { fieldChanges, fieldLines, partText } from "./conform-fields.ts";
-import type { ConformSurroundings } from "./conform-surroundings.ts";
-import { indented, rows } from "./rows.ts";
-import { actionText, valueText } from "./value-text.ts";
+import { formatFieldChanges, formatFields, formatValueAtPath } from "./conform-fields.ts";
+import type { ConformanceContext } from "./conform-surroundings.ts";
+import { formatRows, indent } from "./rows.ts";
+import { formatAction, formatValue } from "./value-text.ts";
 
 /** What came of leading an implementation along every step of a spec. */
-export const toursLines = (result: ToursResult, around: ConformSurroundings): string[] => {
+export const formatToursResult = (result: ToursResult, around: ConformanceContext): string[] => {
   const {
     target,
     verdict,
@@ -21,21 +21,21 @@ export const toursLines = (result: ToursResult, around: ConformSurroundings): st
     refusals,
   } = result;
   const colour = {
-    conforms: around.paint.good,
-    diverges: around.paint.bad,
-    inconclusive: around.paint.unsure,
+    conforms: around.colors.good,
+    diverges: around.colors.bad,
+    inconclusive: around.colors.unsure,
   }[verdict];
   const counts = `states=${states} edges=${edges} replayed=${replayed} tests=${tests} steps=${steps} seconds=${seconds.toFixed(1)}`;
   return [
     target,
-    ...divergenceLines(result, around),
-    ...rows(
+    ...formatTourDivergence(result, around),
+    ...formatRows(
       [
         [
           "refused",
           notOffered > 0 ? `${notOffered} edges; ${unreached} lie behind them alone` : undefined,
         ],
-        ["", refusals.map(refusalText).join("\n")],
+        ["", refusals.map(formatRefusal).join("\n")],
         ["never", neverOffered.join(", ")],
         [
           "unknown",
@@ -44,43 +44,43 @@ export const toursLines = (result: ToursResult, around: ConformSurroundings): st
             : undefined,
         ],
       ],
-      around.paint,
+      around.colors,
     ),
     `${colour(verdict)} ${target} ${counts}`,
   ];
 };
 
-const refusalText = ({ action, why, edges }: Refusal): string =>
+const formatRefusal = ({ action, why, edges }: Refusal): string =>
   `${edges} ${action}${why === "" ? "" : `: ${why}`}`;
 
-const divergenceLines = (
+const formatTourDivergence = (
   { divergence }: ToursResult,
-  { spec, paint }: ConformSurroundings,
+  { spec, colors: paint }: ConformanceContext,
 ): string[] => {
   if (!divergence) return [];
   const width = String(divergence.steps.length).length;
   const title = (i: number, text: string) => `  ${String(i).padStart(width)}  ${text}`;
   let before = divergence.start;
   const steps = divergence.steps.flatMap(({ action, args, seen }, i) => {
-    const lines = fieldChanges(before, seen, spec);
+    const lines = formatFieldChanges(before, seen, spec);
     before = seen;
     return [
-      title(i + 1, actionText(action, args)),
-      ...indented(lines.length > 0 ? lines : ["(nothing that is observed changes)"], 6 + width),
+      title(i + 1, formatAction(action, args)),
+      ...indent(lines.length > 0 ? lines : ["(nothing that is observed changes)"], 6 + width),
     ];
   });
   const differences = divergence.differences.map(({ path, observed, spec: there, foreign }) => {
     const seen =
       foreign === undefined
-        ? partText(spec, path, observed)
-        : `${valueText(observed)} (${foreign})`;
-    return `${path}: observed ${seen}, in the spec ${there === undefined ? "nothing of that name" : partText(spec, path, there)}`;
+        ? formatValueAtPath(spec, path, observed)
+        : `${formatValue(observed)} (${foreign})`;
+    return `${path}: observed ${seen}, in the spec ${there === undefined ? "nothing of that name" : formatValueAtPath(spec, path, there)}`;
   });
   return [
     title(0, "initially"),
-    ...indented(fieldLines(divergence.start, spec), 6 + width),
+    ...indent(formatFields(divergence.start, spec), 6 + width),
     ...steps,
     `  ${paint.bad("×")} the spec comes out otherwise`,
-    ...indented(differences, 4),
+    ...indent(differences, 4),
   ];
 };

@@ -1,62 +1,65 @@
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
-import { sourceFinder } from "./source-location.ts";
+import { createDefinitionFinder } from "./source-location.ts";
 
-const TOP = fileURLToPath(new URL("../../", import.meta.url));
-const isOurs = (path: string): boolean =>
-  path.startsWith(join(TOP, "checker/")) ||
-  path.startsWith(join(TOP, "specs/language/")) ||
+const PACKAGE_ROOT = fileURLToPath(new URL("../../", import.meta.url));
+const isInternal = (path: string): boolean =>
+  path.startsWith(join(PACKAGE_ROOT, "checker/")) ||
+  path.startsWith(join(PACKAGE_ROOT, "specs/language/")) ||
   path.startsWith("node:");
 /** Behind these stands no recipe, but whoever asked for the check. */
-const ENDS =
+const CHECKER_ENTRY_FILES =
   /[/\\]checker[/\\](model[/\\]semantics[/\\]blamed|check[/\\]check|simulate[/\\]simulate)\.[jt]s$/;
 
 /** Where an error came from, as a person would look it up: `lease.ts:29`; undefined where nothing tells. */
-export type FindPlace = (message: string, stack: string | undefined) => string | undefined;
+export type ErrorLocator = (message: string, stack: string | undefined) => string | undefined;
 
 /** The author's own line in which it was thrown; of what an effect wrote, and was refused later, the action. */
-export const placeFinder = (
+export const createErrorLocator = (
   instance: Instance<AnySpec>,
   module: string | undefined,
   cwd: string,
-): FindPlace => {
-  const actions = sourceFinder(module, instance.spec, cwd, ["actions"]);
+): ErrorLocator => {
+  const actions = createDefinitionFinder(module, instance.spec, cwd, ["actions"]);
   return (message, stack) => {
-    const thrown = thrownAt(stack, cwd);
+    const thrown = findThrowLocation(stack, cwd);
     if (thrown !== undefined) return thrown;
-    const action = actionIn(message, instance);
+    const action = findActionInMessage(message, instance);
     return action === undefined ? undefined : actions(action)?.at;
   };
 };
 
 /** The line in which it was thrown, as far as that is not ours. */
-export const thrownAt = (stack: string | undefined, cwd: string): string | undefined => {
-  const frame = frameOf(stack);
-  return frame && `${near(frame.path, cwd)}:${frame.line}`;
+export const findThrowLocation = (stack: string | undefined, cwd: string): string | undefined => {
+  const frame = findUserFrame(stack);
+  return frame && `${shortenPath(frame.path, cwd)}:${frame.line}`;
 };
 
 /** The author's file from which a function of the language was called. */
-export const callerIn = (stack: string | undefined): string | undefined => frameOf(stack)?.path;
+export const findCallerFile = (stack: string | undefined): string | undefined =>
+  findUserFrame(stack)?.path;
 
 /** A line of a stack trace. Its path may contain parentheses, as `C:\Program Files (x86)` does. */
-const FRAME =
+const STACK_FRAME =
   /^\s+at (?!.*\(eval at )(?:.*? \()??((?:file:\/\/|[/\\]|[A-Za-z]:\\|node:).*?):(\d+):\d+\)?$/gm;
 
 /** The innermost call of a recipe. */
-const frameOf = (stack = ""): { readonly path: string; readonly line: string } | undefined => {
-  for (const [, place, line] of stack.matchAll(FRAME)) {
+const findUserFrame = (
+  stack = "",
+): { readonly path: string; readonly line: string } | undefined => {
+  for (const [, place, line] of stack.matchAll(STACK_FRAME)) {
     const file = place.replace(/[?#].*$/, "");
     const path = file.startsWith("file:") ? fileURLToPath(file) : file;
-    if (ENDS.test(path)) return undefined;
-    if (!isOurs(path) && !/[/\\]node_modules[/\\]/.test(path.replace(TOP, "")))
+    if (CHECKER_ENTRY_FILES.test(path)) return undefined;
+    if (!isInternal(path) && !/[/\\]node_modules[/\\]/.test(path.replace(PACKAGE_ROOT, "")))
       return { path, line };
   }
   return undefined;
 };
 
 /** The action that the message begins with; of a mutant only one that the mistake leaves alone, since its text is found. */
-const actionIn = (
+const findActionInMessage = (
   message: string,
   { spec, ...instance }: Instance<AnySpec>,
 ): string | undefined => {
@@ -70,7 +73,7 @@ const actionIn = (
     : undefined;
 };
 
-const near = (path: string, cwd: string): string => {
+const shortenPath = (path: string, cwd: string): string => {
   const from = relative(cwd, path);
   return from.startsWith("..") ? path : from;
 };

@@ -2,16 +2,16 @@ import type { HistoryResult, Violation } from "../history/history-result.ts";
 import { printable } from "../history/printable.ts";
 import { showValue } from "../history/values.ts";
 import { dependencyLines, windowLines } from "../history/window-lines.ts";
-import { type Paint, plain } from "./paint.ts";
+import { type Colors, NO_COLORS } from "./paint.ts";
 
 /** What came of `checkHistory`, for a reader: the operations that break the promise, drawn over time, and a last line that greps. */
 export const historyText = (result: HistoryResult<string>, name = "history"): string =>
-  historyLines(result, name, plain).join("\n");
+  formatHistoryResult(result, name, NO_COLORS).join("\n");
 
-export const historyLines = (
+export const formatHistoryResult = (
   result: HistoryResult<string>,
   name: string,
-  paint: Paint,
+  paint: Colors,
 ): string[] => {
   const {
     verdict,
@@ -25,7 +25,7 @@ export const historyLines = (
   } = result;
   const says = { holds: paint.good, violated: paint.bad, incomplete: paint.unsure }[verdict];
   return [
-    ...violations.flatMap((violation) => violationLines(violation, paint)),
+    ...violations.flatMap((violation) => formatViolation(violation, paint)),
     ...notes.map(printable),
     [
       says(verdict),
@@ -39,7 +39,7 @@ export const historyLines = (
   ];
 };
 
-const violationLines = (violation: Violation, paint: Paint): string[] => {
+const formatViolation = (violation: Violation, paint: Colors): string[] => {
   const { consistency, anomaly, why, key, operations, dependencies } = violation;
   // The dependencies below say why.
   const what = dependencies

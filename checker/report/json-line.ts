@@ -1,8 +1,8 @@
 import type { Result } from "../result.ts";
 
 /** A result as one line of JSON: the fields of `Result`, and where its runs are saved. Of an error the stack is not among them. */
-export const jsonLine = (result: Result, saved: readonly string[] = []): string => {
-  const message = messageOf(result);
+export const formatResultJson = (result: Result, saved: readonly string[] = []): string => {
+  const message = buildJsonMessage(result);
   return JSON.stringify({
     schema: result.schema,
     verdict: result.verdict,
@@ -36,7 +36,7 @@ export const jsonLine = (result: Result, saved: readonly string[] = []): string 
 };
 
 /** Counts other than recorded change the exit status, so the line says them too. */
-const messageOf = ({ message, mismatches }: Result): string | undefined => {
+const buildJsonMessage = ({ message, mismatches }: Result): string | undefined => {
   const counts = mismatches
     .map(({ what, expected, found }) => `${what}=${expected} is recorded, found ${found}`)
     .join("; ");

@@ -1,6 +1,6 @@
 import type { Json, PropertyKind, Verdict } from "../result.ts";
-import type { Paint } from "./paint.ts";
-import { rows } from "./rows.ts";
+import type { Colors } from "./paint.ts";
+import { formatRows } from "./rows.ts";
 
 /** A protocol of the catalogue, as far as it can be known without checking anything. */
 export interface ListedProtocol {
@@ -27,9 +27,9 @@ export interface ListedProtocol {
 const COLUMNS = ["protocol", "specified", "checked", "runs"] as const;
 
 /** The whole catalogue, a line for each protocol: what is specified and checked of it, and by which command or module it runs. */
-export const overviewLines = (protocols: readonly ListedProtocol[], paint: Paint): string[] => {
+export const formatOverview = (protocols: readonly ListedProtocol[], paint: Colors): string[] => {
   const families = [...new Set(protocols.map(({ family }) => family))];
-  const cellsOf = new Map(protocols.map((listed) => [listed, overviewCells(listed)]));
+  const cellsOf = new Map(protocols.map((listed) => [listed, buildOverviewCells(listed)]));
   const widths = COLUMNS.map((column, i) =>
     Math.max(column.length, ...[...cellsOf.values()].map((cells) => cells[i].length)),
   );
@@ -49,7 +49,7 @@ export const overviewLines = (protocols: readonly ListedProtocol[], paint: Paint
   ];
 };
 
-const overviewCells = ({
+const buildOverviewCells = ({
   protocol,
   instances,
   properties,
@@ -57,45 +57,45 @@ const overviewCells = ({
   implementations = [],
 }: ListedProtocol): string[] => [
   protocol,
-  counted(properties.length, "property", "properties"),
-  `${counted(instances.length, "instance")}, ${counted(mutants.length, "mutant")}`,
+  pluralize(properties.length, "property", "properties"),
+  `${pluralize(instances.length, "instance")}, ${pluralize(mutants.length, "mutant")}`,
   implementations.length === 0 ? "-" : implementations.join("\n"),
 ];
 
-const counted = (count: number, one: string, many = `${one}s`): string =>
+const pluralize = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
 /** By family or folder: of each protocol its instances, what it promises, the mistakes that must break it, and how it runs. */
-export const listLines = (protocols: readonly ListedProtocol[], paint: Paint): string[] =>
+export const formatProtocols = (protocols: readonly ListedProtocol[], paint: Colors): string[] =>
   [...new Set(protocols.map(({ family }) => family))].flatMap((family) => [
     family,
     ...protocols
       .filter((listed) => listed.family === family)
-      .flatMap((listed) => protocolLines(listed, paint)),
+      .flatMap((listed) => formatProtocol(listed, paint)),
   ]);
 
-const protocolLines = (
+const formatProtocol = (
   { protocol, instances, properties, mutants, implementations }: ListedProtocol,
-  paint: Paint,
+  paint: Colors,
 ): string[] => [
   `  ${protocol}`,
-  ...rows(
+  ...formatRows(
     [
-      ["targets", instances.map(instanceText).join("\n")],
+      ["targets", instances.map(formatInstance).join("\n")],
       [
         "properties",
         properties
           .map(({ name, kind }) => (kind === "invariant" ? name : `${name} (${kind})`))
           .join(", "),
       ],
-      ["mutants", mutants.map(mutantText).join("\n")],
+      ["mutants", mutants.map(formatMutant).join("\n")],
       ["runs", implementations?.join("\n")],
     ],
     paint,
   ).map((line) => `  ${line}`),
 ];
 
-const instanceText = (instance: ListedProtocol["instances"][number]): string => {
+const formatInstance = (instance: ListedProtocol["instances"][number]): string => {
   const remarks = [
     ...(instance.default ? [] : ["only by name"]),
     ...(instance.expected === "verified" ? [] : [`expects ${instance.expected}`]),
@@ -103,11 +103,16 @@ const instanceText = (instance: ListedProtocol["instances"][number]): string => 
   return `${instance.target}${remarks.length > 0 ? ` (${remarks.join(", ")})` : ""}`;
 };
 
-const mutantText = ({ mutant, target, breaks, after }: ListedProtocol["mutants"][number]): string =>
+const formatMutant = ({
+  mutant,
+  target,
+  breaks,
+  after,
+}: ListedProtocol["mutants"][number]): string =>
   `"${mutant}" of ${target} breaks ${breaks}${after === undefined ? "" : ` after ${after}`}`;
 
 /** A protocol as one line of JSON. */
-export const listJson = (listed: ListedProtocol): string => {
+export const formatProtocolJson = (listed: ListedProtocol): string => {
   const { properties, instances, implementations } = listed;
   const state = implementations && {
     specified: properties.length > 0,

@@ -2,33 +2,35 @@ import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { Outcome } from "../conform/follower.ts";
 import type { LogLine, LogResult } from "../conform/logs/log-result.ts";
 import { printable } from "../history/printable.ts";
-import { runLines } from "./conform-lines.ts";
-import type { ConformSurroundings } from "./conform-surroundings.ts";
+import { formatRunReport } from "./conform-lines.ts";
+import type { ConformanceContext } from "./conform-surroundings.ts";
 
 /** The run as far as the spec could follow, why it could not go on, and where that stands in the log. */
-export const logLines = (
+export const formatLogResult = (
   { target }: Instance<AnySpec>,
   result: LogResult,
-  around: ConformSurroundings,
+  around: ConformanceContext,
 ): string[] => {
   const { verdict, divergence, at, waiting = [], because, steps } = result;
   const outcome = (divergence ? { verdict, divergence } : { verdict: "conforms" }) as Outcome;
-  const told = runLines(target, { ...result, outcome }, around).slice(0, -1);
+  const told = formatRunReport(target, { ...result, outcome }, around).slice(0, -1);
   const colour = {
-    conforms: around.paint.good,
-    diverges: around.paint.bad,
-    inconclusive: around.paint.unsure,
+    conforms: around.colors.good,
+    diverges: around.colors.bad,
+    inconclusive: around.colors.unsure,
   }[verdict];
   return [
     ...told,
-    ...(at ? [placeText(at)] : []),
-    ...waiting.map((line) => `  not possible yet either: ${placeText(line)}`),
+    ...(at ? [formatLogLine(at)] : []),
+    ...waiting.map((line) => `  not possible yet either: ${formatLogLine(line)}`),
     ...(because === undefined ? [] : [because]),
     `${colour(verdict)} ${target} steps=${steps} specStates=${result.specStates}${divergence ? ` class=${divergence.class}` : ""}`,
   ];
 };
 
-const WIDEST = 200;
+const MAX_LOG_LINE_LENGTH = 200;
 
-const placeText = ({ file, line, text }: LogLine): string =>
-  printable(`${file}:${line}: ${text.length > WIDEST ? `${text.slice(0, WIDEST - 1)}…` : text}`);
+const formatLogLine = ({ file, line, text }: LogLine): string =>
+  printable(
+    `${file}:${line}: ${text.length > MAX_LOG_LINE_LENGTH ? `${text.slice(0, MAX_LOG_LINE_LENGTH - 1)}…` : text}`,
+  );

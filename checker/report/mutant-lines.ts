@@ -1,12 +1,17 @@
 import { match } from "ts-pattern";
 import type { MutantResult } from "../check/mutants.ts";
-import type { Paint } from "./paint.ts";
-import { counted } from "./words.ts";
+import type { Colors } from "./paint.ts";
+import { formatCount } from "./words.ts";
 
 /** What became of a mutant, in a word. */
-export type Fate = "killed" | "survived" | "differs" | "incomplete" | "error";
+export type MutantStatus = "killed" | "survived" | "differs" | "incomplete" | "error";
 
-export const fateOf = ({ verdict, base, killed, asPromised }: MutantResult): Fate => {
+export const getMutantStatus = ({
+  verdict,
+  base,
+  killed,
+  asPromised,
+}: MutantResult): MutantStatus => {
   if (verdict === "error" || base === "error") return "error";
   if (asPromised) return "killed";
   if (verdict === "incomplete" || base === "incomplete") return "incomplete";
@@ -14,31 +19,35 @@ export const fateOf = ({ verdict, base, killed, asPromised }: MutantResult): Fat
   return killed || verdict !== "verified" ? "differs" : "survived";
 };
 
-type Named = Pick<MutantResult, "target" | "mutant" | "breaks">;
+type MutantNames = Pick<MutantResult, "target" | "mutant" | "breaks">;
 
-export interface Columns {
+export interface ColumnWidths {
   readonly target: number;
   readonly mutant: number;
   readonly breaks: number;
 }
 
 /** How wide a table of these mutants is, so that its rows can be printed one by one. */
-export const columnsOf = (mutants: readonly Named[]): Columns => {
-  const widest = (name: keyof Named) =>
+export const measureColumns = (mutants: readonly MutantNames[]): ColumnWidths => {
+  const widest = (name: keyof MutantNames) =>
     Math.max(0, ...mutants.map((mutant) => mutant[name].length));
   return { target: widest("target"), mutant: widest("mutant") + 2, breaks: widest("breaks") };
 };
 
 /** A row for a mutant; below it, what is not as promised. */
-export const mutantLines = (result: MutantResult, columns: Columns, paint: Paint): string[] => {
+export const formatMutantResult = (
+  result: MutantResult,
+  columns: ColumnWidths,
+  paint: Colors,
+): string[] => {
   const { target, mutant, breaks, states, seconds, also, message } = result;
-  const fate = fateOf(result);
+  const fate = getMutantStatus(result);
   const row = [
-    colourOf(fate, paint)(fate.padEnd(WIDEST)),
+    getStatusColor(fate, paint)(fate.padEnd(STATUS_WIDTH)),
     target.padEnd(columns.target),
     `"${mutant}"`.padEnd(columns.mutant),
     breaks.padEnd(columns.breaks),
-    afterText(result).padEnd(AFTER),
+    formatDetection(result).padEnd(DETECTION_WIDTH),
     paint.dim(`states=${states} seconds=${seconds.toFixed(1)}`),
     ...(also.found.length > 0 ? [`also ${also.found.join(", ")}`] : []),
   ];
@@ -50,17 +59,17 @@ export const mutantLines = (result: MutantResult, columns: Columns, paint: Paint
   ];
 };
 
-const WIDEST = "incomplete".length;
-const AFTER = "after 10 actions".length;
+const STATUS_WIDTH = "incomplete".length;
+const DETECTION_WIDTH = "after 10 actions".length;
 
-const afterText = ({ verdict, foundAfter }: MutantResult): string => {
+const formatDetection = ({ verdict, foundAfter }: MutantResult): string => {
   // What was found then is an error, and no violation.
   if (foundAfter !== undefined && verdict !== "error")
-    return `after ${counted(foundAfter, "action")}`;
+    return `after ${formatCount(foundAfter, "action")}`;
   return verdict === "unwitnessed" ? "never reached" : verdict;
 };
 
-const colourOf = (fate: Fate, paint: Paint) =>
+const getStatusColor = (fate: MutantStatus, paint: Colors) =>
   match(fate)
     .with("killed", () => paint.good)
     .with("survived", "differs", "error", () => paint.bad)
@@ -68,5 +77,5 @@ const colourOf = (fate: Fate, paint: Paint) =>
     .exhaustive();
 
 /** The last line: `killed 9 of 10 mutants as promised`. */
-export const mutantsLine = (fates: readonly Fate[], all: number): string =>
-  `killed ${fates.filter((fate) => fate === "killed").length} of ${counted(all, "mutant")} as promised`;
+export const formatMutantSummary = (fates: readonly MutantStatus[], all: number): string =>
+  `killed ${fates.filter((fate) => fate === "killed").length} of ${formatCount(all, "mutant")} as promised`;

@@ -1,5 +1,5 @@
 /** Signs that move the cursor, colour a terminal or turn round the text beside them, written out: a name stays a name. */
-export const printable = (text: string): string =>
+export const escapeControlCharacters = (text: string): string =>
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it is about.
   text.replace(/[\u0000-\u001f\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g, (sign) => {
     const short = JSON.stringify(sign).slice(1, -1);

@@ -2,25 +2,25 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import type { Trace } from "../result.ts";
-import { type Message, Story } from "./page/happened.ts";
-import { isSameJson, processesOf, shapesOf } from "./page/shape.ts";
-import { valueText } from "./value-text.ts";
+import { type TracedMessage, TraceEvents } from "./page/happened.ts";
+import { findProcesses, getVariableShapes, isSameJson } from "./page/shape.ts";
+import { formatValue } from "./value-text.ts";
 
 /** The lines for a step of a run. */
-export type Received = (step: number) => readonly string[];
+export type ReceivedLines = (step: number) => readonly string[];
 
 /** To find out takes as many trials as there are messages, for each step: nobody waits for that in a long run. */
-const MOST_STEPS = 200;
+const MAX_ANALYZED_STEPS = 200;
 
-export const receivedIn =
+export const createReceivedFormatter =
   (instance: Instance<AnySpec>) =>
-  (trace: Trace, hidden: readonly string[] = []): Received => {
+  (trace: Trace, hidden: readonly string[] = []): ReceivedLines => {
     const kept =
-      trace.steps.length > MOST_STEPS
+      trace.steps.length > MAX_ANALYZED_STEPS
         ? []
-        : messagesOf(trace, instance).filter((message) => message.kept);
+        : traceMessages(trace, instance).filter((message) => message.kept);
     // What the action names anyway is not said twice.
-    const isNamed = (step: number, message: Message) =>
+    const isNamed = (step: number, message: TracedMessage) =>
       Object.values(trace.steps[step].args).some((arg) => isSameJson(arg, message.value));
     return (step) =>
       kept
@@ -31,11 +31,11 @@ export const receivedIn =
         .filter((message) => !isNamed(step, message))
         .map(({ value, from, sent }) => {
           const sender = from === undefined ? "" : ` from ${from}`;
-          return `received ${valueText(value)}${sender}${sent === 0 ? "" : `, sent in step ${sent}`}`;
+          return `received ${formatValue(value)}${sender}${sent === 0 ? "" : `, sent in step ${sent}`}`;
         });
   };
 
-const messagesOf = (trace: Trace, instance: Instance<AnySpec>): readonly Message[] => {
+const traceMessages = (trace: Trace, instance: Instance<AnySpec>): readonly TracedMessage[] => {
   try {
     const model = buildModel(instance, undefined, false);
     if (
@@ -44,7 +44,11 @@ const messagesOf = (trace: Trace, instance: Instance<AnySpec>): readonly Message
       )
     )
       return [];
-    return new Story(model, processesOf(trace.steps[0].state, shapesOf(model)), trace).messages;
+    return new TraceEvents(
+      model,
+      findProcesses(trace.steps[0].state, getVariableShapes(model)),
+      trace,
+    ).messages;
   } catch {
     // A run that the spec does not take is shown all the same.
     return [];

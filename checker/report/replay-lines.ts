@@ -1,16 +1,16 @@
 import type { ReplayResult } from "../check/replay.ts";
 import type { Trace } from "../result.ts";
-import { withoutHidden } from "./hidden.ts";
-import { printable } from "./printable.ts";
-import type { Surroundings } from "./surroundings.ts";
-import { traceLines } from "./trace-lines.ts";
-import { whyLines } from "./why-lines.ts";
+import { omitHiddenVariables } from "./hidden.ts";
+import { escapeControlCharacters } from "./printable.ts";
+import type { ReportContext } from "./surroundings.ts";
+import { formatTrace } from "./trace-lines.ts";
+import { explainViolation } from "./why-lines.ts";
 
 /** A trace that was replayed: the whole run where it shows again what it says, else as far as it went. */
-export const replayLines = (
+export const formatReplayResult = (
   trace: Trace,
   { confirmed, message, step }: ReplayResult,
-  around: Surroundings,
+  around: ReportContext,
 ): string[] => {
   const { loop: _, ...asFar } = {
     ...trace,
@@ -21,21 +21,21 @@ export const replayLines = (
     ? // A run that was only to be shown goes to show nothing.
       trace.verdict === "incomplete"
       ? []
-      : whyLines(trace, around)
+      : explainViolation(trace, around)
     : [
         `  × ${step === undefined ? "" : `at ${step === 0 ? "the beginning" : `step ${step}`}: `}${message.replace(/^step \d+: /, "")}`,
       ];
-  const counts = `${printable(trace.target)} ${trace.property ?? trace.verdict} actions=${trace.steps.length - 1}`;
+  const counts = `${escapeControlCharacters(trace.target)} ${trace.property ?? trace.verdict} actions=${trace.steps.length - 1}`;
   const mutant = trace.mutant === undefined ? "" : ` mutant=${JSON.stringify(trace.mutant)}`;
   return [
-    printable(trace.target),
-    ...traceLines(
-      withoutHidden(run, around.hidden),
+    escapeControlCharacters(trace.target),
+    ...formatTrace(
+      omitHiddenVariables(run, around.hidden),
       around.spec,
-      around.received?.(run, around.hidden),
+      around.formatReceived?.(run, around.hidden),
     ),
     ...end,
     "",
-    `${confirmed ? around.paint.good("confirmed") : around.paint.bad("refuted")} ${counts}${mutant}`,
+    `${confirmed ? around.colors.good("confirmed") : around.colors.bad("refuted")} ${counts}${mutant}`,
   ];
 };

@@ -1,68 +1,71 @@
 import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { PropertyKind, Result, Stop, Trace } from "../result.ts";
-import { withoutHidden } from "./hidden.ts";
-import { lastLine } from "./last-line.ts";
-import { printable } from "./printable.ts";
-import { indented, type Row, rows } from "./rows.ts";
-import { stateText } from "./state-text.ts";
-import { reachedRow, strengthRows } from "./strength-rows.ts";
-import type { Surroundings } from "./surroundings.ts";
-import { traceLines } from "./trace-lines.ts";
-import { whyLines } from "./why-lines.ts";
-import { counted, listed, words } from "./words.ts";
+import { omitHiddenVariables } from "./hidden.ts";
+import { formatLastLine } from "./last-line.ts";
+import { escapeControlCharacters } from "./printable.ts";
+import { formatRows, indent, type Row } from "./rows.ts";
+import { formatState } from "./state-text.ts";
+import { buildReachedRow, buildStrengthRows } from "./strength-rows.ts";
+import type { ReportContext } from "./surroundings.ts";
+import { formatTrace } from "./trace-lines.ts";
+import { explainViolation } from "./why-lines.ts";
+import { formatCount, formatList, splitIntoWords } from "./words.ts";
 
 /** All that is said of one target: what holds and how strong that is, or what went wrong and how; last the line that greps. */
-export const resultLines = (result: Result, around: Surroundings): string[] => {
+export const formatResult = (result: Result, around: ReportContext): string[] => {
   const body = match(result.verdict)
     .with("verified", () =>
-      rows(
+      formatRows(
         [
-          ...propertyRows(result),
-          ...hollowRows(result, around.spec),
-          ...strengthRows(result),
-          ...recordRows(result),
+          ...buildPropertyRows(result),
+          ...buildVacuityRows(result, around.spec),
+          ...buildStrengthRows(result),
+          ...buildExpectationRows(result),
         ],
-        around.paint,
+        around.colors,
       ),
     )
     .with("violated", "deadlocked", () => [
-      ...runs(result, around),
-      ...rows(
+      ...formatCounterexamples(result, around),
+      ...formatRows(
         [
-          ...otherRows(result),
-          ...decidedRows(result),
-          reductionRow(result),
-          ...checkpointRows(result),
+          ...buildOtherViolationRows(result),
+          ...buildKeepGoingRows(result),
+          buildReductionRow(result),
+          ...buildCheckpointRows(result),
           ["besides", result.message],
-          ...recordRows(result),
+          ...buildExpectationRows(result),
         ],
-        around.paint,
+        around.colors,
       ),
     ])
     .with("unwitnessed", () => [
-      ...rows([...propertyRows(result), ...strengthRows(result)], around.paint),
-      ...missing(result, around),
-      ...rows(recordRows(result), around.paint),
+      ...formatRows([...buildPropertyRows(result), ...buildStrengthRows(result)], around.colors),
+      ...formatUnreachedWitnesses(result, around),
+      ...formatRows(buildExpectationRows(result), around.colors),
     ])
     .with("incomplete", () =>
-      rows(
+      formatRows(
         [
-          ["stopped", stopText(result)],
-          ...propertyRows(result),
-          ...strengthRows(result),
-          ...recordRows(result),
+          ["stopped", formatStopReason(result)],
+          ...buildPropertyRows(result),
+          ...buildStrengthRows(result),
+          ...buildExpectationRows(result),
         ],
-        around.paint,
+        around.colors,
       ),
     )
-    .with("error", () => [...failure(result, around), ...rows(recordRows(result), around.paint)])
+    .with("error", () => [
+      ...formatErrorResult(result, around),
+      ...formatRows(buildExpectationRows(result), around.colors),
+    ])
     .exhaustive();
-  return [printable(result.target), ...body, lastLine(result, around.paint)];
+  return [escapeControlCharacters(result.target), ...body, formatLastLine(result, around.colors)];
 };
 
 /** A spec that promises nothing, or in which nothing needs to happen, is green whatever it does. */
-const hollowRows = (result: Result, spec: AnySpec | undefined): Row[] => {
+const buildVacuityRows = (result: Result, spec: AnySpec | undefined): Row[] => {
   if (spec === undefined) return [];
   const kinds = Object.values(result.properties).map(({ kind }) => kind);
   const isDeclared = (named: object | undefined) =>
@@ -88,7 +91,7 @@ const hollowRows = (result: Result, spec: AnySpec | undefined): Row[] => {
   ];
 };
 
-const named = (result: Result, verdict: string, kinds?: readonly PropertyKind[]) =>
+const listProperties = (result: Result, verdict: string, kinds?: readonly PropertyKind[]) =>
   Object.entries(result.properties)
     .filter(
       ([, property]) =>
@@ -100,8 +103,8 @@ const named = (result: Result, verdict: string, kinds?: readonly PropertyKind[])
     });
 
 /** The same without a run to what is recorded as broken. */
-export const briefLines = (result: Result, around: Surroundings): string[] => {
-  if (result.violations.length === 0) return resultLines(result, around);
+export const formatBriefResult = (result: Result, around: ReportContext): string[] => {
+  if (result.violations.length === 0) return formatResult(result, around);
   const broken = result.violations
     .map(({ property }) => property)
     .filter((name) => name !== undefined);
@@ -109,51 +112,61 @@ export const briefLines = (result: Result, around: Surroundings): string[] => {
     ["broken", broken.join(", ")],
     ["recorded", `${result.expected}, as it is; quorate check ${result.target} shows the run`],
   ];
-  return [result.target, ...rows(found, around.paint), lastLine(result, around.paint)];
+  return [
+    result.target,
+    ...formatRows(found, around.colors),
+    formatLastLine(result, around.colors),
+  ];
 };
 
-const SAFETY: readonly PropertyKind[] = ["invariant", "step", "refinement", "liveness", "deadlock"];
-
-const propertyRows = (result: Result): Row[] => [
-  ["holds", listed(named(result, "verified", SAFETY), 12)],
-  [
-    result.verdict === "incomplete" ? "open" : "not decided",
-    listed(named(result, "incomplete"), 12),
-  ],
-  ["symmetry", symmetryText(result)],
-  ["sampled", sampledText(result)],
-  reductionRow(result),
-  ["workers", workersText(result)],
-  ...checkpointRows(result),
-  ...profileRows(result),
-  ["state", widthText(result)],
+const NON_WITNESS_KINDS: readonly PropertyKind[] = [
+  "invariant",
+  "step",
+  "refinement",
+  "liveness",
+  "deadlock",
 ];
 
-const reductionRow = ({ partialOrder }: Result): Row => {
+const buildPropertyRows = (result: Result): Row[] => [
+  ["holds", formatList(listProperties(result, "verified", NON_WITNESS_KINDS), 12)],
+  [
+    result.verdict === "incomplete" ? "open" : "not decided",
+    formatList(listProperties(result, "incomplete"), 12),
+  ],
+  ["symmetry", formatSymmetry(result)],
+  ["sampled", formatSampled(result)],
+  buildReductionRow(result),
+  ["workers", formatWorkers(result)],
+  ...buildCheckpointRows(result),
+  ...buildProfileRows(result),
+  ["state", formatStateSize(result)],
+];
+
+const buildReductionRow = ({ partialOrder }: Result): Row => {
   if (partialOrder === undefined) return ["partial order", ""];
   const { skipped, unused } = partialOrder;
   if (skipped > 0)
-    return ["partial order", `${counted(skipped, "step")} left out; there may be shorter runs`];
+    return ["partial order", `${formatCount(skipped, "step")} left out; there may be shorter runs`];
   return [
     "partial order",
     unused === undefined ? "no step could be left out" : `not used: ${unused}`,
   ];
 };
 
-const profileRows = ({ profile = [] }: Result): Row[] =>
+const buildProfileRows = ({ profile = [] }: Result): Row[] =>
   profile.map(({ of, seconds, ways, remembered }) => [
     "cost",
     `${seconds.toFixed(2)} s  ${of}: ${remembered ? `learnt in ${ways} ways` : `run in every state, since it reads too much to be remembered (${ways} ways)`}`,
   ]);
 
-const widthText = ({ width }: Result): string => {
+const formatStateSize = ({ width }: Result): string => {
   if (width === undefined) return "";
   const widest = Object.entries(width.variables).sort(([, one], [, other]) => other - one);
   const each = widest.map(([name, bytes]) => `${name} ${bytes}`);
-  return `${width.bytes} bytes, which every step copies and hashes: ${listed(each, 5)}`;
+  return `${width.bytes} bytes, which every step copies and hashes: ${formatList(each, 5)}`;
 };
 
-const checkpointRows = ({ checkpoint = {} }: Result): Row[] => {
+const buildCheckpointRows = ({ checkpoint = {} }: Result): Row[] => {
   const { from, uncheckedStates, restarted, staleStates, notResumable, failure } = checkpoint;
   const lines = [
     from && `went on from ${from} states`,
@@ -169,7 +182,7 @@ const checkpointRows = ({ checkpoint = {} }: Result): Row[] => {
   return lines.map((line) => ["checkpoint", line || ""]);
 };
 
-const ALONE = {
+const FEWER_WORKERS_REASONS = {
   short: "it was over before more were worth it",
   late: "it was over before the others were there",
   memory: "the memory allowed has no room for more",
@@ -180,14 +193,14 @@ const ALONE = {
   stuck: "another did not come back, and its share was done again",
 } as const;
 
-const workersText = ({ workers }: Result): string => {
+const formatWorkers = ({ workers }: Result): string => {
   if (workers === undefined) return "";
   const { asked, used, alone } = workers;
   if (alone === undefined) return `${used}`;
-  return `${used} of ${asked}: ${alone.why === "unbuilt" ? alone.message : ALONE[alone.why]}`;
+  return `${used} of ${asked}: ${alone.why === "unbuilt" ? alone.message : FEWER_WORKERS_REASONS[alone.why]}`;
 };
 
-const symmetryText = ({ symmetric }: Result): string => {
+const formatSymmetry = ({ symmetric }: Result): string => {
   if (symmetric === undefined) return "";
   const cost =
     symmetric.microseconds === undefined
@@ -196,35 +209,38 @@ const symmetryText = ({ symmetric }: Result): string => {
   return `states count once that differ only in which ${symmetric.ids.join(" and which ")} is which${cost}`;
 };
 
-const sampledText = ({ symmetric }: Result): string =>
+const formatSampled = ({ symmetric }: Result): string =>
   symmetric?.sampled === undefined
     ? ""
-    : `${listed(symmetric.sampled, 12)}: tested, not proved, to treat every ${symmetric.ids.join(" and every ")} alike`;
+    : `${formatList(symmetric.sampled, 12)}: tested, not proved, to treat every ${symmetric.ids.join(" and every ")} alike`;
 
 /** The counterexamples, each with what it goes to show. */
-const runs = (result: Result, around: Surroundings): string[] =>
+const formatCounterexamples = (result: Result, around: ReportContext): string[] =>
   result.violations.flatMap((trace) => [
-    ...runLines(trace, around),
-    ...whyLines(trace, around),
+    ...formatCounterexample(trace, around),
+    ...explainViolation(trace, around),
     "",
   ]);
 
 /** The run into the error, and the error, which says itself what it is about. */
-const failure = (result: Result, around: Surroundings): string[] => {
+const formatErrorResult = (result: Result, around: ReportContext): string[] => {
   const [first, ...rest] = (result.message ?? "it is not said what is wrong").split("\n");
   const again = result.violations
-    .map((trace) => around.again(trace))
+    .map((trace) => around.getReplayCommand(trace))
     .filter((line) => line !== undefined);
   return [
-    ...result.violations.flatMap((trace) => runLines(trace, around)),
+    ...result.violations.flatMap((trace) => formatCounterexample(trace, around)),
     `  × ${first}`,
-    ...indented([...rest, ...placeLines(result, around), ...again], 4),
+    ...indent([...rest, ...formatErrorLocation(result, around), ...again], 4),
     "",
   ];
 };
 
 /** Where the error came from. What was thrown by code that is not ours may take more than one line to be understood. */
-export const placeLines = (result: Pick<Result, "message">, { place }: Surroundings): string[] => {
+export const formatErrorLocation = (
+  result: Pick<Result, "message">,
+  { locateError: place }: ReportContext,
+): string[] => {
   const { message = "", stack } = result as { readonly message?: string; readonly stack?: string };
   const at = place?.(message, stack);
   return at === undefined
@@ -233,26 +249,29 @@ export const placeLines = (result: Pick<Result, "message">, { place }: Surroundi
 };
 
 /** After more steps than this the last state is shown whole: nobody adds up so many changes. */
-const EASILY_READ = 10;
+const MAX_STEPS_WITHOUT_FINAL_STATE = 10;
 
 /** A run, and the state in which it ends where that is what matters, or where the run is long. */
-export const runLines = (full: Trace, { spec, hidden, received }: Surroundings): string[] => {
-  const trace = withoutHidden(full, hidden);
+export const formatCounterexample = (
+  full: Trace,
+  { spec, hidden, formatReceived: received }: ReportContext,
+): string[] => {
+  const trace = omitHiddenVariables(full, hidden);
   const { kind, verdict, steps, loop } = trace;
   const isWhole =
     steps.length > 1 &&
     (kind === "deadlock" ||
       verdict === "error" ||
-      (loop === undefined && steps.length - 1 > EASILY_READ));
+      (loop === undefined && steps.length - 1 > MAX_STEPS_WITHOUT_FINAL_STATE));
   const last = steps[steps.length - 1];
   return [
-    ...traceLines(trace, spec, received?.(full, hidden)),
-    ...(isWhole ? ["  in the end", ...indented(stateText(last.state, spec?.state), 7)] : []),
+    ...formatTrace(trace, spec, received?.(full, hidden)),
+    ...(isWhole ? ["  in the end", ...indent(formatState(last.state, spec?.state), 7)] : []),
   ];
 };
 
 /** What else is violated at the same depth, without a run of its own. */
-const otherRows = (result: Result): Row[] => {
+const buildOtherViolationRows = (result: Result): Row[] => {
   const shown = new Set(result.violations.map(({ property }) => property));
   const others = Object.entries(result.properties).filter(
     ([name, { verdict }]) =>
@@ -263,37 +282,37 @@ const otherRows = (result: Result): Row[] => {
       "also",
       others.length === 0
         ? ""
-        : `${listed(others.map(([name]) => name))} (--all shows a run to each)`,
+        : `${formatList(others.map(([name]) => name))} (--all shows a run to each)`,
     ],
   ];
 };
 
 /** The verdicts on everything else, where the search went on after the violation until all was decided. */
-const decidedRows = (result: Result): Row[] => {
+const buildKeepGoingRows = (result: Result): Row[] => {
   const isDecided = Object.values(result.properties).some(
     ({ kind, verdict }) =>
       verdict === "unwitnessed" || (verdict === "verified" && kind !== "witness"),
   );
   if (!isDecided) return [];
   return [
-    ["holds", listed(named(result, "verified", SAFETY), 12)],
-    reachedRow(result.properties),
-    ["never reached", listed(named(result, "unwitnessed"), 12)],
-    ["not decided", listed(named(result, "incomplete"), 12)],
+    ["holds", formatList(listProperties(result, "verified", NON_WITNESS_KINDS), 12)],
+    buildReachedRow(result.properties),
+    ["never reached", formatList(listProperties(result, "unwitnessed"), 12)],
+    ["not decided", formatList(listProperties(result, "incomplete"), 12)],
   ];
 };
 
-const missing = (result: Result, around: Surroundings): string[] => {
+const formatUnreachedWitnesses = (result: Result, around: ReportContext): string[] => {
   const isCut = Object.values(result.cut).some((steps) => steps > 0);
-  const everywhere = `${counted(result.states, "state")} ${isCut ? "within the bounds" : "that there are"}`;
-  const unexpected = named(result, "unwitnessed").filter(
+  const everywhere = `${formatCount(result.states, "state")} ${isCut ? "within the bounds" : "that there are"}`;
+  const unexpected = listProperties(result, "unwitnessed").filter(
     (name) => !around.outOfReach?.includes(name),
   );
   return unexpected.flatMap((name) => {
-    const source = around.source(name);
+    const source = around.findDefinition(name);
     return [
-      `  × ${words(name)}: reached in none of the ${everywhere}`,
-      ...indented(
+      `  × ${splitIntoWords(name)}: reached in none of the ${everywhere}`,
+      ...indent(
         source === undefined
           ? []
           : [...(source.says ? [source.says] : []), ...source.text.split("\n"), `at ${source.at}`],
@@ -303,17 +322,17 @@ const missing = (result: Result, around: Surroundings): string[] => {
   });
 };
 
-const stopText = ({ message, stoppedBy }: Result): string =>
-  message ?? STOPS[stoppedBy ?? "interrupted"];
+const formatStopReason = ({ message, stoppedBy }: Result): string =>
+  message ?? STOP_REASONS[stoppedBy ?? "interrupted"];
 
-const STOPS: { readonly [S in Stop]: string } = {
+const STOP_REASONS: { readonly [S in Stop]: string } = {
   states: "at the limit on states; raise --states to go on",
   memory: "at the limit on memory; raise --memory to go on",
   time: "at the limit on time; raise --time to go on",
   interrupted: "by an interruption",
 };
 
-const recordRows = ({ verdict, expected, mismatches }: Result): Row[] => [
+const buildExpectationRows = ({ verdict, expected, mismatches }: Result): Row[] => [
   ["recorded", verdict === expected && verdict !== "verified" ? `${expected}, as it is` : ""],
   ...mismatches.map(
     ({ what, expected: recorded, found }): Row => [

@@ -1,10 +1,10 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { instanceOfResult } from "../check/verdict/checked-instances.ts";
+import { getCheckedInstance } from "../check/verdict/checked-instances.ts";
 import type { Result } from "../result.ts";
-import { around } from "./around.ts";
-import { plain } from "./paint.ts";
-import { resultLines } from "./result-lines.ts";
-import { nothingKnown } from "./surroundings.ts";
+import { createReportContext } from "./around.ts";
+import { NO_COLORS } from "./paint.ts";
+import { formatResult } from "./result-lines.ts";
+import { EMPTY_CONTEXT } from "./surroundings.ts";
 
 /**
  * The result of a check as the command line prints it, for an assertion: `expect(r.verdict, resultText(r)).toBe("verified")`. It needs the
@@ -12,10 +12,12 @@ import { nothingKnown } from "./surroundings.ts";
  */
 export const resultText = (
   result: Result,
-  instance: Instance<AnySpec> | undefined = instanceOfResult(result),
+  instance: Instance<AnySpec> | undefined = getCheckedInstance(result),
 ): string => {
   // Whatever was checked in place of an instance is refused by the result itself.
   const known =
-    instance?.spec === undefined ? nothingKnown : around(instance, process.cwd(), plain);
-  return resultLines(result, { ...known, again: () => undefined }).join("\n");
+    instance?.spec === undefined
+      ? EMPTY_CONTEXT
+      : createReportContext(instance, process.cwd(), NO_COLORS);
+  return formatResult(result, { ...known, getReplayCommand: () => undefined }).join("\n");
 };

@@ -1,10 +1,10 @@
-import type { Paint } from "./paint.ts";
+import type { Colors } from "./paint.ts";
 
 /** A label and what it is about; a row without a text is left out. */
 export type Row = readonly [label: string, text: string | undefined];
 
 /** Labels in a column of their own, dim since every block has the same; a text of several lines stays in its column. */
-export const rows = (given: readonly Row[], paint: Paint): string[] => {
+export const formatRows = (given: readonly Row[], paint: Colors): string[] => {
   const shown = given.filter(
     (row): row is readonly [string, string] => row[1] !== undefined && row[1] !== "",
   );
@@ -18,5 +18,5 @@ export const rows = (given: readonly Row[], paint: Paint): string[] => {
   );
 };
 
-export const indented = (lines: readonly string[], by: number): string[] =>
+export const indent = (lines: readonly string[], by: number): string[] =>
   lines.map((line) => `${" ".repeat(by)}${line}`);

@@ -2,23 +2,23 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import type { Trace } from "../result.ts";
-import { type Message, Story } from "./page/happened.ts";
-import { processesOf, shapesOf } from "./page/shape.ts";
-import { printable } from "./printable.ts";
-import { actionText, valueText } from "./value-text.ts";
+import { type TracedMessage, TraceEvents } from "./page/happened.ts";
+import { findProcesses, getVariableShapes } from "./page/shape.ts";
+import { escapeControlCharacters } from "./printable.ts";
+import { formatAction, formatValue } from "./value-text.ts";
 
 /** Mermaid draws no longer text, unless its `maxTextSize` is raised. */
-export const MOST_CHARACTERS = 50_000;
+export const MAX_MERMAID_LENGTH = 50_000;
 
 /** A message is drawn where it is received or lost, and one that never is where it was sent. */
-export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): string => {
+export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): string => {
   const model = buildModel(
     instance,
     trace.property === undefined ? undefined : [trace.property],
     false,
   );
-  const processes = processesOf(trace.steps[0].state, shapesOf(model));
-  const { steps, messages } = new Story(model, processes, trace);
+  const processes = findProcesses(trace.steps[0].state, getVariableShapes(model));
+  const { steps, messages } = new TraceEvents(model, processes, trace);
   const names = [...new Set(processes.map(({ name }) => name))];
   if (names.length === 0) names.push(instance.spec.name);
   // A name may be a word of the language, such as "end": participants go by number.
@@ -28,17 +28,18 @@ export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): stri
   };
   const everyone = names.length === 1 ? "p0" : `p0,p${names.length - 1}`;
   const note = (over: string | undefined, text: string) =>
-    `  Note over ${over ?? everyone}: ${escaped(text)}`;
+    `  Note over ${over ?? everyone}: ${escapeMermaid(text)}`;
 
   const arrow = (
-    message: Message,
+    message: TracedMessage,
     line: string,
     receiver: string | undefined,
     remark: string,
   ): string[] => {
     const [from, to] = [known(message.from), known(receiver ?? message.to)];
-    const text = `${valueText(message.value)}${remark}`;
-    if (from !== undefined && to !== undefined) return [`  ${from}${line}${to}: ${escaped(text)}`];
+    const text = `${formatValue(message.value)}${remark}`;
+    if (from !== undefined && to !== undefined)
+      return [`  ${from}${line}${to}: ${escapeMermaid(text)}`];
     return to === undefined ? [] : [note(to, text)];
   };
   const arrows = (at: number): string[] =>
@@ -59,7 +60,7 @@ export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): stri
     });
 
   const taken = trace.steps.flatMap(({ action, args }, i) => {
-    const did = i === 0 ? [] : [note(known(steps[i].by), `${i} ${actionText(action, args)}`)];
+    const did = i === 0 ? [] : [note(known(steps[i].by), `${i} ${formatAction(action, args)}`)];
     // What is received comes before what it leads to; what is sent, after.
     const drawn = arrows(i);
     const isSent = (line: string) => line.includes("--)");
@@ -68,7 +69,7 @@ export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): stri
   const { property, verdict, loop } = trace;
   return [
     "sequenceDiagram",
-    ...names.map((name, i) => `  participant p${i} as ${escaped(name)}`),
+    ...names.map((name, i) => `  participant p${i} as ${escapeMermaid(name)}`),
     ...taken,
     ...(loop === undefined
       ? []
@@ -82,8 +83,8 @@ export const sequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): stri
 };
 
 /** Signs that mean something to Mermaid or to HTML, as Mermaid writes them; so does a text that begins like an option. */
-const escaped = (text: string): string =>
-  printable(text)
+const escapeMermaid = (text: string): string =>
+  escapeControlCharacters(text)
     .replace(/[#;<>&%]/g, (sign) => `#${sign.charCodeAt(0)};`)
     .replace(/\s+/g, " ")
     .replace(/^( ?(?:no)?wrap):/, "$1#58;");

@@ -1,7 +1,7 @@
 import type { SimulateResult } from "../simulate/simulate-result.ts";
 
 /** The runs of one target as one line of JSON. A text has an end, so that a run which is to be shown may be too long for it: that is an error. */
-export const simulateJson = (
+export const formatSimulationJson = (
   result: SimulateResult,
 ): { readonly result: SimulateResult; readonly line: string } => {
   try {

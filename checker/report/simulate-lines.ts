@@ -1,73 +1,73 @@
 import type { PropertyKind } from "../result.ts";
 import type { SimulateProgress, SimulateResult } from "../simulate/simulate-result.ts";
-import type { Paint } from "./paint.ts";
-import { runLines } from "./result-lines.ts";
-import { indented, type Row, rows } from "./rows.ts";
-import type { Surroundings } from "./surroundings.ts";
-import { traceLines } from "./trace-lines.ts";
-import { whyLines } from "./why-lines.ts";
-import { counted, listed } from "./words.ts";
+import type { Colors } from "./paint.ts";
+import { formatCounterexample } from "./result-lines.ts";
+import { formatRows, indent, type Row } from "./rows.ts";
+import type { ReportContext } from "./surroundings.ts";
+import { formatTrace } from "./trace-lines.ts";
+import { explainViolation } from "./why-lines.ts";
+import { formatCount, formatList } from "./words.ts";
 
 /** How the simulation is run again, up to the run in which something was found. */
-export type Again = (result: SimulateResult, runs: number) => string;
+export type RerunFormatter = (result: SimulateResult, runs: number) => string;
 
 /** All that is said of the random runs of one target; last the line that greps. */
-export const simulateLines = (
+export const formatSimulationResult = (
   result: SimulateResult,
-  around: Surroundings,
-  again: Again,
+  around: ReportContext,
+  again: RerunFormatter,
 ): string[] => {
   const shown =
     result.shown === undefined
       ? []
-      : [...traceLines(result.shown, around.spec, around.received?.(result.shown)), ""];
+      : [...formatTrace(result.shown, around.spec, around.formatReceived?.(result.shown)), ""];
   return [
     result.target,
-    ...(result.found === undefined ? shown : finding(result, around)),
-    ...rows(rowsOf(result, again), around.paint),
+    ...(result.found === undefined ? shown : formatFinding(result, around)),
+    ...formatRows(buildRows(result, again), around.colors),
     ...(result.verdict === "error" && result.found === undefined ? [`  × ${result.message}`] : []),
-    simulateLine(result, around.paint),
+    formatLastLine(result, around.colors),
   ];
 };
 
-const finding = (result: SimulateResult, around: Surroundings): string[] =>
+const formatFinding = (result: SimulateResult, around: ReportContext): string[] =>
   result.verdict === "error"
     ? [
-        ...result.violations.flatMap((trace) => runLines(trace, around)),
+        ...result.violations.flatMap((trace) => formatCounterexample(trace, around)),
         `  × ${result.message}`,
-        ...indented(
-          result.violations.flatMap((trace) => around.again(trace) ?? []),
+        ...indent(
+          result.violations.flatMap((trace) => around.getReplayCommand(trace) ?? []),
           4,
         ),
         "",
       ]
     : result.violations.flatMap((trace) => [
-        ...runLines(trace, around),
-        ...whyLines(trace, around),
+        ...formatCounterexample(trace, around),
+        ...explainViolation(trace, around),
         "",
       ]);
 
-const rowsOf = (result: SimulateResult, again: Again): Row[] => {
+const buildRows = (result: SimulateResult, again: RerunFormatter): Row[] => {
   const { found, runs } = result;
   if (found !== undefined)
     return [
-      ["found", foundText(found)],
+      ["found", formatFound(found)],
       ["again", again(result, found.run)],
     ];
-  if (runs === 0) return [["stopped", stopText(result)]];
+  if (runs === 0) return [["stopped", formatStopReason(result)]];
   return [
     [
       "found",
-      `nothing in ${thousands(runs)} random run${runs === 1 ? "" : "s"}, which does not say that there is nothing to find`,
+      `nothing in ${formatThousands(runs)} random run${runs === 1 ? "" : "s"}, which does not say that there is nothing to find`,
     ],
-    ["stopped", stopText(result)],
-    ["unbroken", listed(named(result, SAFETY), 12)],
-    ["not asked", listed(named(result, ["liveness"]), 12)],
-    ...coverage(result),
+    ["stopped", formatStopReason(result)],
+    ["unbroken", formatList(listUndecided(result, SAFETY_KINDS), 12)],
+    ["not asked", formatList(listUndecided(result, ["liveness"]), 12)],
+    ...buildCoverageRows(result),
   ];
 };
 
-const foundText = ({
+const formatFound = ({
   run,
   actions,
   shown,
@@ -77,21 +77,22 @@ const foundText = ({
   const asItWas =
     stoppedBy === undefined ? "" : "it is shown as it was, since making it short was interrupted";
   const unfinished = stoppedBy === undefined ? "" : ", when making it shorter was interrupted";
-  const short = shown < actions ? `made short, it takes ${thousands(shown)}${unfinished}` : asItWas;
+  const short =
+    shown < actions ? `made short, it takes ${formatThousands(shown)}${unfinished}` : asItWas;
   const least = isShortest ? "no run takes fewer" : "";
   const rest = [short, least].filter((text) => text !== "").join(", and ");
-  return `in run ${thousands(run)}, after ${counted(actions, "action")}${rest === "" ? "" : `; ${rest}`}`;
+  return `in run ${formatThousands(run)}, after ${formatCount(actions, "action")}${rest === "" ? "" : `; ${rest}`}`;
 };
 
-const SAFETY: readonly PropertyKind[] = ["invariant", "step", "refinement", "deadlock"];
+const SAFETY_KINDS: readonly PropertyKind[] = ["invariant", "step", "refinement", "deadlock"];
 
-const named = ({ properties }: SimulateResult, kinds: readonly PropertyKind[]): string[] =>
+const listUndecided = ({ properties }: SimulateResult, kinds: readonly PropertyKind[]): string[] =>
   Object.entries(properties)
     .filter(([, { kind, verdict }]) => kinds.includes(kind) && verdict === "incomplete")
     .map(([name, { kind }]) => (kind === "deadlock" ? "no deadlock" : name));
 
 /** What the runs met, and what they never met. */
-const coverage = ({
+const buildCoverageRows = ({
   witnesses,
   actions,
   offeredOnly,
@@ -101,30 +102,30 @@ const coverage = ({
   depth,
 }: SimulateResult): Row[] => {
   const share = (count: number) =>
-    count === runs ? "all runs" : `${shareText(count / runs)} of runs`;
+    count === runs ? "all runs" : `${formatShare(count / runs)} of runs`;
   const reached = Object.entries(witnesses).filter(([, count]) => count > 0);
   const taken = Object.entries(actions).filter(([, count]) => count > 0);
   const never = (counts: { readonly [name: string]: number }) =>
     Object.keys(counts).filter((name) => counts[name] === 0);
   const ends: [number, string][] = [
-    [ended.depth, `after ${counted(depth, "action")}`],
+    [ended.depth, `after ${formatCount(depth, "action")}`],
     [ended.nothing, "where nothing more changes"],
     [ended.bounds, "where bounds cut all that is left"],
   ];
   return [
     ["reached", reached.map(([name, count]) => `${name} in ${share(count)}`).join("\n")],
-    ["not reached", listed(never(witnesses))],
+    ["not reached", formatList(never(witnesses))],
     [
       "taken",
-      listed(
-        taken.map(([name, count]) => `${name} ${thousands(count)}`),
+      formatList(
+        taken.map(([name, count]) => `${name} ${formatThousands(count)}`),
         40,
       ),
     ],
-    ["without effect", listed(offeredOnly)],
+    ["without effect", formatList(offeredOnly)],
     [
       "never taken",
-      listed(
+      formatList(
         never(actions).filter((name) => !offeredOnly.includes(name)),
         40,
       ),
@@ -136,32 +137,34 @@ const coverage = ({
     [
       "cut off",
       Object.entries(cut)
-        .flatMap(([bound, steps]) => (steps > 0 ? [`${counted(steps, "step")} by ${bound}`] : []))
+        .flatMap(([bound, steps]) =>
+          steps > 0 ? [`${formatCount(steps, "step")} by ${bound}`] : [],
+        )
         .join(", "),
     ],
   ];
 };
 
-const STOPS = {
+const STOP_REASONS = {
   time: "at the limit on time; raise --time to go on",
   interrupted: "by an interruption",
 } as const;
 
-const stopText = ({ stoppedBy, shown }: SimulateResult): string =>
+const formatStopReason = ({ stoppedBy, shown }: SimulateResult): string =>
   stoppedBy === undefined
     ? ""
-    : `${STOPS[stoppedBy]}${shown === undefined ? "" : "; the run is shown as far as it came"}`;
+    : `${STOP_REASONS[stoppedBy]}${shown === undefined ? "" : "; the run is shown as far as it came"}`;
 
 /** At least two digits of what is rare: 24.9 %, 0.031 %. */
-const shareText = (share: number): string => {
+const formatShare = (share: number): string => {
   const percent = share * 100;
   return `${percent >= 1 ? percent.toFixed(1) : percent.toPrecision(2)} %`;
 };
 
-const thousands = (count: number): string => count.toLocaleString("en");
+const formatThousands = (count: number): string => count.toLocaleString("en");
 
 /** `incomplete raft/3-2-1-1 runs=1000 steps=23171 states=4100 seconds=0.1 seed=7 guide=mixed depth=100`; the states are an estimate. */
-const simulateLine = (result: SimulateResult, paint: Paint): string => {
+const formatLastLine = (result: SimulateResult, paint: Colors): string => {
   const { target, runs, steps, distinct, seconds, seed, guide, depth, verdict, expected, mutant } =
     result;
   const counts = `runs=${runs} steps=${steps} states=${distinct} seconds=${seconds.toFixed(1)} seed=${seed} guide=${guide} depth=${depth}`;
@@ -178,15 +181,15 @@ const simulateLine = (result: SimulateResult, paint: Paint): string => {
 };
 
 /** How far the runs are, in one line. */
-export const simulateProgressLine = (
+export const formatSimulationProgress = (
   target: string,
   { runs, steps, seconds, shrinking }: SimulateProgress,
   columns: number,
 ): string => {
-  const rate = thousands(Math.round(seconds > 0 ? steps / seconds : 0));
+  const rate = formatThousands(Math.round(seconds > 0 ? steps / seconds : 0));
   const doing =
     shrinking === undefined
-      ? `${thousands(runs)} runs, ${rate} steps/s, ${Math.floor(seconds)} s`
-      : `found in run ${thousands(runs)}, made short: ${thousands(shrinking.shown)} of ${counted(shrinking.actions, "action")}`;
+      ? `${formatThousands(runs)} runs, ${rate} steps/s, ${Math.floor(seconds)} s`
+      : `found in run ${formatThousands(runs)}, made short: ${formatThousands(shrinking.shown)} of ${formatCount(shrinking.actions, "action")}`;
   return `${doing}  ${target}`.slice(0, Math.max(0, columns - 1));
 };

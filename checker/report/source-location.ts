@@ -1,19 +1,19 @@
 import { relative } from "node:path";
 import { readModuleSources, type SourceText } from "../loader/source-text.ts";
 import type { Untyped } from "../model/definition/model.ts";
-import { entryAt, entryText, restored } from "./source-slice.ts";
+import { findOriginalText, sliceDedentedEntry, sliceEntry } from "./source-slice.ts";
 import {
-  callAround,
   type DeclaredSpec,
-  escaped,
+  escapeRegExp,
+  findEnclosingCall,
   findOwnCall,
   findSpecCalls,
+  getLineNumber,
   isInMutant,
-  lineAt,
 } from "./source-specs.ts";
 
 /** A property as its author wrote it. */
-export interface PropertySource {
+export interface Definition {
   /** `specs/commit/two-phase-commit.ts:97`. */
   readonly at: string;
   readonly text: string;
@@ -23,24 +23,30 @@ export interface PropertySource {
   readonly original: (predicate: string) => string | undefined;
 }
 
-export type FindSource = (property: string) => PropertySource | undefined;
+export type DefinitionFinder = (property: string) => Definition | undefined;
 
-const SECTIONS: readonly string[] = ["invariants", "steps", "witnesses", "refines", "liveness"];
+const PROPERTY_SECTIONS: readonly string[] = [
+  "invariants",
+  "steps",
+  "witnesses",
+  "refines",
+  "liveness",
+];
 
 /**
  * Finds a spec's properties in the text of the module that exports it and of what that imports. It is a search, not a
  * parser: it may find nothing, it never fails, and no verdict rests on it.
  */
-export const sourceFinder = (
+export const createDefinitionFinder = (
   module: string | undefined,
   spec: DeclaredSpec,
   cwd: string,
-  sections = SECTIONS,
-): FindSource => {
+  sections = PROPERTY_SECTIONS,
+): DefinitionFinder => {
   if (module === undefined) return () => undefined;
   let sources: SourceText[] | undefined;
   return (property) => {
-    sources ??= sortedFor(spec.name, readModuleSources(module));
+    sources ??= putSpecFileFirst(spec.name, readModuleSources(module));
     const entries = sources.flatMap((source) => findEntries(source, spec, property, sections));
     const running = sections
       .map((section) => Reflect.get(spec, section)?.[property])
@@ -49,26 +55,29 @@ export const sourceFinder = (
     if (entry === undefined) return undefined;
     const { source, start, text } = entry;
     const near = relative(cwd, source.path);
-    const says = commentAbove(source.text, start);
+    const says = findCommentAbove(source.text, start);
     // A quantifier may stand in a helper that the property calls.
     const texts = [text, ...sources.map(({ text }) => text)];
     return {
-      at: `${near.startsWith("..") ? source.path : near}:${lineAt(source.text, start)}`,
+      at: `${near.startsWith("..") ? source.path : near}:${getLineNumber(source.text, start)}`,
       text,
       ...(says === undefined ? {} : { says }),
-      original: (predicate) => firstOf(texts, (text) => restored(predicate, text)),
+      original: (predicate) => findFirstResult(texts, (text) => findOriginalText(predicate, text)),
     };
   };
 };
 
 /** The file that names the spec comes first: two specs may promise something of the same name. */
-const sortedFor = (spec: string, sources: SourceText[]): SourceText[] => {
+const putSpecFileFirst = (spec: string, sources: SourceText[]): SourceText[] => {
   const names = (source: SourceText) =>
-    new RegExp(`\\bname:\\s*["'\`]${escaped(spec)}["'\`]`).test(source.text);
+    new RegExp(`\\bname:\\s*["'\`]${escapeRegExp(spec)}["'\`]`).test(source.text);
   return [...sources.filter(names), ...sources.filter((source) => !names(source))];
 };
 
-const firstOf = <T, R>(all: readonly T[], find: (one: T) => R | undefined): R | undefined => {
+const findFirstResult = <T, R>(
+  all: readonly T[],
+  find: (one: T) => R | undefined,
+): R | undefined => {
   for (const one of all) {
     const found = find(one);
     if (found !== undefined) return found;
@@ -98,25 +107,25 @@ const findEntries = (
   if (!text.includes(property)) return [];
   const calls = findSpecCalls(text);
   const ownCall = findOwnCall(spec, source, calls);
-  const name = `["']?${escaped(property)}["']?\\s*[:(,]`;
+  const name = `["']?${escapeRegExp(property)}["']?\\s*[:(,]`;
   const headings = sections.flatMap((section) => [
     ...text.matchAll(new RegExp(`\\b${section}\\b\\s*[:=]\\s*\\{`, "g")),
   ]);
   return headings.flatMap(({ index }) => {
-    const entries = entryAt(text, index);
+    const entries = sliceEntry(text, index);
     const found =
       new RegExp(`^[ \\t]*${name}`, "m").exec(entries) ??
       new RegExp(`(?<=[{,][ \\t]*)${name}`).exec(entries);
     if (found === null) return [];
     const start = index + found.index + (found[0].length - found[0].trimStart().length);
-    const call = callAround(calls, start);
+    const call = findEnclosingCall(calls, start);
     if (call === undefined && isInMutant(text, start)) return [];
     const isInSpec = call !== undefined;
     return [
       {
         source,
         start,
-        text: entryText(text, start),
+        text: sliceDedentedEntry(text, start),
         isInSpec,
         isOwn: isInSpec && call === ownCall,
       },
@@ -135,7 +144,7 @@ const chooseInherited = (entries: readonly Entry[], running: Untyped): Entry | u
   const matching =
     code === undefined
       ? undefined
-      : entries.find(({ text }) => restored(String(code), text) !== undefined);
+      : entries.find(({ text }) => findOriginalText(String(code), text) !== undefined);
   if (matching !== undefined) return matching;
   const isForeign = ({ text, isInSpec }: Entry) =>
     code !== undefined && isInSpec && INLINE_FUNCTION.test(text);
@@ -143,7 +152,7 @@ const chooseInherited = (entries: readonly Entry[], running: Untyped): Entry | u
   return first?.source === second?.source ? undefined : first;
 };
 
-const commentAbove = (text: string, start: number): string | undefined => {
+const findCommentAbove = (text: string, start: number): string | undefined => {
   const before = text.slice(0, text.lastIndexOf("\n", start) + 1);
   const comment =
     /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*$/.exec(before)?.[1] ??

@@ -2,19 +2,19 @@ const OPENING = "([{";
 const CLOSING = ")]}";
 
 /** An entry of a literal, from its name to the comma or bracket that ends it. */
-export const entryAt = (text: string, start: number): string =>
-  text.slice(start, endOf(text, start));
+export const sliceEntry = (text: string, start: number): string =>
+  text.slice(start, findEntryEnd(text, start));
 
 /** The same without the indentation of its place. */
-export const entryText = (text: string, start: number): string => {
+export const sliceDedentedEntry = (text: string, start: number): string => {
   const line = text.slice(text.lastIndexOf("\n", start) + 1);
-  return dedented(entryAt(text, start), line.length - line.trimStart().length);
+  return dedent(sliceEntry(text, start), line.length - line.trimStart().length);
 };
 
-const endOf = (text: string, start: number): number => {
+const findEntryEnd = (text: string, start: number): number => {
   let depth = 0;
   for (let i = start; i < text.length; i++) {
-    const skipped = pastQuoted(text, i);
+    const skipped = skipStringOrComment(text, i);
     if (skipped > i) i = skipped - 1;
     else if (OPENING.includes(text[i])) depth++;
     else if (CLOSING.includes(text[i]) && --depth < 0) return i;
@@ -24,7 +24,7 @@ const endOf = (text: string, start: number): number => {
 };
 
 /** The end of the string or comment that begins here, or the same place. Regular expressions are not told apart. */
-const pastQuoted = (text: string, i: number): number => {
+const skipStringOrComment = (text: string, i: number): number => {
   const end = (mark: string, from: number) => {
     const found = text.indexOf(mark, from);
     return found < 0 ? text.length : found + mark.length;
@@ -37,7 +37,7 @@ const pastQuoted = (text: string, i: number): number => {
   return close + 1;
 };
 
-const dedented = (text: string, indent: number): string =>
+const dedent = (text: string, indent: number): string =>
   text
     .trimEnd()
     .split("\n")
@@ -48,33 +48,33 @@ const dedented = (text: string, indent: number): string =>
  * The body of a compiled arrow function as the source has it. The two are compared without what a compiler changes: blanks,
  * parentheses, the kind of quotes and commas at the end.
  */
-export const restored = (predicate: string, source: string): string | undefined =>
-  found(predicate, source) ?? found(withoutNumbers(predicate, source), source);
+export const findOriginalText = (predicate: string, source: string): string | undefined =>
+  findBody(predicate, source) ?? findBody(undoRenaming(predicate, source), source);
 
 /** A compiler calls a parameter `n2` if another `n` is in sight. */
-const withoutNumbers = (predicate: string, source: string): string =>
+const undoRenaming = (predicate: string, source: string): string =>
   predicate.replace(/\b([A-Za-z_]+)\d+\b/g, (name, written) =>
     new RegExp(`\\b${name}\\b`).test(source) ? name : written,
   );
 
-const found = (predicate: string, source: string): string | undefined => {
-  const body = squeezed(predicate.replace(/^[^=]*=>/, "")).text;
-  const whole = squeezed(source);
+const findBody = (predicate: string, source: string): string | undefined => {
+  const body = normalize(predicate.replace(/^[^=]*=>/, "")).text;
+  const whole = normalize(source);
   const at = body === "" ? -1 : whole.text.indexOf(body);
   if (at < 0) return undefined;
-  return withBrackets(source, whole.places[at], whole.places[at + body.length - 1] + 1);
+  return sliceBalanced(source, whole.places[at], whole.places[at + body.length - 1] + 1);
 };
 
-const squeezed = (text: string) => {
+const normalize = (text: string) => {
   const places: number[] = [];
   let kept = "";
   for (let i = 0; i < text.length; i++) {
-    if (/[\s();]/.test(text[i]) || isNonNull(text, i)) continue;
+    if (/[\s();]/.test(text[i]) || isNonNullAssertion(text, i)) continue;
     if (text[i] === "," && /^[\s)]*[)\]}]/.test(text.slice(i + 1))) continue;
     // 1_000 is 1000 when it runs.
     if (text[i] === "_" && /\d/.test(text[i - 1] ?? "") && /\d/.test(text[i + 1] ?? "")) continue;
     const escape = text[i] === "\\" ? ESCAPE.exec(text.slice(i, i + 10)) : null;
-    const letters = escape === null ? text[i] : lettersOf(escape[0]);
+    const letters = escape === null ? text[i] : decodeEscape(escape[0]);
     for (const letter of letters.split("")) {
       kept += /['`]/.test(letter) ? '"' : letter;
       places.push(i);
@@ -86,7 +86,7 @@ const squeezed = (text: string) => {
 
 const ESCAPE = /^\\(?:x([0-9a-f]{2})|u([0-9a-f]{4})|u\{([0-9a-f]{1,6})\})/i;
 
-const lettersOf = (escape: string): string => {
+const decodeEscape = (escape: string): string => {
   const [, byte, unit, point] = ESCAPE.exec(escape) ?? [];
   const code = Number.parseInt(byte ?? unit ?? point, 16);
   // Control characters are better left as they are written.
@@ -96,15 +96,15 @@ const lettersOf = (escape: string): string => {
 };
 
 /** A text with letters in place of a compiler's escapes: `"gr\xFCn"` was written `"grün"`. */
-export const unescaped = (text: string): string =>
-  text.replace(new RegExp(ESCAPE.source.slice(1), "gi"), lettersOf);
+export const decodeEscapes = (text: string): string =>
+  text.replace(new RegExp(ESCAPE.source.slice(1), "gi"), decodeEscape);
 
 /** TypeScript's `value!`, of which nothing is left when it runs; a negation stands before what it negates. */
-const isNonNull = (text: string, i: number): boolean =>
+const isNonNullAssertion = (text: string, i: number): boolean =>
   text[i] === "!" && /[\w)\]]/.test(text[i - 1] ?? "") && /[\s.,;)\]]/.test(text[i + 1] ?? " ");
 
 /** The slice, grown by the parentheses that it lacks on either side. */
-const withBrackets = (text: string, start: number, end: number): string => {
+const sliceBalanced = (text: string, start: number, end: number): string => {
   let [from, to] = [start, end];
   const count = (mark: string) => text.slice(from, to).split(mark).length - 1;
   while (count("(") > count(")") && /^[\s,!]*\)/.test(text.slice(to)))

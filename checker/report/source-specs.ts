@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import { DECLARED } from "../../specs/language/spec.ts";
 import type { SourceText } from "../loader/source-text.ts";
-import { entryAt } from "./source-slice.ts";
+import { sliceEntry } from "./source-slice.ts";
 
 /** A call of `spec({ ... })` in a source text. */
 export interface SpecCall {
@@ -18,12 +18,12 @@ export interface DeclaredSpec {
   readonly [DECLARED]?: Error;
 }
 
-export const lineAt = (text: string, index: number): number =>
+export const getLineNumber = (text: string, index: number): number =>
   text.slice(0, index).split("\n").length;
 
 export const findSpecCalls = (text: string): SpecCall[] =>
   [...text.matchAll(/\bspec\s*\(\s*(?=\{)/g)].map(({ index, 0: opening }) => {
-    const literal = entryAt(text, index + opening.length);
+    const literal = sliceEntry(text, index + opening.length);
     const name = /\bname:\s*(?:(["'`])([^"'`$]*)\1)?/.exec(literal)?.[2];
     return { start: index, end: index + opening.length + literal.length, name };
   });
@@ -36,25 +36,27 @@ export const findOwnCall = (
 ): SpecCall | undefined => {
   const line = Number.parseInt(
     spec[DECLARED]?.stack?.split(
-      new RegExp(`[/\\\\]${escaped(basename(source.path))}[^:\\n]*:`),
+      new RegExp(`[/\\\\]${escapeRegExp(basename(source.path))}[^:\\n]*:`),
     )[1] ?? "",
     10,
   );
   const possible = calls.filter(({ name }) => name === undefined || name === spec.name);
-  const onLine = possible.filter(({ start }) => lineAt(source.text, start) === line);
+  const onLine = possible.filter(({ start }) => getLineNumber(source.text, start) === line);
   if (onLine.length === 1) return onLine[0];
   const named = possible.filter(({ name }) => name !== undefined);
   return named.length === 1 ? named[0] : undefined;
 };
 
 /** The innermost call around a place. */
-export const callAround = (calls: readonly SpecCall[], index: number): SpecCall | undefined =>
-  calls.filter(({ start, end }) => start <= index && index < end).at(-1);
+export const findEnclosingCall = (
+  calls: readonly SpecCall[],
+  index: number,
+): SpecCall | undefined => calls.filter(({ start, end }) => start <= index && index < end).at(-1);
 
 /** A mutant has an `actions` section too, but what it lists there is a deliberate mistake. */
 export const isInMutant = (text: string, index: number): boolean =>
   [...text.slice(0, index).matchAll(/\bmutant\s*\(/g)].some(
-    (call) => call.index + entryAt(text, call.index).length > index,
+    (call) => call.index + sliceEntry(text, call.index).length > index,
   );
 
-export const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
+export const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");

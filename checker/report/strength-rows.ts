@@ -1,42 +1,45 @@
 import type { PropertyResult, Result, Strength } from "../result.ts";
 import type { Row } from "./rows.ts";
-import { counted, listed } from "./words.ts";
+import { formatCount, formatList } from "./words.ts";
 
 /**
  * How much a run says: how far the witnesses are, what never happened, and what the bounds cut off. What has not happened in a
  * search that was stopped says nothing, since it still may.
  */
-export const strengthRows = ({ verdict, properties, strength, cut }: Result): Row[] => [
-  reachedRow(properties),
-  ...(strength === undefined || verdict === "incomplete" ? [] : exercised(strength)),
+export const buildStrengthRows = ({ verdict, properties, strength, cut }: Result): Row[] => [
+  buildReachedRow(properties),
+  ...(strength === undefined || verdict === "incomplete" ? [] : buildCoverageGapRows(strength)),
   [
     "cut off",
     Object.entries(cut)
       .filter(([, steps]) => steps > 0)
-      .map(cutText)
+      .map(formatCut)
       .join(", "),
   ],
 ];
 
-export const reachedRow = (properties: Result["properties"]): Row => [
+export const buildReachedRow = (properties: Result["properties"]): Row => [
   "reached",
-  listed(Object.entries(properties).flatMap(reached)),
+  formatList(Object.entries(properties).flatMap(formatReachedWitness)),
 ];
 
-const reached = ([name, { kind, verdict, depth }]: [string, PropertyResult]): string[] =>
+const formatReachedWitness = ([name, { kind, verdict, depth }]: [
+  string,
+  PropertyResult,
+]): string[] =>
   kind === "witness" && verdict === "verified" && depth !== undefined
-    ? [`${name} after ${counted(depth - 1, "action")}`]
+    ? [`${name} after ${formatCount(depth - 1, "action")}`]
     : [];
 
-const exercised = (strength: Strength): Row[] => [
-  ["never taken", listed(strength.actionsNeverTaken)],
-  ["never false", listed(strength.guardsAlwaysTrue.map((guard) => `guard of ${guard}`))],
-  ["never changed", listed(strength.variablesNeverChanged)],
-  ["never seen", listed(strength.valuesNeverSeen)],
-  ["premise never held", listed(strength.premisesNeverHeld)],
+const buildCoverageGapRows = (strength: Strength): Row[] => [
+  ["never taken", formatList(strength.actionsNeverTaken)],
+  ["never false", formatList(strength.guardsAlwaysTrue.map((guard) => `guard of ${guard}`))],
+  ["never changed", formatList(strength.variablesNeverChanged)],
+  ["never seen", formatList(strength.valuesNeverSeen)],
+  ["premise never held", formatList(strength.premisesNeverHeld)],
   [
     "says nothing",
-    listed(
+    formatList(
       strength.mappingsNeverChanged.map(
         (name) => `${name}, which maps every state to the same one`,
       ),
@@ -44,4 +47,4 @@ const exercised = (strength: Strength): Row[] => [
   ],
 ];
 
-const cutText = ([bound, steps]: [string, number]) => `${counted(steps, "step")} by ${bound}`;
+const formatCut = ([bound, steps]: [string, number]) => `${formatCount(steps, "step")} by ${bound}`;

@@ -1,31 +1,31 @@
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Trace } from "../result.ts";
-import type { FindPlace } from "./error-place.ts";
-import type { Original } from "./original.ts";
-import { type Paint, plain } from "./paint.ts";
-import type { Received } from "./received.ts";
-import type { FindSource } from "./source-location.ts";
+import type { ErrorLocator } from "./error-place.ts";
+import type { OriginalTextFinder } from "./original.ts";
+import { type Colors, NO_COLORS } from "./paint.ts";
+import type { ReceivedLines } from "./received.ts";
+import type { DefinitionFinder } from "./source-location.ts";
 
 /** What a report is given beside the result itself. Whatever must be looked up outside comes as a function. */
-export interface Surroundings {
-  readonly paint: Paint;
+export interface ReportContext {
+  readonly colors: Colors;
   /** By which a state's parts are told apart: maps from records, sets from lists. */
   readonly spec?: AnySpec;
   /** Variables and fields to leave out of runs. */
   readonly hidden?: readonly string[];
   /** Witnesses that the instance declares out of reach. */
   readonly outOfReach?: readonly string[] | undefined;
-  readonly source: FindSource;
+  readonly findDefinition: DefinitionFinder;
   /** What the steps of a run received that no change of the state tells. */
-  readonly received?: (trace: Trace, hidden?: readonly string[]) => Received;
-  readonly place?: FindPlace;
-  readonly original?: Original;
+  readonly formatReceived?: (trace: Trace, hidden?: readonly string[]) => ReceivedLines;
+  readonly locateError?: ErrorLocator;
+  readonly findOriginal?: OriginalTextFinder;
   /** What is said of replaying a trace: the command, or why there is none. */
-  readonly again: (trace: Trace) => string | undefined;
+  readonly getReplayCommand: (trace: Trace) => string | undefined;
 }
 
-export const nothingKnown: Surroundings = {
-  paint: plain,
-  source: () => undefined,
-  again: () => undefined,
+export const EMPTY_CONTEXT: ReportContext = {
+  colors: NO_COLORS,
+  findDefinition: () => undefined,
+  getReplayCommand: () => undefined,
 };

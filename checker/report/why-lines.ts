@@ -2,44 +2,45 @@ import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Schema } from "../model/definition/schema.ts";
 import type { AbstractFair, Because, DisabledAction, Part, Trace, Why } from "../result.ts";
-import { indented, type Row, rows } from "./rows.ts";
-import type { PropertySource } from "./source-location.ts";
-import { unescaped } from "./source-slice.ts";
-import { stateChange } from "./state-change.ts";
-import { schemaIn, stateText } from "./state-text.ts";
-import type { Surroundings } from "./surroundings.ts";
-import { actionText, fieldSchema, isObject, valueText } from "./value-text.ts";
-import { listed, words } from "./words.ts";
+import { formatRows, indent, type Row } from "./rows.ts";
+import type { Definition } from "./source-location.ts";
+import { decodeEscapes } from "./source-slice.ts";
+import { formatStateChanges } from "./state-change.ts";
+import { formatState, getVariableSchema } from "./state-text.ts";
+import type { ReportContext } from "./surroundings.ts";
+import { formatAction, formatValue, getFieldSchema, isObject } from "./value-text.ts";
+import { formatList, splitIntoWords } from "./words.ts";
 
 /** What a run goes to show: the property in its own words, why it fails, where it stands, and how to see it again. */
-export const whyLines = (trace: Trace, around: Surroundings): string[] => {
+export const explainViolation = (trace: Trace, around: ReportContext): string[] => {
   if (trace.kind === undefined && trace.why?.error !== undefined)
-    return errorLines(trace.why.error, around.again(trace));
-  const source = trace.property === undefined ? undefined : around.source(trace.property);
-  const again = around.again(trace);
+    return formatErrorLines(trace.why.error, around.getReplayCommand(trace));
+  const source = trace.property === undefined ? undefined : around.findDefinition(trace.property);
+  const again = around.getReplayCommand(trace);
   return [
-    `  × ${complaint(trace)}`,
-    ...indented(
+    `  × ${formatHeadline(trace)}`,
+    ...indent(
       source === undefined
-        ? fallback(trace, around.spec)
+        ? formatCompiledPredicate(trace, around.spec)
         : [...(source.says ? [source.says] : []), ...source.text.split("\n")],
       4,
     ),
-    ...indented(trace.why === undefined ? [] : reasons(trace, trace.why, source, around), 4),
+    ...indent(trace.why === undefined ? [] : formatReasons(trace, trace.why, source, around), 4),
     ...(source === undefined ? [] : [`    at ${source.at}`]),
     ...(again === undefined ? [] : [`    ${again}`]),
   ];
 };
 
-const errorLines = (error: string, again: string | undefined): string[] => {
+const formatErrorLines = (error: string, again: string | undefined): string[] => {
   const [first, ...rest] = error.split("\n");
-  return [`  × ${first}`, ...indented([...rest, ...(again === undefined ? [] : [again])], 4)];
+  return [`  × ${first}`, ...indent([...rest, ...(again === undefined ? [] : [again])], 4)];
 };
 
-const complaint = ({ property = "the spec", kind, why }: Trace): string => {
-  const name = words(property) === property ? "it" : property;
-  const said = words(property);
-  if (why?.abstractFairness !== undefined) return `${said}: ${unfairText(why.abstractFairness)}`;
+const formatHeadline = ({ property = "the spec", kind, why }: Trace): string => {
+  const name = splitIntoWords(property) === property ? "it" : property;
+  const said = splitIntoWords(property);
+  if (why?.abstractFairness !== undefined)
+    return `${said}: ${formatFairnessViolation(why.abstractFairness)}`;
   return match(kind)
     .with(
       "deadlock",
@@ -55,7 +56,8 @@ const complaint = ({ property = "the spec", kind, why }: Trace): string => {
     .with("witness", () => `${said}: reached, though declared out of reach`)
     .with(
       "liveness",
-      () => `${said}${choiceText(why?.choice)}: this run is fair, and goes on for ever without it`,
+      () =>
+        `${said}${formatChoice(why?.choice)}: this run is fair, and goes on for ever without it`,
     )
     .with(
       "invariant",
@@ -66,77 +68,80 @@ const complaint = ({ property = "the spec", kind, why }: Trace): string => {
     .exhaustive();
 };
 
-const unfairText = ({ of, fairness, actions, args }: AbstractFair): string => {
-  const steps = actions.map((action) => actionText(action, args)).join(" or ");
+const formatFairnessViolation = ({ of, fairness, actions, args }: AbstractFair): string => {
+  const steps = actions.map((action) => formatAction(action, args)).join(" or ");
   const when = fairness === "weak" ? "stays possible" : "is possible again and again";
   return `this run is fair, but breaks the ${fairness} fairness of ${of}: ${steps} ${when}, and never happens`;
 };
 
 /** `, for node2`. */
-const choiceText = (choice: Why["choice"] = []): string =>
-  choice.length === 0 ? "" : `, for ${choice.map((value) => valueText(value)).join(" and ")}`;
+const formatChoice = (choice: Why["choice"] = []): string =>
+  choice.length === 0 ? "" : `, for ${choice.map((value) => formatValue(value)).join(" and ")}`;
 
 /** Where no source is found, the predicate as it runs. */
-const fallback = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
+const formatCompiledPredicate = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
   if (property === undefined) return [];
   const holds = [spec?.invariants, spec?.steps, spec?.witnesses, spec?.liveness]
     .map((named) => named?.[property])
     .find((found) => found !== undefined);
-  return holds === undefined ? [] : unescaped(String(holds)).split("\n");
+  return holds === undefined ? [] : decodeEscapes(String(holds)).split("\n");
 };
 
-const reasons = (
+const formatReasons = (
   trace: Trace,
   why: Why,
-  source: PropertySource | undefined,
-  around: Surroundings,
+  source: Definition | undefined,
+  around: ReportContext,
 ): string[] => [
   ...(why.error === undefined ? [] : [`it could not be evaluated: ${why.error}`]),
   ...(why.environment === undefined
     ? []
     : [
-        `the environment still could: ${listed(why.environment.map(({ action, args }) => actionText(action, args)))}`,
+        `the environment still could: ${formatList(why.environment.map(({ action, args }) => formatAction(action, args)))}`,
       ]),
-  ...refusedLines(why.refused ?? [], around),
-  ...becauseLines(why, source, around),
-  ...fairLines(
+  ...formatDisabledActions(why.refused ?? [], around),
+  ...formatCauses(why, source, around),
+  ...formatFairnessHints(
     why.sufficient,
     why.sufficient?.length === 1 ? "this would rule it out" : "any of these would rule it out",
   ),
-  ...fairLines(why.together, "these together would rule it out"),
+  ...formatFairnessHints(why.together, "these together would rule it out"),
   ...(why.sufficient?.length === 0 && why.together === undefined
     ? ["no fairness of the protocol's own actions would rule it out"]
     : []),
-  ...(why.abstract === undefined ? [] : abstractLines(trace, why.abstract, around.spec)),
+  ...(why.abstract === undefined ? [] : formatAbstractStep(trace, why.abstract, around.spec)),
 ];
 
-const fairLines = (fair: Why["sufficient"] = [], how: string): string[] => {
+const formatFairnessHints = (fair: Why["sufficient"] = [], how: string): string[] => {
   const told = fair.map(
     ({ action, fairness, by }) =>
       `${action} is ${fairness}ly fair${by === undefined ? "" : ` for each ${by.join(" and ")}`}`,
   );
-  return told.length === 0 ? [] : [how, ...indented(told, 2)];
+  return told.length === 0 ? [] : [how, ...indent(told, 2)];
 };
 
 /** What the spec says itself comes first: it says most. */
-const becauseLines = (
+const formatCauses = (
   { because, explanations = [], part }: Why,
-  source: PropertySource | undefined,
-  { spec, original = () => undefined }: Surroundings,
+  source: Definition | undefined,
+  { spec, findOriginal: original = () => undefined }: ReportContext,
 ): string[] => {
   const written = (text: string) =>
-    source?.original(`()=>${text}`) ?? original(`()=>${text}`) ?? unescaped(text);
+    source?.original(`()=>${text}`) ?? original(`()=>${text}`) ?? decodeEscapes(text);
   const valuesIn = ({ values }: Part) =>
     values
-      .map(({ text, value }) => `${written(text)} is ${valueText(value, schemaOfPath(text, spec))}`)
+      .map(
+        ({ text, value }) =>
+          `${written(text)} is ${formatValue(value, findSchemaOfExpression(text, spec))}`,
+      )
       .join(", ");
   const where = (one: Part) => (one.values.length === 0 ? [] : [`  where ${valuesIn(one)}`]);
   const ofPart = (one: Part) =>
     one.text === undefined ? [valuesIn(one)] : [`${written(one.text)} is false`, ...where(one)];
   const ofQuantifier = (one: Because) =>
     one.part === undefined
-      ? [becauseText(one, source)]
-      : [becauseText(partial(one, one.part), source), ...where(one.part)];
+      ? [formatQuantifier(one, source)]
+      : [formatQuantifier(narrowToPart(one, one.part), source), ...where(one.part)];
   const lines = [
     ...explanations.flatMap((text) => text.split("\n")),
     ...(part === undefined ? [] : ofPart(part)),
@@ -144,29 +149,29 @@ const becauseLines = (
       text.split("\n"),
     ),
   ];
-  return lines.length === 0 ? [] : ["because", ...indented(lines, 2)];
+  return lines.length === 0 ? [] : ["because", ...indent(lines, 2)];
 };
 
 /** With nothing but this part of its predicate. */
-const partial = (because: Because, { text }: Part): Because =>
+const narrowToPart = (because: Because, { text }: Part): Because =>
   text === undefined
     ? because
     : { ...because, predicate: because.predicate.replace(/=>.*$/s, () => `=>${text}`) };
 
-const withoutIndices = (path: string): string => {
+const removeIndices = (path: string): string => {
   const fewer = path.replace(/\[[^[\]]*\]/g, "");
-  return fewer === path ? path : withoutIndices(fewer);
+  return fewer === path ? path : removeIndices(fewer);
 };
 
 /** The type of `s.node[n].votes`, by its names alone. */
-const schemaOfPath = (path: string, spec: AnySpec | undefined): Schema | undefined => {
-  const [variable, ...names] = [...withoutIndices(path).matchAll(/\.(\w+)/g)].map(
+const findSchemaOfExpression = (path: string, spec: AnySpec | undefined): Schema | undefined => {
+  const [variable, ...names] = [...removeIndices(path).matchAll(/\.(\w+)/g)].map(
     ([, name]) => name,
   );
-  let schema = schemaIn(spec?.state, variable);
+  let schema = getVariableSchema(spec?.state, variable);
   for (const name of names) {
     while (schema?.kind === "map") schema = schema.values;
-    schema = fieldSchema(schema, name);
+    schema = getFieldSchema(schema, name);
   }
   while (schema?.kind === "map") schema = schema.values;
   return schema;
@@ -175,13 +180,13 @@ const schemaOfPath = (path: string, spec: AnySpec | undefined): Schema | undefin
 const distinct = (lines: readonly string[]): string[] => [...new Set(lines)];
 
 /** `rm = rm2 fails s.rm[rm].state === "prepared"`. */
-const refusedLines = (
+const formatDisabledActions = (
   refused: readonly DisabledAction[],
-  { original = () => undefined, paint }: Surroundings,
+  { findOriginal: original = () => undefined, colors: paint }: ReportContext,
 ): string[] => {
   if (refused.length === 0) return [];
   const texts = refused.map(({ action, condition, text = "", choices }): Row => {
-    const guard = original(text) ?? unescaped(text.replace(/\s+/g, " "));
+    const guard = original(text) ?? decodeEscapes(text.replace(/\s+/g, " "));
     const times = choices > 1 ? ` (${choices} times)` : "";
     return [
       action,
@@ -190,19 +195,19 @@ const refusedLines = (
         : `${condition === undefined ? "" : `${condition}: `}${guard}${times}`,
     ];
   });
-  return ["each action is refused", ...rows(texts, paint)];
+  return ["each action is refused", ...formatRows(texts, paint)];
 };
 
-const becauseText = (
+const formatQuantifier = (
   { over, quantifier, predicate, result, values }: Because,
-  source: PropertySource | undefined,
+  source: Definition | undefined,
 ): string => {
   const parameter = /^\(?\s*([A-Za-z_$][\w$]*)\s*\)?\s*=>/.exec(predicate)?.[1];
   const of =
     source?.original(predicate) ??
-    unescaped(parameter === undefined ? predicate : predicate.replace(/^.*?=>\s*/, ""));
+    decodeEscapes(parameter === undefined ? predicate : predicate.replace(/^.*?=>\s*/, ""));
   const all = parameter === undefined || parameter === over ? over : `${parameter} of ${over}`;
-  const named = values.map((value) => valueText(value)).join(", ");
+  const named = values.map((value) => formatValue(value)).join(", ");
   const one = parameter === undefined ? named : `${parameter} = ${named}`;
   return match({ quantifier, result })
     .with({ quantifier: "some", result: false }, () => `no ${all} satisfies ${of}`)
@@ -215,7 +220,7 @@ const becauseText = (
 };
 
 /** The step as the other spec sees it, which has no such step. */
-const abstractLines = (
+const formatAbstractStep = (
   trace: Trace,
   { of, before, after }: NonNullable<Why["abstract"]>,
   spec: AnySpec | undefined,
@@ -223,12 +228,12 @@ const abstractLines = (
   const refined = trace.property === undefined ? undefined : spec?.refines?.[trace.property];
   const fields = (refined as { readonly of?: { readonly spec: AnySpec } } | undefined)?.of?.spec
     .state;
-  if (!isObject(after)) return [`as ${of} sees it: ${valueText(after)}`];
-  if (!isObject(before)) return [`as ${of} sees it`, ...indented(stateText(after, fields), 2)];
+  if (!isObject(after)) return [`as ${of} sees it: ${formatValue(after)}`];
+  if (!isObject(before)) return [`as ${of} sees it`, ...indent(formatState(after, fields), 2)];
   return [
     `as ${of} sees it, from`,
-    ...indented(stateText(before, fields), 2),
+    ...indent(formatState(before, fields), 2),
     "to",
-    ...indented(stateChange(before, after, fields), 2),
+    ...indent(formatStateChanges(before, after, fields), 2),
   ];
 };

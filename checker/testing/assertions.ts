@@ -2,9 +2,9 @@ import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";
-import { asRecorded } from "../report/last-line.ts";
-import { columnsOf, mutantLines } from "../report/mutant-lines.ts";
-import { plain } from "../report/paint.ts";
+import { isAsExpected } from "../report/last-line.ts";
+import { formatMutantResult, measureColumns } from "../report/mutant-lines.ts";
+import { NO_COLORS } from "../report/paint.ts";
 import type { CheckOptions, Result } from "../result.ts";
 import { failureOf } from "./failure.ts";
 
@@ -22,7 +22,7 @@ export const assertHolds = async (
 ): Promise<void> => assertRecorded(await check(instance, options));
 
 export const assertRecorded = (result: Result): void => {
-  if (!asRecorded(result)) throw failureOf(result);
+  if (!isAsExpected(result)) throw failureOf(result);
 };
 
 /** Checks a mutant and throws unless the checker finds its mistake, exactly as the mutant says. */
@@ -36,5 +36,5 @@ export const assertKilled = async (
     );
   const result = await checkMutant(mutant, options);
   if (!result.asPromised)
-    throw new Error(mutantLines(result, columnsOf([result]), plain).join("\n"));
+    throw new Error(formatMutantResult(result, measureColumns([result]), NO_COLORS).join("\n"));
 };

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { instanceOfResult } from "../check/verdict/checked-instances.ts";
-import { findingsOf } from "../report/ci/findings.ts";
+import { getCheckedInstance } from "../check/verdict/checked-instances.ts";
+import { collectFindings } from "../report/ci/findings.ts";
 import { resultText } from "../report/result-text.ts";
 import type { Result } from "../result.ts";
 
@@ -18,11 +18,11 @@ export const failureOf = (result: Result): Error => {
 };
 
 const placeOf = (result: Result): string | undefined => {
-  const instance = instanceOfResult(result);
+  const instance = getCheckedInstance(result);
   if (instance?.spec === undefined) return undefined;
   const root = process.cwd();
   const { rule, at } =
-    findingsOf(result, instance, root).find((finding) => finding.at !== undefined) ?? {};
+    collectFindings(result, instance, root).find((finding) => finding.at !== undefined) ?? {};
   if (at === undefined) return undefined;
   const file = resolve(root, at.file);
   return `${rule} (${file}:${at.line}:${columnIn(file, at.line)})`;

@@ -1,5 +1,5 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { BROKEN } from "../check/also-broken.ts";
+import { FAILING_VERDICTS } from "../check/also-broken.ts";
 import { check } from "../check/check.ts";
 import { resultText } from "../report/result-text.ts";
 import type { CheckOptions, Result } from "../result.ts";
@@ -31,7 +31,7 @@ export const specMatchers = {
     options: CheckOptions = {},
   ): Promise<Matched> {
     const result = decided(await check(instance, { ...options, properties: [property] }));
-    return matched(result, BROKEN.includes(result.properties[property]?.verdict));
+    return matched(result, FAILING_VERDICTS.includes(result.properties[property]?.verdict));
   },
 };
 

@@ -5,9 +5,9 @@ import { replay } from "../check/replay.ts";
 import type { Model } from "../model/definition/model.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import { around } from "../report/around.ts";
-import { plain } from "../report/paint.ts";
-import { replayLines } from "../report/replay-lines.ts";
+import { createReportContext } from "../report/around.ts";
+import { NO_COLORS } from "../report/paint.ts";
+import { formatReplayResult } from "../report/replay-lines.ts";
 import type { Json, PropertyKind, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";
 
@@ -69,10 +69,13 @@ const taken = (instance: Instance<AnySpec>, { property, initial = 0, steps, loop
     ...(loop !== undefined && { loop }),
   };
   const result = replay(trace, instance);
-  const known = { ...around(instance, process.cwd(), plain), again: () => undefined };
+  const known = {
+    ...createReportContext(instance, process.cwd(), NO_COLORS),
+    again: () => undefined,
+  };
   return {
     confirmed: result.confirmed,
-    text: replayLines(trace, result, known).slice(0, -2).join("\n"),
+    text: formatReplayResult(trace, result, known).slice(0, -2).join("\n"),
   };
 };
 

@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { listInstances } from "../loader/exported-instances.ts";
 import { buildProperties, DEADLOCK } from "../model/definition/properties.ts";
-import { progressLine } from "../report/progress-line.ts";
+import { formatProgress } from "../report/progress-line.ts";
 import type { Progress, Result } from "../result.ts";
 import { assertHolds, assertKilled, assertRecorded } from "./assertions.ts";
 
@@ -113,7 +113,7 @@ const progressOf = ({ target }: AnyInstance) => {
   return (progress: Progress): void => {
     if (progress.seconds - told < BETWEEN) return;
     told = progress.seconds;
-    console.log(progressLine(target, progress, 200));
+    console.log(formatProgress(target, progress, 200));
   };
 };
 const BETWEEN = 10;

@@ -2,7 +2,7 @@
 // each mutant is killed, is tested beside the specs.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type AnyInstance, type AnyMutant, exportsOf } from "../../checker/cli/exports.ts";
+import { type AnyInstance, type AnyMutant, classifyExports } from "../../checker/cli/exports.ts";
 import { catalogue } from "../../specs/index.ts";
 import type { AnySpec } from "../../specs/language/index.ts";
 import { DEFAULT_SETTINGS, readKillRates } from "./kill-rates.ts";
@@ -18,7 +18,7 @@ interface Listed {
 
 const listed: readonly Listed[] = await Promise.all(
   catalogue.map(async ({ protocol, family, load }) => {
-    const { instances, mutants } = exportsOf(await load());
+    const { instances, mutants } = classifyExports(await load());
     return { protocol, family, instances: [...instances.values()], mutants: [...mutants.values()] };
   }),
 );

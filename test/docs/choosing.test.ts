@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { exportsOf } from "../../checker/cli/exports.ts";
-import { implementationsOf } from "../../checker/cli/implementations.ts";
+import { classifyExports } from "../../checker/cli/exports.ts";
+import { listImplementations } from "../../checker/cli/implementations.ts";
 import { catalogue } from "../../specs/index.ts";
 import { TOP, textOf } from "./pages.ts";
 
@@ -22,7 +22,7 @@ test("every protocol has its place", () => {
 test("every instance that breaks a promise does", async () => {
   const broken = await Promise.all(
     protocols.map(async ({ load }) =>
-      [...exportsOf(await load()).instances.values()]
+      [...classifyExports(await load()).instances.values()]
         .filter(({ options }) => (options.expect?.verdict ?? "verified") !== "verified")
         .map(({ target }) => target),
     ),
@@ -36,7 +36,7 @@ test("every instance that breaks a promise does", async () => {
 const withRuns = (line: string): string => {
   const [, protocolCell = ""] = /^\| (\[[^|]*) \|/.exec(line) ?? [];
   const named = [...protocolCell.matchAll(/\[([^\]]+)\]/g)].flatMap(([, protocol]) =>
-    implementationsOf(protocol),
+    listImplementations(protocol),
   );
   const runs =
     named.length === 0 ? "–" : [...new Set(named)].map((name) => `\`${name}\``).join(", ");

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import { exportsOf } from "../../checker/cli/exports.ts";
+import { classifyExports } from "../../checker/cli/exports.ts";
 import { resultText } from "../../checker/report/result-text.ts";
 import { catalogue } from "../../specs/index.ts";
 import { TOP } from "./pages.ts";
@@ -38,7 +38,7 @@ const lessons = await Promise.all(
   catalogue
     .filter(({ family }) => family === "lessons")
     .map(async ({ protocol, load }) => {
-      const { instances } = exportsOf(await load());
+      const { instances } = classifyExports(await load());
       return { protocol, file: `specs/lessons/${protocol}.ts`, instances: [...instances.values()] };
     }),
 );

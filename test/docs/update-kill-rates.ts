@@ -6,14 +6,14 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { AutoMutantResult, AutoMutantSummary } from "../../checker/check/mutation/results.ts";
-import { autoMutantLines, autoSummaryLines } from "../../checker/report/auto-mutant-lines.ts";
-import { paintFor } from "../../checker/report/paint.ts";
+import { formatAutoMutant, formatAutoSummary } from "../../checker/report/auto-mutant-lines.ts";
+import { chooseColors } from "../../checker/report/paint.ts";
 import { catalogue } from "../../specs/index.ts";
 import { DEFAULT_SETTINGS, KILL_RATES_FILE, readKillRates, SETTINGS } from "./kill-rates.ts";
 import { TOP } from "./pages.ts";
 
 const COMMAND = join(TOP, "dist/checker/cli/main.js");
-const paint = paintFor(process.stdout, process.env);
+const paint = chooseColors(process.stdout, process.env);
 
 const store = ({ schema: _schema, type: _type, spec, ...rate }: AutoMutantSummary): void => {
   // An interrupted run must not replace a complete one.
@@ -36,8 +36,8 @@ const measure = async (targets: readonly string[], maxStates: number): Promise<v
     const result: AutoMutantResult | AutoMutantSummary = JSON.parse(line);
     if (result.type === "summary") store(result);
     for (const text of result.type === "summary"
-      ? autoSummaryLines(result)
-      : autoMutantLines(result, paint))
+      ? formatAutoSummary(result)
+      : formatAutoMutant(result, paint))
       console.log(text);
   }
   const [status] = await closed;

@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
-import { BROKEN } from "../../checker/check/also-broken.ts";
+import { FAILING_VERDICTS } from "../../checker/check/also-broken.ts";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
 import type { Result } from "../../checker/result.ts";
@@ -61,7 +61,7 @@ const expectNoticed = async (mutant: AnyMutant): Promise<void> => {
   expect(holds(mutant.base)).toBe(true);
   const { verdict, violations, message } = await check(mutant, { properties: [mutant.breaks] });
   expect(message).toBeUndefined();
-  expect(BROKEN).toContain(verdict);
+  expect(FAILING_VERDICTS).toContain(verdict);
   if (mutant.after !== undefined) expect(violations[0].steps.length - 1).toBe(mutant.after);
 };
 

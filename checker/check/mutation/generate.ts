@@ -49,7 +49,7 @@ const mutateValue = (site: ValueSite, observed: number | undefined): GeneratedMu
   if (role === undefined) return [];
   if (role === "statement")
     return [{ site, change: "skip", operator: "drop-statement", replacement: "undefined" }];
-  const dropped = constantsFor(site).map(
+  const dropped = listNeutralConstants(site).map(
     (change): GeneratedMutant => ({
       site,
       change,
@@ -75,7 +75,7 @@ const inferRole = (
 };
 
 /** The constants that take a condition out of play. A chain is not replaced by the constant that its members are replaced by. */
-const constantsFor = ({ position, chain }: ValueSite): ("true" | "false")[] => {
+const listNeutralConstants = ({ position, chain }: ValueSite): ("true" | "false")[] => {
   if (position === "&&") return ["true"];
   if (position === "||" || position === "loop") return ["false"];
   if (position === "result") return chain === "&&" ? [] : ["true"];

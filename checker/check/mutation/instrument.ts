@@ -12,7 +12,7 @@ export interface Span {
   readonly end: number;
 }
 
-interface Located extends Span {
+interface SiteLocation extends Span {
   /** The site's index, which its probe is called with. */
   readonly id: number;
   readonly file: string;
@@ -26,7 +26,7 @@ interface Located extends Span {
 /** Where a condition stands: in `if` or `?:`, in a loop's head, beside `&&` or `||`, or as the result of a function. */
 export type Position = "branch" | "loop" | "&&" | "||" | "result";
 
-export interface ValueSite extends Located {
+export interface ValueSite extends SiteLocation {
   readonly kind: "value";
   /** Without types, only a run can tell whether `(s) => f(s)` is a condition, a statement or neither. Then this is `unknown`. */
   readonly role: "condition" | "statement" | "unknown";
@@ -35,7 +35,7 @@ export interface ValueSite extends Located {
   readonly chain: "&&" | "||" | undefined;
 }
 
-export interface ComparisonSite extends Located {
+export interface ComparisonSite extends SiteLocation {
   readonly kind: "comparison";
   readonly left: string;
   readonly operator: ComparisonOperator;
@@ -80,7 +80,7 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
     attachComment: false,
   });
   const textOf = (node: Node) => source.slice(node.start!, node.end!);
-  const locate = (node: Node, owner: Span): Located => ({
+  const locate = (node: Node, owner: Span): SiteLocation => ({
     id: sites.length,
     file,
     start: node.start!,
@@ -93,15 +93,16 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
 
   const rewrite = (node: Node, owner: Span | undefined, use: Use | undefined): string => {
     // The code will run from another file, and must still find what lies beside this one.
-    if (node.type === "MetaProperty" && node.meta.name === "import") return importMeta(file);
-    const role = owner && use && roleOf(node, use);
+    if (node.type === "MetaProperty" && node.meta.name === "import")
+      return generateImportMeta(file);
+    const role = owner && use && getSiteRole(node, use);
     if (!role) return rewriteOperands(node, owner, use);
     const site = {
       ...locate(node, owner),
       kind: "value",
       role,
       position: use.position,
-      chain: chainOf(node),
+      chain: getChainOperator(node),
     } as const;
     sites.push(site);
     return ` ${PROBES}.value(${site.id}, ${PROBES}.skips(${site.id}) || (${rewriteOperands(node, owner, use)}))`;
@@ -126,11 +127,12 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
     const childOwner = FUNCTIONS.has(node.type) ? { start: node.start!, end: node.end! } : owner;
     let text = "";
     let copiedTo = node.start!;
-    for (const child of childrenOf(node)) {
+    for (const child of listChildren(node)) {
       // In `{ a }` and `import { a }`, two children cover the same text.
       if (child.start! < copiedTo) continue;
       text +=
-        source.slice(copiedTo, child.start!) + rewrite(child, childOwner, useOf(child, node, use));
+        source.slice(copiedTo, child.start!) +
+        rewrite(child, childOwner, inferUse(child, node, use));
       copiedTo = child.end!;
     }
     return text + source.slice(copiedTo, node.end!);
@@ -140,27 +142,27 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
 };
 
 /** The ids of the sites in the text of an instrumented function. */
-export const siteIdsIn = (code: string): number[] =>
+export const findSiteIds = (code: string): number[] =>
   [...code.matchAll(new RegExp(`${PROBES}\\.\\w+\\((\\d+(?:e\\d+)?)`, "g"))].map((found) =>
     Number(found[1]),
   );
 
-const importMeta = (file: string): string =>
+const generateImportMeta = (file: string): string =>
   ` ${PROBES}Meta(${JSON.stringify(pathToFileURL(file).href)})`;
 
 const isNode = (value: unknown): value is Node => typeof (value as Node | null)?.type === "string";
 
 /** In source order; of two that start together, the longer one comes first. */
-const childrenOf = (node: Node): Node[] =>
+const listChildren = (node: Node): Node[] =>
   Object.values(node)
     .flat()
     .filter(isNode)
     .sort((one, other) => one.start! - other.start! || other.end! - one.end!);
 
-const chainOf = (node: Node): "&&" | "||" | undefined =>
+const getChainOperator = (node: Node): "&&" | "||" | undefined =>
   node.type === "LogicalExpression" && node.operator !== "??" ? node.operator : undefined;
 
-const useOf = (child: Node, parent: Node, parentUse: Use | undefined): Use | undefined => {
+const inferUse = (child: Node, parent: Node, parentUse: Use | undefined): Use | undefined => {
   switch (parent.type) {
     case "ExpressionStatement":
       return { role: "statement", position: "result" };
@@ -201,12 +203,12 @@ const isBoolean = (node: Node): boolean => {
 };
 
 /** Undefined if the expression is not a site. */
-const roleOf = (node: Node, { role, position }: Use): ValueSite["role"] | undefined => {
+const getSiteRole = (node: Node, { role, position }: Use): ValueSite["role"] | undefined => {
   if (node.type === "ParenthesizedExpression" || node.type === "ConditionalExpression")
     return undefined;
   if (node.type === "BooleanLiteral") return undefined;
   // `a && b && c` is one chain of three conditions, although the parser nests it.
-  if (chainOf(node) === position) return undefined;
+  if (getChainOperator(node) === position) return undefined;
   if (role === "condition") return role;
   const isUnaryStatement =
     node.type === "UnaryExpression" && (node.operator === "delete" || node.operator === "void");
@@ -214,7 +216,7 @@ const roleOf = (node: Node, { role, position }: Use): ValueSite["role"] | undefi
     return position === "result" ? "statement" : undefined;
   if (role === "statement") return CALLS.has(node.type) && !isSuperCall(node) ? role : undefined;
   if (isBoolean(node)) return "condition";
-  return CALLS.has(node.type) || READS.has(node.type) || chainOf(node) !== undefined
+  return CALLS.has(node.type) || READS.has(node.type) || getChainOperator(node) !== undefined
     ? "unknown"
     : undefined;
 };

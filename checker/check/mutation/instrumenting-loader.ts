@@ -17,12 +17,12 @@ const CODE_ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 /** The folder with the TypeScript of `specs/`, which the package ships beside `dist/`. */
 const SOURCE_ROOT = IS_BUILT ? dirname(CODE_ROOT) : CODE_ROOT;
 
-const pathWithin = (root: string, file: string): string =>
+const toRelativePath = (root: string, file: string): string =>
   relative(root, file).split(sep).join("/");
 
 /** Decides which file stands for an import, and whether it is bundled. The catalogue is bundled from its TypeScript, for its lines. */
 const route = (file: string): { readonly path: string; readonly external: boolean } => {
-  const own = pathWithin(SOURCE_ROOT, file).replace(/^dist\//, "");
+  const own = toRelativePath(SOURCE_ROOT, file).replace(/^dist\//, "");
   if (/^(checker|impl|specs\/language)\//.test(own)) {
     return {
       path: join(CODE_ROOT, own.replace(/\.[jt]s$/, IS_BUILT ? ".js" : ".ts")),
@@ -37,9 +37,9 @@ const route = (file: string): { readonly path: string; readonly external: boolea
 };
 
 /** The path to show for a source file: the catalogue's from the package, and all others from `cwd`. */
-export const displayPath = (file: string, cwd: string): string => {
-  const own = pathWithin(SOURCE_ROOT, file);
-  return own.startsWith("specs/") ? own : pathWithin(cwd, file);
+export const formatSourcePath = (file: string, cwd: string): string => {
+  const own = toRelativePath(SOURCE_ROOT, file);
+  return own.startsWith("specs/") ? own : toRelativePath(cwd, file);
 };
 
 export class InstrumentingLoader {
@@ -81,7 +81,7 @@ export class InstrumentingLoader {
       await writeFile(bundle, outputFiles[0].text);
       Reflect.set(globalThis, key, {
         [PROBES]: this.probes,
-        [`${PROBES}Meta`]: importMeta,
+        [`${PROBES}Meta`]: createImportMeta,
         require: createRequire(entry),
       });
       const module: Module = await import(pathToFileURL(bundle).href);
@@ -127,7 +127,7 @@ export class InstrumentingLoader {
   }
 }
 
-const importMeta = (url: string) => ({
+const createImportMeta = (url: string) => ({
   url,
   filename: fileURLToPath(url),
   dirname: dirname(fileURLToPath(url)),

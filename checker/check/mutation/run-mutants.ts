@@ -6,7 +6,7 @@ import type { CheckOptions, Result } from "../../result.ts";
 import { check } from "../check.ts";
 import { type EngineOptions, PACE_OPTION } from "../engine.ts";
 import { type GeneratedMutant, generateMutants } from "./generate.ts";
-import { type Site, siteIdsIn } from "./instrument.ts";
+import { findSiteIds, type Site } from "./instrument.ts";
 import { MAX_EVALUATIONS, OBSERVED, type Observations, type Probes } from "./probes.ts";
 import type { MutantOutcome, SurvivorKind } from "./results.ts";
 
@@ -52,7 +52,7 @@ export const planMutants = async (
   const declared = new Set<number>();
   for (const original of instances) {
     const instance = mapActionCallbacks(original, (callback) => {
-      for (const id of siteIdsIn(String(callback))) declared.add(id);
+      for (const id of findSiteIds(String(callback))) declared.add(id);
       return probes.wrap(callback);
     });
     const observations = probes.observe();
@@ -62,7 +62,7 @@ export const planMutants = async (
     if (result === undefined || result.verdict === "incomplete") leftOut.push(instance.target);
     else if (result.verdict === result.expected && result.verdict !== "error")
       baselines.push({ instance, result, observations });
-    else throw unexpectedVerdict(result);
+    else throw createBaselineError(result);
   }
   baselines.sort((one, other) => one.result.generated - other.result.generated);
   const mutants =
@@ -70,7 +70,7 @@ export const planMutants = async (
   return { mutants, baselines, leftOut };
 };
 
-const unexpectedVerdict = ({ target, verdict, expected, message }: Result): SpecError =>
+const createBaselineError = ({ target, verdict, expected, message }: Result): SpecError =>
   new SpecError(
     `${target} has the verdict "${verdict}" without any mutant${verdict === "error" ? `: ${message}` : `, but expects "${expected}".`}\nMake "quorate check" pass first.`,
   );
@@ -143,7 +143,7 @@ export const runMutant = async (
           : `reached the ${result.stoppedBy} limit`;
       undecided ??= { outcome: "undecided", target, message };
     } else if (result.verdict !== original.verdict) {
-      return killedBy(result, original);
+      return describeKill(result, original);
     } else if (result.states > original.states || result.generated > original.generated) {
       kind = "more";
     } else if (
@@ -157,7 +157,7 @@ export const runMutant = async (
   return undecided ?? { outcome: "survived", kind };
 };
 
-const killedBy = (
+const describeKill = (
   { target, verdict, properties, violations, message }: Result,
   original: Result,
 ): MutantOutcome => {

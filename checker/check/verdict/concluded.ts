@@ -6,12 +6,12 @@ import type { CheckOptions, Result, Trace, Verdict } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchSummary } from "../../search/search.ts";
 import { traceOf } from "../../trace/trace-of.ts";
-import { strengthOf } from "./strength-of.ts";
+import { measureStrength } from "./strength-of.ts";
 
 type Conclusion = Pick<Result, "verdict"> & Partial<Result>;
 
 /** How it ended, and what was found, in the order in which it is told. */
-interface Ended {
+interface SearchFindings {
   readonly ending: SearchOutcome;
   readonly findings: readonly Finding[];
   /** Of liveness: what should lead to something, and held in no state. */
@@ -19,59 +19,69 @@ interface Ended {
 }
 
 /** The verdict on a search that came to some end, and what goes with it. A violation stands, whatever came after it. */
-export const concluded = (
+export const concludeSearch = (
   model: Model,
   search: SearchSummary,
-  ended: Ended,
+  ended: SearchFindings,
   options: CheckOptions,
 ): Conclusion => ({
-  ...verdictOf(model, search, ended, options),
+  ...decideVerdict(model, search, ended, options),
   ...(options.hash && search.stored
-    ? { stateHash: hashStateKeys(keysOf(model, search.stored())) }
+    ? { stateHash: hashStateKeys(generateStateKeys(model, search.stored())) }
     : {}),
 });
 
-const verdictOf = (
+const decideVerdict = (
   model: Model,
   search: SearchSummary,
-  ended: Ended,
+  ended: SearchFindings,
   options: CheckOptions,
 ): Conclusion => {
   const { ending, findings, premisesNeverHeld } = ended;
   if (findings.length > 0) {
     const violations = (options.all ? findings : findings.slice(0, 1)).map((finding) =>
-      violation(model, finding),
+      buildCounterexample(model, finding),
     );
     const { property } = findings[0];
     return {
-      verdict: verdictOn(findings[0]),
+      verdict: getFindingVerdict(findings[0]),
       violations,
-      ...stopped(ending),
-      ...compared(model, search, ending, options, property),
+      ...describeStop(ending),
+      ...compareWithExpectation(model, search, ending, options, property),
     };
   }
   const { outOfReach = [] } = model.instance.options;
   const beyond = outOfReach.find((name) => search.witnessed.has(name));
-  if (beyond !== undefined) return reachedBeyond(model, search, beyond);
-  if (ending !== "exhausted") return { verdict: "incomplete", ...stopped(ending) };
+  if (beyond !== undefined) return reportReachedWitness(model, search, beyond);
+  if (ending !== "exhausted") return { verdict: "incomplete", ...describeStop(ending) };
   const missing = model.witnesses.find(
     ({ name }) => !search.witnessed.has(name) && !outOfReach.includes(name),
   )?.name;
   const verdict = missing === undefined ? "verified" : "unwitnessed";
-  const strength = strengthOf(model, search, premisesNeverHeld);
-  return { verdict, strength, ...compared(model, search, ending, options, missing) };
+  const strength = measureStrength(model, search, premisesNeverHeld);
+  return { verdict, strength, ...compareWithExpectation(model, search, ending, options, missing) };
 };
 
-const verdictOn = ({ kind }: Finding): Verdict => (kind === "deadlock" ? "deadlocked" : "violated");
+const getFindingVerdict = ({ kind }: Finding): Verdict =>
+  kind === "deadlock" ? "deadlocked" : "violated";
 
-const violation = (model: Model, finding: Finding): Trace => {
+const buildCounterexample = (model: Model, finding: Finding): Trace => {
   const { kind, property, loop } = finding;
   const lasso = loop === undefined ? {} : { lasso: finding };
-  return traceOf(model, finding.run(), { verdict: verdictOn(finding), kind, property, ...lasso });
+  return traceOf(model, finding.run(), {
+    verdict: getFindingVerdict(finding),
+    kind,
+    property,
+    ...lasso,
+  });
 };
 
 /** A witness that the instance declares out of its reach, and that was reached: the instance is wrong. */
-const reachedBeyond = (model: Model, search: SearchSummary, property: string): Conclusion => {
+const reportReachedWitness = (
+  model: Model,
+  search: SearchSummary,
+  property: string,
+): Conclusion => {
   const run = search.witnessed.get(property)?.run() ?? [];
   return {
     verdict: "error",
@@ -80,24 +90,24 @@ const reachedBeyond = (model: Model, search: SearchSummary, property: string): C
   };
 };
 
-const CAME_FIRST = {
+const STOP_MESSAGES = {
   states: "the limit on states came first: raise it, or bound the instance further",
   memory: "the limit on memory came first: raise it, or bound the instance further",
   time: "the limit on seconds came first: raise it, or bound the instance further",
   interrupted: "it was interrupted",
 } as const;
 
-const stopped = (ending: SearchOutcome): Partial<Result> => {
+const describeStop = (ending: SearchOutcome): Partial<Result> => {
   if (typeof ending === "object")
     return {
       message: ending.thrown instanceof Error ? ending.thrown.message : String(ending.thrown),
     };
   if (ending === "exhausted" || ending === "violated") return {};
-  return { stoppedBy: ending, message: CAME_FIRST[ending] };
+  return { stoppedBy: ending, message: STOP_MESSAGES[ending] };
 };
 
 /** What differs from what the instance records; a call with limits or properties of its own may find others. */
-const compared = (
+const compareWithExpectation = (
   { instance }: Model,
   search: SearchSummary,
   ending: SearchOutcome,
@@ -123,6 +133,6 @@ const compared = (
   };
 };
 
-function* keysOf({ variables }: Model, states: Iterable<PlainState>): Iterable<string> {
+function* generateStateKeys({ variables }: Model, states: Iterable<PlainState>): Iterable<string> {
   for (const state of states) yield getStateKey(variables, state);
 }

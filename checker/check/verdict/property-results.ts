@@ -5,7 +5,7 @@ import type { LivenessOutcome } from "../../search/run-liveness.ts";
 import type { SearchSummary } from "../../search/search.ts";
 
 /** What a search says of each property, in declared order; of what it has not found it says nothing before the end. */
-export const propertyResults = (
+export const buildPropertyResults = (
   model: Model,
   search: SearchSummary | undefined,
   exhausted: boolean,

@@ -5,7 +5,7 @@ import type { Strength } from "../../result.ts";
 import type { SearchCoverage, SearchSummary } from "../../search/search.ts";
 
 /** How much an exhausted search says, and its liveness. */
-export const strengthOf = (
+export const measureStrength = (
   model: Model,
   search: SearchSummary,
   unledTo: readonly string[],
@@ -17,14 +17,14 @@ export const strengthOf = (
       .map(([name]) => name),
     ...coverage,
     premisesNeverHeld: [...coverage.premisesNeverHeld, ...unledTo],
-    ...(model.symmetric.length > 0 ? upToSymmetry(model, coverage, search.stateAt(0)) : {}),
+    ...(model.symmetric.length > 0 ? adjustForSymmetry(model, coverage, search.stateAt(0)) : {}),
     witnesses: Object.fromEntries(
       [...search.witnessed].map(([name, { depth }]) => [name, depth - 1]),
     ),
   };
 };
 
-const upToSymmetry = (
+const adjustForSymmetry = (
   model: Model,
   coverage: SearchCoverage,
   one: PlainState,

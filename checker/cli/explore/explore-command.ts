@@ -1,17 +1,17 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/model-of.ts";
 import { type Route, routeAlong } from "../../trace/route.ts";
-import { usualPlaces } from "../catalogue.ts";
+import { createTargetSources } from "../catalogue.ts";
 import type { AnyInstance } from "../exports.ts";
 import { findTargets } from "../find-targets.ts";
 import type { ExploreFlags } from "../flags.ts";
-import { openRun } from "../open-run.ts";
+import { loadTrace } from "../open-run.ts";
 import { exploreInTerminal } from "./explore-in-terminal.ts";
-import { pathTo, portOf, serveWalks } from "./explore-server.ts";
+import { getInstancePath, getPort, startExploreServer } from "./explore-server.ts";
 import { openBrowser } from "./open-browser.ts";
 
 /** The usual port, so that an address can be sent to a colleague; another one if that is taken. */
-const PORT = 4680;
+const DEFAULT_PORT = 4680;
 
 /** Steps through a spec by hand: in the browser, or in the terminal. */
 export const exploreCommand = async (
@@ -19,17 +19,17 @@ export const exploreCommand = async (
   flags: ExploreFlags,
 ): Promise<number> => {
   const cwd = process.cwd();
-  const { instances, route } = await startOf(given, flags, cwd);
+  const { instances, route } = await findStartingPoint(given, flags, cwd);
   if (flags.text)
     return exploreInTerminal(instances[0], route, { input: process.stdin, output: process.stdout });
-  const server = await serveWalks(instances, flags.port ?? PORT, cwd).catch(
+  const server = await startExploreServer(instances, flags.port ?? DEFAULT_PORT, cwd).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code === "EADDRINUSE" && flags.port === undefined)
-        return serveWalks(instances, 0, cwd);
-      throw new SpecError(`cannot listen on port ${flags.port ?? PORT}: ${error.message}`);
+        return startExploreServer(instances, 0, cwd);
+      throw new SpecError(`cannot listen on port ${flags.port ?? DEFAULT_PORT}: ${error.message}`);
     },
   );
-  const address = `http://localhost:${portOf(server)}${pathTo(instances[0])}${queryOf(route)}`;
+  const address = `http://localhost:${getPort(server)}${getInstancePath(instances[0])}${formatRouteQuery(route)}`;
   process.stdout.write(`${instances[0].target} is explored at ${address}\nCtrl-C ends it.\n`);
   if (flags.open) openBrowser(address);
   await new Promise<void>((done) => {
@@ -40,38 +40,38 @@ export const exploreCommand = async (
   return 0;
 };
 
-interface Start {
+interface StartingPoint {
   readonly instances: readonly AnyInstance[];
   readonly route: Route;
 }
 
-const BEGINNING: Route = { from: 0, run: "" };
+const EMPTY_ROUTE: Route = { from: 0, run: "" };
 
-const queryOf = ({ from, run }: Route): string => {
+const formatRouteQuery = ({ from, run }: Route): string => {
   const parts = [...(from === 0 ? [] : [`from=${from}`]), ...(run === "" ? [] : [`run=${run}`])];
   return parts.length === 0 ? "" : `?${parts.join("&")}`;
 };
 
 /** A target, or a saved run, whose steps are taken first. */
-const startOf = async (
+const findStartingPoint = async (
   given: string,
   { constants, mutant }: ExploreFlags,
   cwd: string,
-): Promise<Start> => {
-  const places = usualPlaces(cwd);
+): Promise<StartingPoint> => {
+  const places = createTargetSources(cwd);
   if (!given.endsWith(".json")) {
     const wanted = {
       targets: [given],
       ...(constants === undefined ? {} : { constants }),
       ...(mutant === undefined ? {} : { mutant }),
     };
-    return { instances: await findTargets(wanted, places), route: BEGINNING };
+    return { instances: await findTargets(wanted, places), route: EMPTY_ROUTE };
   }
   if (constants !== undefined || mutant !== undefined)
     throw new SpecError(
       "a saved run names its constants and its mutant itself: leave --constants and --mutant out",
     );
-  const { trace, instance } = await openRun(given, undefined, places);
+  const { trace, instance } = await loadTrace(given, undefined, places);
   return {
     instances: [instance],
     route: routeAlong(buildModel(instance, undefined, false), trace.steps),

@@ -1,9 +1,9 @@
 // The same walk where there is no browser: a numbered list of what is possible, and a line that says what to do.
 import { createInterface } from "node:readline";
 import { buildModel } from "../../model/definition/model-of.ts";
-import { stateChange } from "../../report/state-change.ts";
-import { stateText } from "../../report/state-text.ts";
-import { actionText } from "../../report/value-text.ts";
+import { formatStateChanges } from "../../report/state-change.ts";
+import { formatState } from "../../report/state-text.ts";
+import { formatAction } from "../../report/value-text.ts";
 import { follow, type Route } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../exports.ts";
@@ -26,12 +26,12 @@ export const exploreInTerminal = async (
   const say = (...lines: readonly string[]) => output.write(`${lines.join("\n")}\n`);
   const lines = createInterface({ input, terminal: false });
   const ask = () => output.write("> ");
-  say(instance.target, HELP, "", ...placeLines(walker, instance));
+  say(instance.target, HELP, "", ...formatPosition(walker, instance));
   ask();
   for await (const line of lines) {
     const word = line.trim();
     if (word === "q") break;
-    say(...answer(walker, instance, word));
+    say(...handleInput(walker, instance, word));
     ask();
   }
   lines.close();
@@ -39,13 +39,13 @@ export const exploreInTerminal = async (
   return 0;
 };
 
-const answer = (walker: Walker, instance: AnyInstance, word: string): readonly string[] => {
+const handleInput = (walker: Walker, instance: AnyInstance, word: string): readonly string[] => {
   const { possible } = walker.choices();
-  if (word === "s") return stateText(walker.trace().steps.at(-1)!.state, instance.spec.state);
-  if (word === "r") return refusedLines(walker);
+  if (word === "s") return formatState(walker.trace().steps.at(-1)!.state, instance.spec.state);
+  if (word === "r") return formatDisabledSteps(walker);
   if (word === "b") {
     if (walker.path.length === 0) return ["This is the beginning."];
-    return placeLines(walker.back(), instance);
+    return formatPosition(walker.back(), instance);
   }
   const choice = /^\d+$/.test(word) ? possible[Number(word) - 1] : undefined;
   if (choice === undefined)
@@ -54,33 +54,33 @@ const answer = (walker: Walker, instance: AnyInstance, word: string): readonly s
         ? `Nothing is possible here. ${HELP}`
         : `Expected 1 to ${possible.length}, or a letter. ${HELP}`,
     ];
-  return placeLines(walker.choose(choice), instance);
+  return formatPosition(walker.choose(choice), instance);
 };
 
 /** The last step with what it changed, what it broke, and what is possible now. */
-const placeLines = (walker: Walker, { spec }: AnyInstance): readonly string[] => {
+const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[] => {
   const trace = walker.trace();
   const violated = walker.violated();
   const [before, last] = trace.steps.slice(-2);
   return [
     ...(last === undefined
-      ? ["initially", ...stateText(before.state, spec.state).map((text) => `  ${text}`)]
+      ? ["initially", ...formatState(before.state, spec.state).map((text) => `  ${text}`)]
       : [
-          `after ${trace.steps.length - 1} ${actionText(last.action, last.args)}`,
-          ...stateChange(before.state, last.state, spec.state).map((text) => `  ${text}`),
+          `after ${trace.steps.length - 1} ${formatAction(last.action, last.args)}`,
+          ...formatStateChanges(before.state, last.state, spec.state).map((text) => `  ${text}`),
         ]),
     ...(violated.length > 0 ? [`broken: ${violated.join(", ")}`] : []),
     ...(trace.kind === "deadlock" ? ["deadlock: the protocol can do nothing more"] : []),
     ...walker
       .enabled()
-      .map(({ action, args }, i) => `${String(i + 1).padStart(3)}  ${actionText(action, args)}`),
+      .map(({ action, args }, i) => `${String(i + 1).padStart(3)}  ${formatAction(action, args)}`),
   ];
 };
 
-const refusedLines = (walker: Walker): readonly string[] =>
+const formatDisabledSteps = (walker: Walker): readonly string[] =>
   walker.refused().map(({ action, args, reason, condition, text }) => {
     // A condition's name says enough.
     const guard =
       condition === undefined && text !== undefined ? `: ${text.replace(/\s+/g, " ")}` : "";
-    return `  ${args === undefined ? action : actionText(action, args)}: ${reason}${guard}`;
+    return `  ${args === undefined ? action : formatAction(action, args)}: ${reason}${guard}`;
   });

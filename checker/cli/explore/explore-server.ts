@@ -3,19 +3,19 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/model-of.ts";
-import { explorePage } from "../../report/page/explore-page.ts";
-import { sourcesOfSpec } from "../../report/page/sources.ts";
+import { renderExplorePage } from "../../report/page/explore-page.ts";
+import { createPageSources } from "../../report/page/sources.ts";
 import { follow } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../exports.ts";
 
 /** Where an instance is served: `/two-phase-commit/3`, of a mutant with its mistake behind it. */
-export const pathTo = (instance: AnyInstance & { readonly mutant?: string }): string =>
+export const getInstancePath = (instance: AnyInstance & { readonly mutant?: string }): string =>
   [...instance.target.split("/"), ...(instance.mutant === undefined ? [] : [instance.mutant])]
     .map((part) => `/${encodeURIComponent(part)}`)
     .join("");
 
-interface Answer {
+interface HttpResponse {
   readonly status: number;
   readonly type?: string;
   readonly location?: string;
@@ -26,13 +26,13 @@ interface Answer {
 const IDLE_TIMEOUT_MS = 60_000;
 
 /** Listens on loopback alone. */
-export const serveWalks = async (
+export const startExploreServer = async (
   instances: readonly AnyInstance[],
   port: number,
   cwd: string,
 ): Promise<Server> => {
   const server = createServer((request, response) => {
-    const { status, type = "text/plain", location, body } = answered(instances, request, cwd);
+    const { status, type = "text/plain", location, body } = handleRequest(instances, request, cwd);
     response.writeHead(status, {
       "content-type": `${type}; charset=utf-8`,
       "cache-control": "no-store",
@@ -48,30 +48,30 @@ export const serveWalks = async (
   return server;
 };
 
-export const portOf = (server: Server): number => (server.address() as AddressInfo).port;
+export const getPort = (server: Server): number => (server.address() as AddressInfo).port;
 
-const LOCAL = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
+const LOCAL_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
 
-const answered = (
+const handleRequest = (
   instances: readonly AnyInstance[],
   request: IncomingMessage,
   cwd: string,
-): Answer => {
+): HttpResponse => {
   // A name that somebody else has pointed at this machine gets no answer.
-  if (!LOCAL.test(request.headers.host ?? ""))
+  if (!LOCAL_HOST.test(request.headers.host ?? ""))
     return { status: 403, body: "Open this page as http://localhost.\n" };
   if (request.method !== "GET" && request.method !== "HEAD")
     return { status: 405, body: "Only GET is answered.\n" };
   const [path, query = ""] = (request.url ?? "/").split("?");
-  if (path === "/") return { status: 302, location: pathTo(instances[0]), body: "" };
-  const instance = instances.find((one) => pathTo(one) === path);
+  if (path === "/") return { status: 302, location: getInstancePath(instances[0]), body: "" };
+  const instance = instances.find((one) => getInstancePath(one) === path);
   if (instance === undefined)
     return {
       status: 404,
-      body: `There is no such page; there are:\n${instances.map(pathTo).join("\n")}\n`,
+      body: `There is no such page; there are:\n${instances.map(getInstancePath).join("\n")}\n`,
     };
   try {
-    return { status: 200, type: "text/html", body: pageAt(instance, query, instances, cwd) };
+    return { status: 200, type: "text/html", body: renderPage(instance, query, instances, cwd) };
   } catch (error) {
     if (error instanceof SpecError) return { status: 400, body: `${error.message}\n` };
     return {
@@ -81,7 +81,7 @@ const answered = (
   }
 };
 
-const pageAt = (
+const renderPage = (
   instance: AnyInstance,
   query: string,
   instances: readonly AnyInstance[],
@@ -94,10 +94,10 @@ const pageAt = (
   const from = Number(given.get("from") ?? 0);
   const walker = new Walker(buildModel(instance, undefined, false), from);
   const { taken, wrong } = follow(walker, given.get("run") ?? "");
-  const base = pathTo(instance);
+  const base = getInstancePath(instance);
   const others = instances
     .filter((one) => one !== instance)
-    .map((one) => ({ name: one.target, href: pathTo(one) }));
+    .map((one) => ({ name: one.target, href: getInstancePath(one) }));
   const place = { base, taken, from, others, ...(wrong === undefined ? {} : { wrong }) };
-  return explorePage(walker, place, sourcesOfSpec(instance, cwd));
+  return renderExplorePage(walker, place, createPageSources(instance, cwd));
 };

@@ -3,9 +3,9 @@ import { existsSync, type FSWatcher, readFileSync, statSync, watch } from "node:
 import { dirname, join } from "node:path";
 
 /** Milliseconds in which several events are one save. */
-const TOGETHER = 40;
+const DEBOUNCE_MS = 40;
 
-export class SavedFiles {
+export class FileWatcher {
   readonly #folders = new Map<string, FSWatcher>();
   readonly #texts = new Map<string, string | undefined>();
   readonly #saved = new Set<string>();
@@ -28,7 +28,7 @@ export class SavedFiles {
     for (const file of files) {
       this.addFolder(dirname(file));
       if (this.#texts.has(file)) continue;
-      this.#texts.set(file, textOf(file));
+      this.#texts.set(file, tryReadText(file));
       if ((statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0) > loadedAtMs)
         this.#report(file);
     }
@@ -51,7 +51,7 @@ export class SavedFiles {
 
   #seen(file: string): void {
     if (!this.#texts.has(file) && !this.#isWanted(file)) return;
-    const text = textOf(file);
+    const text = tryReadText(file);
     // An editor may write what was there, and a save is several events.
     if (text === this.#texts.get(file)) return;
     this.#texts.set(file, text);
@@ -65,11 +65,11 @@ export class SavedFiles {
       const saved = [...this.#saved];
       this.#saved.clear();
       this.#tell(saved);
-    }, TOGETHER);
+    }, DEBOUNCE_MS);
   }
 }
 
-const textOf = (file: string): string | undefined => {
+const tryReadText = (file: string): string | undefined => {
   try {
     return readFileSync(file, "utf8");
   } catch {

@@ -6,12 +6,12 @@ import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { CheckFlags } from "../flags.ts";
 import { isSpecFile } from "../own-specs.ts";
-import { target } from "../target.ts";
-import type { Found, Job } from "./messages.ts";
+import { parseTarget } from "../target.ts";
+import type { CheckRequest, DependencyReport } from "./messages.ts";
 import { listNamedFiles } from "./named-files.ts";
-import { SavedFiles } from "./saved-files.ts";
+import { FileWatcher } from "./saved-files.ts";
 
-const ENTRY = fileURLToPath(
+const CHECK_PROCESS_ENTRY = fileURLToPath(
   new URL(`./watched-check.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url),
 );
 
@@ -24,7 +24,7 @@ export const watchCommand = async (
   cwd: string,
 ): Promise<number> => {
   const say = (line: string) => process.stderr.write(`${line}\n`);
-  const begin = () => fork(ENTRY, { stdio: "inherit" });
+  const begin = () => fork(CHECK_PROCESS_ENTRY, { stdio: "inherit" });
   /** What is still to be checked: all at first, and then what these files are part of. */
   let left: ReadonlySet<string> | "everything" = "everything";
   let running: ChildProcess | undefined;
@@ -33,8 +33,8 @@ export const watchCommand = async (
   let hasFailedToLoad = false;
 
   const isFolder =
-    targets.length === 0 || targets.some((text) => target(text, cwd).kind === "folder");
-  const saved = new SavedFiles(
+    targets.length === 0 || targets.some((text) => parseTarget(text, cwd).kind === "folder");
+  const saved = new FileWatcher(
     // After a failure, a new file may be the one that an import was missing.
     (path) =>
       isConfigFile(path) ||
@@ -59,7 +59,7 @@ export const watchCommand = async (
     isOutdated = false;
     let isLoaded = false;
     const startedAtMs = Date.now();
-    child.on("message", (found: Found) => {
+    child.on("message", (found: DependencyReport) => {
       isLoaded = found.isLoaded;
       saved.add(found.files, startedAtMs);
     });
@@ -78,7 +78,7 @@ export const watchCommand = async (
       targets,
       flags: given,
       ...(left !== "everything" && { changed: [...left] }),
-    } satisfies Job);
+    } satisfies CheckRequest);
   };
 
   // What is named is watched even where it does not load.

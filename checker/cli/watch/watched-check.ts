@@ -3,52 +3,56 @@
 import "tsx/cjs/api";
 import "tsx/esm/api";
 import "../../engines/compiled/search/compiled-search.ts";
-import { moduleOf } from "../../report/around.ts";
-import { usualPlaces } from "../catalogue.ts";
+import { findInstanceModule } from "../../report/around.ts";
+import { createTargetSources } from "../catalogue.ts";
 import { checkCommand } from "../check-command.ts";
-import { complain } from "../complain.ts";
+import { reportError } from "../complain.ts";
 import type { AnyInstance } from "../exports.ts";
-import type { Found, Job } from "./messages.ts";
+import type { CheckRequest, DependencyReport } from "./messages.ts";
 import { ModuleGraph } from "./module-graph.ts";
 import { listNamedFiles } from "./named-files.ts";
 
 const graph = new ModuleGraph();
 
-const flushed = (stream: NodeJS.WriteStream) =>
+const flush = (stream: NodeJS.WriteStream) =>
   new Promise<void>((resolve) => stream.write("", () => resolve()));
 
-process.once("message", async ({ targets, flags, changed }: Job) => {
+process.once("message", async ({ targets, flags, changed }: CheckRequest) => {
   const cwd = process.cwd();
   const named = listNamedFiles(targets, cwd);
   const modules = new Set(named);
   let isLoaded = false;
   const sendFiles = () =>
     new Promise((resolve) =>
-      process.send?.({ files: graph.listFiles([...modules]), isLoaded } satisfies Found, resolve),
+      process.send?.(
+        { files: graph.listFiles([...modules]), isLoaded } satisfies DependencyReport,
+        resolve,
+      ),
     );
   const isAffected = (module: string | undefined) =>
     module !== undefined && graph.listFiles([module]).some((file) => changed?.includes(file));
 
   const selectAffected = async (instances: AnyInstance[]): Promise<AnyInstance[]> => {
-    for (const module of instances.map(moduleOf)) if (module !== undefined) modules.add(module);
+    for (const module of instances.map(findInstanceModule))
+      if (module !== undefined) modules.add(module);
     isLoaded = true;
     await sendFiles();
     if (changed === undefined || flags.constants !== undefined) return instances;
     // The file that exports an instance may not be the one that its address names.
-    const affected = await Promise.all(named.filter(isAffected).map(usualPlaces(cwd).load));
+    const affected = await Promise.all(named.filter(isAffected).map(createTargetSources(cwd).load));
     const specs = new Set(
       affected.flatMap(({ names }) => [...names.values()].map(({ spec }) => spec)),
     );
     return instances.filter(
-      (instance) => specs.has(instance.spec) || isAffected(moduleOf(instance)),
+      (instance) => specs.has(instance.spec) || isAffected(findInstanceModule(instance)),
     );
   };
   const status = await checkCommand(targets, flags, selectAffected).catch((error: unknown) =>
-    complain(error, flags.stack === true),
+    reportError(error, flags.stack === true),
   );
   // A file that failed to load must be watched too.
   await sendFiles();
-  await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
+  await Promise.all([flush(process.stdout), flush(process.stderr)]);
   process.exit(status);
 });
 // Whoever watches has gone.

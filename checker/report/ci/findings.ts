@@ -3,23 +3,23 @@ import { isAbsolute, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { DECLARED } from "../../../specs/language/spec.ts";
-import { BROKEN } from "../../check/also-broken.ts";
+import { FAILING_VERDICTS } from "../../check/also-broken.ts";
 import type { PropertyResult, Result, Trace } from "../../result.ts";
-import { moduleOf } from "../around.ts";
-import { placeFinder, thrownAt } from "../error-place.ts";
-import { asRecorded } from "../last-line.ts";
-import { sourceFinder } from "../source-location.ts";
-import { traceLines } from "../trace-lines.ts";
-import { actionText } from "../value-text.ts";
-import { counted } from "../words.ts";
+import { findInstanceModule } from "../around.ts";
+import { createErrorLocator, findThrowLocation } from "../error-place.ts";
+import { isAsExpected } from "../last-line.ts";
+import { createDefinitionFinder } from "../source-location.ts";
+import { formatTrace } from "../trace-lines.ts";
+import { formatAction } from "../value-text.ts";
+import { formatCount } from "../words.ts";
 
-export interface Place {
+export interface FileLocation {
   /** Relative to the root of the repository, with slashes. */
   readonly file: string;
   readonly line: number;
 }
 
-export interface Finding {
+export interface CiFinding {
   readonly target: string;
   /** The property, or what else is wrong: `error`, `incomplete`, `expectation`. */
   readonly rule: string;
@@ -28,39 +28,39 @@ export interface Finding {
   /** One line. */
   readonly message: string;
   /** The counterexample as the command line prints it. */
-  readonly run: readonly string[];
-  readonly steps: readonly { readonly text: string; readonly at?: Place }[];
-  readonly at?: Place;
+  readonly traceLines: readonly string[];
+  readonly steps: readonly { readonly text: string; readonly at?: FileLocation }[];
+  readonly at?: FileLocation;
 }
 
 /** `root` is the folder to which places are relative. */
-export const findingsOf = (
+export const collectFindings = (
   result: Result,
   instance: Instance<AnySpec>,
   root: string,
-): readonly Finding[] => {
-  if (asRecorded(result)) return [];
+): readonly CiFinding[] => {
+  if (isAsExpected(result)) return [];
   const { target, verdict, expected, properties, violations, mismatches } = result;
   const { spec, options } = instance;
-  const module = moduleOf(instance);
-  const source = sourceFinder(module, spec, root);
-  const action = sourceFinder(module, spec, root, ["actions"]);
-  const specAt = declaredAt(spec, root) ?? startOfModule(module, root);
+  const module = findInstanceModule(instance);
+  const source = createDefinitionFinder(module, spec, root);
+  const action = createDefinitionFinder(module, spec, root, ["actions"]);
+  const specAt = locateSpec(spec, root) ?? locateModuleStart(module, root);
 
   const finding = (
     rule: string,
-    type: Finding["type"],
+    type: CiFinding["type"],
     message: string,
     at = specAt,
     trace?: Trace,
-  ): Finding => ({
+  ): CiFinding => ({
     ...{ target, rule, type, message },
     isProperty: Object.hasOwn(properties, rule),
-    run: trace === undefined ? [] : traceLines(trace, spec),
+    traceLines: trace === undefined ? [] : formatTrace(trace, spec),
     steps: (trace?.steps ?? []).map((step, i) => {
-      const place = i === 0 ? specAt : (placeOf(action(step.action)?.at) ?? specAt);
+      const place = i === 0 ? specAt : (parseLocation(action(step.action)?.at) ?? specAt);
       return {
-        text: i === 0 ? "initially" : actionText(step.action, step.args),
+        text: i === 0 ? "initially" : formatAction(step.action, step.args),
         ...(place && { at: place }),
       };
     }),
@@ -70,7 +70,7 @@ export const findingsOf = (
   if (verdict === "error") {
     const message = result.message ?? "the spec or the call is wrong";
     const { stack } = result as { readonly stack?: string };
-    const at = placeOf(placeFinder(instance, module, root)(message, stack));
+    const at = parseLocation(createErrorLocator(instance, module, root)(message, stack));
     return [finding("error", "error", message, at, violations[0])];
   }
   if (verdict === "incomplete")
@@ -78,16 +78,16 @@ export const findingsOf = (
   const broken = Object.entries(properties).filter(
     ([name, property]) =>
       verdict !== expected &&
-      BROKEN.includes(property.verdict) &&
+      FAILING_VERDICTS.includes(property.verdict) &&
       !options.outOfReach?.includes(name),
   );
   const found = broken.map(([name, property]) => {
     const trace = violations.find((violation) => violation.property === name);
     return finding(
       name,
-      property.verdict as Finding["type"],
-      brokenText(name, property, trace),
-      placeOf(source(name)?.at),
+      property.verdict as CiFinding["type"],
+      describeFailure(name, property, trace),
+      parseLocation(source(name)?.at),
       trace,
     );
   });
@@ -101,7 +101,7 @@ export const findingsOf = (
     : [...found, finding("expectation", "expectation", differs.join("; "))];
 };
 
-const brokenText = (
+const describeFailure = (
   name: string,
   { kind, verdict, depth }: PropertyResult,
   trace: Trace | undefined,
@@ -110,14 +110,14 @@ const brokenText = (
   const after =
     depth === undefined || kind === "liveness" || trace?.loop !== undefined
       ? ""
-      : ` after ${counted(depth - 1, "action")}`;
+      : ` after ${formatCount(depth - 1, "action")}`;
   return verdict === "deadlocked"
     ? `the protocol is deadlocked${after}`
     : `${name} is violated${after}`;
 };
 
 /** A file outside the repository is no place that a CI service could show. */
-const placeOf = (at: string | undefined): Place | undefined => {
+const parseLocation = (at: string | undefined): FileLocation | undefined => {
   const [, file, line] = /^(.+):(\d+)$/.exec(at ?? "") ?? [];
   return file === undefined || isAbsolute(file)
     ? undefined
@@ -125,17 +125,17 @@ const placeOf = (at: string | undefined): Place | undefined => {
 };
 
 /** The first line of the instance's module, for a spec that is declared outside the repository. */
-const startOfModule = (module: string | undefined, root: string): Place | undefined => {
+const locateModuleStart = (module: string | undefined, root: string): FileLocation | undefined => {
   if (module === undefined) return undefined;
   const file = relative(root, module.startsWith("file:") ? fileURLToPath(module) : module);
-  return /^\.\.[/\\]/.test(file) ? undefined : placeOf(`${file}:1`);
+  return /^\.\.[/\\]/.test(file) ? undefined : parseLocation(`${file}:1`);
 };
 
 /** Where `spec` was called. A clone of the repository may have that function twice, as source and as built. */
-const declaredAt = (spec: AnySpec, root: string): Place | undefined => {
+const locateSpec = (spec: AnySpec, root: string): FileLocation | undefined => {
   const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
   const frames = declared?.stack
     ?.split("\n")
     .filter((frame) => !/[/\\]specs[/\\]language[/\\]spec\.[jt]s/.test(frame));
-  return placeOf(thrownAt(frames?.join("\n"), root));
+  return parseLocation(findThrowLocation(frames?.join("\n"), root));
 };

@@ -1,39 +1,49 @@
-import type { Finding } from "./findings.ts";
+import type { CiFinding } from "./findings.ts";
 
 /** GitHub shows this many errors of a step, and as many warnings, and drops the rest. */
-const SHOWN = 10;
-const LONGEST = 4000;
+const MAX_ANNOTATIONS = 10;
+const MAX_MESSAGE_LENGTH = 4000;
 
 /** Workflow commands that GitHub Actions shows as annotations, one a line. */
-export const githubAnnotations = (findings: readonly Finding[]): readonly string[] => {
-  const isWarning = ({ type }: Finding) => type === "incomplete";
+export const formatGithubAnnotations = (findings: readonly CiFinding[]): readonly string[] => {
+  const isWarning = ({ type }: CiFinding) => type === "incomplete";
   return [
-    ...limited(
+    ...formatWithinLimit(
       "error",
       findings.filter((finding) => !isWarning(finding)),
     ),
-    ...limited("warning", findings.filter(isWarning)),
+    ...formatWithinLimit("warning", findings.filter(isWarning)),
   ];
 };
 
-const limited = (level: "error" | "warning", findings: readonly Finding[]): readonly string[] => {
-  if (findings.length <= SHOWN) return findings.map((finding) => annotation(level, finding));
-  const rest = findings.slice(SHOWN - 1);
+const formatWithinLimit = (
+  level: "error" | "warning",
+  findings: readonly CiFinding[],
+): readonly string[] => {
+  if (findings.length <= MAX_ANNOTATIONS)
+    return findings.map((finding) => formatAnnotation(level, finding));
+  const rest = findings.slice(MAX_ANNOTATIONS - 1);
   const names = rest.map(({ target, rule }) => `${target}: ${rule}`).join("\n");
   return [
-    ...findings.slice(0, SHOWN - 1).map((finding) => annotation(level, finding)),
-    `::${level} title=${property(`${rest.length} more`)}::${data(cut(names))}`,
+    ...findings.slice(0, MAX_ANNOTATIONS - 1).map((finding) => formatAnnotation(level, finding)),
+    `::${level} title=${escapeProperty(`${rest.length} more`)}::${escapeData(truncate(names))}`,
   ];
 };
 
-const annotation = (level: string, { target, rule, message, run, at }: Finding): string => {
-  const place = at === undefined ? "" : `file=${property(at.file)},line=${at.line},`;
-  return `::${level} ${place}title=${property(`${target}: ${rule}`)}::${data(cut([message, ...run].join("\n")))}`;
+const formatAnnotation = (
+  level: string,
+  { target, rule, message, traceLines: run, at }: CiFinding,
+): string => {
+  const place = at === undefined ? "" : `file=${escapeProperty(at.file)},line=${at.line},`;
+  return `::${level} ${place}title=${escapeProperty(`${target}: ${rule}`)}::${escapeData(truncate([message, ...run].join("\n")))}`;
 };
 
-const cut = (text: string): string =>
-  text.length <= LONGEST ? text : `${text.slice(0, LONGEST)}\n… (the log has the rest)`;
+const truncate = (text: string): string =>
+  text.length <= MAX_MESSAGE_LENGTH
+    ? text
+    : `${text.slice(0, MAX_MESSAGE_LENGTH)}\n… (the log has the rest)`;
 
-const data = (text: string): string =>
+const escapeData = (text: string): string =>
   text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
-const property = (text: string): string => data(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
+const escapeProperty = (text: string): string =>
+  escapeData(text).replaceAll(":", "%3A").replaceAll(",", "%2C");

@@ -1,12 +1,12 @@
 import type { Result } from "../../result.ts";
-import type { Finding } from "./findings.ts";
+import type { CiFinding } from "./findings.ts";
 
-export interface Reported {
+export interface ReportedResult {
   readonly result: Result;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly CiFinding[];
 }
 
-interface Case {
+interface TestCase {
   readonly name: string;
   readonly seconds: number;
   readonly outcome: "passed" | "failure" | "error" | "skipped";
@@ -14,21 +14,21 @@ interface Case {
 }
 
 /** A JUnit report: a suite for each target, with a case for each property and one for the result as a whole. */
-export const junitReport = (reported: readonly Reported[]): string => {
+export const formatJunitReport = (reported: readonly ReportedResult[]): string => {
   const suites = reported.map(({ result, findings }) => ({
     result,
-    cases: casesOf(result, findings),
+    cases: buildTestCases(result, findings),
   }));
   const all = suites.flatMap(({ cases }) => cases);
   const seconds = reported.reduce((sum, { result }) => sum + result.seconds, 0);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="quorate" ${counts(all)} time="${seconds.toFixed(3)}">`,
+    `<testsuites name="quorate" ${formatCounts(all)} time="${seconds.toFixed(3)}">`,
     ...suites.flatMap(({ result, cases }) => [
-      `  <testsuite name="${xml(nameOf(result))}" ${counts(cases)} skipped="${count(cases, "skipped")}" time="${result.seconds.toFixed(3)}">`,
+      `  <testsuite name="${escapeXml(formatSuiteName(result))}" ${formatCounts(cases)} skipped="${countOutcome(cases, "skipped")}" time="${result.seconds.toFixed(3)}">`,
       ...cases.map(
         (one) =>
-          `    <testcase classname="${xml(nameOf(result))}" name="${xml(one.name)}" time="${one.seconds.toFixed(3)}"${one.body === "" ? "/>" : `>${one.body}</testcase>`}`,
+          `    <testcase classname="${escapeXml(formatSuiteName(result))}" name="${escapeXml(one.name)}" time="${one.seconds.toFixed(3)}"${one.body === "" ? "/>" : `>${one.body}</testcase>`}`,
       ),
       "  </testsuite>",
     ]),
@@ -37,13 +37,13 @@ export const junitReport = (reported: readonly Reported[]): string => {
   ].join("\n");
 };
 
-const nameOf = ({ target, mutant }: Result): string =>
+const formatSuiteName = ({ target, mutant }: Result): string =>
   mutant === undefined ? target : `${target} "${mutant}"`;
 
-const casesOf = (result: Result, findings: readonly Finding[]): readonly Case[] => [
-  ...Object.entries(result.properties).map(([name, { verdict }]): Case => {
+const buildTestCases = (result: Result, findings: readonly CiFinding[]): readonly TestCase[] => [
+  ...Object.entries(result.properties).map(([name, { verdict }]): TestCase => {
     const found = findings.find(({ rule, isProperty }) => isProperty && rule === name);
-    if (found !== undefined) return { name, seconds: 0, ...failed(found) };
+    if (found !== undefined) return { name, seconds: 0, ...describeFailure(found) };
     if (verdict !== "incomplete") return { name, seconds: 0, outcome: "passed", body: "" };
     return {
       name,
@@ -52,31 +52,35 @@ const casesOf = (result: Result, findings: readonly Finding[]): readonly Case[] 
       body: '<skipped message="not decided: the search ended before"/>',
     };
   }),
-  wholeOf(result, findings),
+  buildOverallCase(result, findings),
 ];
 
-const wholeOf = ({ seconds }: Result, findings: readonly Finding[]): Case => {
+const buildOverallCase = ({ seconds }: Result, findings: readonly CiFinding[]): TestCase => {
   const found = findings.find(({ isProperty }) => !isProperty);
   const name = "(result)";
   return found === undefined
     ? { name, seconds, outcome: "passed", body: "" }
-    : { name, seconds, ...failed(found) };
+    : { name, seconds, ...describeFailure(found) };
 };
 
-const failed = ({ type, message, run }: Finding): Pick<Case, "outcome" | "body"> => {
+const describeFailure = ({
+  type,
+  message,
+  traceLines: run,
+}: CiFinding): Pick<TestCase, "outcome" | "body"> => {
   const outcome = type === "error" || type === "incomplete" ? "error" : "failure";
   return {
     outcome,
-    body: `<${outcome} message="${xml(message).replaceAll("\n", "&#10;")}" type="${type}">${xml([message, ...run].join("\n"))}</${outcome}>`,
+    body: `<${outcome} message="${escapeXml(message).replaceAll("\n", "&#10;")}" type="${type}">${escapeXml([message, ...run].join("\n"))}</${outcome}>`,
   };
 };
 
-const count = (cases: readonly Case[], outcome: Case["outcome"]): number =>
+const countOutcome = (cases: readonly TestCase[], outcome: TestCase["outcome"]): number =>
   cases.filter((one) => one.outcome === outcome).length;
-const counts = (cases: readonly Case[]): string =>
-  `tests="${cases.length}" failures="${count(cases, "failure")}" errors="${count(cases, "error")}"`;
+const formatCounts = (cases: readonly TestCase[]): string =>
+  `tests="${cases.length}" failures="${countOutcome(cases, "failure")}" errors="${countOutcome(cases, "error")}"`;
 
 /** Signs that XML 1.0 cannot hold, not even escaped. */
 const FORBIDDEN = /[^\t\n\r\u{20}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu;
-const xml = (text: string): string =>
+const escapeXml = (text: string): string =>
   text.replace(FORBIDDEN, "\u{FFFD}").replace(/[&<>"'\r]/g, (sign) => `&#${sign.charCodeAt(0)};`);

@@ -1,14 +1,14 @@
-import type { Finding, Place } from "./findings.ts";
+import type { CiFinding, FileLocation } from "./findings.ts";
 
 /** GitHub shows this many steps of a run. */
-const MOST_STEPS = 1000;
+const MAX_STEPS = 1000;
 
 /** GitHub rejects the whole file if one result has no location. This one is for specs outside the repository. */
-const FALLBACK_PLACE: Place = { file: "package.json", line: 1 };
+const FALLBACK_LOCATION: FileLocation = { file: "package.json", line: 1 };
 
 /** A SARIF 2.1.0 log: a result for each finding, with the counterexample as its code flow. */
-export const sarifReport = (findings: readonly Finding[], version: string): string => {
-  const rules = new Map(findings.map((finding) => [ruleOf(finding), finding.rule]));
+export const formatSarifReport = (findings: readonly CiFinding[], version: string): string => {
+  const rules = new Map(findings.map((finding) => [getRuleId(finding), finding.rule]));
   const log = {
     $schema: "https://json.schemastore.org/sarif-2.1.0.json",
     version: "2.1.0",
@@ -22,7 +22,7 @@ export const sarifReport = (findings: readonly Finding[], version: string): stri
           },
         },
         automationDetails: { id: "quorate/" },
-        results: findings.map(resultOf),
+        results: findings.map(toSarifResult),
       },
     ],
   };
@@ -30,18 +30,18 @@ export const sarifReport = (findings: readonly Finding[], version: string): stri
 };
 
 /** The same for every instance of a spec: alerts are followed by it. */
-const ruleOf = ({ target, rule }: Finding): string => `${target.split("/")[0]}/${rule}`;
+const getRuleId = ({ target, rule }: CiFinding): string => `${target.split("/")[0]}/${rule}`;
 
-const resultOf = (finding: Finding) => {
-  const { target, type, message, run, steps, at = FALLBACK_PLACE } = finding;
-  const flow = steps.slice(-MOST_STEPS).map((step) => ({
-    location: { message: toMessage(step.text), ...physical(step.at ?? at) },
+const toSarifResult = (finding: CiFinding) => {
+  const { target, type, message, traceLines: run, steps, at = FALLBACK_LOCATION } = finding;
+  const flow = steps.slice(-MAX_STEPS).map((step) => ({
+    location: { message: toMessage(step.text), ...toPhysicalLocation(step.at ?? at) },
   }));
   return {
-    ruleId: ruleOf(finding),
+    ruleId: getRuleId(finding),
     level: type === "incomplete" ? "warning" : "error",
     message: toMessage([`${target}: ${message}`, ...run].join("\n")),
-    locations: [physical(at)],
+    locations: [toPhysicalLocation(at)],
     ...(flow.length > 0 && { codeFlows: [{ threadFlows: [{ locations: flow }] }] }),
   };
 };
@@ -49,7 +49,7 @@ const resultOf = (finding: Finding) => {
 /** SARIF reads `{0}` as a placeholder, so literal braces are doubled (section 3.11.5). */
 const toMessage = (text: string): { text: string } => ({ text: text.replace(/[{}]/g, "$&$&") });
 
-const physical = ({ file, line }: Place) => ({
+const toPhysicalLocation = ({ file, line }: FileLocation) => ({
   physicalLocation: {
     artifactLocation: { uri: file.split("/").map(encodeURIComponent).join("/") },
     region: { startLine: line },

@@ -1,14 +1,14 @@
 // A run in the Informal Trace Format, which Apalache, Quint and the viewers and libraries made for them read.
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
-import { actionText } from "../value-text.ts";
-import { type TlaValue, tlaValue } from "./tla-value.ts";
+import { formatAction } from "../value-text.ts";
+import { type TlaValue, toTlaValue } from "./tla-value.ts";
 
-export const itfOf = (trace: Trace, { variables }: Model): string => {
+export const formatItf = (trace: Trace, { variables }: Model): string => {
   const states = trace.steps.map(({ action, args, state }, index) => ({
-    "#meta": { index, action: index === 0 ? "init" : actionText(action, args) },
+    "#meta": { index, action: index === 0 ? "init" : formatAction(action, args) },
     ...Object.fromEntries(
-      variables.map(({ name, schema }) => [name, written(tlaValue(state[name], schema))]),
+      variables.map(({ name, schema }) => [name, toItfValue(toTlaValue(state[name], schema))]),
     ),
   }));
   const { target, module, mutant, constants, verdict, property, loop } = trace;
@@ -32,17 +32,17 @@ export const itfOf = (trace: Trace, { variables }: Model): string => {
   ].join("\n");
 };
 
-const written = (value: TlaValue): unknown => {
+const toItfValue = (value: TlaValue): unknown => {
   switch (value.kind) {
     case "scalar":
       return typeof value.value === "number" ? { "#bigint": String(value.value) } : value.value;
     case "set":
-      return { "#set": value.of.map(written) };
+      return { "#set": value.of.map(toItfValue) };
     case "sequence":
-      return value.of.map(written);
+      return value.of.map(toItfValue);
     case "function":
-      return { "#map": value.of.map(([key, held]) => [written(key), written(held)]) };
+      return { "#map": value.of.map(([key, held]) => [toItfValue(key), toItfValue(held)]) };
     case "record":
-      return Object.fromEntries(value.of.map(([name, held]) => [name, written(held)]));
+      return Object.fromEntries(value.of.map(([name, held]) => [name, toItfValue(held)]));
   }
 };

@@ -1,20 +1,20 @@
 // A run as a log with vector clocks, which ShiViz draws as a space-time diagram. Its usual expression reads the log.
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
-import { Story } from "../page/happened.ts";
-import { processesOf, shapesOf } from "../page/shape.ts";
-import { actionText } from "../value-text.ts";
+import { TraceEvents } from "../page/happened.ts";
+import { findProcesses, getVariableShapes } from "../page/shape.ts";
+import { formatAction } from "../value-text.ts";
 
-type Clock = Readonly<Record<string, number>>;
+type VectorClock = Readonly<Record<string, number>>;
 
-export const shivizOf = (trace: Trace, model: Model): string => {
-  const processes = processesOf(trace.steps[0].state, shapesOf(model));
-  const { steps, messages } = new Story(model, processes, trace);
-  const now = new Map<string, Clock>();
+export const formatShiviz = (trace: Trace, model: Model): string => {
+  const processes = findProcesses(trace.steps[0].state, getVariableShapes(model));
+  const { steps, messages } = new TraceEvents(model, processes, trace);
+  const now = new Map<string, VectorClock>();
   /** The clock of whoever acted in a step, which goes with what it sent. */
-  const acted: Clock[] = [];
+  const acted: VectorClock[] = [];
   const lines: string[] = [];
-  const event = (host: string, text: string, heard: readonly Clock[]): Clock => {
+  const event = (host: string, text: string, heard: readonly VectorClock[]): VectorClock => {
     const clock: Record<string, number> = { ...now.get(host) };
     for (const other of heard)
       for (const [name, time] of Object.entries(other))
@@ -32,12 +32,12 @@ export const shivizOf = (trace: Trace, model: Model): string => {
     const heard = messages
       .filter(({ received, lost }) => lost === i || received.some(({ step }) => step === i))
       .map(({ sent }) => acted[sent]);
-    const text = `${i} ${actionText(action, args)}`;
-    acted.push(event(hostOf(by), text, heard));
-    for (const other of also) event(hostOf(other), text, [acted[i]]);
+    const text = `${i} ${formatAction(action, args)}`;
+    acted.push(event(toHostName(by), text, heard));
+    for (const other of also) event(toHostName(other), text, [acted[i]]);
   });
   return `${lines.join("\n")}\n`;
 };
 
 /** A host's name has no spaces there. What no process does is the environment's. */
-const hostOf = (name = "environment"): string => name.replace(/\s/g, "_") || "_";
+const toHostName = (name = "environment"): string => name.replace(/\s/g, "_") || "_";

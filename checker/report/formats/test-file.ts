@@ -1,6 +1,6 @@
 import type { Json, Trace } from "../../result.ts";
 
-export interface Imported {
+export interface InstanceImport {
   /** Which initial state the run begins in. */
   readonly initial: number;
   /** What stands between the braces of the import. */
@@ -11,9 +11,9 @@ export interface Imported {
 }
 
 /** A run as a test for vitest or for Node's own runner. What is expected to be broken must stay so, and the rest must be mended. */
-export const testFile = (
+export const formatTestFile = (
   trace: Trace,
-  instance: Imported,
+  instance: InstanceImport,
   runner: "vitest" | "node:test",
   isExpected: boolean,
 ): string => {
@@ -23,7 +23,7 @@ export const testFile = (
     : ["assertAvoids", "is not broken by"];
   const text = (value: unknown) => JSON.stringify(value);
   const written = steps.slice(1).map(({ action, args }) => {
-    const given = Object.keys(args).length === 0 ? "" : `, ${literal(args)}`;
+    const given = Object.keys(args).length === 0 ? "" : `, ${formatLiteral(args)}`;
     return `      [${text(action)}${given}],`;
   });
   return [
@@ -46,12 +46,12 @@ export const testFile = (
 };
 
 /** As people write it: names without quotes where they need none. */
-const literal = (value: Json): string => {
-  if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
+const formatLiteral = (value: Json): string => {
+  if (Array.isArray(value)) return `[${value.map(formatLiteral).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const fields = Object.entries(value).map(
     ([name, held]) =>
-      `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}: ${literal(held)}`,
+      `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}: ${formatLiteral(held)}`,
   );
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
 };

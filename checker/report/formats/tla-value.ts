@@ -2,7 +2,7 @@
 import type { ScalarSchema, Schema } from "../../model/definition/schema.ts";
 import { formatScalar } from "../../model/semantics/show.ts";
 import type { Json } from "../../result.ts";
-import { fieldSchema, isList, isObject } from "../value-text.ts";
+import { getFieldSchema, isList, isObject } from "../value-text.ts";
 
 export type TlaValue =
   | { readonly kind: "scalar"; readonly value: boolean | number | string }
@@ -14,21 +14,21 @@ export type TlaValue =
 export const NULL = "null";
 
 /** A network that keeps what was sent is a set; any other is a sequence, since it may hold a message twice. */
-export const tlaValue = (value: Json, schema?: Schema): TlaValue => {
+export const toTlaValue = (value: Json, schema?: Schema): TlaValue => {
   if (schema?.kind === "optional" && schema.of !== undefined)
-    return tlaValue(value, value === null ? undefined : schema.of);
+    return toTlaValue(value, value === null ? undefined : schema.of);
   if (isList(value))
     return {
       kind: isSet(schema) ? "set" : "sequence",
-      of: value.map((each, i) => tlaValue(each, itemOf(schema, i))),
+      of: value.map((each, i) => toTlaValue(each, getItemSchema(schema, i))),
     };
   if (!isObject(value)) return { kind: "scalar", value: value ?? NULL };
   if (schema?.kind === "map")
     return {
       kind: "function",
       of: Object.entries(value).map(([key, held]) => [
-        keyOf(key, schema.keys),
-        tlaValue(held, schema.values),
+        parseMapKey(key, schema.keys),
+        toTlaValue(held, schema.values),
       ]),
     };
   const type = typeof value.type === "string" ? value.type : undefined;
@@ -36,7 +36,7 @@ export const tlaValue = (value: Json, schema?: Schema): TlaValue => {
     kind: "record",
     of: Object.entries(value).map(([name, held]) => [
       name,
-      tlaValue(held, fieldSchema(schema, name, type)),
+      toTlaValue(held, getFieldSchema(schema, name, type)),
     ]),
   };
 };
@@ -46,14 +46,14 @@ const isSet = (schema: Schema | undefined): boolean =>
   schema?.kind === "subsets" ||
   (schema?.kind === "network" && schema.discipline === "sent");
 
-const itemOf = (schema: Schema | undefined, at: number): Schema | undefined => {
+const getItemSchema = (schema: Schema | undefined, at: number): Schema | undefined => {
   if (schema?.kind === "list" || schema?.kind === "set") return schema.of;
   if (schema?.kind === "tuple") return schema.items[at];
   return schema?.kind === "network" ? schema : undefined;
 };
 
 /** JSON has the keys of a map as texts, whatever they are; ids go by their names. */
-const keyOf = (text: string, keys: ScalarSchema): TlaValue => {
+const parseMapKey = (text: string, keys: ScalarSchema): TlaValue => {
   const key =
     keys.kind === "ids" ? undefined : keys.values.find((one) => formatScalar(keys, one) === text);
   return {

@@ -1,23 +1,27 @@
 // A run as a TLA+ module that TLC plays, so that definitions of another module can be tried on its states.
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
-import { actionText } from "../value-text.ts";
-import { type TlaValue, tlaValue } from "./tla-value.ts";
+import { formatAction } from "../value-text.ts";
+import { type TlaValue, toTlaValue } from "./tla-value.ts";
 
-export const tlaOf = (trace: Trace, { variables, target }: Model): string => {
-  const module = moduleName(target);
-  const taken = new Set<string>([...KNOWN, module]);
-  const named = variables.map(({ name, schema }) => ({ name, schema, as: unused(name, taken) }));
-  const step = unused("step", taken);
+export const formatTla = (trace: Trace, { variables, target }: Model): string => {
+  const module = toModuleName(target);
+  const taken = new Set<string>([...RESERVED_NAMES, module]);
+  const named = variables.map(({ name, schema }) => ({
+    name,
+    schema,
+    as: allocateName(name, taken),
+  }));
+  const step = allocateName("step", taken);
   const states = trace.steps.flatMap(({ action, args, state }, i) => [
-    `  \\* ${i} ${i === 0 ? "initially" : ascii(actionText(action, args))}`,
-    `  [ ${named.map(({ name, schema, as }) => `${as} |-> ${written(tlaValue(state[name], schema))}`).join(",\n    ")} ]${i < trace.steps.length - 1 ? "," : ""}`,
+    `  \\* ${i} ${i === 0 ? "initially" : toAscii(formatAction(action, args))}`,
+    `  [ ${named.map(({ name, schema, as }) => `${as} |-> ${formatTlaValue(toTlaValue(state[name], schema))}`).join(",\n    ")} ]${i < trace.steps.length - 1 ? "," : ""}`,
   ]);
   const is = (prime: string) =>
     named.map(({ as }) => `        /\\ ${as}${prime} = Trace[${step}${prime}].${as}`);
   const last = trace.loop === undefined ? step : String(trace.loop + 1);
   return [
-    `Save this as ${module}.tla. With INIT Init and NEXT Next, TLC plays the run of ${ascii(target)}.`,
+    `Save this as ${module}.tla. With INIT Init and NEXT Next, TLC plays the run of ${toAscii(target)}.`,
     `---- MODULE ${module} ----`,
     "EXTENDS Integers, Sequences, TLC",
     `VARIABLES ${[step, ...named.map(({ as }) => as)].join(", ")}`,
@@ -35,50 +39,54 @@ export const tlaOf = (trace: Trace, { variables, target }: Model): string => {
   ].join("\n");
 };
 
-const written = (value: TlaValue): string => {
+const formatTlaValue = (value: TlaValue): string => {
   switch (value.kind) {
     case "scalar":
       if (typeof value.value === "boolean") return value.value ? "TRUE" : "FALSE";
-      return typeof value.value === "number" ? String(value.value) : string(value.value);
+      return typeof value.value === "number" ? String(value.value) : quoteString(value.value);
     case "set":
-      return `{${value.of.map(written).join(", ")}}`;
+      return `{${value.of.map(formatTlaValue).join(", ")}}`;
     case "sequence":
-      return `<<${value.of.map(written).join(", ")}>>`;
+      return `<<${value.of.map(formatTlaValue).join(", ")}>>`;
     case "function":
-      return functionOf(value.of.map(([key, held]) => [written(key), written(held)]));
+      return formatFunction(
+        value.of.map(([key, held]) => [formatTlaValue(key), formatTlaValue(held)]),
+      );
     case "record": {
-      if (value.of.length > 0 && value.of.every(([name]) => isName(name)))
-        return `[${value.of.map(([name, held]) => `${name} |-> ${written(held)}`).join(", ")}]`;
+      if (value.of.length > 0 && value.of.every(([name]) => isIdentifier(name)))
+        return `[${value.of.map(([name, held]) => `${name} |-> ${formatTlaValue(held)}`).join(", ")}]`;
       // A record is a function of its fields' names.
-      return functionOf(value.of.map(([name, held]) => [string(name), written(held)]));
+      return formatFunction(
+        value.of.map(([name, held]) => [quoteString(name), formatTlaValue(held)]),
+      );
     }
   }
 };
 
-const functionOf = (pairs: readonly (readonly [string, string])[]): string =>
+const formatFunction = (pairs: readonly (readonly [string, string])[]): string =>
   pairs.length === 0 ? "<<>>" : `(${pairs.map(([key, held]) => `${key} :> ${held}`).join(" @@ ")})`;
 
 /** Strings of TLA+ hold ASCII alone. */
-const ascii = (text: string): string =>
+const toAscii = (text: string): string =>
   text.replace(/[^ -~]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`);
-const string = (text: string): string => `"${ascii(text).replace(/["\\]/g, "\\$&")}"`;
+const quoteString = (text: string): string => `"${toAscii(text).replace(/["\\]/g, "\\$&")}"`;
 
 /** Reserved words, and what the extended modules and this one define. */
-const KNOWN: readonly string[] =
+const RESERVED_NAMES: readonly string[] =
   `ACTION ASSUME ASSUMPTION AXIOM BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF DEFINE DEFS DOMAIN ELSE ENABLED EXCEPT EXTENDS
   FALSE HAVE HIDE IF IN INSTANCE LAMBDA LEMMA LET LOCAL MODULE NEW OBVIOUS OMITTED OTHER PICK PROOF PROPOSITION PROVE QED RECURSIVE
   SF_ STATE STRING BOOLEAN SUBSET SUFFICES TAKE TEMPORAL THEN THEOREM TRUE UNCHANGED UNION USE VARIABLE VARIABLES WF_ WITH WITNESS
   Nat Int Seq Len Append Head Tail SubSeq SelectSeq Print PrintT Assert JavaTime TLCGet TLCSet Permutations SortSeq RandomElement
   Any ToString TLCEval Trace Init Next`.split(/\s+/);
 
-const isName = (name: string): boolean =>
-  /^\w*[A-Za-z]\w*$/.test(name) && !/^(WF_|SF_)/.test(name) && !KNOWN.includes(name);
+const isIdentifier = (name: string): boolean =>
+  /^\w*[A-Za-z]\w*$/.test(name) && !/^(WF_|SF_)/.test(name) && !RESERVED_NAMES.includes(name);
 
-const unused = (name: string, taken: Set<string>): string => {
+const allocateName = (name: string, taken: Set<string>): string => {
   const word = name.replace(/\W/g, "_").replace(/^(WF_|SF_|(?=[\d_]*$))/, "v$1");
-  const free = taken.has(word) ? unused(`${word}_`, taken) : word;
+  const free = taken.has(word) ? allocateName(`${word}_`, taken) : word;
   taken.add(free);
   return free;
 };
 
-const moduleName = (target: string): string => unused(target, new Set(KNOWN));
+const toModuleName = (target: string): string => allocateName(target, new Set(RESERVED_NAMES));

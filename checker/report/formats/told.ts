@@ -1,18 +1,18 @@
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
-import { type Happened, type Message, Story } from "../page/happened.ts";
-import { processesOf, shapesOf } from "../page/shape.ts";
+import { type StepEvent, type TracedMessage, TraceEvents } from "../page/happened.ts";
+import { findProcesses, getVariableShapes } from "../page/shape.ts";
 
 /** A run with what its states alone do not say: who acted in each step, and what became of each message. */
-export interface Told extends Trace {
-  readonly steps: readonly (Trace["steps"][number] & Happened)[];
-  readonly messages: readonly Message[];
+export interface AnnotatedTrace extends Trace {
+  readonly steps: readonly (Trace["steps"][number] & StepEvent)[];
+  readonly messages: readonly TracedMessage[];
 }
 
-export const told = (trace: Trace, model: Model): Told => {
-  const { steps, messages } = new Story(
+export const annotateTrace = (trace: Trace, model: Model): AnnotatedTrace => {
+  const { steps, messages } = new TraceEvents(
     model,
-    processesOf(trace.steps[0].state, shapesOf(model)),
+    findProcesses(trace.steps[0].state, getVariableShapes(model)),
     trace,
   );
   return { ...trace, steps: trace.steps.map((step, i) => ({ ...step, ...steps[i] })), messages };

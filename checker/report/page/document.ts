@@ -3,34 +3,34 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 
 /** A page whose data the named scripts beside this file draw, in this order. */
-export const documentOf = (data: object, title: string, scripts: readonly string[]): string => {
-  const [style, script] = [beside("page.css"), scripts.map(beside).join("\n")];
-  const policy = `default-src 'none'; style-src ${hashOf(style)}; script-src ${hashOf(script)}; base-uri 'none'; form-action 'none'`;
+export const renderDocument = (data: object, title: string, scripts: readonly string[]): string => {
+  const [style, script] = [readAsset("page.css"), scripts.map(readAsset).join("\n")];
+  const policy = `default-src 'none'; style-src ${formatCspHash(style)}; script-src ${formatCspHash(script)}; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<title>${escaped(title)}</title>
+<title>${escapeHtml(title)}</title>
 <style>${style}</style>
 <body>
 <noscript>This page is drawn by a script. The command line shows the same as text.</noscript>
-<script type="application/json" id="data">${embedded(data)}</script>
+<script type="application/json" id="data">${toEmbeddedJson(data)}</script>
 <script>${script}</script>
 </body>
 </html>
 `;
 };
 
-const beside = (name: string): string => readFileSync(new URL(name, import.meta.url), "utf8");
-const hashOf = (text: string): string =>
+const readAsset = (name: string): string => readFileSync(new URL(name, import.meta.url), "utf8");
+const formatCspHash = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
-const escaped = (text: string): string =>
+const escapeHtml = (text: string): string =>
   text.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 /** JSON that can stand in a script element, whatever the names in it. */
-const embedded = (data: object): string =>
+const toEmbeddedJson = (data: object): string =>
   JSON.stringify(data).replace(
     /[<>&\u2028\u2029]/g,
     (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`,

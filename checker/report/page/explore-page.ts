@@ -4,12 +4,12 @@ import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
 import { turns } from "../../trace/route.ts";
 import { named, type Walker } from "../../trace/walker.ts";
-import { actionText } from "../value-text.ts";
-import { documentOf } from "./document.ts";
-import { changesOf, runData } from "./run-page.ts";
-import type { Sources } from "./sources.ts";
+import { formatAction } from "../value-text.ts";
+import { renderDocument } from "./document.ts";
+import { buildTraceData, diffJson } from "./run-page.ts";
+import type { PageSources } from "./sources.ts";
 
-export interface Place {
+export interface ExplorePosition {
   /** The address of the instance, to which `run` and `from` are added. */
   readonly base: string;
   /** The parts of the route that led here. */
@@ -23,35 +23,39 @@ export interface Place {
 }
 
 /** More initial states are not offered one by one. */
-const MOST_STARTS = 60;
+const MAX_INITIAL_STATES = 60;
 
-export const explorePage = (walker: Walker, place: Place, sources: Sources): string => {
+export const renderExplorePage = (
+  walker: Walker,
+  place: ExplorePosition,
+  sources: PageSources,
+): string => {
   const { model, state } = walker;
   const { possible } = walker.choices();
   const now = stateToJson(model.variables, state);
   const choices = turns(possible).map(({ turn, choice }) => ({
     ...{ turn, ...named(choice) },
     ...(choice.action.environment && { environment: true }),
-    patch: changesOf(now, stateToJson(model.variables, choice.after)),
+    patch: diffJson(now, stateToJson(model.variables, choice.after)),
   }));
   const trace = walker.trace();
   const explore = {
     ...place,
     choices,
-    refused: grouped(walker.refused()),
-    starts: place.taken.length > 0 ? [] : startsOf(walker, now),
+    refused: groupDisabledSteps(walker.refused()),
+    starts: place.taken.length > 0 ? [] : listInitialStates(walker, now),
     violated: walker.violated(),
     isTerminal: walker.isTerminal,
   };
   const title = `${place.taken.length === 0 ? "explore" : `step ${place.taken.length}`} – ${trace.target}`;
-  return documentOf({ ...runData(trace, model, sources), explore }, title, [
+  return renderDocument({ ...buildTraceData(trace, model, sources), explore }, title, [
     "parts.js",
     "explore.js",
     "page.js",
   ]);
 };
 
-interface Refused {
+interface DisabledStep {
   readonly action: string;
   readonly args?: { readonly [name: string]: Json };
   readonly reason: string;
@@ -59,7 +63,7 @@ interface Refused {
 }
 
 /** One line for each reason of an action, with the choices that it refuses. */
-const grouped = (refused: readonly Refused[]) => {
+const groupDisabledSteps = (refused: readonly DisabledStep[]) => {
   const groups = new Map<
     string,
     { action: string; reason: string; text?: string; calls: string[] }
@@ -74,16 +78,16 @@ const grouped = (refused: readonly Refused[]) => {
     };
     groups.set(key, group);
     if (args !== undefined && Object.keys(args).length > 0)
-      group.calls.push(actionText(action, args));
+      group.calls.push(formatAction(action, args));
   }
   return [...groups.values()];
 };
 
-const startsOf = ({ model }: Walker, now: Json) =>
+const listInitialStates = ({ model }: Walker, now: Json) =>
   model.initials.length === 1
     ? []
-    : model.initials.slice(0, MOST_STARTS).map((initial) => ({
-        patch: changesOf(
+    : model.initials.slice(0, MAX_INITIAL_STATES).map((initial) => ({
+        patch: diffJson(
           now,
           stateToJson(
             model.variables,

@@ -3,7 +3,7 @@ import type { StateGraph } from "./state-graph.ts";
 
 type Point = readonly [x: number, y: number];
 
-export interface Drawn {
+export interface GraphLayout {
   readonly width: number;
   readonly height: number;
   /** By state. */
@@ -16,7 +16,7 @@ export interface Drawn {
 }
 
 /** Where states and the lines between them are drawn: from top to bottom, with few crossings. */
-export const graphLayout = ({ states }: StateGraph): Drawn => {
+export const layOutGraph = ({ states }: StateGraph): GraphLayout => {
   const graph = new Graph();
   graph.setGraph({ rankdir: "TB", nodesep: 18, ranksep: 38, marginx: 24, marginy: 24 });
   graph.setDefaultEdgeLabel(() => ({}));

@@ -4,10 +4,10 @@ import type { NetworkSchema } from "../../model/definition/schema.ts";
 import { argumentsFromJson, stateFromJson, stateToJson } from "../../model/semantics/state-json.ts";
 import { applyAction, enabled } from "../../model/semantics/step.ts";
 import type { Json, Trace, TraceStep } from "../../result.ts";
-import { isSameJson, type Process, valueAt, without } from "./shape.ts";
+import { getValueAtPath, isSameJson, type Process, subtractValues } from "./shape.ts";
 
 /** A message from its sending to whatever became of it. */
-export interface Message {
+export interface TracedMessage {
   readonly value: Json;
   /** The variable that holds it. */
   readonly in: string;
@@ -22,7 +22,7 @@ export interface Message {
   readonly kept?: true;
 }
 
-export interface Happened {
+export interface StepEvent {
   /** The process that acts; absent where none does. */
   readonly by?: string;
   /** Others whose state the same step changed. */
@@ -33,12 +33,13 @@ export interface Happened {
 
 type State = TraceStep["state"];
 type Network = { readonly name: string; readonly schema: NetworkSchema };
-const listed = (state: State, { name }: Network): readonly Json[] => state[name] as readonly Json[];
+const getMessages = (state: State, { name }: Network): readonly Json[] =>
+  state[name] as readonly Json[];
 
-export class Story {
-  readonly steps: Happened[] = [{}];
-  readonly messages: Message[] = [];
-  #flying: Message[] = [];
+export class TraceEvents {
+  readonly steps: StepEvent[] = [{}];
+  readonly messages: TracedMessage[] = [];
+  #flying: TracedMessage[] = [];
   readonly #down = new Set<string>();
   /** By action: who acted where the state told it, for steps that change nothing. */
   readonly #usual = new Map<string, string>();
@@ -53,7 +54,8 @@ export class Story {
       (variable): variable is Network => variable.schema.kind === "network",
     );
     for (const network of this.#networks)
-      for (const value of listed(steps[0].state, network)) this.#send(network, value, 0, undefined);
+      for (const value of getMessages(steps[0].state, network))
+        this.#send(network, value, 0, undefined);
     for (let i = 1; i < steps.length; i++) this.#tell(i, steps[i - 1].state, steps[i]);
   }
 
@@ -65,7 +67,7 @@ export class Story {
       readonly fault?: string;
     };
     const changed = this.#processes.filter(
-      ({ at: path }) => !isSameJson(valueAt(before, path), valueAt(step.state, path)),
+      ({ at: path }) => !isSameJson(getValueAtPath(before, path), getValueAtPath(step.state, path)),
     );
     const names = changed.map(({ name }) => name);
     const isLoss =
@@ -76,10 +78,13 @@ export class Story {
       isLoss || fault === "duplicates" ? undefined : this.#actor(action, args, step.args, names);
     this.steps.push(this.#happened(by, names, action, fault));
     for (const network of this.#networks) {
-      const gone = without(listed(before, network), listed(step.state, network));
+      const gone = subtractValues(getMessages(before, network), getMessages(step.state, network));
       const read = fault === undefined ? this.#read(network, action, before, step) : [];
-      this.#end([...read, ...without(gone, read)], gone, network, at, isLoss, by);
-      for (const value of without(listed(step.state, network), listed(before, network)))
+      this.#end([...read, ...subtractValues(gone, read)], gone, network, at, isLoss, by);
+      for (const value of subtractValues(
+        getMessages(step.state, network),
+        getMessages(before, network),
+      ))
         this.#send(network, value, at, by);
     }
   }
@@ -89,7 +94,7 @@ export class Story {
     changed: readonly string[],
     action: ModelAction,
     fault: string | undefined,
-  ): Happened {
+  ): StepEvent {
     const recovers = by !== undefined && this.#down.has(by) && changed.includes(by);
     if (fault === "crashes" && by !== undefined) this.#down.add(by);
     else if (recovers) this.#down.delete(by);
@@ -105,8 +110,8 @@ export class Story {
 
   #onlyLost(before: State, after: State): boolean {
     return this.#networks.some((network) => {
-      const [was, is] = [listed(before, network), listed(after, network)];
-      return without(was, is).length > 0 && without(is, was).length === 0;
+      const [was, is] = [getMessages(before, network), getMessages(after, network)];
+      return subtractValues(was, is).length > 0 && subtractValues(is, was).length === 0;
     });
   }
 
@@ -155,14 +160,14 @@ export class Story {
     if (!this.#does(name, kept, action, before, step)) return drawn;
     // Of several that would do, those that were sent first.
     for (const { value } of this.#flying.filter((one) => one.in === name).reverse()) {
-      const fewer = without(kept, [value]);
+      const fewer = subtractValues(kept, [value]);
       if (
         !drawn.some((one) => isSameJson(one, value)) &&
         this.#does(name, fewer, action, before, step)
       )
         kept = fewer;
     }
-    return [...drawn, ...without(kept, drawn)];
+    return [...drawn, ...subtractValues(kept, drawn)];
   }
 
   /** Whether the step could be taken with these messages alone, and would do the same. */
@@ -179,13 +184,16 @@ export class Story {
       const args = argumentsFromJson(action, step.args);
       if (!enabled(this.#model, action, state, args)) return false;
       const after = stateToJson(variables, applyAction(this.#model, action, state, args));
-      const sent = without(after[network] as readonly Json[], messages);
+      const sent = subtractValues(after[network] as readonly Json[], messages);
       const rest = (all: State) => ({ ...all, [network]: null });
       return (
         isSameJson(rest(after), rest(step.state)) &&
         isSameJson(
           sent,
-          without(step.state[network] as readonly Json[], before[network] as readonly Json[]),
+          subtractValues(
+            step.state[network] as readonly Json[],
+            before[network] as readonly Json[],
+          ),
         )
       );
     } catch {
@@ -217,7 +225,7 @@ export class Story {
     const { from, to } = value as { readonly from?: Json; readonly to?: Json };
     const isAddressed = schema.discipline !== "sent";
     const sender = isAddressed && typeof from === "string" ? from : by;
-    const message: Message = {
+    const message: TracedMessage = {
       ...{ value, in: name, sent: step, received: [] },
       ...(sender !== undefined && { from: sender }),
       ...(isAddressed && typeof to === "string" && { to }),

@@ -1,6 +1,6 @@
 // Why a property does not hold, as a sentence can say it: the condition with the deciding values put in.
 import type { Because, Json, Trace, TraceStep } from "../../result.ts";
-import { valueText } from "../value-text.ts";
+import { formatValue } from "../value-text.ts";
 
 export interface Reason {
   readonly text: string;
@@ -13,17 +13,17 @@ export interface Reason {
   readonly reads?: readonly { readonly path: string; readonly value: Json }[];
 }
 
-export const reasonsOf = (
+export const buildReasons = (
   { why, steps }: Trace,
   original: (predicate: string) => string | undefined,
 ): readonly Reason[] => [
   ...(why?.explanations ?? []).map((text): Reason => ({ text, names: [] })),
   ...(why?.because ?? []).map((because) =>
-    reasonOf(because, steps[steps.length - 1].state, original),
+    buildQuantifierReason(because, steps[steps.length - 1].state, original),
   ),
 ];
 
-const reasonOf = (
+const buildQuantifierReason = (
   because: Because,
   state: TraceStep["state"],
   original: (predicate: string) => string | undefined,
@@ -31,9 +31,9 @@ const reasonOf = (
   const { over, quantifier, predicate, result, values } = because;
   const parameter = /^\(?\s*([A-Za-z_$][\w$]*)\s*\)?\s*=>/.exec(predicate)?.[1];
   const body = (original(predicate) ?? predicate.replace(/^.*?=>\s*/, "")).replace(/\s+/g, " ");
-  const names = values.map((value) => valueText(value));
-  const filled = names.length === 1 ? filledIn(body, parameter, names[0]) : undefined;
-  const reads = filled === undefined ? [] : readBy(filled, state);
+  const names = values.map((value) => formatValue(value));
+  const filled = names.length === 1 ? substituteParameter(body, parameter, names[0]) : undefined;
+  const reads = filled === undefined ? [] : findReadValues(filled, state);
   const members = reads
     .flatMap(({ value }) => (Array.isArray(value) ? value : []))
     .filter((one) => typeof one === "string");
@@ -59,7 +59,7 @@ const reasonOf = (
 };
 
 /** `rm[rm2].state === "aborted"`; nothing where the predicate is no plain expression. */
-const filledIn = (
+const substituteParameter = (
   body: string,
   parameter: string | undefined,
   value: string,
@@ -76,7 +76,10 @@ const filledIn = (
 };
 
 /** The parts of a state that a condition names, as far as a path can be followed: `history.leaders[1]`. */
-const readBy = (filled: string, state: TraceStep["state"]): { path: string; value: Json }[] =>
+const findReadValues = (
+  filled: string,
+  state: TraceStep["state"],
+): { path: string; value: Json }[] =>
   [...filled.matchAll(/(?<![.\w$"'])[A-Za-z_$][\w$]*(?:\.[\w$]+|\[[^\][]+\])+/g)].flatMap(
     ([text]) => {
       let value: Json = state;

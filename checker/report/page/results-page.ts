@@ -4,42 +4,47 @@ import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { buildModel } from "../../model/definition/model-of.ts";
 import type { Result } from "../../result.ts";
-import { sourceFinder } from "../source-location.ts";
-import { strengthRows } from "../strength-rows.ts";
-import { documentOf } from "./document.ts";
-import { graphLayout } from "./graph-layout.ts";
-import { shapesOf } from "./shape.ts";
-import { type StateGraph, stateGraph } from "./state-graph.ts";
+import { createDefinitionFinder } from "../source-location.ts";
+import { buildStrengthRows } from "../strength-rows.ts";
+import { renderDocument } from "./document.ts";
+import { layOutGraph } from "./graph-layout.ts";
+import { getVariableShapes } from "./shape.ts";
+import { buildStateGraph, type StateGraph } from "./state-graph.ts";
 
-export interface Found {
+export interface CheckedInstance {
   readonly result: Result;
   readonly instance: Instance<AnySpec>;
 }
 
 /** Nobody reads a larger graph; and not more than these on one page. */
-const MOST_STATES = 300;
-const MOST_GRAPHS = 10;
+const MAX_GRAPH_STATES = 300;
+const MAX_GRAPHS = 10;
 
-export const resultsPage = (found: readonly Found[], cwd: string): string => {
+export const renderResultsPage = (found: readonly CheckedInstance[], cwd: string): string => {
   let graphs = 0;
   const results = found.map(({ result, instance }) => {
     const model = buildModel(instance, undefined, false);
     const isSmall =
-      result.states <= MOST_STATES && result.verdict !== "error" && graphs < MOST_GRAPHS;
-    const graph = isSmall ? stateGraph(model, MOST_STATES) : undefined;
+      result.states <= MAX_GRAPH_STATES && result.verdict !== "error" && graphs < MAX_GRAPHS;
+    const graph = isSmall ? buildStateGraph(model, MAX_GRAPH_STATES) : undefined;
     if (graph !== undefined) graphs++;
-    return resultData(result, model, graph, cwd);
+    return buildResultData(result, model, graph, cwd);
   });
   const title =
     results.length === 1
       ? `${results[0].verdict} – ${results[0].target}`
       : `${results.length} targets`;
-  return documentOf({ results }, title, ["parts.js", "graph.js", "results.js"]);
+  return renderDocument({ results }, title, ["parts.js", "graph.js", "results.js"]);
 };
 
-const resultData = (result: Result, model: Model, graph: StateGraph | undefined, cwd: string) => {
+const buildResultData = (
+  result: Result,
+  model: Model,
+  graph: StateGraph | undefined,
+  cwd: string,
+) => {
   const { target, mutant, verdict, expected, states, depth, message, properties } = result;
-  const source = sourceFinder(model.instance.address?.module, model.spec, cwd);
+  const source = createDefinitionFinder(model.instance.address?.module, model.spec, cwd);
   return {
     ...{ target, mutant, verdict, expected, states, depth, message },
     isAsExpected: verdict === expected && result.mismatches.length === 0,
@@ -59,19 +64,19 @@ const resultData = (result: Result, model: Model, graph: StateGraph | undefined,
       environment: action.environment,
       taken: result.actions[action.name] ?? 0,
       conditions: action.conditions.map(({ name }) =>
-        conditionOf(name, action.name, result, graph),
+        describeCondition(name, action.name, result, graph),
       ),
     })),
-    notes: strengthRows(result).filter(([title, text]) => text !== "" && title !== "reached"),
+    notes: buildStrengthRows(result).filter(([title, text]) => text !== "" && title !== "reached"),
     ...(graph && {
-      graph: { states: graph.states, ...graphLayout(graph) },
-      shapes: shapesOf(model),
+      graph: { states: graph.states, ...layOutGraph(graph) },
+      shapes: getVariableShapes(model),
     }),
   };
 };
 
 /** Whether a condition ever refused a step, and of small instances how often. */
-const conditionOf = (
+const describeCondition = (
   name: string | undefined,
   action: string,
   { strength, verdict }: Result,

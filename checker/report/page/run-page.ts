@@ -3,17 +3,17 @@ import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { buildModel } from "../../model/definition/model-of.ts";
 import type { Json, Trace } from "../../result.ts";
-import { documentOf } from "./document.ts";
-import { Story } from "./happened.ts";
-import { reasonsOf } from "./reasons.ts";
-import { isSameJson, processesOf, shapesOf } from "./shape.ts";
-import type { Sources } from "./sources.ts";
+import { renderDocument } from "./document.ts";
+import { TraceEvents } from "./happened.ts";
+import { buildReasons } from "./reasons.ts";
+import { findProcesses, getVariableShapes, isSameJson } from "./shape.ts";
+import type { PageSources } from "./sources.ts";
 
 /** The page of a trace. `again` is the command that replays it. */
-export const runPage = (
+export const renderTracePage = (
   trace: Trace,
   instance: Instance<AnySpec>,
-  sources: Sources,
+  sources: PageSources,
   again: string,
 ): string => {
   const model = buildModel(
@@ -22,18 +22,18 @@ export const runPage = (
     false,
   );
   const title = `${trace.property ?? trace.verdict} – ${trace.target}`;
-  return documentOf({ ...runData(trace, model, sources), command: again }, title, [
+  return renderDocument({ ...buildTraceData(trace, model, sources), command: again }, title, [
     "parts.js",
     "page.js",
   ]);
 };
 
 /** What the page is given of a run. */
-export const runData = (trace: Trace, model: Model, sources: Sources): object => {
+export const buildTraceData = (trace: Trace, model: Model, sources: PageSources): object => {
   const [{ state: initial }] = trace.steps;
-  const shapes = shapesOf(model);
-  const processes = processesOf(initial, shapes);
-  const { steps: happened, messages } = new Story(model, processes, trace);
+  const shapes = getVariableShapes(model);
+  const processes = findProcesses(initial, shapes);
+  const { steps: happened, messages } = new TraceEvents(model, processes, trace);
   const found = trace.property === undefined ? undefined : sources.property(trace.property);
   const taken = new Set(trace.steps.slice(1).map(({ action }) => action));
   const actions = [...taken].flatMap((name) => {
@@ -45,32 +45,32 @@ export const runData = (trace: Trace, model: Model, sources: Sources): object =>
     ...(found && { source: { at: found.at, text: found.text, says: found.says } }),
     actions: Object.fromEntries(actions),
     why: sources.why(trace),
-    because: reasonsOf(trace, found?.original ?? (() => undefined)),
+    because: buildReasons(trace, found?.original ?? (() => undefined)),
   };
   const steps = trace.steps.map(({ action, args, state }, i) => ({
     ...{ action, args },
-    patch: i === 0 ? [] : changesOf(trace.steps[i - 1].state, state),
+    patch: i === 0 ? [] : diffJson(trace.steps[i - 1].state, state),
   }));
   return { ...trace, facts, initial, steps };
 };
 
 /** What differs between two states, as paths with their new values: a run of 700 steps is not 700 whole states. */
-export const changesOf = (
+export const diffJson = (
   before: Json,
   after: Json,
   path: readonly string[] = [],
 ): readonly (readonly [readonly string[], Json])[] => {
   if (isSameJson(before, after)) return [];
-  const [old, now] = [namesIn(before), namesIn(after)];
+  const [old, now] = [listKeys(before), listKeys(after)];
   if (old === undefined || now === undefined || old.join("\0") !== now.join("\0"))
     return [[path, after]];
   type Fields = { readonly [name: string]: Json };
   return now.flatMap((name) =>
-    changesOf((before as Fields)[name], (after as Fields)[name], [...path, name]),
+    diffJson((before as Fields)[name], (after as Fields)[name], [...path, name]),
   );
 };
 
-const namesIn = (value: Json): string[] | undefined =>
+const listKeys = (value: Json): string[] | undefined =>
   typeof value === "object" && value !== null && !Array.isArray(value)
     ? Object.keys(value)
     : undefined;

@@ -15,19 +15,19 @@ export interface Process {
   readonly at: readonly string[];
 }
 
-export const shapesOf = ({ variables }: Model): Readonly<Record<string, Shape>> =>
-  Object.fromEntries(variables.map(({ name, schema }) => [name, shapeOf(schema)]));
+export const getVariableShapes = ({ variables }: Model): Readonly<Record<string, Shape>> =>
+  Object.fromEntries(variables.map(({ name, schema }) => [name, toShape(schema)]));
 
-const shapeOf = (schema: Schema): Shape => {
+const toShape = (schema: Schema): Shape => {
   switch (schema.kind) {
     case "map":
-      return { kind: "map", of: shapeOf(schema.values) };
+      return { kind: "map", of: toShape(schema.values) };
     case "list":
     case "set":
-      return { kind: schema.kind, of: shapeOf(schema.of) };
+      return { kind: schema.kind, of: toShape(schema.of) };
     case "record":
     case "ghost": {
-      const fields = Object.entries(schema.fields).map(([name, field]) => [name, shapeOf(field)]);
+      const fields = Object.entries(schema.fields).map(([name, field]) => [name, toShape(field)]);
       return { kind: schema.kind, fields: Object.fromEntries(fields) };
     }
     default:
@@ -36,7 +36,7 @@ const shapeOf = (schema: Schema): Shape => {
 };
 
 /** Processes are the keys of maps whose values are records, and single records beside them: rm1, rm2, tm. */
-export const processesOf = (
+export const findProcesses = (
   state: TraceStep["state"],
   shapes: Readonly<Record<string, Shape>>,
 ): readonly Process[] =>
@@ -46,7 +46,10 @@ export const processesOf = (
     return Object.keys(state[name] as object).map((key) => ({ name: key, at: [name, key] }));
   });
 
-export const valueAt = (state: TraceStep["state"], path: readonly string[]): Json | undefined =>
+export const getValueAtPath = (
+  state: TraceStep["state"],
+  path: readonly string[],
+): Json | undefined =>
   path.reduce<Json | undefined>(
     (value, name) => (value as { readonly [name: string]: Json } | undefined)?.[name],
     state,
@@ -56,7 +59,10 @@ export const isSameJson = (one: unknown, other: unknown): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
 
 /** Values of the one that the other lacks, each as often as it does. */
-export const without = (values: readonly Json[], others: readonly Json[]): readonly Json[] => {
+export const subtractValues = (
+  values: readonly Json[],
+  others: readonly Json[],
+): readonly Json[] => {
   const left = others.map((other) => JSON.stringify(other));
   return values.filter((value) => {
     const at = left.indexOf(JSON.stringify(value));

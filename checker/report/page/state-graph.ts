@@ -9,7 +9,7 @@ import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
 import { listSteps } from "../../search/choices.ts";
 import { named } from "../../trace/walker.ts";
-import { actionText } from "../value-text.ts";
+import { formatAction } from "../value-text.ts";
 
 export interface GraphState {
   readonly state: { readonly [variable: string]: Json };
@@ -27,7 +27,7 @@ export interface StateGraph {
 }
 
 /** Undefined where there are more states than these. */
-export const stateGraph = (model: Model, most: number): StateGraph | undefined => {
+export const buildStateGraph = (model: Model, most: number): StateGraph | undefined => {
   const judge = new PropertyEvaluator(model);
   const known = new Map<string, number>();
   const found: { readonly state: PlainState; readonly before?: number }[] = [];
@@ -58,7 +58,7 @@ export const stateGraph = (model: Model, most: number): StateGraph | undefined =
     for (const name of witnesses) witnessed.add(name);
     const steps = choices.possible.map((choice) => {
       const { action, args } = named(choice);
-      return { to: numberOf(choice.after, at), call: actionText(action, args) };
+      return { to: numberOf(choice.after, at), call: formatAction(action, args) };
     });
     states.push({
       state: stateToJson(model.variables, state),

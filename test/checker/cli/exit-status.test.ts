@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { exitStatus } from "../../../checker/cli/exit-status.ts";
+import { getCheckExitStatus } from "../../../checker/cli/exit-status.ts";
 import type { Result, Verdict } from "../../../checker/result.ts";
 import { incomplete, miscounted, verified } from "../report/results.ts";
 
@@ -26,10 +26,10 @@ describe("the exit status is the first that applies to any target", () => {
     ["an error, even a recorded one", [of("error", "error")], 2],
   ];
   for (const [name, results, status] of cases)
-    test(name, () => expect(exitStatus(results, false)).toBe(status));
+    test(name, () => expect(getCheckExitStatus(results, false)).toBe(status));
 
   test("what an interruption left out is incomplete", () => {
-    expect(exitStatus([of("verified")], true)).toBe(3);
-    expect(exitStatus([of("violated")], true)).toBe(1);
+    expect(getCheckExitStatus([of("verified")], true)).toBe(3);
+    expect(getCheckExitStatus([of("violated")], true)).toBe(1);
   });
 });

@@ -6,7 +6,11 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { walk } from "../../../checker/check/walk.ts";
 import { exploreInTerminal } from "../../../checker/cli/explore/explore-in-terminal.ts";
-import { pathTo, portOf, serveWalks } from "../../../checker/cli/explore/explore-server.ts";
+import {
+  getInstancePath,
+  getPort,
+  startExploreServer,
+} from "../../../checker/cli/explore/explore-server.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { routeAlong } from "../../../checker/trace/route.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
@@ -15,9 +19,9 @@ import { sending } from "../report/sending.ts";
 
 const odd = instance(sending, { node: "</script><b>é.~&?#\u001b", messages: 2 });
 const instances = [two, commitsEarly, odd];
-let server: Awaited<ReturnType<typeof serveWalks>>;
+let server: Awaited<ReturnType<typeof startExploreServer>>;
 beforeAll(async () => {
-  server = await serveWalks(instances, 0, process.cwd());
+  server = await startExploreServer(instances, 0, process.cwd());
 });
 afterAll(() => server.close());
 
@@ -41,19 +45,19 @@ interface Page {
 }
 
 const get = (path: string, headers = {}) =>
-  fetch(`http://127.0.0.1:${portOf(server)}${path}`, { headers });
+  fetch(`http://127.0.0.1:${getPort(server)}${path}`, { headers });
 const pageAt = async (path: string): Promise<Page> => {
   const page = await (await get(path)).text();
   return JSON.parse(/<script type="application\/json" id="data">(.*?)<\/script>/s.exec(page)![1]);
 };
 
 test("each choice has an address, which takes it", async () => {
-  const start = await pageAt(pathTo(two));
+  const start = await pageAt(getInstancePath(two));
   const { turn } = start.explore.choices.find(
     ({ args }) => JSON.stringify(args) === '{"rm":"rm2"}',
   )!;
   expect(turn).toBe("rmPrepare~2");
-  const { steps, explore } = await pageAt(`${pathTo(two)}?run=${turn}.tmReceivePrepared`);
+  const { steps, explore } = await pageAt(`${getInstancePath(two)}?run=${turn}.tmReceivePrepared`);
   expect(steps.slice(1)).toMatchObject([
     { action: "rmPrepare", args: { rm: "rm2" } },
     { action: "tmReceivePrepared", args: { rm: "rm2" } },
@@ -68,29 +72,29 @@ test("each choice has an address, which takes it", async () => {
 });
 
 test("an address is followed as far as the spec allows, and the page says why no further", async () => {
-  const { explore } = await pageAt(`${pathTo(two)}?run=rmPrepare.tmCommit.rmPrepare`);
+  const { explore } = await pageAt(`${getInstancePath(two)}?run=rmPrepare.tmCommit.rmPrepare`);
   expect(explore.taken).toEqual(["rmPrepare"]);
   expect(explore.wrong).toBe(
     "Step 2, tmCommit, cannot be taken as the address says: everyonePrepared does not hold.",
   );
-  expect((await pageAt(`${pathTo(two)}?run=rmPrepare~3`)).explore.wrong).toContain(
+  expect((await pageAt(`${getInstancePath(two)}?run=rmPrepare~3`)).explore.wrong).toContain(
     "it can be taken in 2 ways there.",
   );
-  expect((await pageAt(`${pathTo(two)}?run=nothing%ZZ`)).explore.wrong).toContain(
+  expect((await pageAt(`${getInstancePath(two)}?run=nothing%ZZ`)).explore.wrong).toContain(
     'has no action "nothing%ZZ"',
   );
-  expect((await get(`${pathTo(two)}?from=7`)).status).toBe(400);
+  expect((await get(`${getInstancePath(two)}?from=7`)).status).toBe(400);
 });
 
 test("a property that the walk breaks is named, in a mutant, too", async () => {
   const run = "rmPrepare.rmChooseToAbort~1.tmReceivePrepared.tmCommit.rmReceiveCommit";
-  const { property, explore } = await pageAt(`${pathTo(commitsEarly)}?run=${run}`);
+  const { property, explore } = await pageAt(`${getInstancePath(commitsEarly)}?run=${run}`);
   expect(explore.wrong).toBeUndefined();
   expect(property).toBe("consistent");
 });
 
 test("names of any signs can be walked through", async () => {
-  const path = pathTo(odd);
+  const path = getInstancePath(odd);
   expect(await (await get(path)).text()).not.toContain("<b>");
   const { explore } = await pageAt(path);
   const next = await pageAt(`${path}?run=${explore.choices[0].turn}`);
@@ -104,7 +108,7 @@ test("only this machine is answered, and only by its own name", async () => {
   const asked = request({
     host: "127.0.0.1",
     port,
-    path: pathTo(two),
+    path: getInstancePath(two),
     headers: { host: "spec.example" },
   }).end();
   const [response] = await once(asked, "response");

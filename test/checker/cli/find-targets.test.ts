@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Places } from "../../../checker/cli/catalogue.ts";
-import { exportsOf } from "../../../checker/cli/exports.ts";
+import type { TargetSources } from "../../../checker/cli/catalogue.ts";
+import { classifyExports } from "../../../checker/cli/exports.ts";
 import { findMutants, findTargets } from "../../../checker/cli/find-targets.ts";
 import { boolean, instance, mutant, spec } from "../../../specs/language/index.ts";
 
@@ -38,7 +38,7 @@ const modules: Record<string, Record<string, unknown>> = {
   lamp: { lamp, helper, one, two, again: two, large, stuck, flickers },
   lantern: { large },
 };
-const places: Places = {
+const places: TargetSources = {
   cwd: "/house",
   catalogue: async () =>
     Object.entries(modules).map(([protocol, module]) => ({
@@ -47,7 +47,7 @@ const places: Places = {
       load: async () => module,
     })),
   load: async (path) =>
-    exportsOf(
+    classifyExports(
       path.endsWith("bare.ts") ? { lamp, helper } : path.endsWith("empty.ts") ? {} : modules.lamp,
       path,
     ),
@@ -76,7 +76,7 @@ describe("a target names", () => {
     ]);
   });
   test("a spec under its own name, though the protocol has another", async () => {
-    const renamed: Places = {
+    const renamed: TargetSources = {
       ...places,
       catalogue: async () => [{ protocol: "light", family: "x", load: async () => modules.lamp }],
     };
@@ -95,9 +95,9 @@ describe("a target names", () => {
 });
 
 test("two instances of one name are refused, and found by their exports", async () => {
-  const twins: Places = {
+  const twins: TargetSources = {
     ...places,
-    load: async (path) => exportsOf({ two, other: instance(lamp, { lamps: 2 }) }, path),
+    load: async (path) => classifyExports({ two, other: instance(lamp, { lamps: 2 }) }, path),
   };
   expect(await complaint(findTargets({ targets: ["twins.ts"] }, twins))).toBe(
     'twins.ts exports 2 instances with the same name lamp/2: two, other. Give each its own: instance(spec, constants, { name: "..." })',
@@ -240,7 +240,7 @@ test.each([
 ])("--constants on %s with %j names what it drops", async (target, constants, expected) => {
   const notes: string[] = [];
   const load = async () =>
-    exportsOf({ lamp, two, bright: instance(lamp, { lamps: 2, bright: true }) });
+    classifyExports({ lamp, two, bright: instance(lamp, { lamps: 2, bright: true }) });
   await findTargets(
     { targets: [target], constants },
     { ...places, load, notify: (note) => notes.push(note) },

@@ -2,7 +2,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { implementationsOf, implemented } from "../../../checker/cli/implementations.ts";
+import {
+  IMPLEMENTED_PROTOCOLS,
+  listImplementations,
+} from "../../../checker/cli/implementations.ts";
 import { loadModule } from "../../../checker/cli/load-module.ts";
 import { kitProtocols } from "../../../impl/cli/kit-protocols.ts";
 import { runCommit, runStore } from "../../../impl/cli/node-commands.ts";
@@ -26,16 +29,16 @@ const isModule = (name: string): boolean => {
 };
 
 test("what implements a protocol names one of the catalogue; if its own name is another, its row says `of`", () => {
-  expect(implemented.filter((protocol) => !protocols.includes(protocol))).toEqual([]);
+  expect(IMPLEMENTED_PROTOCOLS.filter((protocol) => !protocols.includes(protocol))).toEqual([]);
 });
 
 test("every implementation is a command or a module", () => {
-  const named = protocols.flatMap(implementationsOf);
+  const named = protocols.flatMap(listImplementations);
   expect(named.filter((name) => !commands.includes(name) && !isModule(name))).toEqual([]);
 });
 
 test("every command that runs a protocol is listed beside one", () => {
-  const named = protocols.flatMap(implementationsOf);
+  const named = protocols.flatMap(listImplementations);
   expect(commands.filter((command) => !named.includes(command))).toEqual([]);
 });
 
@@ -44,7 +47,7 @@ test("a protocol with a file of its name under impl/ has a row in checker/cli/im
     basename(file),
   );
   const missing = protocols.filter(
-    (protocol) => files.includes(`${protocol}.ts`) && implementationsOf(protocol).length === 0,
+    (protocol) => files.includes(`${protocol}.ts`) && listImplementations(protocol).length === 0,
   );
   expect(missing).toEqual([]);
 });

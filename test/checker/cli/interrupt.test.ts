@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { interruptible } from "../../../checker/cli/interrupt.ts";
+import { listenForInterrupt } from "../../../checker/cli/interrupt.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -12,7 +12,7 @@ test.each([
     const exit = vi.spyOn(process, "exit").mockImplementation((() => undefined) as never);
     const before = process.listenerCount(name);
     const said: string[] = [];
-    const { signal, release } = interruptible((line) => said.push(line));
+    const { signal, release } = listenForInterrupt((line) => said.push(line));
     expect(signal.aborted).toBe(false);
     process.emit(name);
     expect(signal.aborted).toBe(true);

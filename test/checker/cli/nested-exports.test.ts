@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
-import { usualPlaces } from "../../../checker/cli/catalogue.ts";
+import { createTargetSources } from "../../../checker/cli/catalogue.ts";
 import { findMutants, findTargets } from "../../../checker/cli/find-targets.ts";
 import { findExportedInstances } from "../../../checker/loader/exported-instances.ts";
 import { createLocator, loadInstance } from "../../../checker/loader/whereabouts.ts";
@@ -37,7 +37,7 @@ writeFileSync(
   `${header}export default [instance(counter, { most: 8 })];\n`,
 );
 const targetsOf = async (target: string) =>
-  (await findTargets({ targets: [target] }, usualPlaces(cwd))).map(({ target }) => target);
+  (await findTargets({ targets: [target] }, createTargetSources(cwd))).map(({ target }) => target);
 
 test("every container is searched, and each instance gets a name and an expression", () => {
   const cyclic: Record<string, unknown> = { "a b": [two] };
@@ -70,7 +70,7 @@ test.each([
 ])("the target %s", async (target, expected) => expect(await targetsOf(target)).toEqual(expected));
 
 test("mutants, workers and test suites find them", async () => {
-  const places = usualPlaces(cwd);
+  const places = createTargetSources(cwd);
   expect(await findMutants(["./specs/nested.mjs#named.bugs"], places)).toMatchObject([
     { mutant: "no limit" },
   ]);

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { usualPlaces } from "../../../checker/cli/catalogue.ts";
+import { createTargetSources } from "../../../checker/cli/catalogue.ts";
 import { findTargets } from "../../../checker/cli/find-targets.ts";
-import { ownSpecFiles, specFilesIn } from "../../../checker/cli/own-specs.ts";
+import { findProjectSpecFiles, findSpecFiles } from "../../../checker/cli/own-specs.ts";
 
 const language = JSON.stringify(join(import.meta.dirname, "../../../specs/language/index.ts"));
 const lamp = `import { boolean, instance, spec } from ${language};
@@ -19,7 +19,9 @@ const server = `throw new Error("a server was started"); export const port = 1;`
 let folder: string;
 const write = (file: string, text: string) => writeFileSync(join(folder, file), text);
 const named = async (...targets: string[]) =>
-  (await findTargets({ targets }, usualPlaces(join(folder, "specs")))).map(({ target }) => target);
+  (await findTargets({ targets }, createTargetSources(join(folder, "specs")))).map(
+    ({ target }) => target,
+  );
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-own-"));
@@ -33,8 +35,8 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("files that export instances are found, and no others", () => {
-  expect(specFilesIn(folder)).toEqual([join(folder, "specs/lamp.ts")]);
-  expect(ownSpecFiles(join(folder, "specs"))).toEqual([join(folder, "specs/lamp.ts")]);
+  expect(findSpecFiles(folder)).toEqual([join(folder, "specs/lamp.ts")]);
+  expect(findProjectSpecFiles(join(folder, "specs"))).toEqual([join(folder, "specs/lamp.ts")]);
 });
 
 test("a folder stands for the default instances in it", async () => {
@@ -49,5 +51,5 @@ test("without a target the project's own specs are meant, and the catalogue goes
 });
 
 test("in a clone of Quorate the catalogue is meant", () => {
-  expect(ownSpecFiles(import.meta.dirname)).toEqual([]);
+  expect(findProjectSpecFiles(import.meta.dirname)).toEqual([]);
 });

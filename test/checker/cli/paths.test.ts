@@ -1,7 +1,7 @@
 import { posix, win32 } from "node:path";
 import { expect, test } from "vitest";
-import { importSpecifier, portablePath } from "../../../checker/cli/paths.ts";
-import { target } from "../../../checker/cli/target.ts";
+import { toImportSpecifier, toPortablePath } from "../../../checker/cli/paths.ts";
+import { parseTarget } from "../../../checker/cli/target.ts";
 
 test.each([
   [".\\specs", { kind: "folder", path: "C:\\app\\specs" }],
@@ -14,13 +14,13 @@ test.each([
   [".\\specs\\lock.ts#two", { kind: "file", path: "C:\\app\\specs\\lock.ts", name: "two" }],
   ["raft/3", { kind: "protocol", protocol: "raft", instance: "3" }],
 ])("on Windows the target %s", (text, expected) =>
-  expect(target(text, "C:\\app", win32)).toMatchObject(expected),
+  expect(parseTarget(text, "C:\\app", win32)).toMatchObject(expected),
 );
 
 test("elsewhere a backslash is part of a name", () => {
-  expect(target("a\\b", "/app", posix).kind).toBe("protocol");
-  expect(target("/specs", "/app", posix)).toMatchObject({ kind: "folder", path: "/specs" });
-  expect(portablePath("/app", "/app/a\\b.ts", posix)).toBe("a\\b.ts");
+  expect(parseTarget("a\\b", "/app", posix).kind).toBe("protocol");
+  expect(parseTarget("/specs", "/app", posix)).toMatchObject({ kind: "folder", path: "/specs" });
+  expect(toPortablePath("/app", "/app/a\\b.ts", posix)).toBe("a\\b.ts");
 });
 
 test.each([
@@ -30,5 +30,5 @@ test.each([
   ["D:\\my specs\\lock.ts", "file:///D:/my%20specs/lock.ts"],
   ["\\\\server\\share\\lock.ts", "file://server/share/lock.ts"],
 ])("on Windows a test imports %s", (file, expected) =>
-  expect(importSpecifier("C:\\app", file, win32)).toBe(expected),
+  expect(toImportSpecifier("C:\\app", file, win32)).toBe(expected),
 );

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { quoted } from "../../../checker/cli/quoted.ts";
+import { quoteForShell } from "../../../checker/cli/quoted.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { normalised } from "../../golden.ts";
 import { called } from "./called.ts";
@@ -35,11 +35,11 @@ test.each([
   "é",
   "~",
 ])("%j stands for itself on a command line", (word) => {
-  expect(wordsOf(quoted(word))).toEqual([word]);
+  expect(wordsOf(quoteForShell(word))).toEqual([word]);
 });
 
 test("what needs no quotes has none", () => {
-  expect(quoted("./specs/my-spec.ts#small")).toBe("./specs/my-spec.ts#small");
+  expect(quoteForShell("./specs/my-spec.ts#small")).toBe("./specs/my-spec.ts#small");
 });
 
 test("a simulation of odd names names the command that is the same again", async () => {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { saveTrace } from "../../../checker/cli/save-trace.ts";
-import { savedRuns, shown } from "../../../checker/cli/shown.ts";
+import { createStdoutContext, saveTraces } from "../../../checker/cli/shown.ts";
 import { violated } from "../report/results.ts";
 import { good } from "./specs/counters.ts";
 
@@ -56,7 +56,11 @@ test("names in other alphabets are kept, and names that are too long for a file 
 
 test("runs to properties that differ in signs alone are saved each in a file of its own", () => {
   const [less, more] = ["n < 2", "n > 2"].map((property) => ({ ...trace, property }));
-  const { again } = shown(savedRuns([less, more], folder), good, folder);
+  const { getReplayCommand: again } = createStdoutContext(
+    saveTraces([less, more], folder),
+    good,
+    folder,
+  );
   const files = [less, more].map((one) => again(one)!.slice("quorate replay ".length));
   expect(files).toEqual([".quorate/relay-2.n-2.trace.json", ".quorate/relay-2.n-2.2.trace.json"]);
   expect(

@@ -1,7 +1,7 @@
 // Targets that are checked by several threads come out as from one, in the same order.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { type Job, sideBySide } from "../../../checker/cli/side-by-side.ts";
+import { checkInParallel, type ParallelCheck } from "../../../checker/cli/side-by-side.ts";
 import type { Result } from "../../../checker/result.ts";
 import {
   commitsEarly,
@@ -34,18 +34,18 @@ const checked = async (
 ) => {
   const told: Result[] = [];
   const here: string[] = [];
-  const job: Job = {
+  const job: ParallelCheck = {
     instances,
     options: {},
     signal,
-    here: async (one) => {
+    checkInMainThread: async (one) => {
       if (here.push(one.target) === 1) await wait();
       return check(one);
     },
     onProgress: () => {},
-    decided: ({ result }) => void told.push(result),
+    onResult: ({ result }) => void told.push(result),
   };
-  const begun = await sideBySide(job, threads, 0);
+  const begun = await checkInParallel(job, threads, 0);
   return { begun, here, told: told.map(facts) };
 };
 

@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
-import { statusLine } from "../../../checker/cli/status-line.ts";
+import { createStatusLine } from "../../../checker/cli/status-line.ts";
 
 const terminal = (more: object) => {
   const stream = Object.assign(new PassThrough(), more) as unknown as NodeJS.WriteStream;
@@ -9,7 +9,7 @@ const terminal = (more: object) => {
 
 test("a terminal has one line that is written over, and cleared at the end", () => {
   const { stream, written } = terminal({ isTTY: true, columns: 40 });
-  const line = statusLine(stream);
+  const line = createStatusLine(stream);
   line.show((columns) => `${columns} columns`);
   expect(written()).toBe("\u001b[2K\u001b[1G40 columns");
   line.show(() => "too soon to be read");
@@ -22,14 +22,14 @@ test("a terminal has one line that is written over, and cleared at the end", () 
 
 test("a terminal that does not know its width gets 80 columns", () => {
   const { stream, written } = terminal({ isTTY: true, columns: 0 });
-  statusLine(stream).show(String);
+  createStatusLine(stream).show(String);
   expect(written()).toContain("80");
 });
 
 test("a log gets a line every half minute, and none of a search that is over sooner", () => {
   const { stream, written } = terminal({});
   let now = 5_000;
-  const line = statusLine(stream, () => now);
+  const line = createStatusLine(stream, () => now);
   const shownAfter = (seconds: number) => {
     now += 1_000 * seconds;
     line.show((columns) => `${columns} columns`);

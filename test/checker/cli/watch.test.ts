@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { SavedFiles } from "../../../checker/cli/watch/saved-files.ts";
+import { FileWatcher } from "../../../checker/cli/watch/saved-files.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "quorate-saved-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -13,7 +13,7 @@ test("a file is told of when its text changes, also where an editor replaces it"
   writeFileSync(other, "1");
   const told: (readonly string[])[] = [];
   let heard = () => {};
-  const saved = new SavedFiles(
+  const saved = new FileWatcher(
     (path) => path === added,
     (files) => {
       told.push(files);

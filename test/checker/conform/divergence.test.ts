@@ -12,9 +12,9 @@ import {
   unobserved,
   type View,
 } from "../../../checker/index.ts";
-import { conformLines, runLines } from "../../../checker/report/conform-lines.ts";
-import { nothingAround } from "../../../checker/report/conform-surroundings.ts";
-import { originalIn } from "../../../checker/report/original.ts";
+import { formatConformResult, formatRunReport } from "../../../checker/report/conform-lines.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/conform-surroundings.ts";
+import { createOriginalTextFinder } from "../../../checker/report/original.ts";
 import { commitsUnasked, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { twoBallots } from "../../../specs/consensus/paxos.instances.ts";
 import { expectGolden } from "../../golden.ts";
@@ -34,9 +34,9 @@ const looks = (
   messages: unobserved,
 });
 const around = ({ spec, address }: Instance<AnySpec>) => ({
-  ...nothingAround,
+  ...EMPTY_CONFORMANCE_CONTEXT,
   spec,
-  original: originalIn(address?.module),
+  original: createOriginalTextFinder(address?.module),
 });
 
 /** The script against the spec, as its transcript; what it says of the divergence. */
@@ -49,7 +49,7 @@ const diverging = async <D extends AnySpec>(
   const result = await conforms(instance, played.system, played.mapping, options);
   expectGolden(
     `conform/${name}`,
-    `${conformLines({ ...result, seconds: 0 }, around(instance)).join("\n")}\n`,
+    `${formatConformResult({ ...result, seconds: 0 }, around(instance)).join("\n")}\n`,
   );
   return { verdict: result.verdict, class: result.divergence?.class };
 };
@@ -190,7 +190,7 @@ test("pre-mismatch: it did not look so before", () => {
   });
   expectGolden(
     "conform/pre-mismatch",
-    `${runLines(two.target, matcher.report(), around(two)).join("\n")}\n`,
+    `${formatRunReport(two.target, matcher.report(), around(two)).join("\n")}\n`,
   );
 });
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Driver, replayTours, tours } from "../../../checker/index.ts";
-import { nothingAround } from "../../../checker/report/conform-surroundings.ts";
-import { toursLines } from "../../../checker/report/conform-tours.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/conform-surroundings.ts";
+import { formatToursResult } from "../../../checker/report/conform-tours.ts";
 import { three, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
@@ -139,7 +139,7 @@ test("what is not offered is counted by action and reason, and so is what lies b
   expect(result.refusals).toEqual([
     { action: "tmAbort", why: "it never gives up", edges: result.notOffered },
   ]);
-  expect(toursLines(result, nothingAround)).toContain(
+  expect(formatToursResult(result, EMPTY_CONFORMANCE_CONTEXT)).toContain(
     `           ${result.notOffered} tmAbort: it never gives up`,
   );
 });
@@ -159,10 +159,10 @@ test("a step that comes out otherwise is a divergence", () => {
     verdict: "diverges",
     divergence: { differences: [{ observed: "prepared", spec: "committed" }] },
   });
-  const around = { ...nothingAround, spec: two.spec };
+  const around = { ...EMPTY_CONFORMANCE_CONTEXT, spec: two.spec };
   expectGolden(
     "conform/tours-bug",
-    `${toursLines({ ...result, seconds: 0 }, around).join("\n")}\n`,
+    `${formatToursResult({ ...result, seconds: 0 }, around).join("\n")}\n`,
   );
 });
 

@@ -9,15 +9,15 @@ import {
   spec,
   watch,
 } from "../../../checker/index.ts";
-import { runLines } from "../../../checker/report/conform-lines.ts";
-import { nothingAround } from "../../../checker/report/conform-surroundings.ts";
+import { formatRunReport } from "../../../checker/report/conform-lines.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/conform-surroundings.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { expectGolden } from "../../golden.ts";
 import { lock, mapping, server } from "./example/lock.ts";
 import { light, repaired, seen } from "./light.ts";
 
 const three = instance(lock, { clients: 3 });
-const around = { ...nothingAround, spec: three.spec };
+const around = { ...EMPTY_CONFORMANCE_CONTEXT, spec: three.spec };
 
 /** A run by chance of so many steps, told to a watch; the same seed, the same run. */
 const run = (steps: number, { bug = false, window = 50 } = {}) => {
@@ -54,7 +54,7 @@ test("a divergence is told at once, with the last steps before it", () => {
   expect(kept.length).toBeLessThan(6);
   expectGolden(
     "conform/watch-bug",
-    `${runLines(three.target, watched.report(), around).join("\n")}\n`,
+    `${formatRunReport(three.target, watched.report(), around).join("\n")}\n`,
   );
   // And it stays so.
   const [state] = server(3).initial();
@@ -120,7 +120,10 @@ test("a hidden step that was possible only before it was needed is looked for in
     matcher.start(seen("off"));
     const verdicts = repaired.map(({ does, view }) => matcher.step({ does, after: view }).verdict);
     const report = matcher.report();
-    const lines = runLines(light.target, report, { ...nothingAround, spec: light.spec });
+    const lines = formatRunReport(light.target, report, {
+      ...EMPTY_CONFORMANCE_CONTEXT,
+      spec: light.spec,
+    });
     // Whether the window is the reason is told.
     expect(lines.some((line) => line.includes("with eager: true, or a larger window"))).toBe(
       report.outcome.verdict === "diverges" && report.outcome.divergence.narrowed === true,

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
-import { restored, unescaped } from "../../../checker/report/source-slice.ts";
+import { decodeEscapes, findOriginalText } from "../../../checker/report/source-slice.ts";
 import { ids, instance, mapOf, oneOf, spec } from "../../../specs/language/index.ts";
 
 const lights = (constants: { readonly nodes: number }) => {
@@ -49,9 +49,9 @@ test.each([
     "s.node[n].x < 3",
   ],
 ])("%s are undone", (_what, runs, written, body) => {
-  expect(restored(runs, `const one = ${written};`)).toBe(body);
+  expect(findOriginalText(runs, `const one = ${written};`)).toBe(body);
 });
 
 test("where there is no source, escapes are letters all the same", () => {
-  expect(unescaped(String.raw`"gr\xFCn", "\u0007"`)).toBe(String.raw`"grün", "\u0007"`);
+  expect(decodeEscapes(String.raw`"gr\xFCn", "\u0007"`)).toBe(String.raw`"grün", "\u0007"`);
 });

@@ -5,11 +5,11 @@ import { Ajv } from "ajv";
 import { expect, test } from "vitest";
 import { validateXML } from "xmllint-wasm";
 import { check } from "../../../checker/check/check.ts";
-import { type Finding, findingsOf } from "../../../checker/report/ci/findings.ts";
-import { githubAnnotations } from "../../../checker/report/ci/github.ts";
-import { junitReport } from "../../../checker/report/ci/junit.ts";
-import { sarifReport } from "../../../checker/report/ci/sarif.ts";
-import { jobSummary } from "../../../checker/report/ci/summary.ts";
+import { type CiFinding, collectFindings } from "../../../checker/report/ci/findings.ts";
+import { formatGithubAnnotations } from "../../../checker/report/ci/github.ts";
+import { formatJunitReport } from "../../../checker/report/ci/junit.ts";
+import { formatSarifReport } from "../../../checker/report/ci/sarif.ts";
+import { formatJobSummary } from "../../../checker/report/ci/summary.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
 import { five, nine, three } from "../testing/lamp.ts";
 
@@ -18,16 +18,16 @@ const lamp = "test/checker/testing/lamp.ts";
 
 const reportOn = async (instance: typeof nine, options?: CheckOptions) => {
   const result = await check(instance, options);
-  return { result, findings: findingsOf(result, instance, top), instance };
+  return { result, findings: collectFindings(result, instance, top), instance };
 };
 
-const odd: Finding = {
+const odd: CiFinding = {
   target: "odd/1,2",
   rule: "a:b",
   isProperty: true,
   type: "violated",
   message: 'says 100% <b> & "so"\r\n::error::\u0000\u{1F600}',
-  run: [],
+  traceLines: [],
   steps: [],
   at: { file: "my specs/a,b#1.ts", line: 7 },
 };
@@ -39,7 +39,7 @@ test("what is as recorded is no finding", async () => {
 
 test("an annotation stands at the line of the property", async () => {
   const { findings } = await reportOn(nine);
-  const [line, ...more] = githubAnnotations(findings);
+  const [line, ...more] = formatGithubAnnotations(findings);
   expect(more).toEqual([]);
   expect(line).toMatch(
     `::error file=${lamp},line=12,title=lamp/9%3A low::low is violated after 4 actions%0A  0  initially%0A       n: 0%0A  1  up()`,
@@ -53,22 +53,24 @@ test("every property that is broken is a finding, and so is an early end", async
     ["lower", "violated"],
   ]);
   const early = await reportOn(three, { states: 2 });
-  expect(githubAnnotations(early.findings)).toEqual([
+  expect(formatGithubAnnotations(early.findings)).toEqual([
     expect.stringMatching(/^::warning .*title=lamp\/3%3A incomplete::the limit/),
   ]);
 });
 
 test("text stays text in an annotation, and more than GitHub shows are named in the last", () => {
-  expect(githubAnnotations([odd])).toEqual([
+  expect(formatGithubAnnotations([odd])).toEqual([
     '::error file=my specs/a%2Cb#1.ts,line=7,title=odd/1%2C2%3A a%3Ab::says 100%25 <b> & "so"%0D%0A::error::\u0000\u{1F600}',
   ]);
-  const many = githubAnnotations(Array.from({ length: 12 }, (_, i) => ({ ...odd, rule: `p${i}` })));
+  const many = formatGithubAnnotations(
+    Array.from({ length: 12 }, (_, i) => ({ ...odd, rule: `p${i}` })),
+  );
   expect(many).toHaveLength(10);
   expect(many[9]).toBe("::error title=3 more::odd/1,2: p9%0Aodd/1,2: p10%0Aodd/1,2: p11");
 });
 
 test("a JUnit report has a case for each property", async () => {
-  const text = junitReport([await reportOn(nine), await reportOn(three)]);
+  const text = formatJunitReport([await reportOn(nine), await reportOn(three)]);
   expect(text).toContain('<testsuite name="lamp/9" tests="6" failures="1" errors="0" skipped="2"');
   expect(text).toContain('<testsuite name="lamp/3" tests="6" failures="0" errors="0" skipped="0"');
   expect(text).toMatch(
@@ -76,14 +78,14 @@ test("a JUnit report has a case for each property", async () => {
   );
   const { result } = await reportOn(three);
   const properties = { "a:b": { kind: "invariant", verdict: "violated" } } as const;
-  expect(junitReport([{ result: { ...result, properties }, findings: [odd] }])).toContain(
+  expect(formatJunitReport([{ result: { ...result, properties }, findings: [odd] }])).toContain(
     'message="says 100% &#60;b&#62; &#38; &#34;so&#34;&#13;&#10;::error::\u{FFFD}\u{1F600}"',
   );
 });
 
 test("a SARIF log has the counterexample as its code flow", async () => {
   const { findings } = await reportOn(nine);
-  const { version, runs } = JSON.parse(sarifReport([...findings, odd], "1.2.3"));
+  const { version, runs } = JSON.parse(formatSarifReport([...findings, odd], "1.2.3"));
   expect(version).toBe("2.1.0");
   const [{ tool, results }] = runs;
   expect(tool.driver.rules.map(({ id }: { id: string }) => id)).toEqual(["lamp/low", "odd/a:b"]);
@@ -100,7 +102,7 @@ test("a SARIF log has the counterexample as its code flow", async () => {
 });
 
 test("the page of a job has a table, and each counterexample with its diagram", async () => {
-  const text = jobSummary([await reportOn(three), await reportOn(nine)]);
+  const text = formatJobSummary([await reportOn(three), await reportOn(nine)]);
   expect(text).toMatch(/^### quorate check: 1 of 2 as recorded\n/);
   expect(text).toContain("| ✓ | lamp/3 | verified | 4 |\n| ✗ | lamp/9 | violated, not verified | ");
   expect(text).toContain("```mermaid\nsequenceDiagram\n");
@@ -108,7 +110,7 @@ test("the page of a job has a table, and each counterexample with its diagram", 
     `<summary>lamp/9&#58; low is violated after 4 actions</summary>\n\n${lamp}&#58;12\n`,
   );
   const named = await reportOn(three);
-  const strange = jobSummary([
+  const strange = formatJobSummary([
     { ...named, result: { ...named.result, target: "a|b`<i>*" }, findings: [odd] },
   ]);
   expect(strange).toContain("| a&#124;b&#96;&#60;i&#62;&#42; |");
@@ -133,7 +135,7 @@ test("the documents are valid by their schemas", async () => {
     schema,
   );
   expect(
-    validate(JSON.parse(sarifReport(findings, "1.2.3"))),
+    validate(JSON.parse(formatSarifReport(findings, "1.2.3"))),
     JSON.stringify(validate.errors),
   ).toBe(true);
   expect(validate({ version: "2.1.0", runs: [{}] })).toBe(false);
@@ -143,13 +145,13 @@ test("the documents are valid by their schemas", async () => {
   const xsd = readFileSync(new URL("schemas/junit-10.xsd", import.meta.url), "utf8");
   const validated = (contents: string) =>
     validateXML({ xml: { fileName: "junit.xml", contents }, schema: xsd });
-  expect((await validated(junitReport([...reports, strange]))).errors).toEqual([]);
+  expect((await validated(formatJunitReport([...reports, strange]))).errors).toEqual([]);
   expect((await validated("<testsuites><other/></testsuites>")).valid).toBe(false);
 });
 
 test("every SARIF result has a location, and braces in messages are doubled", () => {
   const { at: _, ...unplaced } = { ...odd, message: "seen is {0}", steps: [{ text: "add({1})" }] };
-  const [result] = JSON.parse(sarifReport([unplaced], "1.2.3")).runs[0].results;
+  const [result] = JSON.parse(formatSarifReport([unplaced], "1.2.3")).runs[0].results;
   const location = {
     physicalLocation: { artifactLocation: { uri: "package.json" }, region: { startLine: 1 } },
   };

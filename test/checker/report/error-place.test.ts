@@ -60,6 +60,6 @@ test.each([
   ["at effect (file:///app/old%20(2)/a.ts?v=1:3:9)", "old (2)/a.ts:3"],
   ["at eval (eval at run (/app/a.ts:1:2), <anonymous>:3:9)", undefined],
 ])("parentheses in the frame %s", async (frame, place) => {
-  const { thrownAt } = await import("../../../checker/report/error-place.ts");
+  const { findThrowLocation: thrownAt } = await import("../../../checker/report/error-place.ts");
   expect(thrownAt(`Error\n    ${frame}`, "/app")).toBe(place);
 });

@@ -2,7 +2,7 @@ import { instance as graphviz } from "@viz-js/viz";
 import { beforeAll, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { runAs } from "../../../checker/report/formats/run-as.ts";
+import { exportTrace } from "../../../checker/report/formats/run-as.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { runOfItf } from "../../../checker/trace/itf-run.ts";
@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 
 test("json says who acted, and what became of each message", () => {
-  const { steps, messages, property } = JSON.parse(runAs("json", run, commitsEarly));
+  const { steps, messages, property } = JSON.parse(exportTrace("json", run, commitsEarly));
   expect(property).toBe("consistent");
   expect(steps[4]).toMatchObject({ action: "tmCommit", by: "tm", state: expect.any(Object) });
   expect(messages).toContainEqual(
@@ -31,18 +31,21 @@ test("json says who acted, and what became of each message", () => {
 
 test("Graphviz draws the run, and names stay text", async () => {
   const viz = await graphviz();
-  const drawn = viz.renderJSON(runAs("dot", run, commitsEarly)) as {
+  const drawn = viz.renderJSON(exportTrace("dot", run, commitsEarly)) as {
     objects: object[];
     edges: object[];
   };
   expect([drawn.objects.length, drawn.edges.length]).toEqual([6, 5]);
-  const svg = viz.renderString(runAs("dot", oddRun, odd), { format: "svg" });
+  const svg = viz.renderString(exportTrace("dot", oddRun, odd), { format: "svg" });
   // Twice: the node's own sign is an entity in SVG, too.
   expect(svg).toContain("&lt;/script&gt;\\n\\u0007&amp;amp;&lt;b&gt;");
 });
 
 test("ShiViz finds an event with a clock in each pair of lines, and each clock follows from those before", () => {
-  for (const text of [runAs("shiviz", run, commitsEarly), runAs("shiviz", oddRun, odd)]) {
+  for (const text of [
+    exportTrace("shiviz", run, commitsEarly),
+    exportTrace("shiviz", oddRun, odd),
+  ]) {
     // The expression that its page offers at first.
     const events = [...text.matchAll(/(?<event>.*)\n(?<host>\S*) (?<clock>{.*})/g)].map(
       ({ groups }) => groups!,
@@ -59,7 +62,7 @@ test("ShiViz finds an event with a clock in each pair of lines, and each clock f
       now.set(host, own);
     }
   }
-  expect(runAs("shiviz", run, commitsEarly)).toContain(
+  expect(exportTrace("shiviz", run, commitsEarly)).toContain(
     '5 rmReceiveCommit(rm1)\nrm1 {"rm1":2,"tm":2}\n',
   );
 });
@@ -70,7 +73,7 @@ test("a run in the Informal Trace Format can be read again, whatever its names",
     [oddRun, odd],
   ] as const) {
     const { steps } = runOfItf(
-      JSON.parse(runAs("itf", trace, of)),
+      JSON.parse(exportTrace("itf", trace, of)),
       buildModel(of, undefined, false),
     );
     expect(steps).toEqual(trace.steps);
@@ -126,10 +129,10 @@ test("a run that the spec does not take is refused at its state", () => {
 });
 
 test("a TLA+ module holds the run as a behaviour", () => {
-  expect(runAs("tla", run, commitsEarly)).toMatch(
+  expect(exportTrace("tla", run, commitsEarly)).toMatch(
     /^.*\n---- MODULE two_phase_commit_2 ----\n[\s\S]*\n====\n$/,
   );
-  const text = runAs("tla", oddRun, odd);
+  const text = exportTrace("tla", oddRun, odd);
   // Strings are ASCII, in which only quotes and backslashes are escaped.
   expect(text).toMatch(/^[\n -~]*$/);
   expect(text).toContain(

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { refuseUnknownHidden } from "../../../checker/report/hidden.ts";
-import { runLines } from "../../../checker/report/result-lines.ts";
-import { nothingKnown } from "../../../checker/report/surroundings.ts";
+import { validateHiddenVariables } from "../../../checker/report/hidden.ts";
+import { formatCounterexample } from "../../../checker/report/result-lines.ts";
+import { EMPTY_CONTEXT } from "../../../checker/report/surroundings.ts";
 import {
   ids,
   instance,
@@ -38,7 +38,9 @@ const long = (constants: { readonly top: number }) => {
 const runOf = async (top: number, hidden: readonly string[] = []) => {
   const of = instance(long, { top });
   const { violations } = await check(of);
-  return runLines(violations[0], { ...nothingKnown, spec: of.spec, hidden }).join("\n");
+  return formatCounterexample(violations[0], { ...EMPTY_CONTEXT, spec: of.spec, hidden }).join(
+    "\n",
+  );
 };
 
 test("a long run ends with the whole state", async () => {
@@ -58,7 +60,7 @@ test("variables and fields can be left out", async () => {
 });
 
 test("a misspelt one is refused", () => {
-  expect(() => refuseUnknownHidden(long({ top: 1 }), ["x", "nod.log"])).toThrow(
+  expect(() => validateHiddenVariables(long({ top: 1 }), ["x", "nod.log"])).toThrow(
     '--hide: unknown variable "nod" of long; did you mean node? The variables are x, node.',
   );
 });

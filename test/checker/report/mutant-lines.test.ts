@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import type { MutantResult } from "../../../checker/check/mutants.ts";
 import {
-  columnsOf,
-  type Fate,
-  fateOf,
-  mutantLines,
-  mutantsLine,
+  formatMutantResult,
+  formatMutantSummary,
+  getMutantStatus,
+  type MutantStatus,
+  measureColumns,
 } from "../../../checker/report/mutant-lines.ts";
-import { plain } from "../../../checker/report/paint.ts";
+import { NO_COLORS } from "../../../checker/report/paint.ts";
 import { expectGolden } from "../../golden.ts";
 
 const killed: MutantResult = {
@@ -38,7 +38,7 @@ const survived: MutantResult = {
   message: "the property still holds",
 };
 
-const cases: [Fate, MutantResult][] = [
+const cases: [MutantStatus, MutantResult][] = [
   ["killed", killed],
   ["killed", { ...unseen, target: "relay/12", breaks: "everyoneMet", verdict: "unwitnessed" }],
   ["survived", survived],
@@ -78,15 +78,15 @@ const cases: [Fate, MutantResult][] = [
 
 test("a row for each, and below it what is not as promised", () => {
   const results = cases.map(([, result]) => result);
-  const columns = columnsOf(results);
+  const columns = measureColumns(results);
   const lines = [
-    ...results.flatMap((result) => mutantLines(result, columns, plain)),
-    mutantsLine(results.map(fateOf), 10),
+    ...results.flatMap((result) => formatMutantResult(result, columns, NO_COLORS)),
+    formatMutantSummary(results.map(getMutantStatus), 10),
   ];
   expectGolden("report/mutants", `${lines.join("\n")}\n`);
 });
 
 describe("what became of it", () => {
   for (const [i, [fate, result]] of cases.entries())
-    test(`${i + 1}: ${fate}`, () => expect(fateOf(result)).toBe(fate));
+    test(`${i + 1}: ${fate}`, () => expect(getMutantStatus(result)).toBe(fate));
 });

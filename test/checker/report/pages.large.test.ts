@@ -7,12 +7,16 @@ import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { pathTo, portOf, serveWalks } from "../../../checker/cli/explore/explore-server.ts";
+import {
+  getInstancePath,
+  getPort,
+  startExploreServer,
+} from "../../../checker/cli/explore/explore-server.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { resultsPage } from "../../../checker/report/page/results-page.ts";
-import { runPage } from "../../../checker/report/page/run-page.ts";
-import { noSources, sourcesOfSpec } from "../../../checker/report/page/sources.ts";
-import { sequenceDiagram } from "../../../checker/report/sequence-diagram.ts";
+import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
+import { renderTracePage } from "../../../checker/report/page/run-page.ts";
+import { createPageSources, NO_SOURCES } from "../../../checker/report/page/sources.ts";
+import { formatSequenceDiagram } from "../../../checker/report/sequence-diagram.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { Walker } from "../../../checker/trace/walker.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
@@ -72,10 +76,10 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
   test("a run is stepped through by keyboard, and can be read in light and dark", async () => {
     const url = saved(
       "run.html",
-      runPage(
+      renderTracePage(
         await firstRun(commitsEarly, "consistent"),
         commitsEarly,
-        sourcesOfSpec(commitsEarly, process.cwd()),
+        createPageSources(commitsEarly, process.cwd()),
         "again",
       ),
     );
@@ -104,7 +108,7 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
     const of = instance(ring, { nodes: 9 });
     const { page, wrong } = await openPage(
       browser,
-      saved("long.html", runPage(longRun(of, 700), of, noSources, "again")),
+      saved("long.html", renderTracePage(longRun(of, 700), of, NO_SOURCES, "again")),
     );
     expect(await page.locator("li[role=option]").count()).toBe(701);
     expect(await page.locator(".heads span").count()).toBe(9);
@@ -118,8 +122,8 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
   test("names of any signs stay text", async () => {
     const run = await firstRun(odd, "allArrive");
     const pages = [
-      runPage(run, odd, noSources, `quorate check "${ODD}"`),
-      resultsPage(
+      renderTracePage(run, odd, NO_SOURCES, `quorate check "${ODD}"`),
+      renderResultsPage(
         [{ instance: odd, result: await check(odd, { properties: ["deadlock"] }) }],
         process.cwd(),
       ),
@@ -134,9 +138,9 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
   }, 120_000);
 
   test("a spec is explored by keyboard, back and forth", async () => {
-    const server = await serveWalks([two, odd], 0, process.cwd());
-    const base = `http://localhost:${portOf(server)}`;
-    const { page, wrong } = await openPage(browser, `${base}${pathTo(two)}`);
+    const server = await startExploreServer([two, odd], 0, process.cwd());
+    const base = `http://localhost:${getPort(server)}`;
+    const { page, wrong } = await openPage(browser, `${base}${getInstancePath(two)}`);
     const pressed = async (key: string) => {
       await Promise.all([page.waitForNavigation(), page.keyboard.press(key)]);
       return page.url().split("?")[1];
@@ -150,7 +154,7 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
     );
     await page.goBack();
     expect(page.url()).toMatch(/run=rmPrepare\.rmPrepare$/);
-    await page.goto(`${base}${pathTo(odd)}`);
+    await page.goto(`${base}${getInstancePath(odd)}`);
     expect(await pressed("1")).toBe("run=send");
     expect(wrong.filter((one) => !one.includes("favicon"))).toEqual([]);
     await page.close();
@@ -162,7 +166,7 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
       browser,
       saved(
         "states.html",
-        resultsPage([{ instance: two, result: await check(two) }], process.cwd()),
+        renderResultsPage([{ instance: two, result: await check(two) }], process.cwd()),
       ),
     );
     expect(await page.locator("h1").innerText()).toBe("Every property holds.");
@@ -182,8 +186,8 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
       .replace(/[^/\\]*$/, "mermaid.min.js");
     await page.addScriptTag({ content: readFileSync(script, "utf8") });
     for (const text of [
-      sequenceDiagram(await firstRun(commitsEarly, "consistent"), commitsEarly),
-      sequenceDiagram(await firstRun(odd, "allArrive"), odd),
+      formatSequenceDiagram(await firstRun(commitsEarly, "consistent"), commitsEarly),
+      formatSequenceDiagram(await firstRun(odd, "allArrive"), odd),
     ]) {
       await page.evaluate(
         `mermaid.render("drawn", ${JSON.stringify(text)}).then(({ svg }) => { document.body.innerHTML = svg; })`,

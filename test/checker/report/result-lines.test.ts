@@ -1,52 +1,56 @@
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
-import { jsonLine } from "../../../checker/report/json-line.ts";
-import { lastLine } from "../../../checker/report/last-line.ts";
-import { plain } from "../../../checker/report/paint.ts";
-import { briefLines, resultLines } from "../../../checker/report/result-lines.ts";
-import { sourceFinder } from "../../../checker/report/source-location.ts";
-import { nothingKnown, type Surroundings } from "../../../checker/report/surroundings.ts";
+import { formatResultJson } from "../../../checker/report/json-line.ts";
+import { formatLastLine } from "../../../checker/report/last-line.ts";
+import { NO_COLORS } from "../../../checker/report/paint.ts";
+import { formatBriefResult, formatResult } from "../../../checker/report/result-lines.ts";
+import { createDefinitionFinder } from "../../../checker/report/source-location.ts";
+import { EMPTY_CONTEXT, type ReportContext } from "../../../checker/report/surroundings.ts";
 import { expectGolden } from "../../golden.ts";
 import { two } from "./relay.ts";
 import * as results from "./results.ts";
 
 const top = fileURLToPath(new URL("../../../", import.meta.url));
 
-const around: Surroundings = {
-  paint: plain,
+const around: ReportContext = {
+  colors: NO_COLORS,
   spec: two.spec,
-  source: sourceFinder(two.address?.module, two.spec, top),
-  again: () => "quorate replay .quorate/relay-2.trace.json",
+  findDefinition: createDefinitionFinder(two.address?.module, two.spec, top),
+  getReplayCommand: () => "quorate replay .quorate/relay-2.trace.json",
 };
 
 describe("a result reads as its transcript", () => {
   for (const [name, result] of Object.entries(results)) {
-    test(name, () => expectGolden(`report/${name}`, `${resultLines(result, around).join("\n")}\n`));
+    test(name, () =>
+      expectGolden(`report/${name}`, `${formatResult(result, around).join("\n")}\n`),
+    );
   }
 });
 
 test("nothing but the result is needed", () => {
   expectGolden(
     "report/violated-without-spec",
-    `${resultLines(results.violated, nothingKnown).join("\n")}\n`,
+    `${formatResult(results.violated, EMPTY_CONTEXT).join("\n")}\n`,
   );
 });
 
 test("what is recorded as broken is told in brief, without its run", () => {
-  expect(briefLines(results.violatedAsRecorded, around)).toEqual([
+  expect(formatBriefResult(results.violatedAsRecorded, around)).toEqual([
     "relay/2",
     "  broken    oneOwner",
     "  recorded  violated, as it is; quorate check relay/2 shows the run",
-    lastLine(results.violatedAsRecorded, plain),
+    formatLastLine(results.violatedAsRecorded, NO_COLORS),
   ]);
-  expect(briefLines(results.verified, around)).toEqual(resultLines(results.verified, around));
+  expect(formatBriefResult(results.verified, around)).toEqual(
+    formatResult(results.verified, around),
+  );
 });
 
 test("a spec that promises nothing, or in which nothing must happen, is green with a word about it", () => {
   const { deadlock } = results.verified.properties;
   const bare = { ...results.verified, properties: { deadlock } };
   const { invariants: _i, witnesses: _w, refines: _r, ...promisesNothing } = two.spec;
-  expect(resultLines(bare, { ...around, spec: promisesNothing }).slice(1, -1)).toEqual([
+  expect(formatResult(bare, { ...around, spec: promisesNothing }).slice(1, -1)).toEqual([
     "  holds        no deadlock",
     "  no property  nothing is promised but that it goes on",
     "  no witness   nothing says that anything must happen",
@@ -60,12 +64,12 @@ test("of a deadlock it is told what the environment still can", () => {
     ...results.deadlocked,
     violations: [{ ...trace, why: { because: [], environment } }],
   };
-  expect(resultLines(stuck, around)).toContain("    the environment still could: restart(node1)");
+  expect(formatResult(stuck, around)).toContain("    the environment still could: restart(node1)");
 });
 
 describe("the last line", () => {
   test("greps as the contract has it", () => {
-    expect(lastLine(results.verified, plain)).toBe(
+    expect(formatLastLine(results.verified, NO_COLORS)).toBe(
       "verified relay/2 states=288 generated=1146 depth=11 seconds=0.1",
     );
   });
@@ -76,18 +80,18 @@ describe("the last line", () => {
       cut: { term: 2, log: 3 },
       mismatches: results.miscounted.mismatches,
     };
-    expect(lastLine(both, plain)).toBe(
+    expect(formatLastLine(both, NO_COLORS)).toBe(
       "violated relay/2 states=288 generated=1146 depth=11 seconds=0.1 cut=5 expected=verified,states:289",
     );
   });
 
   test("is the last, whatever the verdict", () => {
     for (const result of Object.values(results))
-      expect(resultLines(result, around).at(-1)).toBe(lastLine(result, plain));
+      expect(formatResult(result, around).at(-1)).toBe(formatLastLine(result, NO_COLORS));
   });
 
   const marked = {
-    ...plain,
+    ...NO_COLORS,
     good: (text: string) => `+${text}`,
     bad: (text: string) => `!${text}`,
     unsure: (text: string) => `?${text}`,
@@ -96,7 +100,7 @@ describe("the last line", () => {
     const colours = Object.fromEntries(
       Object.entries(results).map(([name, result]) => [
         name,
-        lastLine(result, marked).split(" ")[0],
+        formatLastLine(result, marked).split(" ")[0],
       ]),
     );
     expect(colours).toEqual({
@@ -139,18 +143,21 @@ describe("a line of JSON", () => {
   ];
 
   test("has exactly the fields of the contract", () => {
-    expect(Object.keys(JSON.parse(jsonLine(results.verified)))).toEqual([...FIELDS, ...MORE]);
+    expect(Object.keys(JSON.parse(formatResultJson(results.verified)))).toEqual([
+      ...FIELDS,
+      ...MORE,
+    ]);
     const rare = {
       ...results.verified,
       stateHash: "0f",
       mutant: "it jumps",
       stoppedBy: "time",
     } as const;
-    expect(JSON.parse(jsonLine(rare))).toEqual(rare);
+    expect(JSON.parse(formatResultJson(rare))).toEqual(rare);
   });
 
   test("is one line, and says counts that differ", () => {
-    const line = jsonLine({ ...results.miscounted, message: "two\nlines" });
+    const line = formatResultJson({ ...results.miscounted, message: "two\nlines" });
     expect(line).not.toContain("\n");
     expect(JSON.parse(line).message).toBe("two\nlines; states=289 is recorded, found 288");
   });

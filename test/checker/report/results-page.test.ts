@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { graphLayout } from "../../../checker/report/page/graph-layout.ts";
-import { resultsPage } from "../../../checker/report/page/results-page.ts";
-import { stateGraph } from "../../../checker/report/page/state-graph.ts";
+import { layOutGraph } from "../../../checker/report/page/graph-layout.ts";
+import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
+import { buildStateGraph } from "../../../checker/report/page/state-graph.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";
 
 test("the graph of a small instance has every state and every step", async () => {
-  const graph = stateGraph(buildModel(two, undefined, false), 56)!;
+  const graph = buildStateGraph(buildModel(two, undefined, false), 56)!;
   const { states, generated, properties } = await check(two);
   expect(graph.states).toHaveLength(states);
   expect(graph.states.flatMap(({ steps }) => steps)).toHaveLength(generated - 1);
@@ -18,8 +18,8 @@ test("the graph of a small instance has every state and every step", async () =>
     graph.states[at].before === undefined ? 1 : 1 + depthOf(graph.states[at].before!);
   const reached = graph.states.findIndex(({ witnesses }) => witnesses.includes("everyoneCommits"));
   expect(depthOf(reached)).toBe(properties.everyoneCommits.depth);
-  expect(stateGraph(buildModel(two, undefined, false), 55)).toBeUndefined();
-  const { places, width, lines } = graphLayout(graph);
+  expect(buildStateGraph(buildModel(two, undefined, false), 55)).toBeUndefined();
+  const { places, width, lines } = layOutGraph(graph);
   expect(new Set(places.map(String)).size).toBe(states);
   expect(Math.max(...places.map(([x]) => x))).toBeLessThan(width);
   expect(lines.every(({ points }) => points.length >= 2)).toBe(true);
@@ -30,7 +30,7 @@ test("a page of results says what was exercised, and names stay text", async () 
   const found = await Promise.all(
     [two, odd].map(async (of) => ({ instance: of, result: await check(of) })),
   );
-  const page = resultsPage(found, process.cwd());
+  const page = renderResultsPage(found, process.cwd());
   expect(page).not.toContain("<b>");
   const { results } = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)![1]);
   expect(results[0]).toMatchObject({

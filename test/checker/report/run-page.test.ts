@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { Story } from "../../../checker/report/page/happened.ts";
-import { runPage } from "../../../checker/report/page/run-page.ts";
-import { processesOf, shapesOf } from "../../../checker/report/page/shape.ts";
-import { noSources, sourcesOfSpec } from "../../../checker/report/page/sources.ts";
+import { TraceEvents } from "../../../checker/report/page/happened.ts";
+import { renderTracePage } from "../../../checker/report/page/run-page.ts";
+import { findProcesses, getVariableShapes } from "../../../checker/report/page/shape.ts";
+import { createPageSources, NO_SOURCES } from "../../../checker/report/page/sources.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { commitsEarly } from "../../../specs/commit/two-phase-commit.instances.ts";
@@ -12,9 +12,13 @@ import { type AnySpec, type Instance, instance } from "../../../specs/language/i
 import { sticks } from "../testing/lamp.ts";
 import { sending } from "./sending.ts";
 
-const storyOf = (trace: Trace, of: Instance<AnySpec>): Story => {
+const storyOf = (trace: Trace, of: Instance<AnySpec>): TraceEvents => {
   const model = buildModel(of, undefined, false);
-  return new Story(model, processesOf(trace.steps[0].state, shapesOf(model)), trace);
+  return new TraceEvents(
+    model,
+    findProcesses(trace.steps[0].state, getVariableShapes(model)),
+    trace,
+  );
 };
 
 const runOf = async (of: Instance<AnySpec>, property: string): Promise<Trace> =>
@@ -57,7 +61,7 @@ test("a message that is lost is told from one that is received", async () => {
 
 test("names stay text, and the page loads nothing", async () => {
   const of = instance(sending, { node: "</script><b>", messages: 2 });
-  const page = runPage(await runOf(of, "allArrive"), of, noSources, "quorate check <it>");
+  const page = renderTracePage(await runOf(of, "allArrive"), of, NO_SOURCES, "quorate check <it>");
   expect(page.match(/<\/script>/g)).toHaveLength(2);
   expect(page).not.toContain("<b>");
   expect(page).toContain("default-src 'none'");
@@ -66,7 +70,7 @@ test("names stay text, and the page loads nothing", async () => {
 
 test("the source stands beside the run, with what refuses each action in a deadlock", async () => {
   const [trace] = (await check(sticks)).violations;
-  const page = runPage(trace, sticks, sourcesOfSpec(sticks, process.cwd()), "again");
+  const page = renderTracePage(trace, sticks, createPageSources(sticks, process.cwd()), "again");
   const { facts } = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)![1]);
   expect(facts.actions.up).toEqual({
     at: "test/checker/testing/lamp.ts:9",

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { sequenceDiagram } from "../../../checker/report/sequence-diagram.ts";
+import { formatSequenceDiagram } from "../../../checker/report/sequence-diagram.ts";
 import { commitsEarly } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { nine } from "../testing/lamp.ts";
@@ -8,7 +8,7 @@ import { sending } from "./sending.ts";
 
 test("a run is drawn with who acted, and what was sent and received", async () => {
   const [run] = (await check(commitsEarly, { properties: ["consistent"] })).violations;
-  expect(sequenceDiagram(run, commitsEarly)).toBe(`sequenceDiagram
+  expect(formatSequenceDiagram(run, commitsEarly)).toBe(`sequenceDiagram
   participant p0 as rm1
   participant p1 as rm2
   participant p2 as tm
@@ -26,7 +26,7 @@ test("a run is drawn with who acted, and what was sent and received", async () =
 test("a message that is lost or not received is drawn as such, and names stay text", async () => {
   const of = instance(sending, { node: "end;#<b>", messages: 3 });
   const [run] = (await check(of, { properties: ["allArrive"] })).violations;
-  const text = sequenceDiagram(run, of);
+  const text = formatSequenceDiagram(run, of);
   expect(text).toContain("participant p0 as end#59;#35;#60;b#62;1\n");
   expect(text.match(/^ {2}p0->>p1: /gm)).toHaveLength(1);
   expect(text.match(/^ {2}p0-xp1: .*\(lost\)$/gm)).toHaveLength(1);
@@ -35,7 +35,7 @@ test("a message that is lost or not received is drawn as such, and names stay te
 
 test("a spec without processes is one participant", async () => {
   const [run] = (await check(nine)).violations;
-  expect(sequenceDiagram(run, nine)).toMatch(
+  expect(formatSequenceDiagram(run, nine)).toMatch(
     /^sequenceDiagram\n {2}participant p0 as lamp\n {2}Note over p0: 1 up\(\)\n/,
   );
 });

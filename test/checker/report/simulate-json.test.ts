@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { simulateJson } from "../../../checker/report/simulate-json.ts";
+import { formatSimulationJson } from "../../../checker/report/simulate-json.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import { good } from "../cli/specs/counters.ts";
 
 test("one line, which says all", async () => {
   const shown = await simulate(good, { seed: 1, run: 1, depth: 3 });
-  const { result, line } = simulateJson(shown);
+  const { result, line } = formatSimulationJson(shown);
   expect(result).toBe(shown);
   expect(JSON.parse(line)).toEqual(shown);
 });
@@ -16,7 +16,10 @@ test("of a run that no line of JSON can hold, that it is too long, and what to d
   const toJSON = () => {
     throw new RangeError("Invalid string length");
   };
-  const { result, line } = simulateJson({ ...shown, shown: { ...shown.shown!, toJSON } as never });
+  const { result, line } = formatSimulationJson({
+    ...shown,
+    shown: { ...shown.shown!, toJSON } as never,
+  });
   expect(result.verdict).toBe("error");
   expect(JSON.parse(line)).toMatchObject({
     target: "counters/good",

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { sourceFinder } from "../../../checker/report/source-location.ts";
+import { createDefinitionFinder } from "../../../checker/report/source-location.ts";
 
 const SPEC = `import { ids } from "quorate";
 // agreement: of something else, and only in a comment
@@ -48,7 +48,7 @@ describe("a property is found where it is written", () => {
       "specs/vote.instances.ts",
       `import { vote } from "./vote.ts";\nexport const agreement = "no property";\n`,
     );
-    const found = sourceFinder(module, { name: "vote" }, house)("agreement");
+    const found = createDefinitionFinder(module, { name: "vote" }, house)("agreement");
     const line = SPEC.split("\n").findIndex((text) => text.includes("agreement: (s)")) + 1;
     expect(found?.at).toBe(`specs/vote.ts:${line}`);
     expect(found?.says).toBe("At most one value is chosen.");
@@ -63,7 +63,7 @@ describe("a property is found where it is written", () => {
   });
 
   test("whatever its name, and though it is only named", () => {
-    const find = sourceFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
+    const find = createDefinitionFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
     expect(find("of words")?.text).toBe(
       `"of words": implies((s) => s.a, (s) => (s.b || s.c) && s.d)`,
     );
@@ -71,7 +71,7 @@ describe("a property is found where it is written", () => {
   });
 
   test("with predicates as they were before they were compiled", () => {
-    const find = sourceFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
+    const find = createDefinitionFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
     expect(
       find("agreement")?.original("value=>Ballot.some(ballot=>chosen(s,{value,ballot}))"),
     ).toBe("Ballot.some((ballot) => chosen(s, { value, ballot }))");
@@ -82,7 +82,11 @@ describe("a property is found where it is written", () => {
   test("also where the source says what is not null, of which nothing runs", () => {
     const source =
       "const seen = (s) =>\n  Op.every((op) => !s.done || written(s, op.at(0)!.value!));\n";
-    const find = sourceFinder(write("specs/vote.ts", `${SPEC}${source}`), { name: "vote" }, house);
+    const find = createDefinitionFinder(
+      write("specs/vote.ts", `${SPEC}${source}`),
+      { name: "vote" },
+      house,
+    );
     expect(find("agreement")?.original("op=>!s.done||written(s,op.at(0).value)")).toBe(
       "!s.done || written(s, op.at(0)!.value!)",
     );
@@ -94,7 +98,7 @@ describe("a property is found where it is written", () => {
     write("dist/specs/vote.js.map", JSON.stringify(map));
     rmSync(join(house, "specs/vote.ts"));
     const instances = write("dist/specs/vote.instances.js", `import { vote } from "./vote.js";\n`);
-    expect(sourceFinder(instances, { name: "vote" }, house)("chosen")?.at).toMatch(
+    expect(createDefinitionFinder(instances, { name: "vote" }, house)("chosen")?.at).toMatch(
       /^specs\/vote\.ts:\d+$/,
     );
     expect(readFileSync(new URL(module), "utf8")).not.toContain("chosen");
@@ -109,37 +113,44 @@ describe("a property is found where it is written", () => {
       "specs/all.ts",
       `import "./x.ts";\nimport { other } from "./other.ts";\nimport { vote } from "./vote.ts";\n`,
     );
-    expect(sourceFinder(module, { name: "vote" }, house)("agreement")?.at).toContain("vote.ts");
-    expect(sourceFinder(module, { name: "other" }, house)("agreement")?.at).toContain("other.ts:2");
+    expect(createDefinitionFinder(module, { name: "vote" }, house)("agreement")?.at).toContain(
+      "vote.ts",
+    );
+    expect(createDefinitionFinder(module, { name: "other" }, house)("agreement")?.at).toContain(
+      "other.ts:2",
+    );
   });
 
   test("and not in a mutant that changes it", () => {
     const text = `import { vote } from "./vote.ts";\nmutant(one, "odd", { actions: { agreement: { effect: odd } } });\n`;
-    const find = sourceFinder(write("specs/mutants.ts", text), { name: "renamed" }, house, [
-      "actions",
-    ]);
+    const find = createDefinitionFinder(
+      write("specs/mutants.ts", text),
+      { name: "renamed" },
+      house,
+      ["actions"],
+    );
     expect(find("agreement")?.at).toBe("specs/vote.ts:6");
   });
 
   test("or not at all, and never with an exception", () => {
     const module = write("specs/vote.ts", SPEC);
-    expect(sourceFinder(module, { name: "vote" }, house)("nonsense")).toBeUndefined();
-    expect(sourceFinder(undefined, { name: "vote" }, house)("agreement")).toBeUndefined();
+    expect(createDefinitionFinder(module, { name: "vote" }, house)("nonsense")).toBeUndefined();
+    expect(createDefinitionFinder(undefined, { name: "vote" }, house)("agreement")).toBeUndefined();
     expect(
-      sourceFinder("file:///no/such/file.ts", { name: "vote" }, house)("agreement"),
+      createDefinitionFinder("file:///no/such/file.ts", { name: "vote" }, house)("agreement"),
     ).toBeUndefined();
     expect(
-      sourceFinder("data:text/javascript,1", { name: "vote" }, house)("agreement"),
+      createDefinitionFinder("data:text/javascript,1", { name: "vote" }, house)("agreement"),
     ).toBeUndefined();
     expect(
-      sourceFinder(
+      createDefinitionFinder(
         write("broken.ts", "invariants: { agreement: ((("),
         { name: "vote" },
         house,
       )("agreement")?.text,
     ).toBe("agreement: (((");
     expect(
-      sourceFinder(write("dir.ts/x", ""), { name: "a(b" }, house)("agree(ment"),
+      createDefinitionFinder(write("dir.ts/x", ""), { name: "a(b" }, house)("agree(ment"),
     ).toBeUndefined();
   });
 });

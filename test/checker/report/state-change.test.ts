@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { stateChange } from "../../../checker/report/state-change.ts";
-import { stateText } from "../../../checker/report/state-text.ts";
-import { actionText } from "../../../checker/report/value-text.ts";
+import { formatStateChanges } from "../../../checker/report/state-change.ts";
+import { formatState } from "../../../checker/report/state-text.ts";
+import { formatAction } from "../../../checker/report/value-text.ts";
 import type { Json } from "../../../checker/result.ts";
 import {
   ids,
@@ -32,7 +32,7 @@ const fields = {
 };
 
 const change = (variable: keyof typeof fields, before: Json, after: Json) =>
-  stateChange({ [variable]: before }, { [variable]: after }, fields);
+  formatStateChanges({ [variable]: before }, { [variable]: after }, fields);
 
 const server = (more: { readonly [name: string]: Json }) => ({
   vote: null,
@@ -126,7 +126,7 @@ describe("only what changed, by its path", () => {
   });
 
   test("a variable that only one of them has", () => {
-    expect(stateChange({}, { mode: { type: "Waiting" } }, fields)).toEqual([
+    expect(formatStateChanges({}, { mode: { type: "Waiting" } }, fields)).toEqual([
       "mode: absent -> Waiting",
     ]);
   });
@@ -135,7 +135,7 @@ describe("only what changed, by its path", () => {
 describe("a whole state", () => {
   test("says once what all have in common", () => {
     const same = { node1: server({}), node2: server({}) };
-    expect(stateText({ role: { node1: "idle", node2: "idle" }, server: same }, fields)).toEqual([
+    expect(formatState({ role: { node1: "idle", node2: "idle" }, server: same }, fields)).toEqual([
       "role[each]: idle",
       "server[each]: vote=null met={} next={each: 1}",
     ]);
@@ -143,7 +143,7 @@ describe("a whole state", () => {
 
   test("and apart what they have not", () => {
     expect(
-      stateText(
+      formatState(
         {
           server: { node1: server({}), node2: server({ next: { node1: 1, node2: 2 } }) },
           pair: ["node1", 2],
@@ -159,12 +159,12 @@ describe("a whole state", () => {
 });
 
 test("an action with its arguments", () => {
-  expect(actionText("tick", {})).toBe("tick()");
-  expect(actionText("rmPrepare", { rm: "rm1" })).toBe("rmPrepare(rm1)");
-  expect(actionText("phase1b", { acc: "a1", m: { type: "1a", bal: 0 } })).toBe(
+  expect(formatAction("tick", {})).toBe("tick()");
+  expect(formatAction("rmPrepare", { rm: "rm1" })).toBe("rmPrepare(rm1)");
+  expect(formatAction("phase1b", { acc: "a1", m: { type: "1a", bal: 0 } })).toBe(
     "phase1b(acc=a1, m=1a(0))",
   );
-  expect(actionText("handle", { m: { type: "Vote", from: "s1", to: "s2", granted: true } })).toBe(
+  expect(formatAction("handle", { m: { type: "Vote", from: "s1", to: "s2", granted: true } })).toBe(
     "handle(Vote(s1 -> s2, granted=true))",
   );
 });

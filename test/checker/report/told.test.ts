@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
-import { replayLines } from "../../../checker/report/replay-lines.ts";
+import { formatReplayResult } from "../../../checker/report/replay-lines.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
-import { nothingKnown } from "../../../checker/report/surroundings.ts";
+import { EMPTY_CONTEXT } from "../../../checker/report/surroundings.ts";
 import {
   eventually,
   ids,
@@ -64,7 +64,11 @@ test("a run that is refuted does not go on for ever", async () => {
   const four = { name: "four" };
   const { violations } = await check(instance(counting, { to: 4 }, four), { properties: ["ends"] });
   const changed = instance(counting, { to: 4, by: 2 }, four);
-  const lines = replayLines(violations[0], replay(violations[0], changed), nothingKnown).join("\n");
+  const lines = formatReplayResult(
+    violations[0],
+    replay(violations[0], changed),
+    EMPTY_CONTEXT,
+  ).join("\n");
   expect(lines).toContain("× at step 1: up leads to another state");
   expect(lines).not.toContain("for ever");
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { testFile } from "../../../checker/report/formats/test-file.ts";
+import { formatTestFile } from "../../../checker/report/formats/test-file.ts";
 import {
   assertAvoids,
   assertBreaks,
@@ -51,7 +51,7 @@ test.each([
 test("a saved run becomes a test file", async () => {
   const [trace] = (await check(commitsUnasked, { properties: ["consistent"] })).violations;
   expect(
-    testFile(
+    formatTestFile(
       trace,
       { name: "commitsUnasked", expression: "commitsUnasked", from: "./commit.ts", initial: 0 },
       "vitest",

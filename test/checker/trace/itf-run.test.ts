@@ -19,13 +19,13 @@ import {
   variants,
 } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { runAs } from "../../../checker/report/formats/run-as.ts";
-import { actionText } from "../../../checker/report/value-text.ts";
+import { exportTrace } from "../../../checker/report/formats/run-as.ts";
+import { formatAction } from "../../../checker/report/value-text.ts";
 import { type Itf, runOfItf } from "../../../checker/trace/itf-run.ts";
 import { decodeItfValue } from "../../../checker/trace/itf-values.ts";
 
 const read = (itf: Itf, of: Instance<AnySpec>) =>
-  runOfItf(itf, buildModel(of, undefined, false), actionText);
+  runOfItf(itf, buildModel(of, undefined, false), formatAction);
 const Node = ids("n", 2);
 
 describe("a loop", () => {
@@ -48,11 +48,11 @@ describe("a loop", () => {
       {},
     );
   const statesOf = (...steps: [x: number, node?: string][]) =>
-    steps.map(([x, n]) => ({ x, ...(n && { "#meta": { action: actionText("turn", { n }) } }) }));
+    steps.map(([x, n]) => ({ x, ...(n && { "#meta": { action: formatAction("turn", { n }) } }) }));
 
   test("survives export and import, with the arguments that make it fair", async () => {
     const [found] = (await check(ring(3))).violations;
-    const itf = JSON.parse(runAs("itf", found, ring(3)));
+    const itf = JSON.parse(exportTrace("itf", found, ring(3)));
     const trace = read(itf, ring(3));
     expect(trace).toMatchObject({
       verdict: "violated",

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
 import type { Untyped } from "../../../checker/model/definition/model.ts";
-import { replayLines } from "../../../checker/report/replay-lines.ts";
+import { formatReplayResult } from "../../../checker/report/replay-lines.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { malformed } from "../../../checker/trace/malformed.ts";
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
@@ -107,7 +107,7 @@ describe("a trace that was changed", () => {
           expect(result.message).not.toMatch(/Cannot|not a function|not iterable|is not an/);
           if (malformed(changed) === undefined)
             expect(
-              replayLines(changed, result, { ...around, spec: of.spec } as Untyped).length,
+              formatReplayResult(changed, result, { ...around, spec: of.spec } as Untyped).length,
             ).toBeGreaterThan(2);
         },
       ),

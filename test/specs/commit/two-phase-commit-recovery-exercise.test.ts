@@ -1,7 +1,7 @@
 // The exercises: a transfer traced through two-phase commit, and what becomes of those whom the coordinator has left alone.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { traceLines } from "../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../checker/report/trace-lines.ts";
 import {
   type CoordinatorStanding,
   coordinatorGone,
@@ -17,7 +17,7 @@ import { isLarge } from "../../large.ts";
 const transcript = async (title: string, of: typeof nothingFails, property: string) => {
   const { verdict, violations } = await check(of, { properties: [property] });
   expect(verdict).toBe("violated");
-  return [title, ...traceLines(violations[0], of.spec), ""].join("\n");
+  return [title, ...formatTrace(violations[0], of.spec), ""].join("\n");
 };
 
 test.each([

@@ -1,7 +1,7 @@
 // What is bound to happen in two-phase commit with recovery, what it takes, and the run in which it does not: two-phase commit blocks.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { traceLines } from "../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../checker/report/trace-lines.ts";
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { expectGolden } from "../../golden.ts";
 
@@ -108,6 +108,6 @@ test("two-phase commit blocks: both have voted yes, and ask, and the coordinator
     "The coordinator goes down when both have voted, and never comes back: they ask for ever.";
   expectGolden(
     "two-phase-commit-recovery-blocked",
-    [title, ...traceLines(violations[0], recovery.coordinatorStaysDown.spec), ""].join("\n"),
+    [title, ...formatTrace(violations[0], recovery.coordinatorStaysDown.spec), ""].join("\n"),
   );
 });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkMutant } from "../../../checker/check/mutants.ts";
-import { traceLines } from "../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../checker/report/trace-lines.ts";
 import * as numbered from "../../../specs/consensus/raft-stable/numbered-terms.ts";
 import * as stable from "../../../specs/consensus/raft-stable/raft-stable.instances.ts";
 import { expectGolden } from "../../golden.ts";
@@ -67,6 +67,6 @@ test("servers that time out together split the votes for ever", { timeout: 120_0
     "All three time out, each votes for itself, and so again, in ever later terms: ranks show the same state.";
   expectGolden(
     "raft-stable-duel",
-    [title, ...traceLines(violations[0], stable.duel.spec), ""].join("\n"),
+    [title, ...formatTrace(violations[0], stable.duel.spec), ""].join("\n"),
   );
 });

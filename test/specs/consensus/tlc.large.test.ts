@@ -2,7 +2,7 @@
 // its guard true. Counted its way, ours are its published counts. They stand in the manifest.json of two folders of
 // tlaplus/Examples: specifications/Paxos and specifications/PaxosHowToWinATuringAward.
 import { expect, test } from "vitest";
-import { searchBy } from "../../../checker/check/engine.ts";
+import { createSearch } from "../../../checker/check/engine.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as voting from "../../../specs/consensus/voting.instances.ts";
@@ -32,7 +32,7 @@ const upTo = (ballots: number) => Array.from({ length: ballots }, (_, bal) => ba
 const sum = (numbers: readonly number[]) => numbers.reduce((left, right) => left + right, 0);
 
 const searched = async (instance: AnyInstance) => {
-  const search = await searchBy("reference", buildModel(instance));
+  const search = await createSearch("reference", buildModel(instance));
   expect(search.advance(60_000, { states: 10_000, bytes: 2 ** 30 })).toBe("exhausted");
   return { states: [...search.stored()], generated: search.generated, taken: search.taken };
 };

@@ -1,7 +1,7 @@
 // Which isolation level allows which anomaly, as the checker decides it.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { instanceOfResult } from "../../../checker/check/verdict/checked-instances.ts";
+import { getCheckedInstance } from "../../../checker/check/verdict/checked-instances.ts";
 import type { Result } from "../../../checker/result.ts";
 import type { IsolationLevel } from "../../../specs/histories/isolation.ts";
 import * as levels from "../../../specs/transactions/isolation-levels.instances.ts";
@@ -56,7 +56,7 @@ const runs = runsOfTable("isolation-levels");
 const nameOf = ({ target }: Result) => target.split("/")[1];
 const cell = (result: Result, anomaly: Excluded): string =>
   isAllowed(result, anomaly)
-    ? `allowed: ${runs.link(instanceOfResult(result)!, result, anomaly)}`
+    ? `allowed: ${runs.link(getCheckedInstance(result)!, result, anomaly)}`
     : "no";
 
 const page = () => `# Which isolation level allows which anomaly

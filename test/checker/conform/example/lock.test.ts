@@ -1,13 +1,17 @@
 import { expect, test } from "vitest";
 import { conforms, instancesOf } from "../../../../checker/index.ts";
-import { conformLines } from "../../../../checker/report/conform-lines.ts";
-import { nothingAround } from "../../../../checker/report/conform-surroundings.ts";
-import { originalIn } from "../../../../checker/report/original.ts";
+import { formatConformResult } from "../../../../checker/report/conform-lines.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../../checker/report/conform-surroundings.ts";
+import { createOriginalTextFinder } from "../../../../checker/report/original.ts";
 import { expectGolden } from "../../../golden.ts";
 import { lock, mapping, server } from "./lock.ts";
 
 const three = instancesOf(new URL("lock.ts", import.meta.url).href)(lock, { clients: 3 });
-const around = { ...nothingAround, spec: three.spec, original: originalIn(three.address?.module) };
+const around = {
+  ...EMPTY_CONFORMANCE_CONTEXT,
+  spec: three.spec,
+  original: createOriginalTextFinder(three.address?.module),
+};
 
 for (const [name, bug] of [
   ["lock", false],
@@ -18,7 +22,7 @@ for (const [name, bug] of [
     expect(result.verdict).toBe(bug ? "diverges" : "conforms");
     expectGolden(
       `conform/${name}`,
-      `${conformLines({ ...result, seconds: 0 }, around).join("\n")}\n`,
+      `${formatConformResult({ ...result, seconds: 0 }, around).join("\n")}\n`,
     );
   });
 }

@@ -4,7 +4,7 @@ import { check } from "../../../../checker/check/check.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
 import type { Untyped } from "../../../../checker/model/definition/model.ts";
 import { buildModel } from "../../../../checker/model/definition/model-of.ts";
-import { jsonLine } from "../../../../checker/report/json-line.ts";
+import { formatResultJson } from "../../../../checker/report/json-line.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import {
   type AnySpec,
@@ -43,7 +43,7 @@ const reduced = (one: Instance<AnySpec>) => check(one, { partialOrder: true });
 
 test("independent steps are taken in one order, and recorded counts are not compared", async () => {
   const result = await reduced(counters({}, { expect: { states: 27 } }));
-  expect(JSON.parse(jsonLine(result))).toMatchObject({
+  expect(JSON.parse(formatResultJson(result))).toMatchObject({
     verdict: "verified",
     states: 7,
     partialOrder: { skipped: 6 },

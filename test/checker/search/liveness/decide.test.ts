@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
 import { replay } from "../../../../checker/check/replay.ts";
-import { traceLines } from "../../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../../checker/report/trace-lines.ts";
 import type { Trace } from "../../../../checker/result.ts";
 import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit.instances.ts";
 import {
@@ -60,10 +60,10 @@ describe("a run that breaks a promise", () => {
   });
 
   test("ends with what goes on for ever", async () => {
-    expect(traceLines(await lasso("someoneEnters"), undefined).at(-1)).toBe(
+    expect(formatTrace(await lasso("someoneEnters"), undefined).at(-1)).toBe(
       "     and so it stays for ever",
     );
-    expect(traceLines(await lasso("firstEnters", each), undefined).at(-1)).toBe(
+    expect(formatTrace(await lasso("firstEnters", each), undefined).at(-1)).toBe(
       "     and from there as after 1 again, for ever",
     );
   });
