@@ -10,7 +10,7 @@ import { LIVENESS_NOT_CHECKED, type LivenessOutcome, runLiveness } from "../sear
 import { runSearch, type SearchOutcome } from "../search/run-search.ts";
 import type { Search, SearchSummary } from "../search/search.ts";
 import { validateOptions } from "../search/validate-options.ts";
-import { traceOf } from "../trace/trace-of.ts";
+import { buildTrace } from "../trace/trace-of.ts";
 import { createEngine, type Engine } from "./engine.ts";
 import { rememberInstance } from "./verdict/checked-instances.ts";
 import { concludeSearch } from "./verdict/concluded.ts";
@@ -283,7 +283,7 @@ const buildErrorTrace = (model: Model, search: SearchSummary, thrown: unknown): 
   try {
     return {
       violations: [
-        traceOf(model, search.failure.run(), { verdict: "error", error: thrown.message }),
+        buildTrace(model, search.failure.run(), { verdict: "error", error: thrown.message }),
       ],
     };
   } catch {

@@ -4,8 +4,8 @@ import { buildModel } from "../model/definition/model-of.ts";
 import { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { Trace } from "../result.ts";
 import { confirmEnd } from "../trace/confirm-end.ts";
-import { malformed } from "../trace/malformed.ts";
-import { Differs, replaySteps } from "../trace/replay-steps.ts";
+import { findFormatError } from "../trace/malformed.ts";
+import { ReplayMismatch, replaySteps } from "../trace/replay-steps.ts";
 
 /** Whether a trace shows again what it says, and if not, where it differs. */
 export interface ReplayResult {
@@ -19,8 +19,8 @@ export interface ReplayResult {
 /** Repeats a saved run with the reference engine, and says whether each step and the violation are still as saved. It never throws. */
 export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult => {
   try {
-    const wrong = malformed(trace);
-    if (wrong !== undefined) throw new Differs(wrong.message, wrong.step);
+    const wrong = findFormatError(trace);
+    if (wrong !== undefined) throw new ReplayMismatch(wrong.message, wrong.step);
     assertSameInstance(trace, instance);
     // A run is one of the spec itself, whichever states its search took for one.
     const model = buildModel(
@@ -41,7 +41,7 @@ export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult 
     return {
       confirmed: false,
       message,
-      ...(error instanceof Differs && error.step !== undefined ? { step: error.step } : {}),
+      ...(error instanceof ReplayMismatch && error.step !== undefined ? { step: error.step } : {}),
     };
   }
 };
@@ -51,7 +51,7 @@ const assertSameInstance = (trace: Trace, instance: Instance<AnySpec>): void => 
   const named = (target: string, mistake: string | undefined) =>
     mistake === undefined ? target : `${target} with the mistake "${mistake}"`;
   if (trace.target === instance.target && trace.mutant === mutant) return;
-  throw new Differs(
+  throw new ReplayMismatch(
     `the trace is of ${named(trace.target, trace.mutant)}, and this is ${named(instance.target, mutant)}.`,
   );
 };

@@ -1,9 +1,9 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { EtcdReader, EtcdSurvey } from "../conform/logs/etcd-raft.ts";
+import { EtcdBoundsScanner, EtcdTranslator } from "../conform/logs/etcd-raft.ts";
 import { followLog } from "../conform/logs/follow-log.ts";
-import { interleave } from "../conform/logs/interleave.ts";
+import { followInterleavedLogs } from "../conform/logs/interleave.ts";
 import type { LogOptions, LogResult } from "../conform/logs/log-result.ts";
-import { filesPool, nodesPool } from "../conform/logs/pool.ts";
+import { combineFiles, splitByNode } from "../conform/logs/pool.ts";
 import { readLog } from "../conform/logs/read-log.ts";
 import { createReportContext } from "../report/around.ts";
 import type { ConformanceContext } from "../report/conform-surroundings.ts";
@@ -54,9 +54,9 @@ const checkEtcdTrace = async (
     throw new SpecError(
       "--format etcd-raft is for the target raft and one file: quorate conform raft trace.ndjson --format etcd-raft",
     );
-  const survey = new EtcdSurvey();
+  const survey = new EtcdBoundsScanner();
   const first = readLog(file, cwd, (value, place) => {
-    survey.see(value, place);
+    survey.add(value, place);
     return [];
   });
   for await (const _ of first);
@@ -64,16 +64,18 @@ const checkEtcdTrace = async (
   // These constants come from the trace, so a note about --constants would mislead.
   const places = { ...createTargetSources(cwd), notify: () => {} };
   const [instance] = await findTargets({ targets: [target], constants: bounds.constants }, places);
-  const reader = new EtcdReader(bounds);
+  const reader = new EtcdTranslator(bounds);
   const result = await followLog(
     instance,
     readLog(file, cwd, (value, place) => reader.read(value, place)),
     {},
   );
-  const isPart = reader.beyond !== undefined && result.verdict === "conforms";
+  const isPart = reader.cutoffReason !== undefined && result.verdict === "conforms";
   return printResult(
     instance,
-    isPart ? { ...result, verdict: "inconclusive", because: reader.beyond as string } : result,
+    isPart
+      ? { ...result, verdict: "inconclusive", because: reader.cutoffReason as string }
+      : result,
     cwd,
     json,
   );
@@ -113,10 +115,10 @@ const checkLogs = (
   options: LogOptions,
 ): Promise<LogResult> => {
   const logs = files.map((file) => readLog(file, cwd));
-  if (byNode) return interleave(instance, nodesPool(logs[0]), options);
+  if (byNode) return followInterleavedLogs(instance, splitByNode(logs[0]), options);
   return logs.length === 1
     ? followLog(instance, logs[0], options)
-    : interleave(instance, filesPool(logs), options);
+    : followInterleavedLogs(instance, combineFiles(logs), options);
 };
 
 const toLogOptions = ({ hidden, maxHidden, candidates, eager }: ConformFlags): LogOptions => ({

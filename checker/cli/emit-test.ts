@@ -7,7 +7,7 @@ import { importModule } from "../loader/import-module.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { formatTestFile, type InstanceImport } from "../report/formats/test-file.ts";
 import type { Trace } from "../result.ts";
-import { routeAlong } from "../trace/route.ts";
+import { buildRoute } from "../trace/route.ts";
 import type { AnyInstance } from "./exports.ts";
 import type { TestRunner } from "./flags.ts";
 import { toImportSpecifier } from "./paths.ts";
@@ -23,7 +23,7 @@ export const generateTest = async (
     throw new SpecError(
       "--emit-test needs a run that breaks a property; this one ends without breaking any.",
     );
-  const initial = routeAlong(buildModel(instance, undefined, false), trace.steps.slice(0, 1)).from;
+  const initial = buildRoute(buildModel(instance, undefined, false), trace.steps.slice(0, 1)).from;
   const isExpected =
     "mutant" in instance || (instance.options.expect?.verdict ?? "verified") !== "verified";
   const chosen =

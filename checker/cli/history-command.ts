@@ -1,4 +1,8 @@
-import { DEFAULT_SECONDS, type HistoryProgress, judge } from "../history/check-history.ts";
+import {
+  checkOperations,
+  DEFAULT_SECONDS,
+  type HistoryProgress,
+} from "../history/check-history.ts";
 import type { HistoryResult } from "../history/history-result.ts";
 import { printable } from "../history/printable.ts";
 import { readHistory } from "../history/read-history.ts";
@@ -38,7 +42,7 @@ export const historyCommand = async (
 
 const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResult<string>> => {
   const { model, consistency, initial, keys, time = DEFAULT_SECONDS } = flags;
-  const { operations, place, notes } = await readHistory(file, process.cwd(), keys);
+  const { operations, locate: place, notes } = await readHistory(file, process.cwd(), keys);
   const options = {
     ...(model === undefined ? {} : { model }),
     ...(consistency === undefined ? {} : { consistency }),
@@ -46,7 +50,7 @@ const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResu
     seconds: time,
     onProgress: createProgressPrinter(file, time),
   };
-  const result = judge(operations, options, place);
+  const result = checkOperations(operations, options, place);
   return notes.length === 0 ? result : { ...result, notes: [...notes, ...(result.notes ?? [])] };
 };
 

@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { formatAction } from "../report/value-text.ts";
 import type { Trace } from "../result.ts";
-import { runOfItf } from "../trace/itf-run.ts";
+import { importItfRun } from "../trace/itf-run.ts";
 import type { TargetSources } from "./catalogue.ts";
 import type { AnyInstance } from "./exports.ts";
 import { findTargets } from "./find-targets.ts";
@@ -48,7 +48,7 @@ export const loadTrace = async (
   for (const instance of instances) {
     try {
       return {
-        trace: runOfItf(itf, buildModel(instance, undefined, false), formatAction),
+        trace: importItfRun(itf, buildModel(instance, undefined, false), formatAction),
         instance,
       };
     } catch (error) {

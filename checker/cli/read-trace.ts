@@ -4,7 +4,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { escapeControlCharacters } from "../report/printable.ts";
 import type { Trace } from "../result.ts";
 import { type Itf, isItf } from "../trace/itf-run.ts";
-import { malformed } from "../trace/malformed.ts";
+import { findFormatError } from "../trace/malformed.ts";
 
 /** A trace from a file: one that was saved, or the first in what `check --json` or `simulate --json` printed. */
 export const readTrace = (file: string, cwd: string): Trace => {
@@ -43,7 +43,7 @@ export const readItf = (file: string, cwd: string): Itf | undefined => {
 };
 
 const validateTrace = (trace: Trace, file: string): Trace => {
-  const { message, step } = malformed(trace) ?? {};
+  const { message, step } = findFormatError(trace) ?? {};
   if (message === undefined) return trace;
   throw new SpecError(
     `${file} is damaged: ${step === undefined ? "" : `step ${step}: `}${message}`,

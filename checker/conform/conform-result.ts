@@ -1,7 +1,7 @@
 // What holding an implementation against a spec finds: data, and no wording.
 import type { Divergence } from "./divergence.ts";
 import type { Sensitivity } from "./sensitivity.ts";
-import type { Matched } from "./tally.ts";
+import type { MatchCounts } from "./tally.ts";
 
 /** `conforms` only if everything was checked; `inconclusive` if something was left out, or nothing was checked. */
 export type ConformVerdict = "conforms" | "diverges" | "inconclusive";
@@ -11,7 +11,7 @@ export type Inconclusive = "states" | "time" | "interrupted" | "candidates" | "n
 
 /** How strong a pass is. */
 export interface Coverage {
-  readonly actions: { readonly [action: string]: Matched };
+  readonly actions: { readonly [action: string]: MatchCounts };
   readonly neverMatched: readonly string[];
   readonly sensitivity: Sensitivity;
   /** Observed fields in which a wrong value would not have been noticed at once. */

@@ -3,14 +3,14 @@ import type { Happened } from "../../specs/language/mapping.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { ConformOptions, ConformResult, Inconclusive } from "./conform-result.ts";
-import { coverageOf, SAMPLES } from "./coverage.ts";
-import { type ConformSystem, Implementation } from "./implementation.ts";
-import { Product } from "./product.ts";
-import { Sight } from "./sight.ts";
+import { DEFAULT_SAMPLES, measureCoverage } from "./coverage.ts";
+import { type ConformSystem, ImplementationGraph } from "./implementation.ts";
+import { ProductSearch } from "./product.ts";
+import { MappingAdapter } from "./sight.ts";
 import { Tracker } from "./tracker.ts";
 
-const SLICE = 50;
-type Ending = "exhausted" | "diverged" | "states" | "time" | "interrupted";
+const SLICE_MS = 50;
+type StopReason = "exhausted" | "diverged" | "states" | "time" | "interrupted";
 
 const OPTIONS = listMembers<ConformOptions>({
   states: true,
@@ -35,23 +35,24 @@ export const conforms = async <D extends AnySpec, State, T extends Happened>(
   mapping: NoInfer<Mapping<D, State, T>>,
   options: ConformOptions = {},
 ): Promise<ConformResult> => {
-  validate(options);
+  validateOptions(options);
   const { hidden, maxHidden } = mapping;
   const { candidates, eager } = options;
   const tracker = new Tracker(instance, { hidden, maxHidden, candidates, eager });
-  const implementation = new Implementation(
+  const implementation = new ImplementationGraph(
     system,
-    new Sight(tracker, mapping as unknown as Mapping<AnySpec, State, T>),
+    new MappingAdapter(tracker, mapping as unknown as Mapping<AnySpec, State, T>),
   );
   const clock = { spent: 0 };
-  const explore = () => run(new Product(tracker, implementation), implementation, options, clock);
+  const explore = () =>
+    runSearch(new ProductSearch(tracker, implementation), implementation, options, clock);
   let explored = await explore();
   if (explored.product.needsEager) {
-    tracker.freedom = { ...tracker.freedom, eager: true };
+    tracker.settings = { ...tracker.settings, eager: true };
     tracker.forget([]);
     explored = await explore();
   }
-  return resultOf(
+  return buildResult(
     tracker,
     implementation,
     explored.product,
@@ -61,7 +62,7 @@ export const conforms = async <D extends AnySpec, State, T extends Happened>(
   );
 };
 
-const validate = (options: ConformOptions): void => {
+const validateOptions = (options: ConformOptions): void => {
   rejectUnknownMembers("the options of conforms", options, OPTIONS);
   for (const name of ["states", "seconds", "samples"] as const) {
     const limit = options[name];
@@ -71,12 +72,12 @@ const validate = (options: ConformOptions): void => {
 };
 
 /** In slices, so that signals and whoever waits have their turn. */
-const run = async <State, T extends Happened>(
-  product: Product<State, T>,
-  implementation: Implementation<State, T>,
+const runSearch = async <State, T extends Happened>(
+  product: ProductSearch<State, T>,
+  implementation: ImplementationGraph<State, T>,
   options: ConformOptions,
   clock: { spent: number },
-): Promise<{ readonly product: Product<State, T>; readonly ending: Ending }> => {
+): Promise<{ readonly product: ProductSearch<State, T>; readonly ending: StopReason }> => {
   const {
     states = Number.POSITIVE_INFINITY,
     seconds = Number.POSITIVE_INFINITY,
@@ -95,7 +96,7 @@ const run = async <State, T extends Happened>(
   for (;;) {
     if (signal?.aborted) return { product, ending: "interrupted" };
     if (clock.spent >= seconds * 1_000) return { product, ending: "time" };
-    const came = timed(() => product.advance(SLICE, states));
+    const came = timed(() => product.advance(SLICE_MS, states));
     if (came === "full") return { product, ending: "states" };
     if (came !== "more") return { product, ending: came };
     const { size, depth, queue } = product;
@@ -112,16 +113,16 @@ const run = async <State, T extends Happened>(
   }
 };
 
-const resultOf = <State, T extends Happened>(
+const buildResult = <State, T extends Happened>(
   tracker: Tracker,
-  implementation: Implementation<State, T>,
-  product: Product<State, T>,
-  ending: Ending,
-  { samples = SAMPLES }: ConformOptions,
+  implementation: ImplementationGraph<State, T>,
+  product: ProductSearch<State, T>,
+  ending: StopReason,
+  { samples = DEFAULT_SAMPLES }: ConformOptions,
   seconds: number,
 ): ConformResult => {
-  const because = inconclusive(product, ending);
-  const divergence = product.divergence ?? product.givenUp;
+  const because = findInconclusiveReason(product, ending);
+  const divergence = product.divergence ?? product.abandoned;
   return {
     schema: 1,
     target: tracker.model.target,
@@ -132,19 +133,19 @@ const resultOf = <State, T extends Happened>(
     product: product.size,
     depth: product.depth,
     cut: { ...implementation.cut },
-    eager: tracker.freedom.eager,
+    eager: tracker.settings.eager,
     seconds,
-    ...coverageOf(tracker, product, samples),
+    ...measureCoverage(tracker, product, samples),
     ...(divergence === undefined ? {} : { divergence }),
   };
 };
 
-const inconclusive = <State, T extends Happened>(
-  product: Product<State, T>,
-  ending: Ending,
+const findInconclusiveReason = <State, T extends Happened>(
+  product: ProductSearch<State, T>,
+  ending: StopReason,
 ): Inconclusive | undefined => {
   if (product.divergence) return undefined;
   if (ending !== "exhausted" && ending !== "diverged") return ending;
-  if (product.givenUp) return "candidates";
-  return product.tally.empty ? "nothing-matched" : undefined;
+  if (product.abandoned) return "candidates";
+  return product.tally.isVacuous ? "nothing-matched" : undefined;
 };

@@ -8,13 +8,13 @@ export interface NamedStep {
 }
 
 /** What was observed of a state, by path: `rm[rm1].state`. */
-export type Fields = { readonly [path: string]: Json };
+export type ObservedFields = { readonly [path: string]: Json };
 
 /** A step of the implementation that the spec could follow. */
 export interface MatchedStep {
   readonly action: string;
   readonly args: Json;
-  readonly seen: Fields;
+  readonly seen: ObservedFields;
   /** The steps of the spec that it may stand for. Empty if the spec did nothing. */
   readonly as: readonly NamedStep[];
   /** The spec may have done nothing. */
@@ -46,14 +46,14 @@ export interface Attempt {
     /** The action cannot have the observed arguments in this state. */
     | { readonly kind: "no-arguments" }
     /** The first false condition of the guard, for each choice of arguments. */
-    | { readonly kind: "refused"; readonly refusals: readonly Refusal[] }
+    | { readonly kind: "refused"; readonly refusals: readonly FailedGuard[] }
     | {
         readonly kind: "after";
         readonly args: NamedStep["args"];
         readonly differences: readonly Difference[];
       };
 }
-export interface Refusal {
+export interface FailedGuard {
   readonly args: NamedStep["args"];
   /** Absent if the guard is a single function. */
   readonly condition?: string;
@@ -95,15 +95,15 @@ export interface Divergence {
   /** The number of earlier steps that are no longer known. */
   readonly omitted: number;
   /** What was observed before the first step of the run. */
-  readonly start: Fields;
+  readonly start: ObservedFields;
   /** The longest prefix that the spec could follow. */
   readonly run: readonly MatchedStep[];
   /** The step that it could not follow. Absent if the initial state does not fit, and for `threw`. */
   readonly step?: {
     readonly action: string;
     readonly args: Json;
-    readonly before: Fields;
-    readonly seen: Fields;
+    readonly before: ObservedFields;
+    readonly seen: ObservedFields;
   };
   /** The number of states that the spec may have been in before the step, and the closest of them, best first. */
   readonly candidates: number;

@@ -2,73 +2,81 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { stateToJson } from "../model/semantics/state-json.ts";
 import type { Json } from "../result.ts";
-import { attemptsFrom, closest } from "./attempts.ts";
+import { findClosestCandidates, tryHints } from "./attempts.ts";
 import type { Attempt, Divergence, DivergenceClass, MatchedStep, NamedStep } from "./divergence.ts";
-import { holds } from "./leaf-holds.ts";
-import type { Observed, Paths } from "./paths.ts";
-import type { Seen } from "./seen.ts";
+import { matchesObservation } from "./leaf-holds.ts";
+import type { MatchingPaths, ObservedStep } from "./paths.ts";
+import type { ObservedValues } from "./seen.ts";
 import type { SpecState } from "./spec-states.ts";
-import { anyJson, fieldsSeen, namedStep } from "./texts.ts";
-import type { Advance, Candidates, Tracker } from "./tracker.ts";
+import { toJsonOrText, toNamedStep, toObservedFields } from "./texts.ts";
+import type { Candidates, MatchOutcome, Tracker } from "./tracker.ts";
 
 /** A step as it was seen, by the name that the implementation gives it. */
-export interface SeenStep {
+export interface LabeledStep {
   readonly action: string;
   readonly args: unknown;
-  readonly seen: Observed;
+  readonly observed: ObservedStep;
 }
 
 /** A run as far as it is remembered. */
-export interface SeenRun {
+export interface ObservedRun {
   readonly omitted: number;
-  readonly first: Seen;
+  readonly first: ObservedValues;
   /** Where the spec may have been at its beginning; undefined when no initial state fits. */
   readonly start: Candidates | undefined;
-  readonly steps: readonly SeenStep[];
+  readonly steps: readonly LabeledStep[];
 }
 
-const SHOWN = 3;
+const MAX_CANDIDATES_SHOWN = 3;
 
 /** The run, whose last step (or whose beginning, when it has none) led to this. */
-export const explain = (tracker: Tracker, run: SeenRun, came: Advance): Divergence => {
+export const explainDivergence = (
+  tracker: Tracker,
+  run: ObservedRun,
+  came: MatchOutcome,
+): Divergence => {
   const { steps, start } = run;
   const common = {
     schema: 1 as const,
     target: tracker.model.target,
     omitted: run.omitted,
-    start: fieldsSeen(run.first),
+    start: toObservedFields(run.first),
   };
   const last = steps.at(-1);
   if (last === undefined || start === undefined)
-    return { ...common, run: [], ...atStart(tracker, run.first, came) };
+    return { ...common, run: [], ...explainInitialMismatch(tracker, run.first, came) };
   const prefix = steps.slice(0, -1);
-  const { told, at } = follow(tracker, start, prefix);
-  const { seen } = last;
+  const { told, at } = describeSteps(tracker, start, prefix);
+  const { observed: seen } = last;
   return {
     ...common,
     run: told,
-    step: { ...asJson(last), before: fieldsSeen(seen.before), seen: fieldsSeen(seen.after) },
+    step: {
+      ...labelToJson(last),
+      before: toObservedFields(seen.before),
+      seen: toObservedFields(seen.after),
+    },
     candidates: at.states.length,
-    closest: closest(tracker.states, at.states, seen, SHOWN),
-    fitting: came.kind === "none" ? unhinted(tracker, at.states, seen) : [],
-    ...reason(tracker, run, at, came),
+    closest: findClosestCandidates(tracker.states, at.states, seen, MAX_CANDIDATES_SHOWN),
+    fitting: came.kind === "none" ? findFittingSteps(tracker, at.states, seen) : [],
+    ...diagnoseLastStep(tracker, run, at, came),
   };
 };
 
 /** The run after which the implementation itself failed. */
 export const explainThrown = (
   tracker: Tracker,
-  run: SeenRun & { readonly start: Candidates },
+  run: ObservedRun & { readonly start: Candidates },
   error: Error,
 ): Divergence => {
-  const { told, at } = follow(tracker, run.start, run.steps);
+  const { told, at } = describeSteps(tracker, run.start, run.steps);
   const stack = error.cause instanceof Error ? error.cause.stack : undefined;
   return {
     schema: 1,
     target: tracker.model.target,
     class: "threw",
     omitted: run.omitted,
-    start: fieldsSeen(run.first),
+    start: toObservedFields(run.first),
     run: told,
     candidates: at.states.length,
     closest: [],
@@ -77,35 +85,44 @@ export const explainThrown = (
   };
 };
 
-const asJson = ({ action, args }: SeenStep): { readonly action: string; readonly args: Json } => ({
+const labelToJson = ({
   action,
-  args: anyJson(args),
+  args,
+}: LabeledStep): { readonly action: string; readonly args: Json } => ({
+  action,
+  args: toJsonOrText(args),
 });
 
-type Reason = Pick<Divergence, "class" | "hidden" | "broken" | "cap">;
+type Diagnosis = Pick<Divergence, "class" | "hidden" | "broken" | "cap">;
 
-const atStart = (
+const explainInitialMismatch = (
   tracker: Tracker,
-  first: Seen,
-  came: Advance,
-): Reason & Pick<Divergence, "candidates" | "closest" | "fitting"> => {
+  first: ObservedValues,
+  came: MatchOutcome,
+): Diagnosis & Pick<Divergence, "candidates" | "closest" | "fitting"> => {
   const initials = tracker.states.initial();
-  const nothing = tracker.hinted("stutter", "the beginning");
-  const look: Observed = { index: -1, does: nothing, before: first, after: first };
-  const shown = closest(tracker.states, initials, look, SHOWN).map((candidate) => ({
-    ...candidate,
-    enabled: [],
-  }));
+  const nothing = tracker.parseHints("stutter", "the beginning");
+  const look: ObservedStep = { index: -1, does: nothing, before: first, after: first };
+  const shown = findClosestCandidates(tracker.states, initials, look, MAX_CANDIDATES_SHOWN).map(
+    (candidate) => ({
+      ...candidate,
+      enabled: [],
+    }),
+  );
   return {
     candidates: initials.length,
     closest: shown,
     fitting: [],
-    ...reasonOf(tracker, came, "initial-mismatch"),
+    ...diagnoseOutcome(tracker, came, "initial-mismatch"),
   };
 };
 
-const reasonOf = (tracker: Tracker, came: Advance, otherwise: DivergenceClass): Reason => {
-  if (came.kind === "capped") return { class: "inconclusive", cap: tracker.freedom.candidates };
+const diagnoseOutcome = (
+  tracker: Tracker,
+  came: MatchOutcome,
+  otherwise: DivergenceClass,
+): Diagnosis => {
+  if (came.kind === "capped") return { class: "inconclusive", cap: tracker.settings.maxCandidates };
   if (came.kind === "broken") {
     const state = stateToJson(tracker.model.variables, came.at.state);
     return { class: "invariant-violated", broken: { invariants: came.invariants, state } };
@@ -113,62 +130,70 @@ const reasonOf = (tracker: Tracker, came: Advance, otherwise: DivergenceClass): 
   return { class: otherwise };
 };
 
-const reason = (tracker: Tracker, run: SeenRun, at: Candidates, came: Advance): Reason => {
-  const hidden = came.kind === "none" ? withMoreHidden(tracker, run) : undefined;
+const diagnoseLastStep = (
+  tracker: Tracker,
+  run: ObservedRun,
+  at: Candidates,
+  came: MatchOutcome,
+): Diagnosis => {
+  const hidden = came.kind === "none" ? tryOneMoreHiddenStep(tracker, run) : undefined;
   if (hidden) return { class: "needs-more-hidden", hidden };
-  const last = run.steps.at(-1) as SeenStep;
-  return reasonOf(
+  const last = run.steps.at(-1) as LabeledStep;
+  return diagnoseOutcome(
     tracker,
     came,
-    came.kind === "none" ? classOf(tracker, at.states, last.seen) : "inconclusive",
+    came.kind === "none" ? classifyMismatch(tracker, at.states, last.observed) : "inconclusive",
   );
 };
 
 /** Goes along the steps once more, and tells of each what it was to the spec. */
-const follow = (
+const describeSteps = (
   tracker: Tracker,
   start: Candidates,
-  steps: readonly SeenStep[],
+  steps: readonly LabeledStep[],
 ): { told: MatchedStep[]; at: Candidates } => {
   let at = start;
   const told = steps.map((step): MatchedStep => {
-    const paths = tracker.paths(at.states, step.seen);
-    const came = tracker.advance(at, step.seen);
+    const paths = tracker.findPaths(at.states, step.observed);
+    const came = tracker.advance(at, step.observed);
     if (came.kind === "matched") at = came.to;
     return {
-      ...asJson(step),
-      seen: fieldsSeen(step.seen.after),
-      as: stepsOf(paths),
-      stutter: paths.ways.some((way) => step.seen.does.ways[way].length === 0),
+      ...labelToJson(step),
+      seen: toObservedFields(step.observed.after),
+      as: listDistinctSteps(paths),
+      stutter: paths.alternatives.some((way) => step.observed.does.alternatives[way].length === 0),
       candidates: at.states.length,
     };
   });
   return { told, at };
 };
 
-const stepsOf = ({ steps }: Paths): readonly NamedStep[] => {
-  const named = steps.map(({ action, args }) => namedStep(action, args));
+const listDistinctSteps = ({ steps }: MatchingPaths): readonly NamedStep[] => {
+  const named = steps.map(({ action, args }) => toNamedStep(action, args));
   return [...new Map(named.map((step) => [JSON.stringify(step), step])).values()];
 };
 
 /** Whether the whole run fits when one hidden step more is allowed each time. */
-const withMoreHidden = (tracker: Tracker, { start, steps }: SeenRun): Divergence["hidden"] => {
-  const { freedom } = tracker;
+const tryOneMoreHiddenStep = (
+  tracker: Tracker,
+  { start, steps }: ObservedRun,
+): Divergence["hidden"] => {
+  const { settings: freedom } = tracker;
   if (freedom.hidden.length === 0) return undefined;
   const more = { ...freedom, maxHidden: freedom.maxHidden + 1, eager: true };
   let at = (start as Candidates).states;
-  let paths: Paths | undefined;
-  for (const { seen } of steps) {
+  let paths: MatchingPaths | undefined;
+  for (const { observed: seen } of steps) {
     const from = at;
-    paths = unlessWrong(() => tracker.paths(from, seen, more));
+    paths = ignoreSpecErrors(() => tracker.findPaths(from, seen, more));
     if (paths === undefined || paths.ends.length === 0 || paths.capped) return undefined;
     at = paths.ends;
   }
-  return paths && { needed: more.maxHidden, path: stepsOf(paths) };
+  return paths && { needed: more.maxHidden, path: listDistinctSteps(paths) };
 };
 
 /** Steps that the run did not take may lead where the spec goes wrong, such as beyond a bound: they explain nothing then. */
-const unlessWrong = <T>(look: () => T): T | undefined => {
+const ignoreSpecErrors = <T>(look: () => T): T | undefined => {
   try {
     return look();
   } catch (error) {
@@ -178,10 +203,14 @@ const unlessWrong = <T>(look: () => T): T | undefined => {
 };
 
 /** By the hint that came furthest. That the spec does nothing comes last: it is always possible. */
-const classOf = (tracker: Tracker, from: readonly SpecState[], seen: Observed): DivergenceClass => {
-  const attempts = from.flatMap((at) => attemptsFrom(tracker.states, at, seen));
+const classifyMismatch = (
+  tracker: Tracker,
+  from: readonly SpecState[],
+  seen: ObservedStep,
+): DivergenceClass => {
+  const attempts = from.flatMap((at) => tryHints(tracker.states, at, seen));
   const moving = attempts.filter(({ way }) => way.length > 0);
-  if (moving.length === 0 && seen.does.anything) return "no-action-enabled";
+  if (moving.length === 0 && seen.does.isUnobserved) return "no-action-enabled";
   const kinds = new Set(
     (moving.length > 0 ? moving : attempts).map(({ outcome }: Attempt) => outcome.kind),
   );
@@ -191,20 +220,21 @@ const classOf = (tracker: Tracker, from: readonly SpecState[], seen: Observed): 
 };
 
 /** What else the spec could do that looks like it: then the mapping may be wrong, and not the implementation. */
-const unhinted = (
+const findFittingSteps = (
   tracker: Tracker,
   from: readonly SpecState[],
-  seen: Observed,
+  seen: ObservedStep,
 ): readonly NamedStep[] => {
   const { model, states } = tracker;
   const found = from
-    .filter(({ state }) => holds(seen.before, state))
+    .filter(({ state }) => matchesObservation(seen.before, state))
     .flatMap((at) =>
       model.actions.flatMap(({ name }) => {
-        const steps = unlessWrong(() => states.from(at, tracker.anyOf(name))) ?? [];
+        const steps =
+          ignoreSpecErrors(() => states.stepsFrom(at, tracker.expectAction(name))) ?? [];
         return steps
-          .filter(({ to }) => holds(seen.after, to.state))
-          .map(({ action, args }) => namedStep(action, args));
+          .filter(({ to }) => matchesObservation(seen.after, to.state))
+          .map(({ action, args }) => toNamedStep(action, args));
       }),
     );
   return [...new Map(found.map((step) => [JSON.stringify(step), step])).values()];

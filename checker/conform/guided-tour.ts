@@ -7,13 +7,13 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { getStateKey } from "../model/semantics/key-of.ts";
 import type { ConformSystem } from "./implementation.ts";
 import type { RunReport } from "./matcher.ts";
-import type { Observed } from "./paths.ts";
-import { Sight } from "./sight.ts";
-import { type StateGraph, stateGraph } from "./state-graph.ts";
+import type { ObservedStep } from "./paths.ts";
+import { MappingAdapter } from "./sight.ts";
+import { buildStateGraph, type StateGraph } from "./state-graph.ts";
 import { type Candidates, Tracker } from "./tracker.ts";
 import { watch } from "./watch.ts";
 
-export interface GuidedTour {
+export interface GuidedTourResult {
   /** Steps of the graph, and how many of them were taken, as far as the mapping shows. */
   readonly steps: number;
   readonly taken: number;
@@ -23,32 +23,38 @@ export interface GuidedTour {
   readonly diverged?: RunReport;
 }
 
-interface Place<State, T> {
+interface TourNode<State, T> {
   readonly state: State;
   readonly candidates: Candidates;
-  readonly came?: { readonly from: Place<State, T>; readonly step: T };
+  readonly parent?: { readonly from: TourNode<State, T>; readonly step: T };
 }
 
-const MOST_STATES = 100_000;
+const MAX_SPEC_STATES = 100_000;
 
 /** @param detour steps of the implementation after which a run is dropped, if none of them took a new step of the graph */
-export const guidedTour = <State, T extends Happened>(
+export const runGuidedTour = <State, T extends Happened>(
   instance: Instance<AnySpec>,
   system: ConformSystem<State, T>,
   mapping: Mapping<AnySpec, State, T>,
   detour: number,
-): GuidedTour => {
-  const graph = stateGraph(instance, MOST_STATES);
-  const tour = (eager: boolean): GuidedTour => {
+): GuidedTourResult => {
+  const graph = buildStateGraph(instance, MAX_SPEC_STATES);
+  const tour = (eager: boolean): GuidedTourResult => {
     const tracker = new Tracker(instance, {
       hidden: mapping.hidden,
       maxHidden: mapping.maxHidden,
       eager,
     });
-    const coverage = coverageOf(graph, tracker);
-    const run = search(system, tracker, new Sight(tracker, mapping), coverage.take, detour);
+    const coverage = trackEdgeCoverage(graph, tracker);
+    const run = findDivergingRun(
+      system,
+      tracker,
+      new MappingAdapter(tracker, mapping),
+      coverage.take,
+      detour,
+    );
     if (run === undefined) {
-      const advances = [...tracker.remembered()].flatMap(({ next }) => [...next.values()]);
+      const advances = [...tracker.cachedSets()].flatMap(({ next }) => [...next.values()]);
       if (advances.some((advance) => advance.kind === "matched" && advance.isInformative))
         return coverage.result();
       throw new SpecError(
@@ -56,7 +62,7 @@ export const guidedTour = <State, T extends Happened>(
       );
     }
     const watched = watch(instance, mapping, { eager: true, window: run.length });
-    for (const { state, came } of run) {
+    for (const { state, parent: came } of run) {
       if (came === undefined) watched.start(state);
       else watched.step(came.step, state);
     }
@@ -69,7 +75,7 @@ export const guidedTour = <State, T extends Happened>(
   return tour(false);
 };
 
-const coverageOf = ({ states, edges }: StateGraph, tracker: Tracker) => {
+const trackEdgeCoverage = ({ states, edges }: StateGraph, tracker: Tracker) => {
   const indices = new Map(
     states.map((state, index) => [getStateKey(tracker.model.variables, state), index]),
   );
@@ -78,27 +84,27 @@ const coverageOf = ({ states, edges }: StateGraph, tracker: Tracker) => {
   const steps = left.size;
   return {
     /** Whether a step was new. */
-    take: (before: Candidates, seen: Observed): boolean => {
+    take: (before: Candidates, seen: ObservedStep): boolean => {
       const { size } = left;
-      for (const { from, action, to } of tracker.paths(before.states, seen).steps)
+      for (const { from, action, to } of tracker.findPaths(before.states, seen).steps)
         if (left.delete(`${indices.get(from.key)} ${action.name} ${indices.get(to.key)}`))
           never.delete(action.name);
       return left.size < size;
     },
-    result: (): GuidedTour => ({ steps, taken: steps - left.size, neverTaken: [...never] }),
+    result: (): GuidedTourResult => ({ steps, taken: steps - left.size, neverTaken: [...never] }),
   };
 };
 
 /** The first run that the spec cannot follow. */
-const search = <State, T extends Happened>(
+const findDivergingRun = <State, T extends Happened>(
   system: ConformSystem<State, T>,
   tracker: Tracker,
-  sight: Sight<State, T>,
-  take: (before: Candidates, seen: Observed) => boolean,
+  sight: MappingAdapter<State, T>,
+  take: (before: Candidates, seen: ObservedStep) => boolean,
   detour: number,
-): readonly Omit<Place<State, T>, "candidates">[] | undefined => {
+): readonly Omit<TourNode<State, T>, "candidates">[] | undefined => {
   /** By the number of steps since the last new one. The fewest come first. */
-  const queues = Array.from({ length: detour }, (): Place<State, T>[] => []);
+  const queues = Array.from({ length: detour }, (): TourNode<State, T>[] => []);
   const expanded = new Set<string>();
   for (const state of system.initial()) {
     const started = tracker.start(sight.view(state));
@@ -117,14 +123,15 @@ const search = <State, T extends Happened>(
       const seen = sight.step(step, from.state, step.state, sight.view(step.state));
       const isNew = !from.candidates.next.has(seen) && take(from.candidates, seen);
       const advanced = tracker.advance(from.candidates, seen);
-      if (advanced.kind !== "matched") return [...runTo(from), reached];
+      if (advanced.kind !== "matched") return [...traceRunTo(from), reached];
       queues[isNew ? 0 : idle + 1]?.push({ ...reached, candidates: advanced.to });
     }
   }
 };
 
-const runTo = <State, T>(last: Place<State, T>): Place<State, T>[] => {
+const traceRunTo = <State, T>(last: TourNode<State, T>): TourNode<State, T>[] => {
   const run = [last];
-  for (let { came } = last; came !== undefined; came = came.from.came) run.push(came.from);
+  for (let { parent: came } = last; came !== undefined; came = came.from.parent)
+    run.push(came.from);
   return run.reverse();
 };

@@ -8,42 +8,45 @@ import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Model, ModelAction, Untyped } from "../model/definition/model.ts";
 import { formatUnknown } from "../model/semantics/show.ts";
 import { getParameterSchema } from "../model/semantics/step-text.ts";
-import { type Part, partsOf } from "./part.ts";
-import { NOTHING_SEEN, type Seen, seenOf } from "./seen.ts";
+import { type StatePart, splitIntoParts } from "./part.ts";
+import { NOTHING_OBSERVED, type ObservedValues, parseView } from "./seen.ts";
 
 /** An action, with as much of its arguments as is known. One of the same is the same object. */
-export interface Wanted {
+export interface ExpectedAction {
   readonly action: ModelAction;
-  readonly args: Seen;
+  readonly args: ObservedValues;
   readonly key: string;
 }
 
 /** Any one of the ways: each is some actions in this order, and nothing of them is a stutter. */
-export interface Hinted {
+export interface HintSet {
   readonly index: number;
   readonly key: string;
-  readonly ways: readonly (readonly Wanted[])[];
+  readonly alternatives: readonly (readonly ExpectedAction[])[];
   /** Nothing is known of what was done. */
-  readonly anything: boolean;
+  readonly isUnobserved: boolean;
 }
 
 /** Reads the hints of one spec, and remembers them. */
-export class Hinting {
+export class HintParser {
   private readonly model: Model;
-  private readonly actions: ReadonlyMap<string, readonly [action: ModelAction, parameters: Part]>;
-  private readonly wanted = new Map<string, Wanted>();
-  private readonly read = new Map<string, Hinted>();
-  private made = 0;
+  private readonly actions: ReadonlyMap<
+    string,
+    readonly [action: ModelAction, parameters: StatePart]
+  >;
+  private readonly expectedByKey = new Map<string, ExpectedAction>();
+  private readonly hintsByKey = new Map<string, HintSet>();
+  private nextIndex = 0;
 
   constructor(model: Model) {
     this.model = model;
     this.actions = new Map(
-      model.actions.map((action) => [action.name, [action, parametersOf(action)]]),
+      model.actions.map((action) => [action.name, [action, splitParameters(action)]]),
     );
   }
 
   /** `place` says in errors whose hints they are. */
-  hinted(hints: unknown, place: string): Hinted {
+  parse(hints: unknown, place: string): HintSet {
     const listed: readonly unknown[] = Array.isArray(hints) ? hints : [hints];
     if (listed.length === 0)
       throw new SpecError(
@@ -51,55 +54,55 @@ export class Hinting {
       );
     const anything = listed.includes(unobserved);
     const ways = listed.flatMap((hint) =>
-      hint === unobserved ? this.everyWay() : [this.way(hint, place)],
+      hint === unobserved ? this.listAllAlternatives() : [this.parseAlternative(hint, place)],
     );
     const key = ways.map((way) => way.map((wanted) => wanted.key).join("+")).join("|");
-    const known = this.read.get(key);
+    const known = this.hintsByKey.get(key);
     if (known) return known;
-    const hinted = { index: this.made++, key, ways, anything };
-    this.read.set(key, hinted);
+    const hinted = { index: this.nextIndex++, key, ways, anything };
+    this.hintsByKey.set(key, hinted);
     return hinted;
   }
 
   /** The action with whatever arguments. */
-  any(name: string, place: string): Wanted {
-    return this.remembered(this.known(name, place)[0], NOTHING_SEEN);
+  expectAction(name: string, place: string): ExpectedAction {
+    return this.intern(this.findAction(name, place)[0], NOTHING_OBSERVED);
   }
 
   /** Forgets what it read; what was handed out stays good. */
   forget(): void {
-    this.wanted.clear();
-    this.read.clear();
+    this.expectedByKey.clear();
+    this.hintsByKey.clear();
   }
 
-  private everyWay(): Hinted["ways"] {
-    return [[], ...this.model.actions.map((action) => [this.remembered(action, NOTHING_SEEN)])];
+  private listAllAlternatives(): HintSet["alternatives"] {
+    return [[], ...this.model.actions.map((action) => [this.intern(action, NOTHING_OBSERVED)])];
   }
 
-  private way(hint: Untyped, place: string): readonly Wanted[] {
+  private parseAlternative(hint: Untyped, place: string): readonly ExpectedAction[] {
     if (hint === "stutter") return [];
     requireSync(hint, place);
     if (typeof hint === "object" && hint !== null && Array.isArray(hint.inOrder)) {
       rejectUnknownMembers(`${place}: a hint`, hint, ["inOrder"]);
-      return hint.inOrder.map((step: unknown) => this.step(step, place));
+      return hint.inOrder.map((step: unknown) => this.parseAction(step, place));
     }
-    return [this.step(hint, place)];
+    return [this.parseAction(hint, place)];
   }
 
-  private step(hint: Untyped, place: string): Wanted {
-    if (typeof hint === "string") return this.any(hint, place);
+  private parseAction(hint: Untyped, place: string): ExpectedAction {
+    if (typeof hint === "string") return this.expectAction(hint, place);
     if (typeof hint !== "object" || hint === null || typeof hint.action !== "string") {
       throw new SpecError(
         `${place} gives the hint ${formatUnknown(hint)}. Give an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.`,
       );
     }
     rejectUnknownMembers(`${place}: a hint`, hint, ["action", "args"]);
-    const [action, parameters] = this.known(hint.action, place);
-    if (hint.args === undefined) return this.remembered(action, NOTHING_SEEN);
-    return this.remembered(action, seenOf(parameters, hint.args, `${place}: ${action.name}`));
+    const [action, parameters] = this.findAction(hint.action, place);
+    if (hint.args === undefined) return this.intern(action, NOTHING_OBSERVED);
+    return this.intern(action, parseView(parameters, hint.args, `${place}: ${action.name}`));
   }
 
-  private known(name: string, place: string): readonly [ModelAction, Part] {
+  private findAction(name: string, place: string): readonly [ModelAction, StatePart] {
     const found = this.actions.get(name);
     if (found) return found;
     if (this.model.spec.actions[name]?.when === false)
@@ -111,17 +114,17 @@ export class Hinting {
     );
   }
 
-  private remembered(action: ModelAction, args: Seen): Wanted {
+  private intern(action: ModelAction, args: ObservedValues): ExpectedAction {
     const key = `${action.index}(${args.leaves.length === 0 ? "" : args.key})`;
-    const known = this.wanted.get(key);
+    const known = this.expectedByKey.get(key);
     if (known) return known;
     const wanted = { action, args, key };
-    this.wanted.set(key, wanted);
+    this.expectedByKey.set(key, wanted);
     return wanted;
   }
 }
 
-const parametersOf = ({ parameters }: ModelAction): Part =>
-  partsOf(
+const splitParameters = ({ parameters }: ModelAction): StatePart =>
+  splitIntoParts(
     Object.fromEntries(parameters.map(({ name, source }) => [name, getParameterSchema(source)])),
   );

@@ -2,28 +2,30 @@ import { getMessageSchema } from "../model/definition/message-schema.ts";
 import type { Untyped } from "../model/definition/model.ts";
 import { isScalar, type NetworkSchema, type SetSchema } from "../model/definition/schema.ts";
 import { getValueKey } from "../model/semantics/key-of.ts";
-import type { Leaf, Seen } from "./seen.ts";
+import type { ObservedPart, ObservedValues } from "./seen.ts";
 
 /** Whether a state, or an action's arguments, are as they were seen. */
-export const holds = ({ leaves }: Seen, whole: Untyped): boolean => {
-  for (let i = 0; i < leaves.length; i++) if (!leafHolds(leaves[i], whole)) return false;
+export const matchesObservation = ({ leaves }: ObservedValues, whole: Untyped): boolean => {
+  for (let i = 0; i < leaves.length; i++) if (!matchesPart(leaves[i], whole)) return false;
   return true;
 };
 
 /** What of them is not. */
-export const unlike = ({ leaves }: Seen, whole: Untyped): readonly Leaf[] =>
-  leaves.filter((leaf) => !leafHolds(leaf, whole));
+export const listMismatches = (
+  { leaves }: ObservedValues,
+  whole: Untyped,
+): readonly ObservedPart[] => leaves.filter((leaf) => !matchesPart(leaf, whole));
 
 /** What stands there; undefined of a field that a tagged value of another type does not have. */
-export const actualOf = ({ part: { at } }: Leaf, whole: Untyped): Untyped => {
+export const readActualValue = ({ part: { at } }: ObservedPart, whole: Untyped): Untyped => {
   let value = whole;
   for (let i = 0; i < at.length && value !== undefined; i++) value = value[at[i]];
   return value;
 };
 
-const leafHolds = (leaf: Leaf, whole: Untyped): boolean => {
+const matchesPart = (leaf: ObservedPart, whole: Untyped): boolean => {
   if (leaf.foreign !== undefined) return false;
-  const actual = actualOf(leaf, whole);
+  const actual = readActualValue(leaf, whole);
   if (actual === undefined) return false;
   const { schema } = leaf.part;
   switch (leaf.asked) {
@@ -35,18 +37,20 @@ const leafHolds = (leaf: Leaf, whole: Untyped): boolean => {
       return (schema.kind === "list" ? actual.length : actual.size) === leaf.value;
     case "has":
       return leaf.value.every(
-        (member: unknown) => held(actual, member) >= alike(schema as SetSchema, leaf.value, member),
+        (member: unknown) =>
+          countCopies(actual, member) >=
+          countRequiredCopies(schema as SetSchema, leaf.value, member),
       );
     case "lacks":
       return !leaf.value.some((member: unknown) => actual.has(member));
   }
 };
 
-const held = (actual: Untyped, member: unknown): number =>
+const countCopies = (actual: Untyped, member: unknown): number =>
   "copies" in actual ? actual.copies(member) : actual.has(member) ? 1 : 0;
 
 /** How often the member is asked for, which in a set is once. */
-const alike = (
+const countRequiredCopies = (
   schema: SetSchema | NetworkSchema,
   members: readonly unknown[],
   member: unknown,

@@ -4,8 +4,8 @@ import { listMembers, rejectUnknownMembers } from "../../specs/language/members.
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Read } from "../../specs/language/type.ts";
 import type { Coverage } from "./conform-result.ts";
-import { coverageOf, SAMPLES } from "./coverage.ts";
-import { Follower, type Outcome } from "./follower.ts";
+import { DEFAULT_SAMPLES, measureCoverage } from "./coverage.ts";
+import { type Outcome, RunFollower } from "./follower.ts";
 import { Tracker } from "./tracker.ts";
 
 /** The outcome of a run, and how much of the spec it covered. */
@@ -25,9 +25,13 @@ export interface FollowOptions {
 }
 export interface MatcherOptions<D extends AnySpec> extends FollowOptions, HiddenSteps<D> {}
 
-const WINDOW = 50;
-const OBSERVATION = listMembers<Observation<AnySpec>>({ does: true, before: true, after: true });
-const OPTIONS = listMembers<MatcherOptions<AnySpec>>({
+const DEFAULT_WINDOW = 50;
+const OBSERVATION_FIELDS = listMembers<Observation<AnySpec>>({
+  does: true,
+  before: true,
+  after: true,
+});
+const MATCHER_OPTIONS = listMembers<MatcherOptions<AnySpec>>({
   candidates: true,
   window: true,
   eager: true,
@@ -38,35 +42,39 @@ const OPTIONS = listMembers<MatcherOptions<AnySpec>>({
 /** Follows one run from its log. It keeps all states that the spec may be in. */
 export class Matcher<D extends AnySpec> {
   private readonly tracker: Tracker;
-  private readonly follower: Follower;
+  private readonly follower: RunFollower;
 
   /** @throws SpecError if the spec or an option is wrong. */
   constructor(instance: Instance<D>, options: MatcherOptions<NoInfer<D>> = {}) {
-    rejectUnknownMembers("the options of a matcher", options, OPTIONS);
-    const { window = WINDOW, hidden, ...limits } = options;
+    rejectUnknownMembers("the options of a matcher", options, MATCHER_OPTIONS);
+    const { window = DEFAULT_WINDOW, hidden, ...limits } = options;
     this.tracker = new Tracker(instance, { ...limits, hidden });
-    this.follower = new Follower(this.tracker, window);
+    this.follower = new RunFollower(this.tracker, window);
   }
 
   /** Starts a run. The observation of its initial state may be empty. */
   start(looks: Glimpse<D["state"]> = {} as Glimpse<D["state"]>): Outcome {
-    return this.follower.begin(this.tracker.seen(looks, "the beginning"));
+    return this.follower.begin(this.tracker.internView(looks, "the beginning"));
   }
 
   /** Takes one observation. Reports show it under the name `called`. */
   step(
     observation: Observation<D>,
-    called: { readonly action: string; readonly args?: unknown } = UNNAMED,
+    called: { readonly action: string; readonly args?: unknown } = UNNAMED_STEP,
   ): Outcome {
     const place = `step ${this.follower.steps + 1}`;
-    rejectUnknownMembers(place, requireSync(observation, `the observer of ${place}`), OBSERVATION);
-    const { does, before, after } = observation;
-    const seen = this.tracker.observation(
-      this.tracker.hinted(does, place),
-      this.tracker.seen(before, `${place}, before`),
-      this.tracker.seen(after, `${place}, after`),
+    rejectUnknownMembers(
+      place,
+      requireSync(observation, `the observer of ${place}`),
+      OBSERVATION_FIELDS,
     );
-    return this.follower.follow({ action: called.action, args: called.args ?? {}, seen });
+    const { does, before, after } = observation;
+    const seen = this.tracker.internStep(
+      this.tracker.parseHints(does, place),
+      this.tracker.internView(before, `${place}, before`),
+      this.tracker.internView(after, `${place}, after`),
+    );
+    return this.follower.follow({ action: called.action, args: called.args ?? {}, observed: seen });
   }
 
   /** The states that the spec may be in. */
@@ -74,10 +82,10 @@ export class Matcher<D extends AnySpec> {
     return this.follower.candidates.map(({ state }) => state as Read<D["state"]>);
   }
 
-  report(samples = SAMPLES): RunReport {
+  report(samples = DEFAULT_SAMPLES): RunReport {
     const { steps, finalOutcome: outcome } = this.follower;
-    return { steps, outcome, ...coverageOf(this.tracker, this.follower, samples) };
+    return { steps, outcome, ...measureCoverage(this.tracker, this.follower, samples) };
   }
 }
 
-const UNNAMED = { action: "step" };
+const UNNAMED_STEP = { action: "step" };

@@ -9,7 +9,7 @@ import {
 import { formatScalar } from "../model/semantics/show.ts";
 
 /** A part of a state: one that is compared as a whole, or one whose parts are looked at one by one. */
-export interface Part {
+export interface StatePart {
   /** `rm[rm1].state`. */
   readonly path: string;
   /** The path without its keys, by which like parts are counted together: `rm[].state`. */
@@ -19,35 +19,39 @@ export interface Part {
   readonly schema: Schema;
   readonly kind: "whole" | "record" | "map" | "variants";
   /** By field or by key; of a variants value those of each type, by type. */
-  readonly parts: readonly (readonly [key: PropertyKey, part: Part])[];
-  readonly shapes: ReadonlyMap<string, readonly (readonly [key: PropertyKey, part: Part])[]>;
+  readonly parts: readonly (readonly [key: PropertyKey, part: StatePart])[];
+  readonly shapes: ReadonlyMap<string, readonly (readonly [key: PropertyKey, part: StatePart])[]>;
 }
 
-type Fields = Readonly<Record<string, Schema>>;
+type FieldSchemas = Readonly<Record<string, Schema>>;
 /** The fields of all that lies within, each once: `rm[].state`. */
-export const fieldsOfPart = ({ kind, field, parts, shapes }: Part): readonly string[] =>
+export const listFields = ({ kind, field, parts, shapes }: StatePart): readonly string[] =>
   kind === "whole"
     ? [field]
     : [
         ...new Set(
-          [...parts, ...[...shapes.values()].flat()].flatMap(([, part]) => fieldsOfPart(part)),
+          [...parts, ...[...shapes.values()].flat()].flatMap(([, part]) => listFields(part)),
         ),
       ];
 
-type Place = Pick<Part, "path" | "field" | "at">;
+type PartLocation = Pick<StatePart, "path" | "field" | "at">;
 
-const NONE: Part["shapes"] = new Map();
+const NO_SHAPES: StatePart["shapes"] = new Map();
 
 /** Fields that are observed together, as the variables of a state and the arguments of an action are. */
-export const partsOf = (fields: Fields): Part =>
-  ofRecord({ path: "", field: "", at: [] }, { kind: "record", fields }, Object.entries(fields));
+export const splitIntoParts = (fields: FieldSchemas): StatePart =>
+  buildRecordPart(
+    { path: "", field: "", at: [] },
+    { kind: "record", fields },
+    Object.entries(fields),
+  );
 
-const partOf = (place: Place, schema: Schema): Part => {
-  if (isScalar(schema)) return { ...place, schema, kind: "whole", parts: [], shapes: NONE };
+const buildPart = (place: PartLocation, schema: Schema): StatePart => {
+  if (isScalar(schema)) return { ...place, schema, kind: "whole", parts: [], shapes: NO_SHAPES };
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return ofRecord(place, schema, Object.entries(schema.fields));
+      return buildRecordPart(place, schema, Object.entries(schema.fields));
     case "map": {
       const parts = schema.keys.values.map((key) => {
         const name = formatScalar(schema.keys, key);
@@ -57,42 +61,42 @@ const partOf = (place: Place, schema: Schema): Part => {
           field: `${place.field}[]`,
           at: [...place.at, at],
         };
-        return [key as PropertyKey, partOf(inside, schema.values)] as const;
+        return [key as PropertyKey, buildPart(inside, schema.values)] as const;
       });
-      return { ...place, schema, kind: "map", parts, shapes: NONE };
+      return { ...place, schema, kind: "map", parts, shapes: NO_SHAPES };
     }
     case "variants":
-      return ofVariants(place, schema);
+      return buildVariantsPart(place, schema);
     default:
-      return { ...place, schema, kind: "whole", parts: [], shapes: NONE };
+      return { ...place, schema, kind: "whole", parts: [], shapes: NO_SHAPES };
   }
 };
 
-const within = ({ path, field, at }: Place, name: string): Place =>
+const locateField = ({ path, field, at }: PartLocation, name: string): PartLocation =>
   path === ""
     ? { path: name, field: name, at: [name] }
     : { path: `${path}.${name}`, field: `${field}.${name}`, at: [...at, name] };
 
-const ofRecord = (
-  place: Place,
+const buildRecordPart = (
+  place: PartLocation,
   schema: Schema,
   fields: readonly (readonly [string, Schema])[],
-): Part => ({
+): StatePart => ({
   ...place,
   schema,
   kind: "record",
-  parts: fields.map(([name, of]) => [name, partOf(within(place, name), of)]),
-  shapes: NONE,
+  parts: fields.map(([name, of]) => [name, buildPart(locateField(place, name), of)]),
+  shapes: NO_SHAPES,
 });
 
 /** The type of a message or another tagged value is a part of its own, and so is each field of each type. */
-const ofVariants = (place: Place, schema: VariantsSchema): Part => {
-  const whole = (name: string, of: Schema): Part => ({
-    ...within(place, name),
+const buildVariantsPart = (place: PartLocation, schema: VariantsSchema): StatePart => {
+  const whole = (name: string, of: Schema): StatePart => ({
+    ...locateField(place, name),
     schema: of,
     kind: "whole",
     parts: [],
-    shapes: NONE,
+    shapes: NO_SHAPES,
   });
   const types = Object.keys(schema.shapes);
   const tag: ScalarSchema = { kind: "oneOf", title: `oneOf(${types.join(", ")})`, values: types };

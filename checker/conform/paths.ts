@@ -1,37 +1,37 @@
 // Where the spec can be after one observation: from each state that it may be in, along each way that was hinted at, with so
 // many steps besides that nobody saw.
-import type { Hinted, Wanted } from "./hinted.ts";
-import { holds } from "./leaf-holds.ts";
-import type { Seen } from "./seen.ts";
-import type { SpecState, SpecStates, SpecStep } from "./spec-states.ts";
+import type { ExpectedAction, HintSet } from "./hinted.ts";
+import { matchesObservation } from "./leaf-holds.ts";
+import type { ObservedValues } from "./seen.ts";
+import type { SpecState, SpecStateCache, SpecStep } from "./spec-states.ts";
 
 /** What one observation says, made ready. One of the same is the same object. */
-export interface Observed {
+export interface ObservedStep {
   readonly index: number;
-  readonly does: Hinted;
-  readonly before: Seen;
-  readonly after: Seen;
+  readonly does: HintSet;
+  readonly before: ObservedValues;
+  readonly after: ObservedValues;
 }
 
-export interface Freedom {
-  readonly hidden: readonly Wanted[];
+export interface MatchSettings {
+  readonly hidden: readonly ExpectedAction[];
   readonly maxHidden: number;
   /** All that so many hidden steps reach, and not only what the fewest reach. */
   readonly eager: boolean;
   /** The most states that may remain. */
-  readonly candidates: number;
+  readonly maxCandidates: number;
 }
 
 /** A place on a way: the spec's state, the way, and how much of it is done. A stutter is a way of one step that changes nothing. */
-interface Position {
+interface PathNode {
   readonly at: SpecState;
-  readonly way: number;
+  readonly alternative: number;
   readonly done: number;
   /** How it was reached; more than once when several steps lead here. */
-  readonly by: { readonly from: Position; readonly step: SpecStep | undefined }[];
+  readonly incoming: { readonly from: PathNode; readonly step: SpecStep | undefined }[];
 }
 
-export interface Paths {
+export interface MatchingPaths {
   /** Where the spec may be, each state once, in the order in which they were first met. */
   readonly ends: readonly SpecState[];
   /** Hidden steps on the shortest of the paths. */
@@ -41,116 +41,126 @@ export interface Paths {
   /** The steps of the paths that ended well, earlier ones first. */
   readonly steps: readonly SpecStep[];
   /** The ways along which a path ended well, by their places among the hints. */
-  readonly ways: readonly number[];
+  readonly alternatives: readonly number[];
 }
 
-const PLACES_PER_CANDIDATE = 16;
+const MAX_NODES_PER_CANDIDATE = 16;
 
-export const pathsFrom = (
-  states: SpecStates,
+export const findMatchingPaths = (
+  states: SpecStateCache,
   from: readonly SpecState[],
-  seen: Observed,
-  freedom: Freedom,
-): Paths => new Paving(states, seen, freedom).from(from);
+  seen: ObservedStep,
+  freedom: MatchSettings,
+): MatchingPaths => new PathSearch(states, seen, freedom).run(from);
 
-class Paving {
-  private readonly states: SpecStates;
-  private readonly seen: Observed;
-  private readonly freedom: Freedom;
-  private readonly places = new Map<SpecState, Position[]>();
-  private readonly ended: Position[] = [];
+class PathSearch {
+  private readonly states: SpecStateCache;
+  private readonly observed: ObservedStep;
+  private readonly settings: MatchSettings;
+  private readonly nodesByState = new Map<SpecState, PathNode[]>();
+  private readonly accepted: PathNode[] = [];
   private count = 0;
   private capped = false;
 
-  constructor(states: SpecStates, seen: Observed, freedom: Freedom) {
+  constructor(states: SpecStateCache, seen: ObservedStep, freedom: MatchSettings) {
     this.states = states;
-    this.seen = seen;
-    this.freedom = freedom;
+    this.observed = seen;
+    this.settings = freedom;
   }
 
-  from(starts: readonly SpecState[]): Paths {
-    const { eager, maxHidden } = this.freedom;
-    let layer: Position[] = [];
+  run(starts: readonly SpecState[]): MatchingPaths {
+    const { eager, maxHidden } = this.settings;
+    let layer: PathNode[] = [];
     for (const at of starts)
-      for (let way = 0; way < this.seen.does.ways.length; way++)
-        this.reach(at, way, 0, undefined, layer);
+      for (let way = 0; way < this.observed.does.alternatives.length; way++)
+        this.addNode(at, way, 0, undefined, layer);
     let least = -1;
     for (let hidden = 0; ; hidden++) {
-      this.walk(layer);
-      if (least < 0 && this.ended.length > 0) least = hidden;
+      this.takeHintedSteps(layer);
+      if (least < 0 && this.accepted.length > 0) least = hidden;
       if (hidden >= maxHidden || this.capped || (least >= 0 && !eager)) break;
-      layer = this.unseen(layer);
+      layer = this.takeHiddenSteps(layer);
     }
-    const ends = [...new Set(this.ended.map(({ at }) => at))];
-    const capped = this.capped || ends.length > this.freedom.candidates;
-    return { ends, hidden: Math.max(least, 0), capped, ...this.told() };
+    const ends = [...new Set(this.accepted.map(({ at }) => at))];
+    const capped = this.capped || ends.length > this.settings.maxCandidates;
+    return { ends, hidden: Math.max(least, 0), capped, ...this.traceBack() };
   }
 
   /** Goes on along the ways; what it reaches is of the same layer. */
-  private walk(layer: Position[]): void {
+  private takeHintedSteps(layer: PathNode[]): void {
     for (let i = 0; i < layer.length && !this.capped; i++) {
       const position = layer[i];
       const { at, done } = position;
-      const way = this.seen.does.ways[position.way];
+      const way = this.observed.does.alternatives[position.alternative];
       if (done > 0 && done >= way.length) {
-        if (holds(this.seen.after, at.state)) this.ended.push(position);
-      } else if (done > 0 || holds(this.seen.before, at.state)) {
+        if (matchesObservation(this.observed.after, at.state)) this.accepted.push(position);
+      } else if (done > 0 || matchesObservation(this.observed.before, at.state)) {
         if (way.length === 0)
-          this.reach(at, position.way, 1, { from: position, step: undefined }, layer);
+          this.addNode(at, position.alternative, 1, { from: position, step: undefined }, layer);
         else
-          for (const step of this.states.from(at, way[done]))
-            this.reach(step.to, position.way, done + 1, { from: position, step }, layer);
+          for (const step of this.states.stepsFrom(at, way[done]))
+            this.addNode(step.to, position.alternative, done + 1, { from: position, step }, layer);
       }
     }
   }
 
   /** One hidden step from everywhere. */
-  private unseen(layer: readonly Position[]): Position[] {
-    const next: Position[] = [];
+  private takeHiddenSteps(layer: readonly PathNode[]): PathNode[] {
+    const next: PathNode[] = [];
     for (const position of layer) {
-      for (const wanted of this.freedom.hidden) {
-        for (const step of this.states.from(position.at, wanted)) {
-          this.reach(step.to, position.way, position.done, { from: position, step }, next);
+      for (const wanted of this.settings.hidden) {
+        for (const step of this.states.stepsFrom(position.at, wanted)) {
+          this.addNode(
+            step.to,
+            position.alternative,
+            position.done,
+            { from: position, step },
+            next,
+          );
         }
       }
     }
     return next;
   }
 
-  private reach(
+  private addNode(
     at: SpecState,
     way: number,
     done: number,
-    by: Position["by"][number] | undefined,
-    layer: Position[],
+    by: PathNode["incoming"][number] | undefined,
+    layer: PathNode[],
   ): void {
-    let here = this.places.get(at);
-    if (!here) this.places.set(at, (here = []));
-    const known = here.find((position) => position.way === way && position.done === done);
+    let here = this.nodesByState.get(at);
+    if (!here) this.nodesByState.set(at, (here = []));
+    const known = here.find((position) => position.alternative === way && position.done === done);
     if (known) {
-      if (by) known.by.push(by);
+      if (by) known.incoming.push(by);
       return;
     }
-    const position: Position = { at, way, done, by: by ? [by] : [] };
+    const position: PathNode = { at, alternative: way, done, incoming: by ? [by] : [] };
     here.push(position);
     layer.push(position);
     if (
       ++this.count >
-      PLACES_PER_CANDIDATE * (this.freedom.candidates + this.seen.does.ways.length)
+      MAX_NODES_PER_CANDIDATE *
+        (this.settings.maxCandidates + this.observed.does.alternatives.length)
     )
       this.capped = true;
   }
 
   /** Goes back from where it ended well. */
-  private told(): Pick<Paths, "steps" | "ways"> {
+  private traceBack(): Pick<MatchingPaths, "steps" | "ways"> {
     const steps = new Set<SpecStep>();
-    const back = new Set<Position>(this.ended);
-    for (const { by } of back) {
+    const back = new Set<PathNode>(this.accepted);
+    for (const { incoming: by } of back) {
       for (const { from, step } of by) {
         back.add(from);
         if (step) steps.add(step);
       }
     }
-    return { steps: [...steps].reverse(), ways: [...new Set(this.ended.map(({ way }) => way))] };
+    return {
+      steps: [...steps].reverse(),
+      alternatives: [...new Set(this.accepted.map(({ alternative: way }) => way))],
+    };
   }
 }

@@ -3,35 +3,35 @@
 import type { GraphEdge, StateGraph } from "./state-graph.ts";
 
 /** A test: an initial state, and the edges from there. */
-export interface Plan {
+export interface TourPlan {
   readonly initial: number;
   readonly edges: readonly GraphEdge[];
 }
 
 /** How far a test looks for a step that is still to be taken before it ends. */
-const LOOKAHEAD = 3;
+const MAX_LOOKAHEAD = 3;
 
 /** Plans over the edges that are wanted, along open ones only. What cannot be reached so is left out. */
 export const planTours = (
   graph: StateGraph,
   isOpen: (edge: GraphEdge) => boolean,
   isWanted: (edge: GraphEdge) => boolean,
-): Plan[] => {
-  const tree = shortestWays(graph, isOpen);
+): TourPlan[] => {
+  const tree = buildShortestPathTree(graph, isOpen);
   const left = graph.out.map((edges) => edges.filter((edge) => isOpen(edge) && isWanted(edge)));
   const open = graph.out.map((edges) => edges.filter(isOpen));
   const take = (edge: GraphEdge) => {
     const at = left[edge.from].indexOf(edge);
     if (at >= 0) left[edge.from].splice(at, 1);
   };
-  const plans: Plan[] = [];
+  const plans: TourPlan[] = [];
   for (const [state, { reachable }] of tree.entries()) {
     while (reachable && left[state].length > 0) {
-      const edges = wayTo(state, tree);
+      const edges = listEdgesTo(state, tree);
       edges.forEach(take);
       const initial = edges[0]?.from ?? state;
       for (let at = state; ; at = (edges.at(-1) as GraphEdge).to) {
-        const next = onwards(at, left, open);
+        const next = findNextEdges(at, left, open);
         if (next === undefined) break;
         for (const edge of next) {
           take(edge);
@@ -44,43 +44,47 @@ export const planTours = (
   return plans;
 };
 
-interface Way {
+interface TreeEntry {
   readonly reachable: boolean;
-  readonly by: GraphEdge | undefined;
+  readonly parentEdge: GraphEdge | undefined;
 }
 
 /** The graph's own tree, or another one where that goes along closed edges. */
-const shortestWays = (
+const buildShortestPathTree = (
   { states, initial, out }: StateGraph,
   isOpen: (edge: GraphEdge) => boolean,
-): readonly Way[] => {
-  const ways: Way[] = states.map((_, i) => ({ reachable: i < initial, by: undefined }));
+): readonly TreeEntry[] => {
+  const ways: TreeEntry[] = states.map((_, i) => ({ reachable: i < initial, by: undefined }));
   const queue = states.slice(0, initial).map((_, i) => i);
   for (const at of queue) {
     for (const edge of out[at]) {
       if (ways[edge.to].reachable || !isOpen(edge)) continue;
-      ways[edge.to] = { reachable: true, by: edge };
+      ways[edge.to] = { reachable: true, parentEdge: edge };
       queue.push(edge.to);
     }
   }
   return ways;
 };
 
-const wayTo = (state: number, ways: readonly Way[]): GraphEdge[] => {
+const listEdgesTo = (state: number, ways: readonly TreeEntry[]): GraphEdge[] => {
   const edges: GraphEdge[] = [];
-  for (let edge = ways[state].by; edge; edge = ways[edge.from].by) edges.push(edge);
+  for (let edge = ways[state].parentEdge; edge; edge = ways[edge.from].parentEdge) edges.push(edge);
   return edges.reverse();
 };
 
-type Edges = readonly (readonly GraphEdge[])[];
+type EdgesByState = readonly (readonly GraphEdge[])[];
 
 /** A step that is still to be taken, from here or from near by: those that stay here first. */
-const onwards = (from: number, left: Edges, open: Edges): readonly GraphEdge[] | undefined => {
+const findNextEdges = (
+  from: number,
+  left: EdgesByState,
+  open: EdgesByState,
+): readonly GraphEdge[] | undefined => {
   const here = left[from].find((edge) => edge.to === from) ?? left[from][0];
   if (here) return [here];
   const ways = new Map<number, readonly GraphEdge[]>([[from, []]]);
   for (const [at, way] of ways) {
-    if (way.length >= LOOKAHEAD) return undefined;
+    if (way.length >= MAX_LOOKAHEAD) return undefined;
     for (const edge of open[at]) {
       if (ways.has(edge.to)) continue;
       const on = [...way, edge];

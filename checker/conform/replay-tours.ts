@@ -7,26 +7,28 @@ import type { Nothing, Read } from "../../specs/language/type.ts";
 import type { Model, Untyped } from "../model/definition/model.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { getVariableSchemas } from "../model/semantics/conform.ts";
-import type { Difference, Fields, NamedStep } from "./divergence.ts";
-import { holds } from "./leaf-holds.ts";
-import { type Part, partsOf } from "./part.ts";
-import { type Plan, planTours } from "./plan-tours.ts";
-import { isBlank, seenOf } from "./seen.ts";
+import type { Difference, NamedStep, ObservedFields } from "./divergence.ts";
+import { matchesObservation } from "./leaf-holds.ts";
+import { type StatePart, splitIntoParts } from "./part.ts";
+import { planTours, type TourPlan } from "./plan-tours.ts";
+import { isBlank, parseView } from "./seen.ts";
 import type { GraphEdge } from "./state-graph.ts";
-import { differences, fieldsSeen, namedStep } from "./texts.ts";
+import { listDifferences, toNamedStep, toObservedFields } from "./texts.ts";
 import type { Tours } from "./tours.ts";
 
 /** What a driver returns for a step that the implementation never takes, with a reason. It must leave the implementation as it is. */
 export const NOT_OFFERED = "not offered";
 export type NotOffered = typeof NOT_OFFERED | `${typeof NOT_OFFERED}: ${string}`;
-type Performed = NotOffered | Nothing;
+type DriverResult = NotOffered | Nothing;
 
 /** Performs the spec's actions on an implementation. */
 export interface Driver<D extends AnySpec> {
   /** Starts the implementation in this initial state of the spec. */
-  readonly start: (initial: Read<D["state"]>) => Performed;
+  readonly start: (initial: Read<D["state"]>) => DriverResult;
   readonly actions: {
-    readonly [K in keyof ActionsOf<D>]: ((args: Args<ActionsOf<D>[K]>) => Performed) | NotOffered;
+    readonly [K in keyof ActionsOf<D>]:
+      | ((args: Args<ActionsOf<D>[K]>) => DriverResult)
+      | NotOffered;
   };
   /** The implementation's state as the spec's variables. */
   readonly view: () => View<D["state"]>;
@@ -34,8 +36,8 @@ export interface Driver<D extends AnySpec> {
 
 export interface TourDivergence {
   readonly target: string;
-  readonly steps: readonly (NamedStep & { readonly seen: Fields })[];
-  readonly start: Fields;
+  readonly steps: readonly (NamedStep & { readonly seen: ObservedFields })[];
+  readonly start: ObservedFields;
   /** Found after the last step, or at the start if there are no steps. */
   readonly differences: readonly Difference[];
 }
@@ -62,7 +64,7 @@ export interface ToursResult {
   readonly notOffered: number;
   readonly unreached: number;
   /** Steps that are not offered, the most frequent first. */
-  readonly refusals: readonly Refusal[];
+  readonly groupRefusals: readonly Refusal[];
   readonly tests: number;
   readonly steps: number;
   readonly seconds: number;
@@ -80,20 +82,20 @@ export const replayTours = <D extends AnySpec>(
   given: Tours<D>,
   driver: Driver<NoInfer<D>>,
 ): ToursResult =>
-  new Replay(given as unknown as Tours<AnySpec>, driver as unknown as Driver<AnySpec>).run();
+  new TourReplay(given as unknown as Tours<AnySpec>, driver as unknown as Driver<AnySpec>).run();
 
 const isRefusal = (said: unknown): said is NotOffered =>
   typeof said === "string" && said.startsWith(NOT_OFFERED);
 
-class Replay {
+class TourReplay {
   private readonly tours: Tours<AnySpec>;
   private readonly driver: Driver<AnySpec>;
   private readonly model: Model;
-  private readonly parts: Part;
-  private readonly done: boolean[] = [];
+  private readonly parts: StatePart;
+  private readonly isReplayed: boolean[] = [];
   /** By edge, why. */
-  private readonly refused: (NotOffered | undefined)[] = [];
-  private readonly closedStarts = new Set<number>();
+  private readonly refusalByEdge: (NotOffered | undefined)[] = [];
+  private readonly refusedStarts = new Set<number>();
   private hasObservation = false;
   private tests = 0;
   private steps = 0;
@@ -103,7 +105,7 @@ class Replay {
     this.tours = tours;
     this.driver = driver;
     this.model = buildModel(tours.instance, []);
-    this.parts = partsOf(getVariableSchemas(this.model.variables));
+    this.parts = splitIntoParts(getVariableSchemas(this.model.variables));
     for (const { name } of this.model.actions) {
       if (Object.hasOwn(driver.actions, name)) continue;
       const known = Object.keys(driver.actions);
@@ -118,13 +120,13 @@ class Replay {
     const { graph } = this.tours;
     for (let fresh = true; fresh && !this.divergence; ) {
       fresh = false;
-      for (const plan of this.plans()) {
+      for (const plan of this.planRemaining()) {
         if (this.divergence) break;
         if (this.replay(plan)) fresh = true;
       }
     }
     const count = (marks: readonly unknown[]) => marks.filter(Boolean).length;
-    const [replayed, notOffered] = [count(this.done), count(this.refused)];
+    const [replayed, notOffered] = [count(this.isReplayed), count(this.refusalByEdge)];
     const because =
       replayed === 0 ? "nothing-offered" : this.hasObservation ? undefined : "nothing-observed";
     return {
@@ -137,61 +139,62 @@ class Replay {
       replayed,
       notOffered,
       unreached: this.divergence ? 0 : graph.edges.length - replayed - notOffered,
-      refusals: this.refusals(),
+      groupRefusals: this.refusals(),
       tests: this.tests,
       steps: this.steps,
       seconds: (performance.now() - start) / 1_000,
       neverOffered: this.model.actions
         .map(({ name }) => name)
         .filter(
-          (name) => !graph.edges.some((edge) => edge.action === name && this.done[edge.index]),
+          (name) =>
+            !graph.edges.some((edge) => edge.action === name && this.isReplayed[edge.index]),
         ),
       ...(this.divergence === undefined ? {} : { divergence: this.divergence }),
     };
   }
 
-  private plans(): readonly Plan[] {
+  private planRemaining(): readonly TourPlan[] {
     return planTours(
       this.tours.graph,
-      ({ index }) => !this.refused[index],
-      ({ index }) => !this.done[index],
-    ).filter(({ initial }) => !this.closedStarts.has(initial));
+      ({ index }) => !this.refusalByEdge[index],
+      ({ index }) => !this.isReplayed[index],
+    ).filter(({ initial }) => !this.refusedStarts.has(initial));
   }
 
   /** Whether anything was learnt: a step that was taken for the first time, or one that is not offered. */
-  private replay({ initial, edges }: Plan): boolean {
+  private replay({ initial, edges }: TourPlan): boolean {
     if (isRefusal(this.start(initial))) {
-      this.closedStarts.add(initial);
+      this.refusedStarts.add(initial);
       return true;
     }
     this.tests++;
     const taken: GraphEdge[] = [];
-    if (!this.looksLike(initial, initial, taken)) return true;
+    if (!this.compareState(initial, initial, taken)) return true;
     let learnt = false;
     for (const edge of edges) {
-      learnt ||= !this.done[edge.index];
+      learnt ||= !this.isReplayed[edge.index];
       const refused = this.perform(edge);
       if (isRefusal(refused)) {
         // What was offered before, in the same state of the spec, is refused here alone: the view does not tell everything.
-        if (!this.done[edge.index]) this.refused[edge.index] = refused;
+        if (!this.isReplayed[edge.index]) this.refusalByEdge[edge.index] = refused;
         return learnt;
       }
       taken.push(edge);
-      this.done[edge.index] = true;
+      this.isReplayed[edge.index] = true;
       this.steps++;
-      if (!this.looksLike(initial, edge.to, taken)) return true;
+      if (!this.compareState(initial, edge.to, taken)) return true;
     }
     return learnt;
   }
 
-  private start(initial: number): Performed {
+  private start(initial: number): DriverResult {
     return requireSync(
       this.driver.start(this.tours.graph.states[initial] as Untyped),
       "the driver's start",
     );
   }
 
-  private perform({ action, args }: GraphEdge): Performed {
+  private perform({ action, args }: GraphEdge): DriverResult {
     const perform = (this.driver.actions as Untyped)[action];
     return isRefusal(perform)
       ? perform
@@ -201,7 +204,7 @@ class Replay {
   private refusals(): readonly Refusal[] {
     const all = new Map<string, Refusal>();
     for (const { index, action } of this.tours.graph.edges) {
-      const refused = this.refused[index];
+      const refused = this.refusalByEdge[index];
       if (refused === undefined) continue;
       const why = refused.slice(NOT_OFFERED.length + 2);
       const key = `${action}: ${why}`;
@@ -210,36 +213,36 @@ class Replay {
     return [...all.values()].sort((one, other) => other.edges - one.edges);
   }
 
-  private looksLike(initial: number, at: number, taken: readonly GraphEdge[]): boolean {
+  private compareState(initial: number, at: number, taken: readonly GraphEdge[]): boolean {
     const { graph } = this.tours;
-    const seen = this.look();
+    const seen = this.readView();
     this.hasObservation ||= taken.length > 0 && !isBlank(seen);
-    if (holds(seen, graph.states[at])) return true;
+    if (matchesObservation(seen, graph.states[at])) return true;
     this.divergence = {
       target: graph.target,
-      ...this.again(initial, taken),
-      differences: differences(seen, graph.states[at]),
+      ...this.recordRun(initial, taken),
+      differences: listDifferences(seen, graph.states[at]),
     };
     return false;
   }
 
-  private look() {
-    return seenOf(this.parts, this.driver.view(), `the view of ${this.tours.target}`);
+  private readView() {
+    return parseView(this.parts, this.driver.view(), `the view of ${this.tours.target}`);
   }
 
   /** The run once more, for what was seen on the way. */
-  private again(
+  private recordRun(
     initial: number,
     taken: readonly GraphEdge[],
   ): Pick<TourDivergence, "start" | "steps"> {
     this.start(initial);
-    const start = fieldsSeen(this.look());
+    const start = toObservedFields(this.readView());
     const steps = taken.map((edge) => {
       this.perform(edge);
       const action = this.model.actions.find(
         ({ name }) => name === edge.action,
       ) as Model["actions"][number];
-      return { ...namedStep(action, edge.args), seen: fieldsSeen(this.look()) };
+      return { ...toNamedStep(action, edge.args), seen: toObservedFields(this.readView()) };
     });
     return { start, steps };
   }

@@ -17,11 +17,11 @@ import { matchesSchema } from "../model/semantics/fits.ts";
 import { getValueKey } from "../model/semantics/key-of.ts";
 import { formatSchema, formatUnknown } from "../model/semantics/show.ts";
 import { canonicalize } from "../model/semantics/values.ts";
-import type { Part } from "./part.ts";
+import type { StatePart } from "./part.ts";
 
 /** One part, and what was seen of it. */
-export interface Leaf {
-  readonly part: Part;
+export interface ObservedPart {
+  readonly part: StatePart;
   /** All of it, or of a collection what it holds among others, what it does not hold, how many it holds. */
   readonly asked: "is" | "has" | "lacks" | "size";
   /** Canonical, where it is a value of the part's domain; of `has` and `lacks` the members. */
@@ -32,33 +32,38 @@ export interface Leaf {
 }
 
 /** Everything that one look told. Two that tell the same have the same key. */
-export interface Seen {
+export interface ObservedValues {
   readonly key: string;
-  readonly leaves: readonly Leaf[];
+  readonly leaves: readonly ObservedPart[];
 }
 
-export const NOTHING_SEEN: Seen = { key: "", leaves: [] };
+export const NOTHING_OBSERVED: ObservedValues = { key: "", leaves: [] };
 
 /** Whether every state matches the observation, because it has no field, or only empty lists for `has` and `lacks`. */
-export const isBlank = ({ leaves }: Seen): boolean =>
+export const isBlank = ({ leaves }: ObservedValues): boolean =>
   leaves.every(({ asked, value }) => (asked === "has" || asked === "lacks") && value.length === 0);
 
 /** Reads a view of the parts; `place` says in errors whose it is. What is not given is not observed. */
-export const seenOf = (parts: Part, view: unknown, place: string): Seen => {
-  const leaves: Leaf[] = [];
-  const key = read(parts, view, place, leaves);
+export const parseView = (parts: StatePart, view: unknown, place: string): ObservedValues => {
+  const leaves: ObservedPart[] = [];
+  const key = readPart(parts, view, place, leaves);
   return { key, leaves };
 };
 
 /** Adds what was seen of the part to the leaves, and gives its key. */
-const read = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
+const readPart = (
+  part: StatePart,
+  given: Untyped,
+  place: string,
+  leaves: ObservedPart[],
+): string => {
   if (given === unobserved) return "_";
-  if (given === undefined || typeof given === "symbol") throw missing(part, place);
-  if (typeof given?.then === "function") requireSync(given, named(place, part.path));
+  if (given === undefined || typeof given === "symbol") throw createUndefinedError(part, place);
+  if (typeof given?.then === "function") requireSync(given, formatLocation(place, part.path));
   switch (part.kind) {
     // In brackets: else what is told of the second part could be taken for what is told of the next variable.
     case "record":
-      return `(${readFields(part, part.parts, object(part, given, place), place, leaves)})`;
+      return `(${readFields(part, part.parts, requireObject(part, given, place), place, leaves)})`;
     case "map":
       return `(${readMap(part, given, place, leaves)})`;
     case "variants":
@@ -68,24 +73,26 @@ const read = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string
   }
 };
 
-const named = (place: string, path: string) => (path ? `${place}: ${path}` : place);
+const formatLocation = (place: string, path: string) => (path ? `${place}: ${path}` : place);
 
-const missing = ({ path }: Part, place: string) =>
-  new SpecError(`${named(place, path)} is undefined. Give a value, or say that it is unobserved.`);
+const createUndefinedError = ({ path }: StatePart, place: string) =>
+  new SpecError(
+    `${formatLocation(place, path)} is undefined. Give a value, or say that it is unobserved.`,
+  );
 
-const object = ({ path }: Part, given: unknown, place: string): Untyped => {
+const requireObject = ({ path }: StatePart, given: unknown, place: string): Untyped => {
   if (typeof given === "object" && given !== null) return given;
   throw new SpecError(
-    `${named(place, path)}: expected an object with the observed fields, got ${formatUnknown(given)}.`,
+    `${formatLocation(place, path)}: expected an object with the observed fields, got ${formatUnknown(given)}.`,
   );
 };
 
 const readFields = (
-  part: Part,
-  parts: Part["parts"],
+  part: StatePart,
+  parts: StatePart["parts"],
   given: Untyped,
   place: string,
-  leaves: Leaf[],
+  leaves: ObservedPart[],
   own: string[] = [],
 ): string => {
   let key = "";
@@ -94,80 +101,99 @@ const readFields = (
     if (!Object.hasOwn(given, name)) key += "_";
     else {
       found++;
-      key += read(inner, given[name], place, leaves);
+      key += readPart(inner, given[name], place, leaves);
     }
   }
   if (found < Object.keys(given).length - own.length) {
     const known = parts.map(([name]) => String(name));
-    rejectUnknownMembers(named(place, part.path), given, known, own);
+    rejectUnknownMembers(formatLocation(place, part.path), given, known, own);
   }
   return key;
 };
 
-const readMap = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
+const readMap = (
+  part: StatePart,
+  given: Untyped,
+  place: string,
+  leaves: ObservedPart[],
+): string => {
   if (typeof given !== "function")
-    return readFields(part, part.parts, object(part, given, place), place, leaves);
+    return readFields(part, part.parts, requireObject(part, given, place), place, leaves);
   let key = "";
-  for (const [name, inner] of part.parts) key += read(inner, given(name), place, leaves);
+  for (const [name, inner] of part.parts) key += readPart(inner, given(name), place, leaves);
   return key;
 };
 
-const readVariants = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
-  const { type } = object(part, given, place);
-  if (type === undefined) throw missing(part.parts[0][1], place);
-  const tag = read(part.parts[0][1], type, place, leaves);
+const readVariants = (
+  part: StatePart,
+  given: Untyped,
+  place: string,
+  leaves: ObservedPart[],
+): string => {
+  const { type } = requireObject(part, given, place);
+  if (type === undefined) throw createUndefinedError(part.parts[0][1], place);
+  const tag = readPart(part.parts[0][1], type, place, leaves);
   const fields = part.shapes.get(type);
   return fields === undefined
     ? tag
     : `${tag}${readFields(part, fields, given, place, leaves, ["type"])};`;
 };
 
-const readWhole = (part: Part, given: Untyped, place: string, leaves: Leaf[]): string => {
-  const add = (leaf: Omit<Leaf, "part">): string => {
+const readWhole = (
+  part: StatePart,
+  given: Untyped,
+  place: string,
+  leaves: ObservedPart[],
+): string => {
+  const add = (leaf: Omit<ObservedPart, "part">): string => {
     leaves.push({ part, ...leaf });
     return leaf.asked === "is" ? leaf.key : `${leaf.asked} ${leaf.key}`;
   };
   const { schema } = part;
   // What is told of a collection ends by itself: else what is told of the next one could be taken for its.
   if (schema.kind === "set" || schema.kind === "network")
-    return `${collectionSeen(part, schema, given, place).map(add).join("")};`;
+    return `${observeCollection(part, schema, given, place).map(add).join("")};`;
   if (
     schema.kind === "list" &&
     typeof given === "object" &&
     given !== null &&
     !Array.isArray(given)
   ) {
-    rejectUnknownMembers(named(place, part.path), given, ["length"]);
+    rejectUnknownMembers(formatLocation(place, part.path), given, ["length"]);
     return add({ asked: "size", value: given.length, key: `${given.length},` });
   }
-  return add(valueSeen(schema, given));
+  return add(observeValue(schema, given));
 };
 
-const valueSeen = (schema: Schema, given: Untyped): Omit<Leaf, "part"> => {
-  if (!matchesSchema(schema, given)) return foreign("is", given, formatSchema(schema));
+const observeValue = (schema: Schema, given: Untyped): Omit<ObservedPart, "part"> => {
+  if (!matchesSchema(schema, given)) return observeForeignValue("is", given, formatSchema(schema));
   const value = canonicalize(schema, given);
   return { asked: "is", value, key: getValueKey(schema, value) };
 };
 
-const foreign = (asked: Leaf["asked"], value: unknown, allowed: string): Omit<Leaf, "part"> => ({
+const observeForeignValue = (
+  asked: ObservedPart["asked"],
+  value: unknown,
+  allowed: string,
+): Omit<ObservedPart, "part"> => ({
   asked,
   value,
   key: `?${formatUnknown(value)},`,
   foreign: `outside ${allowed}`,
 });
 
-type Collected = SetSchema | NetworkSchema;
+type CollectionSchema = SetSchema | NetworkSchema;
 
-const collectionSeen = (
-  part: Part,
-  schema: Collected,
+const observeCollection = (
+  part: StatePart,
+  schema: CollectionSchema,
   given: Untyped,
   place: string,
-): Omit<Leaf, "part">[] => {
+): Omit<ObservedPart, "part">[] => {
   const isIterable = (value: Untyped) =>
     typeof value === "object" && value !== null && typeof value[Symbol.iterator] === "function";
-  if (isIterable(given)) return [whole(part, schema, given)];
-  rejectUnknownMembers(named(place, part.path), object(part, given, place), [
+  if (isIterable(given)) return [observeWholeCollection(part, schema, given)];
+  rejectUnknownMembers(formatLocation(place, part.path), requireObject(part, given, place), [
     "has",
     "lacks",
     "size",
@@ -177,24 +203,32 @@ const collectionSeen = (
     if (name === "size") return { asked: name, value: given.size, key: `${given.size},` };
     if (!isIterable(given[name]))
       throw new SpecError(
-        `${named(place, part.path)}.${name}: expected a list, got ${formatUnknown(given[name])}.`,
+        `${formatLocation(place, part.path)}.${name}: expected a list, got ${formatUnknown(given[name])}.`,
       );
-    return members(schema, name, [...given[name]]);
+    return observeMembers(schema, name, [...given[name]]);
   });
 };
 
-const whole = (part: Part, schema: Collected, given: Iterable<unknown>): Omit<Leaf, "part"> => {
+const observeWholeCollection = (
+  part: StatePart,
+  schema: CollectionSchema,
+  given: Iterable<unknown>,
+): Omit<ObservedPart, "part"> => {
   const values = [...given];
   try {
-    const value = collection(schema, values, part.path);
+    const value = buildCollection(schema, values, part.path);
     return { asked: "is", value, key: getValueKey(schema, value) };
   } catch (error) {
-    if (error instanceof SpecError) return foreign("is", values, formatSchema(schema));
+    if (error instanceof SpecError) return observeForeignValue("is", values, formatSchema(schema));
     throw error;
   }
 };
 
-const collection = (schema: Collected, values: Iterable<unknown>, path: string): unknown => {
+const buildCollection = (
+  schema: CollectionSchema,
+  values: Iterable<unknown>,
+  path: string,
+): unknown => {
   if (schema.kind === "set") return createPlainSet(schema, values);
   switch (schema.discipline) {
     case "sent":
@@ -210,14 +244,14 @@ const collection = (schema: Collected, values: Iterable<unknown>, path: string):
   }
 };
 
-const members = (
-  schema: Collected,
+const observeMembers = (
+  schema: CollectionSchema,
   asked: "has" | "lacks",
   values: readonly unknown[],
-): Omit<Leaf, "part"> => {
+): Omit<ObservedPart, "part"> => {
   const of = schema.kind === "set" ? schema.of : getMessageSchema(schema);
   if (!values.every((value) => matchesSchema(of, value)))
-    return foreign(asked, values, formatSchema(of));
+    return observeForeignValue(asked, values, formatSchema(of));
   const value = values.map((member) => canonicalize(of, member));
   return {
     asked,
@@ -230,11 +264,13 @@ const members = (
 };
 
 /** The whole of a part, as it would be seen to be. */
-export const leafOf = (part: Part, given: unknown): Leaf => {
+export const observePart = (part: StatePart, given: unknown): ObservedPart => {
   const { schema } = part;
   const isCollection = schema.kind === "set" || schema.kind === "network";
   return {
     part,
-    ...(isCollection ? whole(part, schema, given as Iterable<unknown>) : valueSeen(schema, given)),
+    ...(isCollection
+      ? observeWholeCollection(part, schema, given as Iterable<unknown>)
+      : observeValue(schema, given)),
   };
 };

@@ -3,11 +3,11 @@ import { suggestion } from "../../specs/language/nearest.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Untyped } from "../model/definition/model.ts";
-import type { Observed } from "./paths.ts";
-import { type Look, NOTHING, type Tracker } from "./tracker.ts";
+import type { ObservedStep } from "./paths.ts";
+import { EMPTY_VIEW, type InternedView, type Tracker } from "./tracker.ts";
 
 /** What the mapping makes of states and steps; its mistakes are errors that name it. */
-export class Sight<State, T extends Happened> {
+export class MappingAdapter<State, T extends Happened> {
   private readonly tracker: Tracker;
   private readonly mapping: Mapping<AnySpec, State, T>;
 
@@ -16,14 +16,14 @@ export class Sight<State, T extends Happened> {
     this.mapping = mapping;
   }
 
-  view(state: State): Look {
+  view(state: State): InternedView {
     const view = this.mapping.view(state);
     if (typeof view !== "object" || view === null)
       throw new SpecError(`the view of ${this.tracker.model.target}: expected an object.`);
-    return this.tracker.seen(view, `the view of ${this.tracker.model.target}`);
+    return this.tracker.internView(view, `the view of ${this.tracker.model.target}`);
   }
 
-  step(step: T, before: State, after: State, seen: Look): Observed {
+  step(step: T, before: State, after: State, seen: InternedView): ObservedStep {
     const actions = this.mapping.actions as Untyped;
     if (!Object.hasOwn(actions, step.action)) {
       throw new SpecError(
@@ -31,7 +31,7 @@ export class Sight<State, T extends Happened> {
       );
     }
     const hints = actions[step.action](step.args, before, after, step);
-    const does = this.tracker.hinted(hints, `the mapping of ${step.action}`);
-    return this.tracker.observation(does, NOTHING, seen);
+    const does = this.tracker.parseHints(hints, `the mapping of ${step.action}`);
+    return this.tracker.internStep(does, EMPTY_VIEW, seen);
   }
 }

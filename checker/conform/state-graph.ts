@@ -27,7 +27,7 @@ export interface StateGraph {
 }
 
 /** @throws SpecError when there are more states than `most`. */
-export const stateGraph = (instance: Instance<AnySpec>, most: number): StateGraph => {
+export const buildStateGraph = (instance: Instance<AnySpec>, most: number): StateGraph => {
   const model = buildModel(instance, []);
   const system = createTransitionSystem(model);
   const judge = new PropertyEvaluator(model);

@@ -1,8 +1,8 @@
 import type { Model } from "../model/definition/model.ts";
-import type { Advance } from "./tracker.ts";
+import type { MatchOutcome } from "./tracker.ts";
 
 /** How often an action of the spec was matched by what was observed. */
-export interface Matched {
+export interface MatchCounts {
   /** It may have been what happened. */
   readonly matched: number;
   /** It must have been: every reading of the observation has it. */
@@ -10,7 +10,7 @@ export interface Matched {
 }
 
 /** Counts the spec's actions over all steps that matched. */
-export class Tally {
+export class MatchTally {
   /** Whether any step showed some state or named an action. */
   hasObservation = false;
   private readonly model: Model;
@@ -23,14 +23,14 @@ export class Tally {
     this.certain = model.actions.map(() => 0);
   }
 
-  add(advance: Advance): void {
+  add(advance: MatchOutcome): void {
     if (advance.kind !== "matched") return;
     this.hasObservation ||= advance.isInformative;
     for (const action of advance.actions) this.matched[action]++;
     for (const action of advance.certain) this.certain[action]++;
   }
 
-  get actions(): { readonly [action: string]: Matched } {
+  get actions(): { readonly [action: string]: MatchCounts } {
     const { matched, certain } = this;
     return Object.fromEntries(
       this.model.actions.map(({ name, index }) => [
@@ -47,7 +47,7 @@ export class Tally {
   }
 
   /** Whether nothing was checked: the run only stuttered, or no step said anything about the spec. */
-  get empty(): boolean {
+  get isVacuous(): boolean {
     return !this.hasObservation || this.matched.every((count) => count === 0);
   }
 }

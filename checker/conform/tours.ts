@@ -2,7 +2,7 @@ import type { AnySpec, Instance, Step } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 import type { Read } from "../../specs/language/type.ts";
 import { planTours } from "./plan-tours.ts";
-import { type StateGraph, stateGraph } from "./state-graph.ts";
+import { buildStateGraph, type StateGraph } from "./state-graph.ts";
 
 /** A test: an initial state of the spec, and steps from there, each with the state after it. */
 export interface Tour<D extends AnySpec> {
@@ -31,7 +31,7 @@ export const tours = <D extends AnySpec>(
   instance: Instance<D>,
   limits: { readonly states?: number } = {},
 ): Tours<D> => {
-  const graph = stateGraph(instance, limits.states ?? 100_000);
+  const graph = buildStateGraph(instance, limits.states ?? 100_000);
   const { target, states, edges } = graph;
   const plans = planTours(
     graph,

@@ -1,13 +1,13 @@
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
-import { coverageOf, SAMPLES } from "./coverage.ts";
-import { Follower, type Outcome } from "./follower.ts";
+import { DEFAULT_SAMPLES, measureCoverage } from "./coverage.ts";
+import { type Outcome, RunFollower } from "./follower.ts";
 import type { FollowOptions, RunReport } from "./matcher.ts";
-import { Sight } from "./sight.ts";
+import { MappingAdapter } from "./sight.ts";
 import { Tracker } from "./tracker.ts";
 
-const OPTIONS = listMembers<FollowOptions>({ candidates: true, window: true, eager: true });
+const WATCH_OPTIONS = listMembers<FollowOptions>({ candidates: true, window: true, eager: true });
 
 /** Compares one run of a system with the spec while it happens. */
 export interface Watch<State, T extends Happened> {
@@ -23,15 +23,15 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
   mapping: Mapping<NoInfer<D>, State, T>,
   options: FollowOptions = {},
 ): Watch<State, T> => {
-  rejectUnknownMembers("the options of watch", options, OPTIONS);
+  rejectUnknownMembers("the options of watch", options, WATCH_OPTIONS);
   const { window = 50, ...limits } = options;
   const tracker = new Tracker(instance, {
     ...limits,
     hidden: mapping.hidden,
     maxHidden: mapping.maxHidden,
   });
-  const follower = new Follower(tracker, window);
-  const sight = new Sight(tracker, mapping as unknown as Mapping<AnySpec, State, T>);
+  const follower = new RunFollower(tracker, window);
+  const sight = new MappingAdapter(tracker, mapping as unknown as Mapping<AnySpec, State, T>);
   let before: State;
   return {
     start: (state) => {
@@ -42,11 +42,11 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
       if (follower.outcome.verdict !== "conforms") return follower.outcome;
       const seen = sight.step(step, before, after, sight.view(after));
       before = after;
-      return follower.follow({ action: step.action, args: step.args, seen });
+      return follower.follow({ action: step.action, args: step.args, observed: seen });
     },
-    report: (samples = SAMPLES) => {
+    report: (samples = DEFAULT_SAMPLES) => {
       const { steps, finalOutcome: outcome } = follower;
-      return { steps, outcome, ...coverageOf(tracker, follower, samples) };
+      return { steps, outcome, ...measureCoverage(tracker, follower, samples) };
     },
   };
 };

@@ -1,11 +1,11 @@
 // Operations on registers as what they read and what they write, key by key: a history is linearizable if each key's is.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import { type Operation, textOf } from "./operation.ts";
+import { type Operation, toCanonicalText } from "./operation.ts";
 
 /** Values are numbered; 0 is the initial one. */
 export interface Access {
-  readonly of: Operation;
+  readonly operation: Operation;
   /** What it found, or has to find. */
   readonly reads?: number;
   readonly writes?: number;
@@ -18,7 +18,7 @@ export interface Register {
   readonly values: readonly Json[];
 }
 
-export const registersOf = (
+export const groupIntoRegisters = (
   operations: readonly Operation[],
   initial: Json,
   place: (line: number) => string = (line) => `line ${line}`,
@@ -29,32 +29,32 @@ export const registersOf = (
   >();
   for (const operation of operations) {
     if (operation.outcome === "fail") continue;
-    const name = textOf(operation.key);
+    const name = toCanonicalText(operation.key);
     let register = found.get(name);
     if (!register) {
       register = {
         key: operation.key,
         accesses: [],
         values: [initial],
-        numbers: new Map([[textOf(initial), 0]]),
+        numbers: new Map([[toCanonicalText(initial), 0]]),
       };
       found.set(name, register);
     }
     const { numbers, values } = register;
     const numberOf = (value: Json): number => {
-      const text = textOf(value);
+      const text = toCanonicalText(value);
       const known = numbers.get(text);
       if (known !== undefined) return known;
       numbers.set(text, values.length);
       return values.push(value) - 1;
     };
-    const access = accessOf(operation, numberOf, place);
+    const access = toAccess(operation, numberOf, place);
     if (access) register.accesses.push(access);
   }
   return [...found.values()];
 };
 
-const accessOf = (
+const toAccess = (
   operation: Operation,
   numberOf: (value: Json) => number,
   place: (line: number) => string,
@@ -63,23 +63,23 @@ const accessOf = (
   switch (f) {
     case "read":
     case "get":
-      return outcome === "ok" ? { of: operation, reads: numberOf(value) } : undefined;
+      return outcome === "ok" ? { operation, reads: numberOf(value) } : undefined;
     case "delete":
-      return { of: operation, writes: numberOf(null) };
+      return { operation, writes: numberOf(null) };
     case "cas": {
       if (!Array.isArray(value) || value.length !== 2)
         throw new SpecError(
-          `${place(lines[0])}: the value of cas is ${textOf(value)}. Give [expected, new].`,
+          `${place(lines[0])}: the value of cas is ${toCanonicalText(value)}. Give [expected, new].`,
         );
-      return { of: operation, reads: numberOf(value[0]), writes: numberOf(value[1]) };
+      return { operation, reads: numberOf(value[0]), writes: numberOf(value[1]) };
     }
     default:
-      return { of: operation, writes: numberOf(value) };
+      return { operation, writes: numberOf(value) };
   }
 };
 
 /** Each value is written once, so that whoever reads it is known to have read that write. */
-export const areUnique = ({ accesses }: Pick<Register, "accesses">): boolean => {
+export const hasUniqueWrites = ({ accesses }: Pick<Register, "accesses">): boolean => {
   const written = new Set([0]);
   return accesses.every(
     ({ writes }) => writes === undefined || written.size < written.add(writes).size,
@@ -87,10 +87,14 @@ export const areUnique = ({ accesses }: Pick<Register, "accesses">): boolean => 
 };
 
 /** Writes whose outcome is not known and that nobody saw explain nothing: they may as well not have happened. */
-export const observed = (accesses: readonly Access[]): readonly Access[] => {
-  const read = new Set(accesses.filter(({ of }) => of.outcome === "ok").map(({ reads }) => reads));
+export const dropUnobservedWrites = (accesses: readonly Access[]): readonly Access[] => {
+  const read = new Set(
+    accesses.filter(({ operation: of }) => of.outcome === "ok").map(({ reads }) => reads),
+  );
   for (;;) {
-    const left = accesses.filter(({ of, writes }) => of.outcome === "ok" || read.has(writes));
+    const left = accesses.filter(
+      ({ operation: of, writes }) => of.outcome === "ok" || read.has(writes),
+    );
     const known = read.size;
     for (const { reads } of left) read.add(reads);
     if (read.size === known) return left;

@@ -3,11 +3,11 @@ import { listMembers, rejectUnknownMembers } from "../../specs/language/members.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import { Budget } from "./budget.ts";
-import { type Checker, createChecker, type Finding } from "./checkers.ts";
-import { Collector } from "./collect-operations.ts";
-import { type Consistency, refuseUndecidable } from "./consistency.ts";
+import { createChecker, type HistoryChecker, type LevelFinding } from "./checkers.ts";
+import { OperationCollector } from "./collect-operations.ts";
+import { type Consistency, validateLevels } from "./consistency.ts";
 import type { CustomModel } from "./custom-model.ts";
-import { historyEvent } from "./history-event.ts";
+import { parseHistoryEvent } from "./history-event.ts";
 import type { HistoryResult, HistoryVerdict, Violation } from "./history-result.ts";
 import type { Model } from "./models.ts";
 import type { HistoryEvent, Operation } from "./operation.ts";
@@ -72,14 +72,14 @@ export function checkHistory<State>(
 ): HistoryResult<string> {
   rejectUnknownMembers("the options of checkHistory", options, OPTIONS);
   const place = (number: number) => `event ${number}`;
-  const collector = new Collector(place);
+  const collector = new OperationCollector(place);
   let number = 0;
-  for (const event of events) collector.add(historyEvent(event, place(++number)), number);
-  return judge(collector.operations(), options, place);
+  for (const event of events) collector.add(parseHistoryEvent(event, place(++number)), number);
+  return checkOperations(collector.operations(), options, place);
 }
 
 /** The same of operations; `place` names a line in errors. */
-export const judge = <State>(
+export const checkOperations = <State>(
   operations: readonly Operation[],
   options: AnyOptions<State>,
   place: (line: number) => string,
@@ -97,7 +97,7 @@ export const judge = <State>(
     options.initial === undefined ? undefined : normalizeValue(options.initial, "initial");
   const checker = createChecker(operations, { model: options.model, initial, requested }, place);
   const asked = requested ?? checker.levels.slice(0, 1);
-  refuseUndecidable(asked, checker.levels, checker.model);
+  validateLevels(asked, checker.levels, checker.model);
 
   let current = asked[0];
   let nextReportSeconds = 1;
@@ -110,7 +110,7 @@ export const judge = <State>(
   const hasSuccess = operations.some(({ outcome }) => outcome === "ok");
   const verdicts: { [name in Consistency]?: HistoryVerdict } = {};
   const violations: Violation[] = [];
-  const decide = (consistency: Consistency, share: Budget): Finding => {
+  const decide = (consistency: Consistency, share: Budget): LevelFinding => {
     current = consistency;
     const finding = hasSuccess ? checker.check(consistency, share) : "unknown";
     verdicts[consistency] =
@@ -147,5 +147,5 @@ export const judge = <State>(
 };
 
 /** When the strongest level is violated and no level was named, it is good to know which ones hold. */
-const listWeakerLevels = ({ levels }: Checker): readonly Consistency[] =>
+const listWeakerLevels = ({ levels }: HistoryChecker): readonly Consistency[] =>
   levels.includes("sequential") ? ["sequential"] : levels.slice(1);

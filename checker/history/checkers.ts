@@ -1,20 +1,20 @@
 // Chooses the model of a history, and the algorithms that decide its consistency levels.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import { registersOf } from "./accesses.ts";
+import { groupIntoRegisters } from "./accesses.ts";
 import { createBankModel } from "./bank.ts";
 import { type Budget, findViolation } from "./budget.ts";
 import {
   type Consistency,
-  consistencyOf,
   type Isolation,
+  listConsistencyLevels,
   OBJECT_CONSISTENCY,
   type SessionGuarantee,
 } from "./consistency.ts";
 import { createCounterModel } from "./counter.ts";
 import { adaptCustomModel, type CustomModel } from "./custom-model.ts";
 import type { Violation } from "./history-result.ts";
-import { linearizableConflict } from "./linearizable.ts";
+import { findLinearizabilityViolation } from "./linearizable.ts";
 import {
   inferModel,
   type Model,
@@ -27,28 +27,28 @@ import { mutexModel } from "./mutex.ts";
 import { checkLinearizable, checkSequential, type ObjectModel } from "./object-checker.ts";
 import { type Operation, withKey } from "./operation.ts";
 import { queueModel } from "./queue-model.ts";
-import { sequentialConflict } from "./sequential-registers.ts";
-import { sessionConflict } from "./session-guarantees.ts";
+import { findSequentialViolation } from "./sequential-registers.ts";
+import { findSessionViolation } from "./session-guarantees.ts";
 import { setModel } from "./set.ts";
 import { createStringAppendModel } from "./string-append.ts";
-import { isolationOf } from "./transactions/isolation.ts";
+import { createIsolationCheck } from "./transactions/isolation.ts";
 
 /** A violation, "unknown" if it could not be decided, or undefined if the level holds. */
-export type Finding = Omit<Violation, "consistency"> | "unknown" | undefined;
+export type LevelFinding = Omit<Violation, "consistency"> | "unknown" | undefined;
 
-type Check = (consistency: Consistency, budget: Budget) => Finding;
+type LevelCheck = (consistency: Consistency, budget: Budget) => LevelFinding;
 type Locate = (line: number) => string;
 
-export interface Checker {
+export interface HistoryChecker {
   readonly model: string;
   /** The levels that it can decide, strongest first. */
   readonly levels: readonly Consistency[];
   /** What it assumes about the history. */
   readonly notes: readonly string[];
-  readonly check: Check;
+  readonly check: LevelCheck;
 }
 
-interface Request<State> {
+interface CheckerOptions<State> {
   readonly model: Model | CustomModel<State> | undefined;
   readonly initial: Json | undefined;
   readonly requested: readonly Consistency[] | undefined;
@@ -57,9 +57,9 @@ interface Request<State> {
 /** @throws SpecError if the operations do not fit the model. */
 export const createChecker = <State>(
   recorded: readonly Operation[],
-  request: Request<State>,
+  request: CheckerOptions<State>,
   locate: Locate,
-): Checker => {
+): HistoryChecker => {
   const given = request.model ?? undefined;
   if (typeof given === "object") {
     if (request.initial !== undefined)
@@ -88,7 +88,7 @@ export const createChecker = <State>(
   }
   return {
     model,
-    levels: consistencyOf(model),
+    levels: listConsistencyLevels(model),
     notes,
     check: createCheck(operations, model, initial, locate),
   };
@@ -97,10 +97,12 @@ export const createChecker = <State>(
 /** The dependencies of rw-register need values that are written once, and registers that start as null. */
 const needsMultiRegister = <State>(
   operations: readonly Operation[],
-  request: Request<State>,
+  request: CheckerOptions<State>,
   locate: Locate,
 ): boolean =>
-  (request.requested ?? []).every((level) => consistencyOf("multi-register").includes(level)) &&
+  (request.requested ?? []).every((level) =>
+    listConsistencyLevels("multi-register").includes(level),
+  ) &&
   ((request.initial ?? null) !== null || hasRepeatedWrites(operations, locate));
 
 const createCheck = (
@@ -108,7 +110,7 @@ const createCheck = (
   model: Model,
   initial: Json,
   locate: Locate,
-): Check => {
+): LevelCheck => {
   switch (model) {
     case "register":
     case "compare-and-set":
@@ -131,42 +133,46 @@ const createCheck = (
         checkMultiRegister(operations, initial, level === "strict-serializable", locate, budget);
     case "list-append":
     case "rw-register": {
-      const decide = isolationOf(operations, model, locate, initial);
+      const decide = createIsolationCheck(operations, model, locate, initial);
       return (level, budget) => decide(level as Isolation, budget);
     }
   }
 };
 
-const checkObjects = (operations: readonly Operation[], model: ObjectModel): Check =>
+const checkObjects = (operations: readonly Operation[], model: ObjectModel): LevelCheck =>
   checkOrders(
     operations,
     (budget) => checkLinearizable(operations, model, budget),
     (budget) => checkSequential(operations, model, budget),
   );
 
-const checkRegisters = (operations: readonly Operation[], initial: Json, locate: Locate): Check => {
-  const registers = registersOf(operations, initial, locate);
+const checkRegisters = (
+  operations: readonly Operation[],
+  initial: Json,
+  locate: Locate,
+): LevelCheck => {
+  const registers = groupIntoRegisters(operations, initial, locate);
   const check = checkOrders(
     operations,
     (budget) =>
       findViolation(registers, budget, (each, share) =>
-        withKey(each.key, linearizableConflict(each, share)),
+        withKey(each.key, findLinearizabilityViolation(each, share)),
       ),
-    (budget) => sequentialConflict(registers, budget),
+    (budget) => findSequentialViolation(registers, budget),
   );
   return (level, budget) =>
     OBJECT_CONSISTENCY.includes(level)
       ? check(level, budget)
-      : sessionConflict(registers, level as SessionGuarantee, locate);
+      : findSessionViolation(registers, level as SessionGuarantee, locate);
 };
 
 /** Linearizability implies sequential consistency, and has far fewer orders to search, so it is tried first. */
 const checkOrders = (
   operations: readonly Operation[],
-  linearizable: (budget: Budget) => Finding,
-  sequential: (budget: Budget) => Finding,
-): Check => {
-  let first: { readonly finding: Finding } | undefined;
+  linearizable: (budget: Budget) => LevelFinding,
+  sequential: (budget: Budget) => LevelFinding,
+): LevelCheck => {
+  let first: { readonly finding: LevelFinding } | undefined;
   return (level, budget) => {
     if (level === "linearizable") {
       first = { finding: linearizable(budget) };

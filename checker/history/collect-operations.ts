@@ -2,9 +2,9 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import type { RecordedEvent } from "./history-event.ts";
-import { type Operation, type Outcome, textOf } from "./operation.ts";
+import { type Operation, type Outcome, toCanonicalText } from "./operation.ts";
 
-interface Open {
+interface MutableOperation {
   id: number;
   readonly process: string;
   readonly f: string;
@@ -18,13 +18,13 @@ interface Open {
 }
 
 /** Takes events in the order in which they happened, or whole operations in any order. */
-export class Collector {
-  private readonly all: Open[] = [];
-  private readonly pending = new Map<string, Open>();
-  private readonly place: (line: number) => string;
+export class OperationCollector {
+  private readonly all: MutableOperation[] = [];
+  private readonly pending = new Map<string, MutableOperation>();
+  private readonly locate: (line: number) => string;
   /** The times of whole operations. Nanoseconds since 1970 are too large for a number. */
   private readonly moments: {
-    readonly open: Open;
+    readonly open: MutableOperation;
     readonly at: number | bigint;
     readonly isEnd: boolean;
   }[] = [];
@@ -33,25 +33,25 @@ export class Collector {
 
   /** `place` names a line in errors. */
   constructor(place: (line: number) => string) {
-    this.place = place;
+    this.locate = place;
   }
 
   add(event: RecordedEvent, line: number): void {
     const isWhole = event.start !== undefined;
     this.areWhole ??= isWhole;
     if (this.areWhole !== isWhole)
-      throw this.wrong(
+      throw this.createError(
         line,
         "events and whole operations are mixed. Give every line a start, or every line a type.",
       );
-    if (isWhole) this.whole(event, line);
+    if (isWhole) this.addWhole(event, line);
     else if (event.type === "invoke") this.invoke(event, line);
     else this.complete(event, line);
   }
 
   /** All operations, in the order of their invocations. */
   operations(): Operation[] {
-    if (this.areWhole) this.order();
+    if (this.areWhole) this.rankTimes();
     this.all.sort((one, other) => one.start - other.start);
     for (let id = 0; id < this.all.length; id++) this.all[id].id = id;
     return this.all;
@@ -65,11 +65,11 @@ export class Collector {
     const process = String(event.process);
     const before = this.pending.get(process);
     if (before)
-      throw this.wrong(
+      throw this.createError(
         line,
         `process ${process} invokes ${event.f} while its ${before.f} of line ${before.lines[0]} is pending. Clients that work at the same time need different names.`,
       );
-    const open = createOpen(event, "info", this.events++, line);
+    const open = createOperation(event, "info", this.events++, line);
     this.pending.set(process, open);
     this.all.push(open);
   }
@@ -78,20 +78,24 @@ export class Collector {
     const process = String(event.process);
     const open = this.pending.get(process);
     if (!open)
-      throw this.wrong(
+      throw this.createError(
         line,
         `process ${process} has no pending operation that could be "${event.type}"`,
       );
     if (open.f !== event.f)
-      throw this.wrong(
+      throw this.createError(
         line,
         `process ${process} completes ${event.f}, but line ${open.lines[0]} invoked ${open.f}`,
       );
     if (event.key !== undefined && event.key !== null) {
-      if (open.key !== undefined && open.key !== null && textOf(open.key) !== textOf(event.key))
-        throw this.wrong(
+      if (
+        open.key !== undefined &&
+        open.key !== null &&
+        toCanonicalText(open.key) !== toCanonicalText(event.key)
+      )
+        throw this.createError(
           line,
-          `the key is ${textOf(event.key)}, but line ${open.lines[0]} invoked it on ${textOf(open.key)}`,
+          `the key is ${toCanonicalText(event.key)}, but line ${open.lines[0]} invoked it on ${toCanonicalText(open.key)}`,
         );
       open.key = event.key;
     }
@@ -102,21 +106,21 @@ export class Collector {
     // What is not known to have happened by now can still happen.
     if (open.outcome !== "info") open.end = at;
     if (open.outcome !== "ok" || event.value === undefined) return;
-    if (open.value !== event.value && textOf(open.value) !== textOf(event.value))
+    if (open.value !== event.value && toCanonicalText(open.value) !== toCanonicalText(event.value))
       open.input = open.value;
     open.value = event.value;
   }
 
-  private whole(event: RecordedEvent, line: number): void {
+  private addWhole(event: RecordedEvent, line: number): void {
     const { start = 0, type } = event;
     const end = event.end ?? undefined;
     if (end !== undefined && end < start)
-      throw this.wrong(line, `the end ${end} is before the start ${start}`);
+      throw this.createError(line, `the end ${end} is before the start ${start}`);
     const outcome =
       type === undefined || type === "invoke" ? (end === undefined ? "info" : "ok") : type;
     if (outcome === "ok" && end === undefined)
-      throw this.wrong(line, "the operation is ok and has no end");
-    const open = createOpen(event, outcome, 0, line);
+      throw this.createError(line, "the operation is ok and has no end");
+    const open = createOperation(event, outcome, 0, line);
     this.all.push(open);
     this.moments.push({ open, at: start, isEnd: false });
     if (outcome !== "info" && end !== undefined && end !== Infinity)
@@ -124,7 +128,7 @@ export class Collector {
   }
 
   /** Times become places. What begins at the very time at which another ends overlaps it. */
-  private order(): void {
+  private rankTimes(): void {
     this.moments.sort((a, b) =>
       a.at < b.at ? -1 : a.at > b.at ? 1 : Number(a.isEnd) - Number(b.isEnd),
     );
@@ -134,18 +138,18 @@ export class Collector {
     });
   }
 
-  private wrong(line: number, message: string): SpecError {
-    return new SpecError(`${this.place(line)}: ${message}`);
+  private createError(line: number, message: string): SpecError {
+    return new SpecError(`${this.locate(line)}: ${message}`);
   }
 }
 
-const createOpen = (
+const createOperation = (
   { process, f, key, value = null }: RecordedEvent,
   outcome: Outcome,
   start: number,
   line: number,
-): Open => {
-  const open: Open = {
+): MutableOperation => {
+  const open: MutableOperation = {
     id: 0,
     process: String(process),
     f,

@@ -27,14 +27,14 @@ export type Consistency = "linearizable" | "sequential" | SessionGuarantee | Iso
 export const OBJECT_CONSISTENCY: readonly Consistency[] = ["linearizable", "sequential"];
 
 /** What can be asked of a history of this model. Session guarantees speak of versions, which only registers have. */
-export const consistencyOf = (model: Model): readonly Consistency[] => {
+export const listConsistencyLevels = (model: Model): readonly Consistency[] => {
   if (model === "multi-register") return ["strict-serializable", "serializable"];
   if (isTransactional(model)) return ISOLATION_LEVELS;
   return isRegister(model) ? [...OBJECT_CONSISTENCY, ...SESSION_GUARANTEES] : OBJECT_CONSISTENCY;
 };
 
 /** @throws SpecError where a name is unknown, or says nothing of this model. */
-export const refuseUndecidable = (
+export const validateLevels = (
   wanted: readonly Consistency[],
   known: readonly Consistency[],
   model: string,

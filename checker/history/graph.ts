@@ -5,7 +5,7 @@ export interface Edge {
   readonly to: number;
   readonly kind: number;
   /** What it is about, such as a key. */
-  readonly about: number;
+  readonly label: number;
 }
 
 export class Graph {
@@ -13,7 +13,7 @@ export class Graph {
   private readonly froms: number[] = [];
   private readonly tos: number[] = [];
   private readonly kinds: number[] = [];
-  private readonly abouts: number[] = [];
+  private readonly labels: number[] = [];
   private first: Int32Array | undefined;
   private sorted = new Int32Array(0);
 
@@ -28,11 +28,11 @@ export class Graph {
     this.froms.push(from);
     this.tos.push(to);
     this.kinds.push(kind);
-    this.abouts.push(about);
+    this.labels.push(about);
   }
 
   edge(at: number): Edge {
-    return { from: this.froms[at], to: this.tos[at], kind: this.kinds[at], about: this.abouts[at] };
+    return { from: this.froms[at], to: this.tos[at], kind: this.kinds[at], label: this.labels[at] };
   }
 
   get edges(): number {
@@ -40,7 +40,7 @@ export class Graph {
   }
 
   /** The edges that leave a node, as places for `edge`. */
-  leaving(node: number): Int32Array {
+  outgoing(node: number): Int32Array {
     const first = this.first ?? this.sort();
     return this.sorted.subarray(first[node], first[node + 1]);
   }
@@ -65,13 +65,13 @@ export class Graph {
 }
 
 /** Which edges may follow one another. What matters of the last edge is a number below `memories`; below 0, the edge may not follow. */
-export interface Walk {
-  readonly memories: number;
+export interface EdgeAutomaton {
+  readonly stateCount: number;
   readonly next: (memory: number, kind: number) => number;
 }
 
-export const anyOf = (kinds: number): Walk => ({
-  memories: 1,
+export const allowKinds = (kinds: number): EdgeAutomaton => ({
+  stateCount: 1,
   next: (_, kind) => (kind & kinds ? 0 : -1),
 });
 
@@ -81,7 +81,10 @@ export const anyOf = (kinds: number): Walk => ({
  *
  * Source: Tarjan, "Depth-First Search and Linear Graph Algorithms", SIAM Journal on Computing 1(2), 1972.
  */
-export const componentsOf = (graph: Graph, { memories, next }: Walk): Int32Array => {
+export const findComponents = (
+  graph: Graph,
+  { stateCount: memories, next }: EdgeAutomaton,
+): Int32Array => {
   const places = graph.size * memories;
   const component = new Int32Array(places).fill(-1);
   const reached = new Int32Array(places);
@@ -100,7 +103,7 @@ export const componentsOf = (graph: Graph, { memories, next }: Walk): Int32Array
     enter(root);
     while (path.length > 0) {
       const place = path[path.length - 1];
-      const leaving = graph.leaving(Math.floor(place / memories));
+      const leaving = graph.outgoing(Math.floor(place / memories));
       if (done[place] < leaving.length) {
         const at = leaving[done[place]++];
         const memory = next(place % memories, graph.kind(at));
@@ -126,9 +129,9 @@ export const componentsOf = (graph: Graph, { memories, next }: Walk): Int32Array
 };
 
 /** The fewest edges from a place of the walk to a place that is wanted, over places that are `allowed`. */
-export const shortestWalk = (
+export const findShortestPath = (
   graph: Graph,
-  { memories, next }: Walk,
+  { stateCount: memories, next }: EdgeAutomaton,
   start: number,
   isWanted: (place: number) => boolean,
   isAllowed: (place: number) => boolean,
@@ -138,12 +141,12 @@ export const shortestWalk = (
   while (places.length > 0) {
     const later: number[] = [];
     for (const place of places) {
-      for (const at of graph.leaving(Math.floor(place / memories))) {
+      for (const at of graph.outgoing(Math.floor(place / memories))) {
         const memory = next(place % memories, graph.kind(at));
         const to = graph.target(at) * memories + memory;
         if (memory < 0 || cameBy.has(to) || !isAllowed(to)) continue;
         cameBy.set(to, [at, place]);
-        if (isWanted(to)) return back(graph, cameBy, to, start);
+        if (isWanted(to)) return tracePath(graph, cameBy, to, start);
         later.push(to);
       }
     }
@@ -152,7 +155,7 @@ export const shortestWalk = (
   return undefined;
 };
 
-const back = (
+const tracePath = (
   graph: Graph,
   cameBy: ReadonlyMap<number, readonly [number, number]>,
   end: number,
@@ -169,8 +172,12 @@ const back = (
 };
 
 /** One of the shortest cycles of a walk; nothing if there is none. */
-export const shortestCycle = (graph: Graph, walk: Walk, most = 200): Edge[] | undefined => {
-  const component = componentsOf(graph, walk);
+export const findShortestCycle = (
+  graph: Graph,
+  walk: EdgeAutomaton,
+  most = 200,
+): Edge[] | undefined => {
+  const component = findComponents(graph, walk);
   const sizes = new Map<number, number>();
   for (const each of component) sizes.set(each, (sizes.get(each) ?? 0) + 1);
   let best: Edge[] | undefined;
@@ -178,7 +185,7 @@ export const shortestCycle = (graph: Graph, walk: Walk, most = 200): Edge[] | un
   for (let place = 0; place < component.length && tried < most && best?.length !== 2; place++) {
     if (sizes.get(component[place]) === 1) continue;
     tried++;
-    const found = shortestWalk(
+    const found = findShortestPath(
       graph,
       walk,
       place,

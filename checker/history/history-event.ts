@@ -26,11 +26,11 @@ const FIELDS = [
 const TYPES = ["invoke", "ok", "fail", "info"];
 
 /** @throws SpecError that says what is wrong with it. */
-export const historyEvent = (given: unknown, place: string): RecordedEvent => {
+export const parseHistoryEvent = (given: unknown, place: string): RecordedEvent => {
   const wrong = (message: string) => new SpecError(`${place}: ${message}`);
   if (typeof given !== "object" || given === null || Array.isArray(given))
     throw wrong(
-      `expected an object such as {"process":1,"type":"invoke","f":"read"}, and found ${shortened(given)}`,
+      `expected an object such as {"process":1,"type":"invoke","f":"read"}, and found ${formatShort(given)}`,
     );
   for (const name in given) {
     if (!FIELDS.includes(name))
@@ -41,26 +41,29 @@ export const historyEvent = (given: unknown, place: string): RecordedEvent => {
   const event = given as Record<string, unknown>;
   const process = readBigInteger(event.process)?.toString() ?? event.process;
   if (typeof process !== "string" && typeof process !== "number")
-    throw wrong(`process is ${said(event.process)}. It names the client, by a text or a number.`);
+    throw wrong(
+      `process is ${describeValue(event.process)}. It names the client, by a text or a number.`,
+    );
   if (typeof event.f !== "string")
-    throw wrong(`f is ${said(event.f)}. It says what was done, such as "read".`);
+    throw wrong(`f is ${describeValue(event.f)}. It says what was done, such as "read".`);
   if (event.type === undefined && event.start === undefined)
     throw wrong(
       "type is missing. It is one of invoke, ok, fail, info; a whole operation has a start and an end instead.",
     );
   if (event.type !== undefined && !TYPES.includes(event.type as string))
-    throw wrong(`type is ${said(event.type)}. It is one of ${TYPES.join(", ")}.`);
+    throw wrong(`type is ${describeValue(event.type)}. It is one of ${TYPES.join(", ")}.`);
   const recorded = { process, type: event.type, f: event.f } as Record<string, unknown>;
   if (event.key !== undefined) recorded.key = normalizeValue(event.key, place);
   if (event.value !== undefined) recorded.value = normalizeValue(event.value, place);
   if (event.start !== undefined) {
     recorded.start = readTime(event.start);
-    if (recorded.start === undefined) throw wrong(`start is ${said(event.start)}, not a number`);
+    if (recorded.start === undefined)
+      throw wrong(`start is ${describeValue(event.start)}, not a number`);
   }
   if (event.end !== undefined && event.end !== null) {
     recorded.end = readTime(event.end);
     if (recorded.end === undefined)
-      throw wrong(`end is ${said(event.end)}, and neither a number nor null`);
+      throw wrong(`end is ${describeValue(event.end)}, and neither a number nor null`);
   }
   return recorded as unknown as RecordedEvent;
 };
@@ -70,9 +73,10 @@ const readTime = (time: unknown): number | bigint | undefined =>
     ? time
     : readBigInteger(time);
 
-const said = (value: unknown): string => (value === undefined ? "missing" : shortened(value));
+const describeValue = (value: unknown): string =>
+  value === undefined ? "missing" : formatShort(value);
 
-const shortened = (value: unknown): string => {
+const formatShort = (value: unknown): string => {
   const text =
     typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;

@@ -9,7 +9,7 @@ export type HistoryVerdict = "holds" | "violated" | "incomplete";
 
 /** One transaction comes before another, because of a key: it wrote a version that the other overwrote (ww) or read (wr), or read one
  * that the other overwrote (rw). Or it had ended before the other began (time). */
-export interface DependencyOf {
+export interface TransactionDependency {
   readonly from: number;
   readonly to: number;
   readonly kind: "ww" | "wr" | "rw" | "time";
@@ -25,7 +25,7 @@ export interface Violation {
   /** As few operations as show it. */
   readonly operations: readonly Operation[];
   /** Of transactions: the cycle. */
-  readonly dependencies?: readonly DependencyOf[];
+  readonly dependencies?: readonly TransactionDependency[];
 }
 
 export interface HistoryResult<ModelName extends string = Model> {

@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import { EdnError, EdnReader } from "./edn.ts";
 import type { RecordedEvent } from "./history-event.ts";
-import { type Outcome, textOf } from "./operation.ts";
+import { type Outcome, toCanonicalText } from "./operation.ts";
 import { abbreviate } from "./printable.ts";
 import type { Line } from "./read-lines.ts";
 import { showValue } from "./values.ts";
@@ -76,7 +76,7 @@ export const toEvent = (
 ): RecordedEvent => {
   if (!TYPES.includes(type))
     throw new SpecError(
-      `${location}: :type is ${type === undefined ? "missing" : textOf(type)}. It is one of :invoke, :ok, :fail, :info.`,
+      `${location}: :type is ${type === undefined ? "missing" : toCanonicalText(type)}. It is one of :invoke, :ok, :fail, :info.`,
     );
   // Elle's examples omit :f, and those with a single client omit :process.
   const name = f ?? (Array.isArray(value) || type !== "invoke" ? "txn" : undefined);

@@ -2,7 +2,7 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import { isTransaction } from "./models.ts";
-import { type Operation, textOf } from "./operation.ts";
+import { type Operation, toCanonicalText } from "./operation.ts";
 
 const isPair = (value: Json | undefined): value is readonly [Json, Json] =>
   Array.isArray(value) && value.length === 2 && !isTransaction(value);
@@ -45,12 +45,12 @@ export const splitKeyPairs = (
       return operation;
     if (given.length === 0 || !given.every(isPair))
       throw new SpecError(
-        `${location}: the value is ${textOf(given.find((each) => !isPair(each)))}, but this history has [key value] pairs. If its values are not such pairs, pass --keys field.`,
+        `${location}: the value is ${toCanonicalText(given.find((each) => !isPair(each)))}, but this history has [key value] pairs. If its values are not such pairs, pass --keys field.`,
       );
     const key = given[0][0];
-    if (given.length === 2 && textOf(given[1][0]) !== textOf(key))
+    if (given.length === 2 && toCanonicalText(given[1][0]) !== toCanonicalText(key))
       throw new SpecError(
-        `${location}: the key is ${textOf(given[1][0])}, but line ${lines[0]} invoked it on ${textOf(key)}`,
+        `${location}: the key is ${toCanonicalText(given[1][0])}, but line ${lines[0]} invoked it on ${toCanonicalText(key)}`,
       );
     const unwrap = (pair: Json) => (isPair(pair) ? pair[1] : null);
     return {

@@ -1,41 +1,45 @@
 // Linearizability of registers: each key by itself, by the quickest way that is exact for it.
-import { type Access, areUnique, observed, type Register } from "./accesses.ts";
+import { type Access, dropUnobservedWrites, hasUniqueWrites, type Register } from "./accesses.ts";
 import type { Budget } from "./budget.ts";
 import type { Answer, Operation } from "./operation.ts";
-import { type Found, searchOrder } from "./register-search.ts";
+import { type RegisterSearchResult, searchOrder } from "./register-search.ts";
 import { findStaleRead } from "./stale-reads.ts";
-import { zoneConflict } from "./zones.ts";
+import { findZoneConflict } from "./zones.ts";
 
 /** The effort for making a counterexample smaller. */
 const MAX_SHRINK_STEPS = 100_000;
 
-export const linearizableConflict = (register: Register, budget: Budget): Answer => {
+export const findLinearizabilityViolation = (register: Register, budget: Budget): Answer => {
   const all = register.accesses;
-  if (areUnique(register)) {
-    const conflict = zoneConflict(observed(all));
-    return conflict && (zoneConflict(observed(firstPart(all, shortest(all)))) ?? conflict);
+  if (hasUniqueWrites(register)) {
+    const conflict = findZoneConflict(dropUnobservedWrites(all));
+    return (
+      conflict &&
+      (findZoneConflict(dropUnobservedWrites(truncateAt(all, findFirstViolationTime(all)))) ??
+        conflict)
+    );
   }
   const stale = findStaleRead(all);
   if (stale) return stale;
-  const found = searchOrder(observed(all), budget);
+  const found = searchOrder(dropUnobservedWrites(all), budget);
   if (found.kind !== "none") return found.kind === "unknown" ? "unknown" : undefined;
-  const needed = shrunk(
-    firstPart(all, found.stuck.of.end),
+  const needed = shrinkViolation(
+    truncateAt(all, found.stuck.operation.end),
     budget.limitSteps(MAX_SHRINK_STEPS),
-  ).map(({ of }) => of);
-  if (needed.length <= MOST_NEEDED)
+  ).map(({ operation: of }) => of);
+  if (needed.length <= MAX_OPERATIONS_REPORTED)
     return { why: "no order of these operations explains their results", operations: needed };
   return {
     why: "no order of the operations up to here explains their results; these are the last of them",
-    operations: lastOf(needed, found.stuck.of),
+    operations: selectNearby(needed, found.stuck.operation),
   };
 };
 
 /** More than a person would look through. */
-const MOST_NEEDED = 20;
+const MAX_OPERATIONS_REPORTED = 20;
 
 /** What goes on beside the operation that fits nowhere, and what had ended just before. */
-const lastOf = (operations: readonly Operation[], stuck: Operation): readonly Operation[] => {
+const selectNearby = (operations: readonly Operation[], stuck: Operation): readonly Operation[] => {
   const beside = operations.filter(
     ({ start, end }) => end >= stuck.start && start <= stuck.end && end !== Infinity,
   );
@@ -46,25 +50,25 @@ const lastOf = (operations: readonly Operation[], stuck: Operation): readonly Op
 };
 
 /** What was known at a moment: of operations that had not come back, the outcome was not. */
-const firstPart = (accesses: readonly Access[], end: number): readonly Access[] =>
+const truncateAt = (accesses: readonly Access[], end: number): readonly Access[] =>
   accesses.flatMap((access) => {
-    const { of, writes } = access;
+    const { operation: of, writes } = access;
     if (of.start > end) return [];
     if (of.end <= end) return [access];
     return writes === undefined
       ? []
-      : [{ ...access, of: { ...of, outcome: "info", end: Infinity } }];
+      : [{ ...access, operation: { ...of, outcome: "info", end: Infinity } }];
   });
 
 /** The first moment by which the history had gone wrong. */
-const shortest = (accesses: readonly Access[]): number => {
+const findFirstViolationTime = (accesses: readonly Access[]): number => {
   const ends = accesses
-    .flatMap(({ of }) => (of.end === Infinity ? [] : [of.end]))
+    .flatMap(({ operation: of }) => (of.end === Infinity ? [] : [of.end]))
     .sort((one, other) => one - other);
   let [low, high] = [0, ends.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (zoneConflict(observed(firstPart(accesses, ends[middle])))) high = middle;
+    if (findZoneConflict(dropUnobservedWrites(truncateAt(accesses, ends[middle])))) high = middle;
     else low = middle + 1;
   }
   return ends[low];
@@ -74,9 +78,9 @@ const shortest = (accesses: readonly Access[]): number => {
  * Leaves out what the contradiction does not need. A history stays linearizable without a read, and without everything that is about
  * one value, so that nothing is blamed that was right.
  */
-const shrunk = (accesses: readonly Access[], budget: Budget): readonly Access[] => {
+const shrinkViolation = (accesses: readonly Access[], budget: Budget): readonly Access[] => {
   const isWrong = (left: readonly Access[]): boolean => {
-    const found: Found = left.some(({ of }) => of.outcome === "ok")
+    const found: RegisterSearchResult = left.some(({ operation: of }) => of.outcome === "ok")
       ? searchOrder(left, budget)
       : { kind: "order" };
     return found.kind === "none";

@@ -1,5 +1,5 @@
 // Ways to build the objects that the general search runs.
-import { groupByKey, type Operation, textOf } from "./operation.ts";
+import { groupByKey, type Operation, toCanonicalText } from "./operation.ts";
 import type { Machine } from "./order-search.ts";
 
 /** An object with immutable states. Operations are numbered from 0. */
@@ -43,10 +43,10 @@ export const createKeyedMachine = (
   const groups = groupByKey(operations);
   if (groups.length === 1) return create(operations);
   const parts = new Map(
-    groups.map((group) => [textOf(group[0].key), { machine: create(group), size: 0 }]),
+    groups.map((group) => [toCanonicalText(group[0].key), { machine: create(group), size: 0 }]),
   );
   const targets = operations.map(({ key }) => {
-    const part = parts.get(textOf(key)) as { machine: Machine; size: number };
+    const part = parts.get(toCanonicalText(key)) as { machine: Machine; size: number };
     return { machine: part.machine, index: part.size++ };
   });
   return {

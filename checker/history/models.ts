@@ -3,7 +3,7 @@ import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import { isBalances, isTransfer } from "./bank.ts";
-import { type Operation, textOf } from "./operation.ts";
+import { type Operation, toCanonicalText } from "./operation.ts";
 
 /** Each model with its operations. */
 const MODELS = {
@@ -100,7 +100,7 @@ export const inferModel = (operations: readonly Operation[], locate: Locate): Mo
     );
     return typeof read?.value === "number" ? "counter" : "set";
   }
-  if (model && isRegister(model)) refuseOtherWorkload(operations, locate);
+  if (model && isRegister(model)) rejectOtherWorkload(operations, locate);
   if (model) return model;
   const names = [...new Set(MODEL_NAMES.flatMap(operationsOf))];
   const stranger = operations.find(({ f }) => !names.includes(f));
@@ -113,7 +113,7 @@ export const inferModel = (operations: readonly Operation[], locate: Locate): Mo
 };
 
 /** Many workloads call their operations read and write, so the values must look like those of a register, too. */
-const refuseOtherWorkload = (operations: readonly Operation[], locate: Locate): void => {
+const rejectOtherWorkload = (operations: readonly Operation[], locate: Locate): void => {
   const isComposite = (value: Json | undefined) => typeof value === "object" && value !== null;
   // The common case: some operation has a value, and none but cas has a list or a map.
   const isPlain = ({ f, value, input }: Operation) =>
@@ -227,13 +227,13 @@ export const validateOperations = (
     const matters = outcome === "ok" || (outcome === "info" && !READS.includes(f));
     if (rule && matters && !rule.accepts(value))
       throw new SpecError(
-        `${locate(lines.at(-1) ?? 0)}: ${f} of a ${model} gave ${textOf(value)}. Give ${rule.expected}.`,
+        `${locate(lines.at(-1) ?? 0)}: ${f} of a ${model} gave ${toCanonicalText(value)}. Give ${rule.expected}.`,
       );
   }
   const rule = INITIAL_RULES[model];
   if (rule && initial !== null && !rule.accepts(initial))
     throw new SpecError(
-      `the initial value of a ${model} cannot be ${textOf(initial)}. Give ${rule.expected}.`,
+      `the initial value of a ${model} cannot be ${toCanonicalText(initial)}. Give ${rule.expected}.`,
     );
 };
 

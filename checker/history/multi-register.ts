@@ -2,10 +2,10 @@
 import type { Json } from "../result.ts";
 import type { Budget } from "./budget.ts";
 import { createMachine } from "./machines.ts";
-import { type Answer, type Operation, textOf } from "./operation.ts";
+import { type Answer, type Operation, toCanonicalText } from "./operation.ts";
 import { findOrder } from "./order-search.ts";
 import { buildOrder, buildRealTimeOrder } from "./partial-orders.ts";
-import { stepsOf } from "./transactions/transaction.ts";
+import { parseSteps } from "./transactions/transaction.ts";
 
 /** Whether a value is written to a key twice, or the initial null is written, so that a read does not identify its write. */
 export const hasRepeatedWrites = (
@@ -13,10 +13,12 @@ export const hasRepeatedWrites = (
   locate: (line: number) => string,
 ): boolean => {
   const writes = operations
-    .flatMap((operation) => stepsOf(operation, "rw-register", locate))
+    .flatMap((operation) => parseSteps(operation, "rw-register", locate))
     .filter(({ does }) => does === "write");
   if (writes.some(({ value }) => value === null)) return true;
-  return new Set(writes.map(({ key, value }) => `${key} ${textOf(value)}`)).size < writes.length;
+  return (
+    new Set(writes.map(({ key, value }) => `${key} ${toCanonicalText(value)}`)).size < writes.length
+  );
 };
 
 /** Registers that hold numbers and never read as null are taken to start at 0. */
@@ -26,7 +28,7 @@ export const inferInitialValue = (
 ): Json => {
   const steps = operations
     .filter(({ outcome }) => outcome === "ok")
-    .flatMap((each) => stepsOf(each, "rw-register", locate));
+    .flatMap((each) => parseSteps(each, "rw-register", locate));
   return steps.every(({ value }) => typeof value === "number") ? 0 : null;
 };
 
@@ -40,19 +42,19 @@ export const checkMultiRegister = (
   const operations = recorded.filter(({ outcome }) => outcome !== "fail");
   const registers = new Map<string, number>();
   const transactions = operations.map((operation) =>
-    stepsOf(operation, "rw-register", locate)
+    parseSteps(operation, "rw-register", locate)
       .filter(({ does }) => does === "write" || operation.outcome === "ok")
       .map(({ does, key, value }) => {
         if (!registers.has(key)) registers.set(key, registers.size);
         return {
           isWrite: does === "write",
           register: registers.get(key) as number,
-          text: textOf(value),
+          text: toCanonicalText(value),
         };
       }),
   );
   const machine = createMachine<readonly string[]>({
-    initial: Array.from(registers, () => textOf(initial)),
+    initial: Array.from(registers, () => toCanonicalText(initial)),
     step: (before, i) => {
       let state = before;
       for (const { isWrite, register, text } of transactions[i]) {

@@ -6,12 +6,12 @@ import {
   type Conflict,
   groupByKey,
   type Operation,
-  textOf,
+  toCanonicalText,
   withKey,
 } from "./operation.ts";
 import { findOrder, type PartialOrder } from "./order-search.ts";
 import { buildOrder, buildRealTimeOrder } from "./partial-orders.ts";
-import { sessionsOf } from "./sessions.ts";
+import { buildSessions } from "./sessions.ts";
 
 /** A model as the search sees it. Its functions get the operations of one key that did not fail, in the order of their starts. */
 export interface ObjectModel {
@@ -28,7 +28,7 @@ export interface ObjectModel {
   readonly rank?: (operations: readonly Operation[]) => (index: number) => number;
 }
 
-const notFailed = (operations: readonly Operation[]): readonly Operation[] =>
+const withoutFailed = (operations: readonly Operation[]): readonly Operation[] =>
   operations.filter(({ outcome }) => outcome !== "fail");
 
 /** A history is linearizable if and only if that of each key is (Herlihy and Wing, 1990). */
@@ -37,9 +37,10 @@ export const checkLinearizable = (
   model: ObjectModel,
   budget: Budget,
 ): Answer =>
-  findViolation(groupByKey(notFailed(operations)), budget, (group, share) => {
+  findViolation(groupByKey(withoutFailed(operations)), budget, (group, share) => {
     const quick = model.checkLinearizable ? model.checkLinearizable(group, share) : "unknown";
-    const answer = quick === "unknown" ? search([group], model, realTimeOrder, share) : quick;
+    const answer =
+      quick === "unknown" ? searchObjects([group], model, buildKeyRealTimeOrder, share) : quick;
     return withKey(group[0].key, asRecorded(answer, group));
   });
 
@@ -49,21 +50,22 @@ export const checkSequential = (
   model: ObjectModel,
   budget: Budget,
 ): Answer => {
-  const groups = groupByKey(notFailed(operations));
+  const groups = groupByKey(withoutFailed(operations));
   const perKey = findViolation(groups, budget, (group, share) => {
     const quick = model.checkSequential ? model.checkSequential(group, share) : "unknown";
-    const answer = quick === "unknown" ? search([group], model, sessionOrder, share) : quick;
+    const answer =
+      quick === "unknown" ? searchObjects([group], model, buildSessionOrder, share) : quick;
     return withKey(group[0].key, asRecorded(answer, group));
   });
   if (perKey !== undefined || groups.length < 2) return perKey;
-  return asRecorded(search(groups, model, sessionOrder, budget), operations);
+  return asRecorded(searchObjects(groups, model, buildSessionOrder, budget), operations);
 };
 
-const sessionOrder = (operations: readonly Operation[]): PartialOrder =>
-  buildOrder(operations.length, sessionsOf(operations).edges);
+const buildSessionOrder = (operations: readonly Operation[]): PartialOrder =>
+  buildOrder(operations.length, buildSessions(operations).edges);
 
 /** The parts of one successful operation keep their order. */
-const realTimeOrder = (operations: readonly Operation[]): PartialOrder =>
+const buildKeyRealTimeOrder = (operations: readonly Operation[]): PartialOrder =>
   buildRealTimeOrder(
     operations,
     operations.flatMap(({ id, outcome }, i) =>
@@ -71,7 +73,7 @@ const realTimeOrder = (operations: readonly Operation[]): PartialOrder =>
     ),
   );
 
-const search = (
+const searchObjects = (
   groups: readonly (readonly Operation[])[],
   model: ObjectModel,
   createOrder: (operations: readonly Operation[]) => PartialOrder,
@@ -82,7 +84,7 @@ const search = (
     const { outcome, process, f, key, value } = operations[i];
     return outcome === "ok"
       ? undefined
-      : textOf([f, key ?? null, value, model.dependsOnProcess ? process : null]);
+      : toCanonicalText([f, key ?? null, value, model.dependsOnProcess ? process : null]);
   };
   const rank = model.rank?.(operations) ?? ((i: number) => operations[i].end);
   const problem = { size: operations.length, order: createOrder(operations), optionalKind, rank };

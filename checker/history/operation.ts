@@ -51,7 +51,7 @@ export const withKey = (key: Json | undefined, answer: Answer): Answer =>
 export const groupByKey = (operations: readonly Operation[]): Operation[][] => {
   const groups = new Map<string, Operation[]>();
   for (const operation of operations) {
-    const key = textOf(operation.key);
+    const key = toCanonicalText(operation.key);
     const group = groups.get(key);
     if (group) group.push(operation);
     else groups.set(key, [operation]);
@@ -60,7 +60,7 @@ export const groupByKey = (operations: readonly Operation[]): Operation[][] => {
 };
 
 /** Text that is equal only for equal values, provided that they have been through `normalizeValue`. */
-export const textOf = (value: Json | undefined): string =>
+export const toCanonicalText = (value: Json | undefined): string =>
   typeof value === "number" && Number.isFinite(value)
     ? String(value)
     : JSON.stringify(value ?? null);

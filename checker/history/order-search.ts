@@ -50,11 +50,11 @@ export type OrderResult =
  * So when the full search stalls, searches with these limits on optional operations between two reads take their turns.
  */
 const OPTIONAL_LIMITS = [Infinity, 1, 2, 3];
-const FIRST_PATIENCE_STEPS = 5_000;
+const FIRST_STALL_LIMIT = 5_000;
 
 export const findOrder = (problem: OrderProblem, machine: Machine, budget: Budget): OrderResult => {
   let limits = OPTIONAL_LIMITS;
-  for (let patience = FIRST_PATIENCE_STEPS; ; patience *= 4) {
+  for (let patience = FIRST_STALL_LIMIT; ; patience *= 4) {
     for (const limit of limits) {
       const search = new OrderSearch(problem, machine, limit);
       const result = search.run(

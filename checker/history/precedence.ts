@@ -9,11 +9,11 @@ import type { Access } from "./accesses.ts";
 import type { Budget } from "./budget.ts";
 
 /** The access of one client, in its order; an operation of unknown outcome stands alone after what its client did before. */
-export interface Node extends Access {
+export interface PrecedenceNode extends Access {
   readonly session: number;
   readonly position: number;
   /** The register. */
-  readonly about: number;
+  readonly register: number;
 }
 
 /** Accesses of one value of a register. */
@@ -23,8 +23,8 @@ interface Version {
   readonly readers: Map<number, number>;
 }
 
-export class Precedence {
-  readonly nodes: readonly Node[];
+export class PrecedenceGraph {
+  readonly nodes: readonly PrecedenceNode[];
   readonly successors: number[][];
   readonly inDegree: Int32Array;
   private readonly sessions: number;
@@ -35,7 +35,7 @@ export class Precedence {
   private readonly versions = new Map<string, Version>();
 
   constructor(
-    nodes: readonly Node[],
+    nodes: readonly PrecedenceNode[],
     sessions: number,
     edges: readonly (readonly [number, number])[],
   ) {
@@ -50,14 +50,14 @@ export class Precedence {
   /** Adds all that follows from values that were written once. @returns false where it contradicts itself. Stops early when the budget ends. */
   saturate(budget: Budget): boolean {
     this.nodes.forEach((node, at) => this.index(node, at));
-    this.nodes.forEach(({ about, reads }, at) => {
+    this.nodes.forEach(({ register: about, reads }, at) => {
       const source = reads === undefined ? undefined : this.version(about, reads).write;
       if (source !== undefined) this.link(source, at);
     });
     for (;;) {
-      if (!this.order()) return false;
+      if (!this.computeClocks()) return false;
       const before = this.links;
-      for (let at = 0; at < this.nodes.length; at++) if (!this.follow(at)) return false;
+      for (let at = 0; at < this.nodes.length; at++) if (!this.inferEdges(at)) return false;
       if (this.links === before || !budget.spend(this.nodes.length)) return true;
     }
   }
@@ -70,7 +70,7 @@ export class Precedence {
     this.links++;
   }
 
-  private index({ reads, writes, about, session }: Node, at: number): void {
+  private index({ reads, writes, register: about, session }: PrecedenceNode, at: number): void {
     if (reads !== undefined) this.version(about, reads).readers.set(session, at);
     if (writes === undefined) return;
     const version = this.version(about, writes);
@@ -93,7 +93,7 @@ export class Precedence {
   }
 
   /** Counts along the edges. @returns false where they go round. */
-  private order(): boolean {
+  private computeClocks(): boolean {
     const { sessions, clock, nodes } = this;
     const degree = this.inDegree.slice();
     clock.fill(0);
@@ -120,11 +120,11 @@ export class Precedence {
   }
 
   /** A write that comes before a read comes before the version that was read; and whoever read an earlier version comes before a write. */
-  private follow(at: number): boolean {
-    const { about, reads, writes } = this.nodes[at];
+  private inferEdges(at: number): boolean {
+    const { register: about, reads, writes } = this.nodes[at];
     const source = reads === undefined ? undefined : this.version(about, reads).write;
     for (const own of this.writes.get(about)?.values() ?? []) {
-      const last = this.lastBefore(own, at);
+      const last = this.findLastWriteBefore(own, at);
       if (last === undefined) {
         // The initial value is read before anybody writes.
         if (reads === 0 && own[0] !== at && !this.isBefore(at, own[0])) this.link(at, own[0]);
@@ -141,7 +141,7 @@ export class Precedence {
   }
 
   /** The last of a session's writes that comes before a node, and is not the node. */
-  private lastBefore(own: readonly number[], at: number): number | undefined {
+  private findLastWriteBefore(own: readonly number[], at: number): number | undefined {
     const known = this.clock[at * this.sessions + this.nodes[own[0]].session];
     let [low, high] = [0, own.length];
     while (low < high) {

@@ -1,9 +1,9 @@
 // The queue model. A drain dequeues values one by one, and stops when it finds the queue empty.
 import type { Json } from "../result.ts";
 import type { ObjectModel } from "./object-checker.ts";
-import { type Answer, type Operation, textOf } from "./operation.ts";
+import { type Answer, type Operation, toCanonicalText } from "./operation.ts";
 import type { Machine } from "./order-search.ts";
-import { queueConflict } from "./queue.ts";
+import { findQueueViolation } from "./queue.ts";
 
 export const queueModel: ObjectModel = {
   prepare: (operations) => splitDrains(operations, false),
@@ -13,7 +13,7 @@ export const queueModel: ObjectModel = {
   // What came out first went in first.
   rank: (operations) => {
     const dequeueRanks = new Map<string, number>();
-    const nameOf = ({ key, value }: Operation) => textOf([key ?? null, value]);
+    const nameOf = ({ key, value }: Operation) => toCanonicalText([key ?? null, value]);
     operations.forEach((operation, i) => {
       if (
         operation.f === "dequeue" &&
@@ -40,8 +40,8 @@ const dequeuedBy = ({ f, outcome, value }: Operation): readonly Json[] => {
 const findImpossibleDequeue = (operations: readonly Operation[]): Answer => {
   const counts = new Map<string, number>();
   const change = (value: Json, by: number): number => {
-    const count = (counts.get(textOf(value)) ?? 0) + by;
-    counts.set(textOf(value), count);
+    const count = (counts.get(toCanonicalText(value)) ?? 0) + by;
+    counts.set(toCanonicalText(value), count);
     return count;
   };
   for (const { f, value } of operations) if (f === "enqueue") change(value, 1);
@@ -49,7 +49,7 @@ const findImpossibleDequeue = (operations: readonly Operation[]): Answer => {
   if (extra === undefined) return undefined;
   const mentions = (operation: Operation) =>
     (operation.f === "enqueue" ? [operation.value] : dequeuedBy(operation)).some(
-      (value) => textOf(value) === textOf(extra),
+      (value) => toCanonicalText(value) === toCanonicalText(extra),
     );
   return {
     why: "a value was dequeued more often than it was enqueued",
@@ -81,18 +81,18 @@ const splitDrains = (operations: readonly Operation[], inTurn: boolean): readonl
 };
 
 const checkWithoutSearch = (operations: readonly Operation[]): Answer => {
-  const relaxed = queueConflict(splitDrains(operations, false));
+  const relaxed = findQueueViolation(splitDrains(operations, false));
   if (relaxed === "unknown") return findImpossibleDequeue(operations) ?? relaxed;
   const drains = operations.filter(({ f, outcome }) => f === "drain" && outcome === "ok");
   if (relaxed !== undefined || drains.length === 0) return relaxed;
-  const strict = queueConflict(splitDrains(operations, true));
+  const strict = findQueueViolation(splitDrains(operations, true));
   // Event times are consecutive integers, so nothing starts or ends during such a drain, and its parts lose no order.
   const isExact = drains.every(({ start, end }) => end === start + 1);
   return strict === undefined || isExact ? strict : "unknown";
 };
 
 const createQueueMachine = (operations: readonly Operation[]): Machine => {
-  const texts = operations.map(({ value }) => textOf(value));
+  const texts = operations.map(({ value }) => toCanonicalText(value));
   const items: string[] = [];
   let head = 0;
   const foundEmpty = (i: number) =>

@@ -6,9 +6,9 @@
  *         are enqueued once is linearizable unless it has one of four patterns. An unknown dequeue may have taken any lost value.
  */
 import type { Json } from "../result.ts";
-import { type Answer, type Conflict, type Operation, textOf } from "./operation.ts";
+import { type Answer, type Conflict, type Operation, toCanonicalText } from "./operation.ts";
 
-interface Item {
+interface QueueItem {
   readonly enqueued: Operation;
   readonly dequeued: Operation | undefined;
   /** When it was certainly there: from the end of the one to the beginning of the other. */
@@ -17,17 +17,17 @@ interface Item {
 }
 
 /** Takes enqueues and dequeues; drains must have been split into dequeues. */
-export const queueConflict = (operations: readonly Operation[]): Answer => {
+export const findQueueViolation = (operations: readonly Operation[]): Answer => {
   const enqueued = new Map<string, Operation>();
   for (const operation of operations) {
     if (operation.f !== "enqueue" || operation.outcome === "fail") continue;
-    const value = textOf(operation.value);
+    const value = toCanonicalText(operation.value);
     if (enqueued.has(value)) return "unknown";
     enqueued.set(value, operation);
   }
   const dequeues = operations
     .filter(({ f, outcome }) => f === "dequeue" && outcome === "ok")
-    .map((operation) => ({ operation, value: textOf(operation.value) }));
+    .map((operation) => ({ operation, value: toCanonicalText(operation.value) }));
   const taken = new Map<string, Operation>();
   for (const { operation, value } of dequeues) {
     if (value === "null") continue;
@@ -40,7 +40,7 @@ export const queueConflict = (operations: readonly Operation[]): Answer => {
       return { why: "the value was dequeued twice", operations: [source, other, operation] };
     taken.set(value, operation);
   }
-  const items = [...enqueued].flatMap(([value, source]): Item[] => {
+  const items = [...enqueued].flatMap(([value, source]): QueueItem[] => {
     const dequeued = taken.get(value);
     if (!dequeued && source.outcome !== "ok") return [];
     return [{ enqueued: source, dequeued, from: source.end, until: dequeued?.start ?? Infinity }];
@@ -49,14 +49,15 @@ export const queueConflict = (operations: readonly Operation[]): Answer => {
   const unknown = operations.filter(({ f, outcome }) => f === "dequeue" && outcome === "info");
   const empty = dequeues.filter(({ value }) => value === "null").map(({ operation }) => operation);
   const found =
-    overtaken(items, unknown) ?? neverEmpty(items, lost.length > 0 ? unknown : [], empty);
-  return found === "unknown" ? withUnknown(operations, lost, unknown) : found;
+    findOvertaking(items, unknown) ??
+    findWrongEmptyDequeue(items, lost.length > 0 ? unknown : [], empty);
+  return found === "unknown" ? guessUnknownDequeues(operations, lost, unknown) : found;
 };
 
 /** Whether all is well if each unknown dequeue took the value that was lost next. It may have taken another. */
-const withUnknown = (
+const guessUnknownDequeues = (
   operations: readonly Operation[],
-  lost: readonly Item[],
+  lost: readonly QueueItem[],
   unknown: readonly Operation[],
 ): "unknown" | undefined => {
   const values = lost.toSorted((one, other) => one.from - other.from);
@@ -70,35 +71,38 @@ const withUnknown = (
       (each): Operation =>
         took.has(each) ? { ...each, outcome: "ok", value: took.get(each) as Json } : each,
     );
-  return queueConflict(supposed) === undefined ? undefined : "unknown";
+  return findQueueViolation(supposed) === undefined ? undefined : "unknown";
 };
 
 /** A value was dequeued, while one that was enqueued before it was still there, or is there for ever. */
-const overtaken = (items: readonly Item[], unknown: readonly Operation[]): Conflict | undefined => {
+const findOvertaking = (
+  items: readonly QueueItem[],
+  unknown: readonly Operation[],
+): Conflict | undefined => {
   const late = items.toSorted((one, other) => other.enqueued.start - one.enqueued.start);
   const early = items.toSorted((one, other) => other.enqueued.end - one.enqueued.end);
   /** Of the values enqueued after the one at hand, that which had been dequeued first. */
-  let first: Item | undefined;
+  let first: QueueItem | undefined;
   let i = 0;
-  const lost: { readonly item: Item; readonly by: Item }[] = [];
+  const lost: { readonly item: QueueItem; readonly by: QueueItem }[] = [];
   for (const item of early) {
     for (; i < late.length && late[i].enqueued.start > item.enqueued.end; i++)
-      if (late[i].dequeued && (!first || endOf(late[i]) < endOf(first))) first = late[i];
+      if (late[i].dequeued && (!first || dequeueEnd(late[i]) < dequeueEnd(first))) first = late[i];
     if (!first) continue;
-    if (item.dequeued ? endOf(first) < item.dequeued.start : unknown.length === 0)
-      return wrongOrder(item, first);
+    if (item.dequeued ? dequeueEnd(first) < item.dequeued.start : unknown.length === 0)
+      return describeOvertaking(item, first);
     if (!item.dequeued) lost.push({ item, by: first });
   }
   // Each lost value needs an unknown dequeue that had begun in time.
   const free = unknown.toSorted((one, other) => one.start - other.start);
-  lost.sort((one, other) => endOf(one.by) - endOf(other.by));
-  const missing = lost.find(({ by }, k) => !free[k] || free[k].start > endOf(by));
-  return missing && wrongOrder(missing.item, missing.by);
+  lost.sort((one, other) => dequeueEnd(one.by) - dequeueEnd(other.by));
+  const missing = lost.find(({ by }, k) => !free[k] || free[k].start > dequeueEnd(by));
+  return missing && describeOvertaking(missing.item, missing.by);
 };
 
-const endOf = ({ dequeued }: Item): number => dequeued?.end ?? Infinity;
+const dequeueEnd = ({ dequeued }: QueueItem): number => dequeued?.end ?? Infinity;
 
-const wrongOrder = (item: Item, first: Item): Conflict => ({
+const describeOvertaking = (item: QueueItem, first: QueueItem): Conflict => ({
   why: item.dequeued
     ? "what was enqueued first came out last"
     : "what was enqueued first never came out",
@@ -108,16 +112,16 @@ const wrongOrder = (item: Item, first: Item): Conflict => ({
 });
 
 /** A dequeue found nothing, while at every moment something was there. */
-const neverEmpty = (
-  items: readonly Item[],
+const findWrongEmptyDequeue = (
+  items: readonly QueueItem[],
   unknown: readonly Operation[],
   empty: readonly Operation[],
 ): Conflict | "unknown" | undefined => {
   const certain = items.filter(
     ({ from, until, dequeued }) => from < until && (dequeued || unknown.length === 0),
   );
-  const full = coverOf(certain);
-  const wrong = empty.find((operation) => covering(full, operation));
+  const full = mergeSpans(certain);
+  const wrong = empty.find((operation) => isCovered(full, operation));
   if (wrong) {
     const there = certain
       .filter(({ from, until }) => from < wrong.end && until > wrong.start)
@@ -129,14 +133,14 @@ const neverEmpty = (
   }
   if (unknown.length === 0) return undefined;
   // Had no unknown dequeue taken anything, would it still be right? If not, it depends on which took what.
-  const fuller = coverOf(items.filter(({ from, until }) => from < until));
-  return empty.some((operation) => covering(fuller, operation)) ? "unknown" : undefined;
+  const fuller = mergeSpans(items.filter(({ from, until }) => from < until));
+  return empty.some((operation) => isCovered(fuller, operation)) ? "unknown" : undefined;
 };
 
 type Span = readonly [from: number, until: number];
 
 /** When the queue was certainly not empty, as spans that do not touch. */
-const coverOf = (items: readonly Item[]): Span[] => {
+const mergeSpans = (items: readonly QueueItem[]): Span[] => {
   const spans: [number, number][] = [];
   for (const { from, until } of items.toSorted((one, other) => one.from - other.from)) {
     const last = spans.at(-1);
@@ -146,7 +150,7 @@ const coverOf = (items: readonly Item[]): Span[] => {
   return spans;
 };
 
-const covering = (spans: readonly Span[], { start, end }: Operation): boolean => {
+const isCovered = (spans: readonly Span[], { start, end }: Operation): boolean => {
   let [low, high] = [0, spans.length];
   while (low < high) {
     const middle = (low + high) >> 1;

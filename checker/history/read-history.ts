@@ -1,7 +1,7 @@
 // Reads a history from a file: JSON, EDN, or Jepsen's text. The beginning of the file tells which.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { Collector } from "./collect-operations.ts";
-import { historyEvent } from "./history-event.ts";
+import { OperationCollector } from "./collect-operations.ts";
+import { parseHistoryEvent } from "./history-event.ts";
 import {
   isBareLine,
   isExportedOperation,
@@ -13,14 +13,14 @@ import {
 import { looksLikeKeyPairs, readsNameKeys, splitKeyPairs } from "./key-pairs.ts";
 import type { Operation } from "./operation.ts";
 import { abbreviate } from "./printable.ts";
-import { jsonOf, type Line, linesOf } from "./read-lines.ts";
+import { type Line, parseJsonLine, readLines } from "./read-lines.ts";
 import { RecordSplitter } from "./record-splitter.ts";
 import { normalizeValue, protectBigIntegers } from "./values.ts";
 
 export interface RecordedHistory {
   readonly operations: readonly Operation[];
   /** Names a line in errors. */
-  readonly place: (line: number) => string;
+  readonly locate: (line: number) => string;
   /** What was assumed about the file. */
   readonly notes: readonly string[];
 }
@@ -43,7 +43,7 @@ export const readHistory = async (
   const head: Line[] = [];
   let parser: Parser | undefined;
   let significant = 0;
-  for await (const lines of linesOf(file, cwd)) {
+  for await (const lines of readLines(file, cwd)) {
     for (const line of lines) {
       if (parser) parser.add(line);
       else head.push(line);
@@ -52,18 +52,18 @@ export const readHistory = async (
     }
   }
   (parser ?? startParser(head, events)).end();
-  const { place } = events;
+  const { locate: place } = events;
   const operations = events.collector.operations();
   if (operations.length === 0) throw new SpecError(`${name} holds no operations of clients`);
   const mayGuess =
     keys === undefined && operations.every(({ key }) => key === undefined || key === null);
   const isCertain = keys === "pairs" || (mayGuess && readsNameKeys(operations));
   if (!isCertain && !(mayGuess && events.isFromJepsen && looksLikeKeyPairs(operations)))
-    return { operations, place, notes: [] };
+    return { operations, locate: place, notes: [] };
   const notes = isCertain
     ? []
     : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
-  return { operations: splitKeyPairs(operations, place), place, notes };
+  return { operations: splitKeyPairs(operations, place), locate: place, notes };
 };
 
 interface Parser {
@@ -108,14 +108,14 @@ const createTextParser = (first: Line, events: EventReader): Parser => {
       const operation = parseTextOperation(line, events.file);
       if (!operation && !isLog && isSignificant(line))
         throw new SpecError(
-          `${events.place(line.number)}: expected an operation such as "0 :invoke :read nil": ${abbreviate(line.text)}`,
+          `${events.locate(line.number)}: expected an operation such as "0 :invoke :read nil": ${abbreviate(line.text)}`,
         );
       events.addJepsen(operation, line.number);
     },
     end: () => {
       if (events.isFromJepsen) return;
       throw new SpecError(
-        `${events.place(first.number)}: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a history or log of Jepsen's: ${abbreviate(first.text)}`,
+        `${events.locate(first.number)}: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a history or log of Jepsen's: ${abbreviate(first.text)}`,
       );
     },
   };
@@ -123,8 +123,8 @@ const createTextParser = (first: Line, events: EventReader): Parser => {
 
 class EventReader {
   readonly file: string;
-  readonly place = (line: number): string => `${this.file}:${line}`;
-  readonly collector = new Collector(this.place);
+  readonly locate = (line: number): string => `${this.file}:${line}`;
+  readonly collector = new OperationCollector(this.locate);
   isFromJepsen = false;
   private count = 0;
 
@@ -133,15 +133,15 @@ class EventReader {
   }
 
   addJson(line: Line): void {
-    let record = jsonOf(line, this.file);
+    let record = parseJsonLine(line, this.file);
     if (/\d{16}/.test(line.text)) record = JSON.parse(protectBigIntegers(line.text));
-    const location = this.place(line.number);
+    const location = this.locate(line.number);
     if (isExportedOperation(record)) {
       this.addJepsen(normalizeValue(record, location) as JepsenOperation, line.number);
       return;
     }
     this.countEvent();
-    const event = historyEvent(record, location);
+    const event = parseHistoryEvent(record, location);
     const isFault =
       event.process === "nemesis" && event.type === "info" && event.start === undefined;
     if (!isFault || this.collector.isPending("nemesis")) this.collector.add(event, line.number);
@@ -158,7 +158,7 @@ class EventReader {
       (typeof process === "string" && type === "info" && !this.collector.isPending(process))
     )
       return;
-    this.collector.add(toEvent(operation, this.place(line)), line);
+    this.collector.add(toEvent(operation, this.locate(line)), line);
   }
 
   private countEvent(): void {

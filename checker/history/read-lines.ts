@@ -7,11 +7,11 @@ export interface Line {
   readonly number: number;
   readonly text: string;
   /** The file ends without a line break after it: it may be cut off. */
-  readonly isOpen: boolean;
+  readonly isUnterminated: boolean;
 }
 
 /** UTF-8, or UTF-16 where the file begins with its mark. `-` is the standard input. */
-export async function* linesOf(file: string, cwd: string): AsyncIterable<readonly Line[]> {
+export async function* readLines(file: string, cwd: string): AsyncIterable<readonly Line[]> {
   const stream =
     file === "-" ? process.stdin : createReadStream(resolve(cwd, file), { highWaterMark: 1 << 18 });
   let decoder: InstanceType<typeof TextDecoder> | undefined;
@@ -27,7 +27,7 @@ export async function* linesOf(file: string, cwd: string): AsyncIterable<readonl
   };
   try {
     for await (const chunk of stream) {
-      decoder ??= new TextDecoder(encodingOf(chunk as Buffer), { fatal: true });
+      decoder ??= new TextDecoder(detectEncoding(chunk as Buffer), { fatal: true });
       yield cut(decoder.decode(chunk as Buffer, { stream: true }));
     }
     yield cut(decoder?.decode() ?? "");
@@ -42,23 +42,28 @@ export async function* linesOf(file: string, cwd: string): AsyncIterable<readonl
     );
   }
   if (rest.trim() !== "")
-    yield [{ number: number + 1, text: rest.replace(/\r$/, ""), isOpen: !rest.endsWith("\r") }];
+    yield [
+      { number: number + 1, text: rest.replace(/\r$/, ""), isUnterminated: !rest.endsWith("\r") },
+    ];
 }
 
-const encodingOf = ([first, second]: Buffer): string => {
+const detectEncoding = ([first, second]: Buffer): string => {
   if (first === 0xff && second === 0xfe) return "utf-16le";
   if (first === 0xfe && second === 0xff) return "utf-16be";
   return "utf-8";
 };
 
 /** What to do with a file that is one array. */
-const isOneArray = (file: string, line: number): SpecError =>
+const createArrayFileError = (file: string, line: number): SpecError =>
   new SpecError(
     `${file}:${line}: this is one JSON array. Write one event a line: jq -c '.[]' FILE > events.ndjson`,
   );
 
 /** The value of a line of JSON. */
-export const jsonOf = ({ number, text, isOpen }: Line, file: string): unknown => {
+export const parseJsonLine = (
+  { number, text, isUnterminated: isOpen }: Line,
+  file: string,
+): unknown => {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -67,8 +72,8 @@ export const jsonOf = ({ number, text, isOpen }: Line, file: string): unknown =>
         ? error.message.replace(/( in JSON)? at position.*|, ".*" is not valid JSON$/s, "")
         : "";
     const shown = text.length > 60 ? `${text.slice(0, 57)}...` : text;
-    if (/^\s*\[/.test(text)) throw isOneArray(file, number);
-    const column = columnOf(text);
+    if (/^\s*\[/.test(text)) throw createArrayFileError(file, number);
+    const column = findErrorColumn(text);
     throw new SpecError(
       isOpen && column > text.length
         ? `${file}:${number}: the last line is cut off: ${shown}\nThe program stopped while it wrote. Remove the line, and read the rest.`
@@ -78,7 +83,7 @@ export const jsonOf = ({ number, text, isOpen }: Line, file: string): unknown =>
 };
 
 /** Where a text stops being JSON, from 1. Some messages of the parser do not say so, but all tell an end that came too early. */
-const columnOf = (text: string): number => {
+const findErrorColumn = (text: string): number => {
   const isFineUntil = (end: number): boolean => {
     try {
       JSON.parse(text.slice(0, end));

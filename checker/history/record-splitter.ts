@@ -59,6 +59,6 @@ export class RecordSplitter {
     const { number, text } = this.record as { number: number; text: string };
     this.record = undefined;
     this.depth = 0;
-    this.onRecord({ number, text: (text + rest).trimEnd(), isOpen });
+    this.onRecord({ number, text: (text + rest).trimEnd(), isUnterminated: isOpen });
   }
 }

@@ -9,14 +9,14 @@ import type { Access } from "./accesses.ts";
 import type { Budget } from "./budget.ts";
 import { countBelow } from "./sorted.ts";
 
-export type Found =
+export type RegisterSearchResult =
   | { readonly kind: "order" }
   /** No order reaches beyond the end of this operation. */
   | { readonly kind: "none"; readonly stuck: Access }
   | { readonly kind: "unknown" };
 
 /** Where a search stands: the value, and which operations have taken effect. */
-interface Place {
+interface Configuration {
   readonly value: number;
   /** What had begun by then could have taken effect just before the value was written, so that nobody saw it. */
   readonly since: number;
@@ -31,17 +31,17 @@ interface Place {
 
 /** The cache is emptied at about this size. That costs time, but does not change the result. */
 const MAX_CACHE_BYTES = 256 * 2 ** 20;
-const BYTES_PER_PLACE = 300;
+const BYTES_PER_CONFIGURATION = 300;
 
 /** Stands for the value that a write expects, and for the one that a read writes. */
 const NONE = -1;
 
-export const searchOrder = (accesses: readonly Access[], budget: Budget): Found =>
+export const searchOrder = (accesses: readonly Access[], budget: Budget): RegisterSearchResult =>
   new RegisterSearch(accesses).run(budget);
 
 /** A place whose certain steps are being tried, and then those of unknown outcome. */
 interface Choice {
-  readonly place: Place;
+  readonly configuration: Configuration;
   readonly next: readonly number[];
   /** The operation of `next` that ends first. */
   readonly limit: number;
@@ -58,23 +58,23 @@ class RegisterSearch {
   private readonly reads: Int32Array;
   private readonly writes: Int32Array;
   private readonly unknown: UnknownWrites;
-  private readonly cache = new Map<number, Place[]>();
+  private readonly cache = new Map<number, Configuration[]>();
   private cacheBytes = 0;
   private stuck = 0;
 
   constructor(accesses: readonly Access[]) {
-    const certain = accesses.filter(({ of }) => of.outcome === "ok");
+    const certain = accesses.filter(({ operation: of }) => of.outcome === "ok");
     this.certain = certain;
-    this.starts = new Int32Array(certain.map(({ of }) => of.start));
-    this.ends = new Int32Array(certain.map(({ of }) => of.end));
+    this.starts = new Int32Array(certain.map(({ operation: of }) => of.start));
+    this.ends = new Int32Array(certain.map(({ operation: of }) => of.end));
     this.reads = new Int32Array(certain.map(({ reads }) => reads ?? NONE));
     this.writes = new Int32Array(certain.map(({ writes }) => writes ?? NONE));
-    this.unknown = new UnknownWrites(accesses.filter(({ of }) => of.outcome !== "ok"));
+    this.unknown = new UnknownWrites(accesses.filter(({ operation: of }) => of.outcome !== "ok"));
   }
 
-  run(budget: Budget): Found {
+  run(budget: Budget): RegisterSearchResult {
     const choices: Choice[] = [];
-    let place: Place | undefined = {
+    let place: Configuration | undefined = {
       value: 0,
       since: -1,
       from: 0,
@@ -97,7 +97,7 @@ class RegisterSearch {
   }
 
   /** Returns the next place if there is nothing to choose. Otherwise adds a choice, unless the search has been here. */
-  private enter(place: Place, choices: Choice[]): Place | undefined {
+  private enter(place: Configuration, choices: Choice[]): Configuration | undefined {
     const { starts, ends, reads, writes } = this;
     const { value, from, beyond } = place;
     // An operation can take effect next if none that is left has ended before it began.
@@ -116,7 +116,7 @@ class RegisterSearch {
     if (!this.visit(place)) return undefined;
     if (ends[limit] > ends[this.stuck]) this.stuck = limit;
     choices.push({
-      place,
+      configuration: place,
       next,
       limit,
       writers: this.listWriters(place, next, limit),
@@ -132,7 +132,7 @@ class RegisterSearch {
    * The value has to change here. Whoever compares it comes before whoever only writes, since that costs nothing; then what the
    * operation that ends first has to find; then what ends first.
    */
-  private listWriters({ value }: Place, next: readonly number[], limit: number): number[] {
+  private listWriters({ value }: Configuration, next: readonly number[], limit: number): number[] {
     const { ends, reads, writes } = this;
     const wanted = reads[limit] === value ? NONE : reads[limit];
     const turn = (i: number) => (writes[i] === wanted ? 0 : 1) + (reads[i] === NONE ? 2 : 0);
@@ -141,8 +141,8 @@ class RegisterSearch {
       .sort((a, b) => turn(b) - turn(a) || ends[b] - ends[a]);
   }
 
-  private takeStep(choice: Choice): Place | undefined {
-    const { place, limit } = choice;
+  private takeStep(choice: Choice): Configuration | undefined {
+    const { configuration: place, limit } = choice;
     const writer = choice.writers.pop();
     // Nothing can come between a value and who compares it.
     if (writer !== undefined)
@@ -166,7 +166,7 @@ class RegisterSearch {
   }
 
   /** A step is useful only if the very next operation expects its value. Direct ways are listed last, and so tried first. */
-  private listUnknownSteps({ place, next, limit }: Choice): UnknownWrite[] {
+  private listUnknownSteps({ configuration: place, next, limit }: Choice): UnknownWrite[] {
     const available = this.unknown.listAvailable(place.used, this.ends[limit]);
     const indirect: UnknownWrite[] = [];
     const direct: UnknownWrite[] = [];
@@ -183,7 +183,7 @@ class RegisterSearch {
   }
 
   /** Returns false if the search has been here, with no less that could have come unseen, and having assumed no more. */
-  private visit(place: Place): boolean {
+  private visit(place: Configuration): boolean {
     let hash = Math.imul(place.from, 0x9e3779b1) + place.value;
     for (const i of place.beyond) hash = Math.imul(hash, 0x01000193) ^ i;
     // Small integers are the fastest keys of a Map.
@@ -192,7 +192,7 @@ class RegisterSearch {
     if (!visited) this.cache.set(hash, [place]);
     else if (visited.some((other) => covers(other, place))) return false;
     else visited.push(place);
-    this.cacheBytes += BYTES_PER_PLACE + (place.isAfterUnknown ? 8 * place.used.length : 0);
+    this.cacheBytes += BYTES_PER_CONFIGURATION + (place.isAfterUnknown ? 8 * place.used.length : 0);
     if (this.cacheBytes > MAX_CACHE_BYTES) {
       this.cache.clear();
       this.cacheBytes = 0;
@@ -201,7 +201,7 @@ class RegisterSearch {
   }
 }
 
-const covers = (earlier: Place, place: Place): boolean =>
+const covers = (earlier: Configuration, place: Configuration): boolean =>
   earlier.value === place.value &&
   earlier.from === place.from &&
   earlier.since >= place.since &&
@@ -210,11 +210,11 @@ const covers = (earlier: Place, place: Place): boolean =>
   isSubset(earlier.used, place.used);
 
 const advance = (
-  { from, beyond, used }: Place,
+  { from, beyond, used }: Configuration,
   done: number,
   value: number,
   since: number,
-): Place => {
+): Configuration => {
   if (done !== from)
     return { value, since, from, beyond: insertSorted(beyond, done), used, isAfterUnknown: false };
   let skipped = 0;
@@ -265,7 +265,7 @@ class UnknownWrites {
     }
     let id = 0;
     this.kinds = [...kinds.values()].map((kind) =>
-      kind.map(({ of, reads = NONE, writes = 0 }) => ({
+      kind.map(({ operation: of, reads = NONE, writes = 0 }) => ({
         id: id++,
         start: of.start,
         reads,

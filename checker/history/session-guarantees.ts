@@ -5,10 +5,10 @@
  * Source: Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994.
  */
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { areUnique, observed, type Register } from "./accesses.ts";
+import { dropUnobservedWrites, hasUniqueWrites, type Register } from "./accesses.ts";
 import type { SessionGuarantee } from "./consistency.ts";
-import { anyOf, componentsOf, type Edge, Graph, shortestWalk } from "./graph.ts";
-import { type Conflict, type Operation, textOf } from "./operation.ts";
+import { allowKinds, type Edge, findComponents, findShortestPath, Graph } from "./graph.ts";
+import { type Conflict, type Operation, toCanonicalText } from "./operation.ts";
 
 /** Why one version comes before another: it is the initial one, or a client wrote or read them in this order. */
 const KIND = { initial: 1, wroteWrote: 2, wroteRead: 4, readRead: 8, readWrote: 16 } as const;
@@ -39,32 +39,32 @@ const RULES: Readonly<
   },
 };
 
-export const sessionConflict = (
+export const findSessionViolation = (
   registers: readonly Register[],
   guarantee: SessionGuarantee,
   place: (line: number) => string,
 ): Conflict | undefined => {
   for (const register of registers) {
-    if (!areUnique(register)) throw repeated(register, place);
-    const conflict = conflictOf(register, guarantee);
+    if (!hasUniqueWrites(register)) throw createRepeatedWriteError(register, place);
+    const conflict = checkRegister(register, guarantee);
     if (conflict) return register.key === undefined ? conflict : { ...conflict, key: register.key };
   }
   return undefined;
 };
 
-const repeated = (
+const createRepeatedWriteError = (
   { key, accesses, values }: Register,
   place: (line: number) => string,
 ): SpecError => {
   const written = new Map<number, Operation>([]);
-  for (const { writes, of } of accesses) {
+  for (const { writes, operation: of } of accesses) {
     if (writes === undefined) continue;
     const before = written.get(writes);
     if (before || writes === 0) {
       const where = before ? `, after ${place(before.lines[0])}` : ", and is the initial value";
-      const what = key === undefined ? "" : ` to ${textOf(key)}`;
+      const what = key === undefined ? "" : ` to ${toCanonicalText(key)}`;
       return new SpecError(
-        `${place(of.lines[0])}: ${textOf(values[writes])} is written${what} a second time${where}. Session guarantees can be decided only where the values of a key differ, since a read must tell whose version it found.`,
+        `${place(of.lines[0])}: ${toCanonicalText(values[writes])} is written${what} a second time${where}. Session guarantees can be decided only where the values of a key differ, since a read must tell whose version it found.`,
       );
     }
     written.set(writes, of);
@@ -72,29 +72,29 @@ const repeated = (
   return new SpecError("a value is written twice");
 };
 
-const conflictOf = (
+const checkRegister = (
   { accesses, values }: Register,
   guarantee: SessionGuarantee,
 ): Conflict | undefined => {
   const { all, own, why } = RULES[guarantee];
   const written = new Set([0, ...accesses.map(({ writes }) => writes)]);
   // A compare-and-set of unknown outcome took effect if its value was seen, so it found what it expected.
-  const effective = new Set(observed(accesses).map(({ of }) => of));
+  const effective = new Set(dropUnobservedWrites(accesses).map(({ operation: of }) => of));
   const unwritten = accesses.find(
-    ({ of, reads }) => reads !== undefined && effective.has(of) && !written.has(reads),
+    ({ operation: of, reads }) => reads !== undefined && effective.has(of) && !written.has(reads),
   );
-  if (unwritten) return { why: "nobody wrote what was read", operations: [unwritten.of] };
+  if (unwritten) return { why: "nobody wrote what was read", operations: [unwritten.operation] };
   const graph = new Graph(values.length);
   /** The operations that an edge is about. */
   const telling: (readonly [Operation, Operation])[] = [];
-  const add = (kind: number, from: Client["read"], to: number, by: Operation) => {
+  const add = (kind: number, from: ClientState["read"], to: number, by: Operation) => {
     if (!from || from.version === to) return;
     graph.add(from.version, to, kind, telling.length);
     telling.push([from.by, by]);
   };
-  const clients = new Map<string, Client>();
+  const clients = new Map<string, ClientState>();
   const writers = new Map<number, Operation>();
-  for (const { of, reads, writes } of accesses) {
+  for (const { operation: of, reads, writes } of accesses) {
     const client = clients.get(of.process) ?? {};
     clients.set(of.process, client);
     if (reads !== undefined && of.outcome === "ok") {
@@ -115,24 +115,24 @@ const conflictOf = (
     // One of unknown outcome may be the newest version only later.
     if (of.outcome === "ok") client.wrote = { version: writes, by: of };
   }
-  const cycle = cycleWith(graph, all, own);
+  const cycle = findCycleThrough(graph, all, own);
   if (!cycle) return undefined;
   const versions = cycle.flatMap(({ from }) => writers.get(from) ?? []);
   const shown = cycle
     .filter(({ kind }) => kind !== KIND.initial)
-    .flatMap(({ about }) => telling[about]);
+    .flatMap(({ label: about }) => telling[about]);
   return { why, operations: [...new Set([...versions, ...shown])] };
 };
 
-interface Client {
+interface ClientState {
   wrote?: { readonly version: number; readonly by: Operation };
   read?: { readonly version: number; readonly by: Operation };
 }
 
 /** A short cycle over edges of all these kinds that has one of its own. */
-const cycleWith = (graph: Graph, all: number, own: number): readonly Edge[] | undefined => {
-  const walk = anyOf(all);
-  const component = componentsOf(graph, walk);
+const findCycleThrough = (graph: Graph, all: number, own: number): readonly Edge[] | undefined => {
+  const walk = allowKinds(all);
+  const component = findComponents(graph, walk);
   let best: readonly Edge[] | undefined;
   let tried = 0;
   for (let at = 0; at < graph.edges && tried < 200 && best?.length !== 2; at++) {
@@ -140,7 +140,7 @@ const cycleWith = (graph: Graph, all: number, own: number): readonly Edge[] | un
     if (!(edge.kind & own) || component[edge.from] !== component[edge.to]) continue;
     tried++;
     const isIn = (place: number) => component[place] === component[edge.from];
-    const back = shortestWalk(graph, walk, edge.to, (place) => place === edge.from, isIn);
+    const back = findShortestPath(graph, walk, edge.to, (place) => place === edge.from, isIn);
     if (back && (!best || back.length + 1 < best.length)) best = [edge, ...back];
   }
   return best;

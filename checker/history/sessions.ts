@@ -10,7 +10,7 @@ export interface Sessions {
   readonly edges: readonly (readonly [number, number])[];
 }
 
-export const sessionsOf = (operations: readonly Operation[]): Sessions => {
+export const buildSessions = (operations: readonly Operation[]): Sessions => {
   const session = new Int32Array(operations.length);
   const position = new Int32Array(operations.length);
   const last = new Map<string, number>();

@@ -1,11 +1,11 @@
 // The set model. If the set only grows and is read as a whole, the reads must be nested, which fixes the order. If elements are only
 // asked for one by one, each is a register. Other histories need the general search.
 import type { Json } from "../result.ts";
-import { registersOf } from "./accesses.ts";
+import { groupIntoRegisters } from "./accesses.ts";
 import { type Budget, findViolation } from "./budget.ts";
-import { linearizableConflict } from "./linearizable.ts";
+import { findLinearizabilityViolation } from "./linearizable.ts";
 import type { ObjectModel } from "./object-checker.ts";
-import { type Answer, type Conflict, type Operation, textOf } from "./operation.ts";
+import { type Answer, type Conflict, type Operation, toCanonicalText } from "./operation.ts";
 import type { Machine } from "./order-search.ts";
 
 /** Splitting each read into one question for each element is skipped above this many questions. */
@@ -20,17 +20,17 @@ export const setModel: ObjectModel = {
   createMachine: (operations) => createSetMachine(operations),
   checkLinearizable: (recorded, budget) => {
     const operations = withoutUnknownReads(recorded);
-    const placed = placesOf(operations);
-    if (placed) return "why" in placed ? placed : inTime(placed);
+    const placed = rankOperations(operations);
+    if (placed) return "why" in placed ? placed : checkRealTimeOrder(placed);
     if (!operations.some(({ f }) => f === "read")) return checkEachElement(operations, budget);
     // A read shows all elements at one moment, which the elements alone do not check. So only a violation is certain.
     const split = splitReads(operations);
     return (split && checkEachElement(split, budget.limitSteps(20 * split.length))) ?? "unknown";
   },
   checkSequential: (operations) => {
-    const placed = placesOf(withoutUnknownReads(operations));
+    const placed = rankOperations(withoutUnknownReads(operations));
     if (!placed) return "unknown";
-    return "why" in placed ? placed : inSessions(placed);
+    return "why" in placed ? placed : checkSessionOrder(placed);
   },
 };
 
@@ -40,7 +40,7 @@ const elementOf = ({ f, value }: Operation): Json =>
 const createSetMachine = (operations: readonly Operation[]): Machine => {
   const members = new Set<string>();
   const elements = operations.map((operation) =>
-    operation.f === "read" ? [...elementsOf(operation)] : [textOf(elementOf(operation))],
+    operation.f === "read" ? [...elementsOf(operation)] : [toCanonicalText(elementOf(operation))],
   );
   const put = (element: string, isMember: boolean) =>
     isMember ? members.add(element) : members.delete(element);
@@ -68,7 +68,7 @@ const splitReads = (operations: readonly Operation[]): Operation[] | undefined =
   const mentioned = operations.flatMap((each) =>
     each.f === "read" ? (each.value as readonly Json[]) : [elementOf(each)],
   );
-  const elements = [...new Map(mentioned.map((element) => [textOf(element), element]))];
+  const elements = [...new Map(mentioned.map((element) => [toCanonicalText(element), element]))];
   if (elements.length * operations.filter(({ f }) => f === "read").length > MAX_SPLIT_READS)
     return undefined;
   return operations.flatMap((operation): Operation[] => {
@@ -90,25 +90,25 @@ const checkEachElement = (operations: readonly Operation[], budget: Budget): Ans
       ? { ...operation, key, f: "read", value: (value as readonly Json[])[1] }
       : { ...operation, key, f: "write", value: f === "add" };
   });
-  return findViolation(registersOf(accesses, false), budget, (register, share) => {
-    const answer = linearizableConflict(register, share);
+  return findViolation(groupIntoRegisters(accesses, false), budget, (register, share) => {
+    const answer = findLinearizabilityViolation(register, share);
     if (typeof answer !== "object") return answer;
-    const why = `no order of the operations explains whether ${textOf(register.key)} is in the set`;
+    const why = `no order of the operations explains whether ${toCanonicalText(register.key)} is in the set`;
     return { why, operations: answer.operations };
   });
 };
 
 /** Where each operation stands in any order that explains the reads. */
-type Places = ReadonlyMap<Operation, number>;
+type Ranks = ReadonlyMap<Operation, number>;
 
 /**
  * Of a set that only grows, and is read as a whole: a read has the place of its size, an element that just before the smallest read
  * that shows it, and what was never seen comes last. Nothing of other sets.
  */
-const placesOf = (operations: readonly Operation[]): Places | Conflict | undefined => {
+const rankOperations = (operations: readonly Operation[]): Ranks | Conflict | undefined => {
   const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   const adds = operations.filter(({ f, outcome }) => f === "add" && outcome !== "fail");
-  const added = new Map(adds.map((add) => [textOf(add.value), add]));
+  const added = new Map(adds.map((add) => [toCanonicalText(add.value), add]));
   const isGrowing = operations.every(({ f }) => f === "add" || f === "read");
   if (!isGrowing || reads.length === 0 || added.size < adds.length) return undefined;
   const place = new Map<Operation, number>();
@@ -138,38 +138,40 @@ const placesOf = (operations: readonly Operation[]): Places | Conflict | undefin
   return place;
 };
 
-const inTime = (place: Places): Conflict | undefined => {
+const checkRealTimeOrder = (place: Ranks): Conflict | undefined => {
   const ended = [...place.keys()].sort((one, other) => one.end - other.end);
   let [i, last] = [0, undefined as Operation | undefined];
   for (const operation of [...place.keys()].sort((one, other) => one.start - other.start)) {
     for (; ended[i].end < operation.start; i++)
       if (!last || isBefore(place, last, ended[i])) last = ended[i];
-    if (last && isBefore(place, operation, last)) return lacking(last, operation);
+    if (last && isBefore(place, operation, last)) return describeInversion(last, operation);
   }
   return undefined;
 };
 
 /** The same where each client's own order alone counts. */
-const inSessions = (place: Places): Conflict | undefined => {
+const checkSessionOrder = (place: Ranks): Conflict | undefined => {
   const latest = new Map<string, Operation>();
   for (const operation of [...place.keys()].sort((one, other) => one.start - other.start)) {
     const last = latest.get(operation.process);
-    if (last && isBefore(place, operation, last)) return lacking(last, operation);
+    if (last && isBefore(place, operation, last)) return describeInversion(last, operation);
     if (operation.outcome === "ok") latest.set(operation.process, operation);
   }
   return undefined;
 };
 
-const isBefore = (place: Places, one: Operation, other: Operation): boolean =>
+const isBefore = (place: Ranks, one: Operation, other: Operation): boolean =>
   (place.get(one) as number) < (place.get(other) as number);
 
 /** The one came first, and the other has an earlier place. */
-const lacking = (last: Operation, operation: Operation): Conflict => {
+const describeInversion = (last: Operation, operation: Operation): Conflict => {
   const operations = [last, operation];
   if (operation.f === "add") return { why: "an element was seen before it was added", operations };
   const there = elementsOf(operation);
   const missing =
-    last.f === "add" ? textOf(last.value) : [...elementsOf(last)].find((text) => !there.has(text));
+    last.f === "add"
+      ? toCanonicalText(last.value)
+      : [...elementsOf(last)].find((text) => !there.has(text));
   return {
     why: `a read lacks ${missing}, which was ${last.f === "add" ? "added" : "read"} before`,
     operations,
@@ -177,4 +179,4 @@ const lacking = (last: Operation, operation: Operation): Conflict => {
 };
 
 const elementsOf = ({ value }: Operation): Set<string> =>
-  new Set((value as readonly Json[]).map(textOf));
+  new Set((value as readonly Json[]).map(toCanonicalText));

@@ -1,26 +1,28 @@
 // Operations drawn over time: a line each, from its invocation to its response.
 import type { Json } from "../result.ts";
-import type { DependencyOf, Violation } from "./history-result.ts";
+import type { TransactionDependency, Violation } from "./history-result.ts";
 import type { Operation } from "./operation.ts";
 import { printable } from "./printable.ts";
 import { showValue } from "./values.ts";
 
-const MOST_SHOWN = 30;
-const WIDEST = 60;
+const MAX_OPERATIONS_SHOWN = 30;
+const MAX_CALL_WIDTH = 60;
 
 /** ` line 3-5  client 0  write 1  ├───┤`, the earliest first. */
-export const windowLines = (operations: readonly Operation[]): string[] => {
-  const shown = operations.toSorted((one, other) => one.start - other.start).slice(0, MOST_SHOWN);
+export const formatTimeline = (operations: readonly Operation[]): string[] => {
+  const shown = operations
+    .toSorted((one, other) => one.start - other.start)
+    .slice(0, MAX_OPERATIONS_SHOWN);
   const moments = [
     ...new Set(shown.flatMap(({ start, end }) => (end === Infinity ? [start] : [start, end]))),
   ];
   moments.sort((one, other) => one - other);
   const place = new Map(moments.map((moment, i) => [moment, 2 * i]));
   const columns = shown.map((operation) => [
-    `line ${linesText(operation)}`,
+    `line ${formatLineRange(operation)}`,
     `client ${printable(operation.process)}`,
-    callText(operation),
-    barText(
+    formatCall(operation),
+    formatBar(
       place.get(operation.start) as number,
       place.get(operation.end) ?? 2 * moments.length,
       operation,
@@ -37,49 +39,51 @@ export const windowLines = (operations: readonly Operation[]): string[] => {
   return more > 0 ? [...rows, `and ${more} more operations, which --json shows`] : rows;
 };
 
-const barText = (start: number, end: number, { outcome }: Operation): string =>
+const formatBar = (start: number, end: number, { outcome }: Operation): string =>
   `${" ".repeat(start)}├${"─".repeat(end - start - 1)}${outcome === "info" ? "?" : "┤"}`;
 
-const linesText = ({ lines }: Operation): string =>
+const formatLineRange = ({ lines }: Operation): string =>
   [...new Set([lines[0], lines.at(-1)])].join("-");
 
 /** `write x 1`, `read x → 1`, `txn r x → [1], append x 2`. */
-export const callText = ({ f, key, value, outcome }: Operation): string => {
-  const on = key === undefined ? "" : ` ${wordOf(key)}`;
+export const formatCall = ({ f, key, value, outcome }: Operation): string => {
+  const on = key === undefined ? "" : ` ${formatValue(key)}`;
   const ended = outcome === "ok" ? "" : outcome === "fail" ? " failed" : " unknown";
   const text =
     f === "txn" && Array.isArray(value)
-      ? value.map(stepText).join(", ")
-      : `${f}${on}${valueOf(f, value, outcome)}`;
-  return `${shortened(printable(text))}${ended}`;
+      ? value.map(formatTransactionStep).join(", ")
+      : `${f}${on}${formatCallValue(f, value, outcome)}`;
+  return `${truncate(printable(text))}${ended}`;
 };
 
-const valueOf = (f: string, value: Json, outcome: Operation["outcome"]): string => {
+const formatCallValue = (f: string, value: Json, outcome: Operation["outcome"]): string => {
   if (f === "delete" || ((f === "acquire" || f === "release") && value === null)) return "";
-  if (f === "cas" && Array.isArray(value)) return ` ${wordOf(value[0])} → ${wordOf(value[1])}`;
-  if (!["read", "get", "dequeue", "drain", "contains"].includes(f)) return ` ${wordOf(value)}`;
-  if (f === "contains" && Array.isArray(value)) return ` ${wordOf(value[0])} → ${wordOf(value[1])}`;
-  return outcome === "ok" ? ` → ${wordOf(value)}` : "";
+  if (f === "cas" && Array.isArray(value))
+    return ` ${formatValue(value[0])} → ${formatValue(value[1])}`;
+  if (!["read", "get", "dequeue", "drain", "contains"].includes(f)) return ` ${formatValue(value)}`;
+  if (f === "contains" && Array.isArray(value))
+    return ` ${formatValue(value[0])} → ${formatValue(value[1])}`;
+  return outcome === "ok" ? ` → ${formatValue(value)}` : "";
 };
 
-const stepText = (step: Json): string => {
+const formatTransactionStep = (step: Json): string => {
   const [does, key, value] = Array.isArray(step) ? step : [step];
   const isRead = does === "r" || does === "read";
-  return `${does} ${wordOf(key ?? null)}${isRead ? ` → ${wordOf(value ?? null)}` : ` ${wordOf(value ?? null)}`}`;
+  return `${does} ${formatValue(key ?? null)}${isRead ? ` → ${formatValue(value ?? null)}` : ` ${formatValue(value ?? null)}`}`;
 };
 
 /** `t1 wrote "x", and t2 overwrote it (ww)`, with lines as names. */
-export const dependencyLines = ({ dependencies = [], operations }: Violation): string[] => {
+export const formatDependencies = ({ dependencies = [], operations }: Violation): string[] => {
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
-  const nameOf = (id: number) => `line ${linesText(byId.get(id) as Operation)}`;
-  return dependencies.map((edge) => dependencyText(edge, nameOf));
+  const nameOf = (id: number) => `line ${formatLineRange(byId.get(id) as Operation)}`;
+  return dependencies.map((edge) => formatDependency(edge, nameOf));
 };
 
-const dependencyText = (
-  { from, to, kind, key }: DependencyOf,
+const formatDependency = (
+  { from, to, kind, key }: TransactionDependency,
   nameOf: (id: number) => string,
 ): string => {
-  const [one, other, what] = [nameOf(from), nameOf(to), wordOf(key ?? null)];
+  const [one, other, what] = [nameOf(from), nameOf(to), formatValue(key ?? null)];
   if (kind === "time") return `${one} ended before ${other} began (time)`;
   if (kind === "ww") return `${one} wrote ${what}, and ${other} overwrote it (ww)`;
   if (kind === "wr") return `${one} wrote ${what}, and ${other} read it (wr)`;
@@ -87,8 +91,8 @@ const dependencyText = (
 };
 
 /** Plain words without quotes. */
-const wordOf = (value: Json): string =>
+const formatValue = (value: Json): string =>
   typeof value === "string" && /^[\p{L}\p{N}_.:/-]+$/u.test(value) ? value : showValue(value);
 
-const shortened = (text: string): string =>
-  text.length > WIDEST ? `${text.slice(0, WIDEST - 1)}…` : text;
+const truncate = (text: string): string =>
+  text.length > MAX_CALL_WIDTH ? `${text.slice(0, MAX_CALL_WIDTH - 1)}…` : text;

@@ -9,64 +9,75 @@ import type { Access } from "./accesses.ts";
 import type { Conflict, Operation } from "./operation.ts";
 
 /** A value: who wrote it, who read it, and who replaced it by comparing. */
-interface Group {
+interface ValueGroup {
   readonly value: number;
   readonly write: Access | undefined;
   readonly reads: Access[];
-  readonly next: Access[];
+  readonly replacedBy: Access[];
 }
 
 /** Groups that stand together, from the first that ends to the last that begins. */
 interface Zone {
-  readonly groups: readonly Group[];
+  readonly groups: readonly ValueGroup[];
   readonly firstEnd: number;
   readonly lastStart: number;
-  readonly ends: Operation | undefined;
-  readonly starts: Operation | undefined;
+  readonly firstToEnd: Operation | undefined;
+  readonly lastToStart: Operation | undefined;
 }
 
-export const zoneConflict = (accesses: readonly Access[]): Conflict | undefined => {
-  const groups = groupsOf(accesses);
+export const findZoneConflict = (accesses: readonly Access[]): Conflict | undefined => {
+  const groups = groupByValue(accesses);
   const unwritten = [...groups.values()].find(
     ({ value, write }) => value !== 0 && write === undefined,
   );
   if (unwritten)
-    return { why: "nobody wrote what was read", operations: membersOf([unwritten]).slice(0, 1) };
-  const twice = [...groups.values()].find(({ next }) => next.length > 1);
+    return {
+      why: "nobody wrote what was read",
+      operations: listOperations([unwritten]).slice(0, 1),
+    };
+  const twice = [...groups.values()].find(({ replacedBy: next }) => next.length > 1);
   if (twice)
     return {
       why: "both replaced the same value, which was written once",
-      operations: [...writerOf(twice), ...twice.next.slice(0, 2).map(({ of }) => of)],
+      operations: [
+        ...writerOf(twice),
+        ...twice.replacedBy.slice(0, 2).map(({ operation: of }) => of),
+      ],
     };
   const zones: Zone[] = [];
   const seen = new Set<number>();
   for (const group of groups.values()) {
     // Those that begin with a write; whatever compares is reached from there, unless it goes round.
     if (group.write?.reads !== undefined) continue;
-    const chain = chainFrom(group, groups);
+    const chain = followChain(group, groups);
     for (const { value } of chain) seen.add(value);
-    const wrong = disorderIn(chain);
+    const wrong = checkChainOrder(chain);
     if (wrong) return wrong;
-    zones.push(zoneOf(chain));
+    zones.push(buildZone(chain));
   }
   const round = [...groups.values()].find(({ value }) => !seen.has(value));
   if (round)
     return {
       why: "each expects what another of them writes",
-      operations: membersOf(roundFrom(round, groups)),
+      operations: listOperations(roundFrom(round, groups)),
     };
-  return overlap(zones);
+  return findOverlap(zones);
 };
 
-const groupsOf = (accesses: readonly Access[]): Map<number, Group> => {
+const groupByValue = (accesses: readonly Access[]): Map<number, ValueGroup> => {
   const writers = new Map(
     accesses.flatMap((access) =>
       access.writes === undefined ? [] : [[access.writes, access] as const],
     ),
   );
-  const groups = new Map<number, Group>();
-  const groupOf = (value: number): Group => {
-    const group = groups.get(value) ?? { value, write: writers.get(value), reads: [], next: [] };
+  const groups = new Map<number, ValueGroup>();
+  const groupOf = (value: number): ValueGroup => {
+    const group = groups.get(value) ?? {
+      value,
+      write: writers.get(value),
+      reads: [],
+      replacedBy: [],
+    };
     groups.set(value, group);
     return group;
   };
@@ -79,30 +90,34 @@ const groupsOf = (accesses: readonly Access[]): Map<number, Group> => {
   return groups;
 };
 
-const chainFrom = (first: Group, groups: ReadonlyMap<number, Group>): Group[] => {
+const followChain = (first: ValueGroup, groups: ReadonlyMap<number, ValueGroup>): ValueGroup[] => {
   const chain = [first];
-  for (let at: Group | undefined = first; at?.next.length; ) {
-    at = groups.get(at.next[0].writes as number);
+  for (let at: ValueGroup | undefined = first; at?.replacedBy.length; ) {
+    at = groups.get(at.replacedBy[0].writes as number);
     if (at === undefined || at === first) break;
     chain.push(at);
   }
   return chain;
 };
-const roundFrom = chainFrom;
+const roundFrom = followChain;
 
-const writerOf = ({ write }: Group): Operation[] => (write ? [write.of] : []);
-const membersOf = (groups: readonly Group[]): Operation[] =>
-  groups.flatMap((group) => [...writerOf(group), ...group.reads.map(({ of }) => of)]);
+const writerOf = ({ write }: ValueGroup): Operation[] => (write ? [write.operation] : []);
+const listOperations = (groups: readonly ValueGroup[]): Operation[] =>
+  groups.flatMap((group) => [...writerOf(group), ...group.reads.map(({ operation: of }) => of)]);
 
 /** The write, its reads, the next write, and so on: none may have ended before an earlier one began. */
-const disorderIn = (chain: readonly Group[]): Conflict | undefined => {
+const checkChainOrder = (chain: readonly ValueGroup[]): Conflict | undefined => {
   let latest: Operation | undefined;
   for (const { write, reads } of chain) {
     for (const layer of [write ? [write] : [], reads]) {
-      const early = layer.find(({ of }) => latest !== undefined && of.end < latest.start);
+      const early = layer.find(
+        ({ operation: of }) => latest !== undefined && of.end < latest.start,
+      );
       if (early && latest) {
-        const isRead = write?.of === latest && early.writes === undefined;
-        const operations = [...new Set([early.of, ...(write ? [write.of] : []), latest])];
+        const isRead = write?.operation === latest && early.writes === undefined;
+        const operations = [
+          ...new Set([early.operation, ...(write ? [write.operation] : []), latest]),
+        ];
         return {
           why: isRead
             ? "it was read before anybody wrote it"
@@ -110,14 +125,15 @@ const disorderIn = (chain: readonly Group[]): Conflict | undefined => {
           operations,
         };
       }
-      for (const { of } of layer) if (latest === undefined || of.start > latest.start) latest = of;
+      for (const { operation: of } of layer)
+        if (latest === undefined || of.start > latest.start) latest = of;
     }
   }
   return undefined;
 };
 
-const zoneOf = (groups: readonly Group[]): Zone => {
-  const operations = membersOf(groups);
+const buildZone = (groups: readonly ValueGroup[]): Zone => {
+  const operations = listOperations(groups);
   // The initial value was there before anything else.
   const isInitial = groups[0].value === 0;
   const ends = isInitial
@@ -127,11 +143,17 @@ const zoneOf = (groups: readonly Group[]): Zone => {
     (one, other) => (one && one.start > other.start ? one : other),
     undefined,
   );
-  return { groups, ends, starts, firstEnd: ends?.end ?? -1, lastStart: starts?.start ?? -1 };
+  return {
+    groups,
+    firstToEnd: ends,
+    lastToStart: starts,
+    firstEnd: ends?.end ?? -1,
+    lastStart: starts?.start ?? -1,
+  };
 };
 
 /** Two zones of which each would have to come first: something of the one ended before something of the other began, both ways. */
-const overlap = (zones: readonly Zone[]): Conflict | undefined => {
+const findOverlap = (zones: readonly Zone[]): Conflict | undefined => {
   const sorted = zones.toSorted((one, other) => one.firstEnd - other.firstEnd);
   // Of the zones up to each place, the two that begin last.
   const latest: (readonly [Zone, Zone | undefined])[] = [];
@@ -141,15 +163,15 @@ const overlap = (zones: readonly Zone[]): Conflict | undefined => {
     else latest.push([first, !second || zone.lastStart > second.lastStart ? zone : second]);
   });
   for (const zone of sorted) {
-    const before = placeBefore(sorted, zone.lastStart);
+    const before = findLastEndingBefore(sorted, zone.lastStart);
     const other = latest[before]?.find((each) => each !== zone);
-    if (other && other.lastStart > zone.firstEnd) return contradiction(zone, other);
+    if (other && other.lastStart > zone.firstEnd) return describeOverlap(zone, other);
   }
   return undefined;
 };
 
 /** The last place whose zone ends first before this moment. */
-const placeBefore = (sorted: readonly Zone[], moment: number): number => {
+const findLastEndingBefore = (sorted: readonly Zone[], moment: number): number => {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -159,10 +181,12 @@ const placeBefore = (sorted: readonly Zone[], moment: number): number => {
   return low - 1;
 };
 
-const contradiction = (one: Zone, other: Zone): Conflict => {
-  const telling = [one, other].flatMap(({ groups, ends, starts }) => {
+const describeOverlap = (one: Zone, other: Zone): Conflict => {
+  const telling = [one, other].flatMap(({ groups, firstToEnd: ends, lastToStart: starts }) => {
     const touched = groups.filter(({ write, reads }) =>
-      [write, ...reads].some((each) => each && (each.of === ends || each.of === starts)),
+      [write, ...reads].some(
+        (each) => each && (each.operation === ends || each.operation === starts),
+      ),
     );
     return [...touched.flatMap(writerOf), ends, starts];
   });

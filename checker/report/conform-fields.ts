@@ -1,4 +1,4 @@
-import type { Fields } from "../conform/divergence.ts";
+import type { ObservedFields } from "../conform/divergence.ts";
 import { asSchema, isScalar, type Schema } from "../model/definition/schema.ts";
 import type { Json } from "../result.ts";
 import type { ConformanceContext } from "./conform-surroundings.ts";
@@ -7,7 +7,7 @@ import { findCommonValue, formatValue } from "./value-text.ts";
 type OptionalSpec = ConformanceContext["spec"];
 
 /** What was observed of a state, a line a part; what all parts alike have in common is said once. */
-export const formatFields = (fields: Fields, spec: OptionalSpec): string[] => {
+export const formatFields = (fields: ObservedFields, spec: OptionalSpec): string[] => {
   const kinds = new Map<string, string[]>();
   for (const path of Object.keys(fields)) {
     const kind = path.replace(/\[[^\]]*\]/, "[each]");
@@ -21,7 +21,11 @@ export const formatFields = (fields: Fields, spec: OptionalSpec): string[] => {
 };
 
 /** What changed between two looks: `rm[rm1].state: working -> prepared`. What only one of them tells is said as it is. */
-export const formatFieldChanges = (before: Fields, after: Fields, spec: OptionalSpec): string[] =>
+export const formatFieldChanges = (
+  before: ObservedFields,
+  after: ObservedFields,
+  spec: OptionalSpec,
+): string[] =>
   Object.entries(after).flatMap(([path, value]) => {
     const was = before[path];
     const now = formatValueAtPath(spec, path, value);

@@ -18,7 +18,7 @@ export const formatToursResult = (result: ToursResult, around: ConformanceContex
     steps,
     seconds,
     neverOffered,
-    refusals,
+    groupRefusals: refusals,
   } = result;
   const colour = {
     conforms: around.colors.good,

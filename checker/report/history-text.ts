@@ -1,7 +1,7 @@
 import type { HistoryResult, Violation } from "../history/history-result.ts";
 import { printable } from "../history/printable.ts";
 import { showValue } from "../history/values.ts";
-import { dependencyLines, windowLines } from "../history/window-lines.ts";
+import { formatDependencies, formatTimeline } from "../history/window-lines.ts";
 import { type Colors, NO_COLORS } from "./paint.ts";
 
 /** What came of `checkHistory`, for a reader: the operations that break the promise, drawn over time, and a last line that greps. */
@@ -50,7 +50,7 @@ const formatViolation = (violation: Violation, paint: Colors): string[] => {
   const about = key === undefined ? "" : ` (key ${printable(showValue(key))})`;
   return [
     `${paint.bad("×")} ${consistency}: ${printable(what)}${about}`,
-    ...windowLines(operations).map((line) => `    ${line}`),
-    ...dependencyLines(violation).map((line) => `    ${printable(line)}`),
+    ...formatTimeline(operations).map((line) => `    ${line}`),
+    ...formatDependencies(violation).map((line) => `    ${printable(line)}`),
   ];
 };

@@ -7,38 +7,42 @@ import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import type { PropertyKind, PropertyResult, Trace } from "../result.ts";
-import { type Shown, traceOf } from "../trace/trace-of.ts";
-import type { RunsEnding } from "./settled-options.ts";
-import type { Shrunk } from "./shrink.ts";
+import { buildTrace, type TraceClaim } from "../trace/trace-of.ts";
+import type { SimulationStop } from "./settled-options.ts";
+import type { ShrunkRun } from "./shrink.ts";
 import type { SimulateResult } from "./simulate-result.ts";
-import type { BrokenRun, Simulator } from "./simulator.ts";
-import { type Breach, IN_VAIN } from "./terrain.ts";
+import type { FailingRun, Simulator } from "./simulator.ts";
+import { ENABLED_ONLY, type RunFailure } from "./terrain.ts";
 
-interface Ended {
-  readonly ending: RunsEnding;
+interface SimulationEnd {
+  readonly ending: SimulationStop;
   readonly seconds: number;
   readonly empty: SimulateResult;
   /** Of a run that was found, the short one; undefined when it did not come to the same again. */
-  readonly shrunk: Shrunk | undefined;
+  readonly shrunk: ShrunkRun | undefined;
 }
 
 /** What is to be said of runs that came to some end. */
-export const concludedRuns = (
+export const buildSimulateResult = (
   model: Model,
   simulator: Simulator,
-  { ending, seconds, empty, shrunk }: Ended,
+  { ending, seconds, empty, shrunk }: SimulationEnd,
 ): SimulateResult => {
-  const covered = { ...empty, ...coverage(model, simulator, seconds) };
-  if (simulator.broken !== undefined)
-    return { ...covered, ...broken(model, simulator, simulator.broken, shrunk) };
+  const covered = { ...empty, ...summarizeRuns(model, simulator, seconds) };
+  if (simulator.failingRun !== undefined)
+    return { ...covered, ...describeFailure(model, simulator, simulator.failingRun, shrunk) };
   const stopped = ending === "time" || ending === "interrupted" ? { stoppedBy: ending } : {};
   const shown = simulator.shown === undefined ? {} : { shown: simulator.shown.trace() };
   return { ...covered, verdict: "incomplete", ...shown, ...stopped };
 };
 
-const coverage = (model: Model, simulator: Simulator, seconds: number): Partial<SimulateResult> => {
-  const { tally, terrain } = simulator;
-  const { taken, witnessed, runs, steps, longest } = tally;
+const summarizeRuns = (
+  model: Model,
+  simulator: Simulator,
+  seconds: number,
+): Partial<SimulateResult> => {
+  const { statistics: tally, space: terrain } = simulator;
+  const { actionCounts: taken, witnessCounts: witnessed, runs, steps, longest } = tally;
   const { depth, nothing, bounds } = tally.ends;
   const { within, allow } = terrain.cut;
   return {
@@ -54,22 +58,25 @@ const coverage = (model: Model, simulator: Simulator, seconds: number): Partial<
       ...model.allow.map(({ name }, i) => [name, allow[i]]),
       ...listLossyNetworks(model.variables).map(({ name }, i) => [
         name,
-        simulator.offers.losses[i],
+        simulator.successors.losses[i],
       ]),
     ]),
     actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, taken[i]])),
     offeredOnly: model.actions
-      .filter((_, i) => terrain.offered[i] === IN_VAIN && taken[i] === 0)
+      .filter((_, i) => terrain.actionStatus[i] === ENABLED_ONLY && taken[i] === 0)
       .map(({ name }) => name),
     witnesses: Object.fromEntries(model.witnesses.map(({ name }, i) => [name, witnessed[i]])),
-    properties: properties(model, simulator),
+    properties: listPropertyResults(model, simulator),
   };
 };
 
-const properties = (model: Model, { tally, broken }: Simulator): Record<string, PropertyResult> => {
+const listPropertyResults = (
+  model: Model,
+  { statistics: tally, failingRun: broken }: Simulator,
+): Record<string, PropertyResult> => {
   const promised = (kind: PropertyKind, name: string): [string, PropertyResult] => {
-    const isBroken = broken?.breach.kind === kind && broken.breach.property === name;
-    return [name, { kind, verdict: isBroken ? verdictOn(broken.breach) : "incomplete" }];
+    const isBroken = broken?.failure.kind === kind && broken.failure.property === name;
+    return [name, { kind, verdict: isBroken ? toVerdict(broken.failure) : "incomplete" }];
   };
   return Object.fromEntries([
     ...model.invariants.map(({ name }) => promised("invariant", name)),
@@ -77,7 +84,7 @@ const properties = (model: Model, { tally, broken }: Simulator): Record<string, 
     ...model.witnesses.map(({ name }, i): [string, PropertyResult] => {
       return [
         name,
-        { kind: "witness", verdict: tally.witnessed[i] > 0 ? "verified" : "incomplete" },
+        { kind: "witness", verdict: tally.witnessCounts[i] > 0 ? "verified" : "incomplete" },
       ];
     }),
     ...model.refinements.map(({ name }) => promised("refinement", name)),
@@ -86,20 +93,20 @@ const properties = (model: Model, { tally, broken }: Simulator): Record<string, 
   ]);
 };
 
-const verdictOn = ({ kind }: Breach): "violated" | "deadlocked" | "error" => {
+const toVerdict = ({ kind }: RunFailure): "violated" | "deadlocked" | "error" => {
   if (kind === "deadlock") return "deadlocked";
   return kind === "error" || kind === "witness" ? "error" : "violated";
 };
 
 /** The run into a breach, made short, as the reference engine takes it again. */
-const broken = (
+const describeFailure = (
   model: Model,
   simulator: Simulator,
-  found: BrokenRun,
-  run: Shrunk | undefined,
+  found: FailingRun,
+  run: ShrunkRun | undefined,
 ): Partial<SimulateResult> => {
-  if (run === undefined) return notAgain(model, found);
-  const { states, breach = found.breach } = simulator.statesOn(run, found.breach);
+  if (run === undefined) return describeUnreproducible(model, found);
+  const { states, breach = found.failure } = simulator.statesOn(run, found.failure);
   const plain = states.map((words) => decode(simulator.layout.root, words));
   const shown = {
     found: {
@@ -110,17 +117,20 @@ const broken = (
       ...(run.isUnfinished ? { stoppedBy: "interrupted" as const } : {}),
     },
   };
-  const verdict = verdictOn(breach);
+  const verdict = toVerdict(breach);
   const { kind, property } = breach;
-  if (kind === "error") return { ...shown, verdict, ...wrong(model, breach, plain) };
-  const violations = [confirmed(model, plain, { verdict, kind, property })];
+  if (kind === "error") return { ...shown, verdict, ...describeSpecError(model, breach, plain) };
+  const violations = [buildConfirmedTrace(model, plain, { verdict, kind, property })];
   if (kind !== "witness") return { ...shown, verdict, violations };
   const message = `${model.target} declares the witness ${property} out of reach, and ${run.steps.length} actions reach it. Take it off outOfReach.`;
   return { ...shown, verdict, violations, message };
 };
 
 /** What the same steps do not come to again is no matter of the spec's state alone; of an error the words are all there is. */
-const notAgain = (model: Model, { number, breach }: BrokenRun): Partial<SimulateResult> => {
+const describeUnreproducible = (
+  model: Model,
+  { number, failure: breach }: FailingRun,
+): Partial<SimulateResult> => {
   if (breach.kind === "error" && breach.thrown instanceof SpecError)
     return { verdict: "error", message: breach.thrown.message };
   const what =
@@ -132,8 +142,12 @@ const notAgain = (model: Model, { number, breach }: BrokenRun): Partial<Simulate
   );
 };
 
-const confirmed = (model: Model, states: readonly PlainState[], shown: Shown): Trace => {
-  const trace = traceOf(model, states, shown);
+const buildConfirmedTrace = (
+  model: Model,
+  states: readonly PlainState[],
+  shown: TraceClaim,
+): Trace => {
+  const trace = buildTrace(model, states, shown);
   const { confirmed, message } = replay(trace, model.instance);
   if (!confirmed)
     throw new Error(
@@ -143,9 +157,9 @@ const confirmed = (model: Model, states: readonly PlainState[], shown: Shown): T
 };
 
 /** The error as its author should read it, and the run into it, where one can be shown. */
-const wrong = (
+const describeSpecError = (
   model: Model,
-  { thrown, at = -1, words }: Breach,
+  { thrown, throwingAction: at = -1, words }: RunFailure,
   states: readonly PlainState[],
 ): Partial<SimulateResult> => {
   const place = at >= 0 ? `${model.spec.name}.${model.actions[at].name}` : model.spec.name;
@@ -160,7 +174,7 @@ const wrong = (
   try {
     return {
       message: error.message,
-      violations: [traceOf(model, states, { verdict: "error", error: error.message })],
+      violations: [buildTrace(model, states, { verdict: "error", error: error.message })],
     };
   } catch {
     // Where no run can be shown the message must do.

@@ -4,7 +4,7 @@ const REGISTERS = 1 << INDEX_BITS;
 const ALPHA = 0.7213 / (1 + 1.079 / REGISTERS);
 
 /** How many different states were shown to it, within some 2 %: a HyperLogLog over their hashes, of 4 KiB. */
-export class Distinct {
+export class HyperLogLog {
   readonly #longest = new Uint8Array(REGISTERS);
   readonly #words: number;
 

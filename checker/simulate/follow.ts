@@ -2,20 +2,22 @@
 import { SharedStep } from "../engines/compiled/memo/shared-step.ts";
 import type { Model } from "../model/definition/model.ts";
 import { formatStep } from "../model/semantics/step-text.ts";
-import type { OfferedStep } from "./offered-step.ts";
-import type { Breach, Terrain } from "./terrain.ts";
+import type { EnabledStep } from "./offered-step.ts";
+import type { RunFailure, StateSpace } from "./terrain.ts";
 
 /** A run from an initial state, by its place among all, into a breach; of a breach by a step the last one is that step. */
-export interface Run {
+export interface StepSequence {
   readonly initial: number;
-  readonly steps: readonly OfferedStep[];
+  readonly steps: readonly EnabledStep[];
 }
 
 /** Tells steps apart: those whose recipes are remembered by identity, the others by how they read. */
-export const sameSteps = (model: Model): ((one: OfferedStep, other: OfferedStep) => boolean) => {
+export const createStepComparer = (
+  model: Model,
+): ((one: EnabledStep, other: EnabledStep) => boolean) => {
   const actions = new Map(model.actions.map((action) => [action.name, action]));
-  const texts = new WeakMap<OfferedStep, string>();
-  const textOf = (step: OfferedStep): string => {
+  const texts = new WeakMap<EnabledStep, string>();
+  const textOf = (step: EnabledStep): string => {
     const known = texts.get(step) ?? formatStep(model, actions.get(step.name)!, step.args);
     texts.set(step, known);
     return known;
@@ -28,28 +30,36 @@ export const sameSteps = (model: Model): ((one: OfferedStep, other: OfferedStep)
 };
 
 /** Whether this is the breach that is looked for. */
-export type IsWanted = (breach: Breach) => boolean;
+export type FailureFilter = (breach: RunFailure) => boolean;
 
-export class Follower {
-  readonly #terrain: Terrain;
+export class StepReplayer {
+  readonly #terrain: StateSpace;
   readonly #initials: readonly Int32Array[];
-  readonly #isSame: ReturnType<typeof sameSteps>;
-  readonly #isWanted: IsWanted;
+  readonly #isSame: ReturnType<typeof createStepComparer>;
+  readonly #isWanted: FailureFilter;
 
-  constructor(model: Model, terrain: Terrain, initials: readonly Int32Array[], isWanted: IsWanted) {
+  constructor(
+    model: Model,
+    terrain: StateSpace,
+    initials: readonly Int32Array[],
+    isWanted: FailureFilter,
+  ) {
     this.#terrain = terrain;
     this.#initials = initials;
-    this.#isSame = sameSteps(model);
+    this.#isSame = createStepComparer(model);
     this.#isWanted = isWanted;
   }
 
   /** Takes those of the steps that are offered, one after the other, and leaves out the others: the run into the breach, if it comes to that. */
-  follow({ initial, steps }: Run, onState?: (state: number) => void): Run | undefined {
-    const taken: OfferedStep[] = [];
+  replay(
+    { initial, steps }: StepSequence,
+    onState?: (state: number) => void,
+  ): StepSequence | undefined {
+    const taken: EnabledStep[] = [];
     let state = this.#terrain.start(this.#initials[initial]);
     for (let next = 0; ; ) {
-      if (state >= 0 && !this.#terrain.known.isExpanded(state)) state = this.#terrain.expand(state);
-      const { breach } = this.#terrain;
+      if (state >= 0 && !this.#terrain.cache.isExpanded(state)) state = this.#terrain.expand(state);
+      const { failure: breach } = this.#terrain;
       if (state >= 0) onState?.(state);
       if (breach !== undefined)
         return this.#isWanted(breach)
@@ -58,28 +68,28 @@ export class Follower {
       let step = -1;
       while (step < 0 && next < steps.length) step = this.#offered(state, steps[next++]);
       if (step < 0) return undefined;
-      taken.push(this.#terrain.known.named(step));
+      taken.push(this.#terrain.cache.stepAt(step));
       state = this.#terrain.follow(step);
     }
   }
 
   /** The words of the states on a run, and the breach at its end. */
-  states(run: Run): {
+  listStates(run: StepSequence): {
     readonly states: readonly Int32Array[];
-    readonly breach: Breach | undefined;
+    readonly breach: RunFailure | undefined;
   } {
     const states: Int32Array[] = [];
-    this.follow(run, (state) => states.push(this.#terrain.known.wordsOf(state)));
-    const { breach } = this.#terrain;
+    this.replay(run, (state) => states.push(this.#terrain.cache.wordsOf(state)));
+    const { failure: breach } = this.#terrain;
     return { states: breach?.words ? [...states, breach.words] : states, breach };
   }
 
-  #offered(state: number, wanted: OfferedStep): number {
+  #offered(state: number, wanted: EnabledStep): number {
     if (state < 0) return -1;
-    const { known } = this.#terrain;
-    const end = known.first(state) + known.count(state);
-    for (let step = known.first(state); step < end; step++)
-      if (this.#isSame(known.named(step), wanted)) return step;
+    const { cache: known } = this.#terrain;
+    const end = known.firstStep(state) + known.stepCount(state);
+    for (let step = known.firstStep(state); step < end; step++)
+      if (this.#isSame(known.stepAt(step), wanted)) return step;
     return -1;
   }
 }

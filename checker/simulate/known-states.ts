@@ -1,13 +1,13 @@
 // The states that runs have met, each with the steps from it: many runs begin alike. Beyond a limit all of it is forgotten.
 import { hashOfWords } from "../engines/compiled/state/encoding/hash-of-words.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
-import type { OfferedStep } from "./offered-step.ts";
+import type { EnabledStep } from "./offered-step.ts";
 
 /** Beside its words a step has its target, -1 until it is first taken, and its action. */
-const BESIDE = 2;
-const FIRST_SLOTS = 1 << 12;
+const STEP_HEADER_INTS = 2;
+const INITIAL_SLOTS = 1 << 12;
 
-export class KnownStates {
+export class StateCache {
   readonly #words: number;
   readonly #stride: number;
   /** Ints of a state's marks, and of its words and marks. */
@@ -16,7 +16,7 @@ export class KnownStates {
   readonly #mostInts: number;
   /** By step: target, action, and the words after it. */
   #steps = new Int32Array(1 << 12);
-  #named: OfferedStep[] = [];
+  #named: EnabledStep[] = [];
   #stepCount = 0;
   /** By state: its words and marks; the first of its steps (-1 before it is expanded), how many there are, and whether some were cut. */
   #states = new Int32Array(1 << 12);
@@ -24,7 +24,7 @@ export class KnownStates {
   #count: number[] = [];
   #isCut: boolean[] = [];
   /** States by hash, each by its number plus one. */
-  #slots = new Int32Array(FIRST_SLOTS);
+  #slots = new Int32Array(INITIAL_SLOTS);
   size = 0;
 
   /** A state may bear so many marks. */
@@ -32,7 +32,7 @@ export class KnownStates {
     this.#words = words;
     this.markInts = Math.ceil(marks / 32);
     this.#size = words + this.markInts;
-    this.#stride = words + BESIDE;
+    this.#stride = words + STEP_HEADER_INTS;
     this.#mostInts = bytes / 4;
   }
 
@@ -42,7 +42,7 @@ export class KnownStates {
     return this.#stepCount * (this.#stride + 2) + this.size * (this.#size + 9) > this.#mostInts;
   }
 
-  forget(): void {
+  clear(): void {
     this.#slots.fill(0);
     this.#named = [];
     this.#first.length = 0;
@@ -53,7 +53,7 @@ export class KnownStates {
   }
 
   /** The number of the state at hand; a new one is the last. */
-  number(): number {
+  internCurrent(): number {
     const mask = this.#slots.length - 1;
     let slot = hashOfWords(CURRENT, 0, this.#words) & mask;
     for (let entry = this.#slots[slot]; entry !== 0; entry = this.#slots[slot]) {
@@ -72,12 +72,12 @@ export class KnownStates {
   }
 
   /** How many steps lead on from the state. */
-  count(state: number): number {
+  stepCount(state: number): number {
     return this.#count[state];
   }
 
   /** The first of the steps from a state; they are numbered in declared order. */
-  first(state: number): number {
+  firstStep(state: number): number {
     return this.#first[state];
   }
 
@@ -85,7 +85,7 @@ export class KnownStates {
     return this.#steps[step * this.#stride + 1];
   }
 
-  named(step: number): OfferedStep {
+  stepAt(step: number): EnabledStep {
     return this.#named[step];
   }
 
@@ -98,21 +98,21 @@ export class KnownStates {
     return this.#states.slice(state * this.#size, state * this.#size + this.#words);
   }
 
-  numberOf(words: Int32Array): number {
+  intern(words: Int32Array): number {
     CURRENT.set(words);
-    return this.number();
+    return this.internCurrent();
   }
 
   /** From now on steps are added to this state, until it has all. */
-  begin(state: number): void {
+  beginExpansion(state: number): void {
     this.#first[state] = this.#stepCount;
   }
 
   /** Adds the step to the state at hand. */
-  add(action: number, step: OfferedStep): void {
+  addStep(action: number, step: EnabledStep): void {
     const words = this.#words;
     let o = this.#stepCount * this.#stride;
-    if (o + this.#stride > this.#steps.length) this.#steps = grown(this.#steps, this.#stride);
+    if (o + this.#stride > this.#steps.length) this.#steps = grow(this.#steps, this.#stride);
     this.#steps[o++] = -1;
     this.#steps[o++] = action;
     for (let i = 0; i < words; i++) this.#steps[o++] = CURRENT[i];
@@ -120,13 +120,13 @@ export class KnownStates {
   }
 
   /** All are added; some others may have been cut. */
-  end(state: number, isCut: boolean): void {
+  endExpansion(state: number, isCut: boolean): void {
     this.#count[state] = this.#stepCount - this.#first[state];
     this.#isCut[state] = isCut;
   }
 
   /** What was added to the state does not count: it will be expanded again. */
-  abandon(state: number): void {
+  abandonExpansion(state: number): void {
     this.#first[state] = -1;
   }
 
@@ -151,15 +151,16 @@ export class KnownStates {
   target(step: number): number {
     const o = step * this.#stride;
     if (this.#steps[o] >= 0) return this.#steps[o];
-    for (let i = 0, words = this.#words; i < words; i++) CURRENT[i] = this.#steps[o + BESIDE + i];
-    const state = this.number();
+    for (let i = 0, words = this.#words; i < words; i++)
+      CURRENT[i] = this.#steps[o + STEP_HEADER_INTS + i];
+    const state = this.internCurrent();
     this.#steps[o] = state;
     return state;
   }
 
   /** A hash of the state to which a step leads, the same whatever was forgotten. */
   hashOfTarget(step: number): number {
-    return hashOfWords(this.#steps, step * this.#stride + BESIDE, this.#words);
+    return hashOfWords(this.#steps, step * this.#stride + STEP_HEADER_INTS, this.#words);
   }
 
   hashOf(state: number): number {
@@ -169,7 +170,7 @@ export class KnownStates {
   #keep(state: number): void {
     const words = this.#words;
     const o = state * this.#size;
-    if (o + this.#size > this.#states.length) this.#states = grown(this.#states, this.#size);
+    if (o + this.#size > this.#states.length) this.#states = grow(this.#states, this.#size);
     for (let i = 0; i < words; i++) this.#states[o + i] = CURRENT[i];
     for (let i = words; i < this.#size; i++) this.#states[o + i] = 0;
     this.#first[state] = -1;
@@ -194,7 +195,7 @@ export class KnownStates {
   }
 }
 
-const grown = (ints: Int32Array, least = 0): Int32Array<ArrayBuffer> => {
+const grow = (ints: Int32Array, least = 0): Int32Array<ArrayBuffer> => {
   const more = new Int32Array(ints.length * 2 + least);
   more.set(ints);
   return more;

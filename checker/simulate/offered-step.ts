@@ -1,5 +1,5 @@
 /** A step as properties see it. */
-export interface OfferedStep {
+export interface EnabledStep {
   readonly name: string;
   readonly args: Readonly<Record<string, unknown>>;
 }

@@ -8,23 +8,23 @@ import { lossCounter } from "../engines/compiled/state/encoding/losses.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import { listLossyNetworks } from "../model/definition/lossy-networks.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { OfferedStep } from "./offered-step.ts";
-import { untracedSteps } from "./untraced-steps.ts";
+import type { EnabledStep } from "./offered-step.ts";
+import { createUntracedActions } from "./untraced-steps.ts";
 
 /** Is shown each step in declared order: the state before it is in BEFORE, the one after it in CURRENT. */
-export type Visit = (action: number, step: OfferedStep) => void;
+export type StepVisitor = (action: number, step: EnabledStep) => void;
 
-export class Offers {
+export class SuccessorGenerator {
   readonly #words: number;
   readonly #traced: TracedActions;
   readonly #walked = () => this.#traced.steps();
   #steps = this.#walked;
-  #visit: Visit = () => {};
+  #visit: StepVisitor = () => {};
   #expanded = 0;
   #next = PACE.codedFirst;
   #codedRuns = 0;
   /** The action whose recipe ran last. */
-  at = -1;
+  lastAction = -1;
   /** For each lossy network, how many steps lost a message because it was full. */
   readonly losses: Float64Array;
 
@@ -34,18 +34,18 @@ export class Offers {
     const done = model.actions.map(
       ({ index }) =>
         (step: { readonly name: string; readonly args: object }) => {
-          this.#visit(index, step as OfferedStep);
-          this.back();
+          this.#visit(index, step as EnabledStep);
+          this.restoreState();
         },
     );
     this.losses = new Float64Array(listLossyNetworks(model.variables).length);
     const countLosses = lossCounter(model, this.losses, 0);
-    const countedDone = done.map((finish) => (step: OfferedStep) => {
+    const countedDone = done.map((finish) => (step: EnabledStep) => {
       countLosses();
       finish(step);
     });
-    const untraced = untracedSteps(model, layout, countedDone, (action) => {
-      this.at = action;
+    const untraced = createUntracedActions(model, layout, countedDone, (action) => {
+      this.lastAction = action;
     });
     let conditions = 0;
     const firstCondition = model.actions.map(
@@ -65,10 +65,10 @@ export class Offers {
         stage: () => {},
         tookSteps: () => {},
         get at() {
-          return offers.at;
+          return offers.lastAction;
         },
         set at(action) {
-          offers.at = action;
+          offers.lastAction = action;
         },
       },
       verify,
@@ -81,7 +81,7 @@ export class Offers {
   }
 
   /** Shows all steps from the state at hand, which is at hand again afterwards. */
-  expand(visit: Visit): void {
+  expand(visit: StepVisitor): void {
     if (++this.#expanded >= this.#next || this.#traced.isStale) this.#code();
     for (let i = 0, words = this.#words; i < words; i++) BEFORE[i] = CURRENT[i];
     this.#visit = visit;
@@ -89,7 +89,7 @@ export class Offers {
   }
 
   /** Puts the state before the step in the place of the state at hand. */
-  back(): void {
+  restoreState(): void {
     for (let i = 0, words = this.#words; i < words; i++) CURRENT[i] = BEFORE[i];
   }
 

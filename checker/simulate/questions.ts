@@ -14,40 +14,41 @@ import { tracing, tracingBefore } from "../engines/compiled/state/tracer.ts";
 import type { Model, StateProperty, StepProperty } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PropertyKind } from "../result.ts";
-import type { OfferedStep } from "./offered-step.ts";
+import type { EnabledStep } from "./offered-step.ts";
 
 /** A promise that was found broken. */
-export interface Broken {
+export interface ViolatedProperty {
   readonly kind: PropertyKind;
   readonly property: string;
 }
 
-type OfState = () => boolean;
-type OfStep = (step: OfferedStep) => boolean;
+type StateCheck = () => boolean;
+type StepCheck = (step: EnabledStep) => boolean;
 
 /** Beyond this many bytes what is known of a refined spec is forgotten between two runs. */
-const MOST_BYTES = 1 << 27;
+const MAX_REFINEMENT_BYTES = 1 << 27;
 
 /** A spec that is refined, and whether it can take the step to the state at hand. */
-interface Refined {
+interface RefinementChecker {
   readonly step: RefinedStep;
   readonly allows: () => boolean;
 }
 
-const unrefined = (broken: Refined | undefined): Broken | undefined =>
-  broken && { kind: "refinement", property: broken.step.name };
+const toRefinementViolation = (
+  broken: RefinementChecker | undefined,
+): ViolatedProperty | undefined => broken && { kind: "refinement", property: broken.step.name };
 
-export class Questions {
+export class MemoizedProperties {
   readonly #model: Model;
   readonly #view: Readonly<Record<string, unknown>>;
   readonly #remembered: Remembered<unknown>[] = [];
-  readonly #invariants: readonly OfState[];
-  readonly #steps: readonly OfStep[];
-  readonly #within: readonly OfState[];
-  readonly #allow: readonly OfStep[];
-  readonly #witnesses: readonly OfState[];
-  readonly #refinedAnew: () => readonly Refined[];
-  #refined: readonly Refined[];
+  readonly #invariants: readonly StateCheck[];
+  readonly #steps: readonly StepCheck[];
+  readonly #within: readonly StateCheck[];
+  readonly #allow: readonly StepCheck[];
+  readonly #witnesses: readonly StateCheck[];
+  readonly #refinedAnew: () => readonly RefinementChecker[];
+  #refined: readonly RefinementChecker[];
 
   constructor(model: Model, layout: Layout) {
     const { view } = facesOf(layout.root, current);
@@ -58,11 +59,11 @@ export class Questions {
       this.#remembered.push(remembered);
       return remembered.holds;
     };
-    const ofState = ({ name, holds }: Pick<StateProperty, "name" | "holds">): OfState => {
+    const ofState = ({ name, holds }: Pick<StateProperty, "name" | "holds">): StateCheck => {
       const asked = remember(tracedPredicate(`${model.spec.name}: ${name}`, holds, tracingView));
       return () => asked(view);
     };
-    const ofStep = (property: StepProperty): OfStep => {
+    const ofStep = (property: StepProperty): StepCheck => {
       const asked = remember(
         rememberedStep(model.spec.name, property, tracingViewBefore, tracingView),
       );
@@ -85,27 +86,29 @@ export class Questions {
   }
 
   /** Makes code of what is known by now. */
-  code(): void {
+  compile(): void {
     for (const remembered of this.#remembered) remembered.code();
   }
 
   /** The first promise that the initial state at hand breaks. */
-  ofInitial(): Broken | undefined {
+  checkInitial(): ViolatedProperty | undefined {
     const broken = this.#ofState();
-    return broken ?? unrefined(this.#refined.find(({ step }) => !step.starts(this.#view)));
+    return (
+      broken ?? toRefinementViolation(this.#refined.find(({ step }) => !step.starts(this.#view)))
+    );
   }
 
   /** The first promise that the step to the state at hand breaks, or that state itself: of one that is unchanged all is known. */
-  ofStep(step: OfferedStep, isUnchanged: boolean): Broken | undefined {
+  checkStep(step: EnabledStep, isUnchanged: boolean): ViolatedProperty | undefined {
     const broken = isUnchanged ? undefined : this.#ofState();
     if (broken !== undefined) return broken;
     for (let i = 0; i < this.#steps.length; i++)
       if (!this.#steps[i](step)) return { kind: "step", property: this.#model.steps[i].name };
     if (isUnchanged) return undefined;
-    return unrefined(this.#refined.find(({ allows }) => !allows()));
+    return toRefinementViolation(this.#refined.find(({ allows }) => !allows()));
   }
 
-  #ofState(): Broken | undefined {
+  #ofState(): ViolatedProperty | undefined {
     for (let i = 0; i < this.#invariants.length; i++)
       if (!this.#invariants[i]())
         return { kind: "invariant", property: this.#model.invariants[i].name };
@@ -113,20 +116,20 @@ export class Questions {
   }
 
   /** Whether it is no mistake that the protocol can do nothing in the state at hand. */
-  ofStandstill(): Broken | undefined {
+  checkDeadlock(): ViolatedProperty | undefined {
     const { deadlock, terminal } = this.#model;
     if (!deadlock || (terminal !== undefined && decided(terminal(this.#view)))) return undefined;
     return { kind: "deadlock", property: DEADLOCK };
   }
 
   /** The first bound beyond which the state at hand lies, or -1. */
-  outside(): number {
+  findStateBound(): number {
     for (let i = 0; i < this.#within.length; i++) if (!this.#within[i]()) return i;
     return -1;
   }
 
   /** The first bound that refuses the step to the state at hand, or -1. */
-  refused(step: OfferedStep): number {
+  findStepBound(step: EnabledStep): number {
     for (let i = 0; i < this.#allow.length; i++) if (!this.#allow[i](step)) return i;
     return -1;
   }
@@ -137,8 +140,8 @@ export class Questions {
   }
 
   /** Before a run, since this uses the words of the state at hand. A spec that is refined may have more states than can be kept. */
-  begin(): void {
+  beginRun(): void {
     const bytes = this.#refined.reduce((sum, { step }) => sum + step.bytes, 0);
-    if (bytes > MOST_BYTES) this.#refined = this.#refinedAnew();
+    if (bytes > MAX_REFINEMENT_BYTES) this.#refined = this.#refinedAnew();
   }
 }

@@ -6,10 +6,10 @@ export interface Random {
   fraction(): number;
 }
 
-const WARM_UP = 16;
+const WARM_UP_ROUNDS = 16;
 
 /** The generator sfc32 of Chris Doty-Humphrey's PractRand: a stream of its own for each run of each seed. */
-export const randomOf = (seed: number, run: number): Random => {
+export const createRandom = (seed: number, run: number): Random => {
   let a = seed | 0;
   let b = Math.floor(seed / 2 ** 32) | 0;
   let c = run | 0;
@@ -22,7 +22,7 @@ export const randomOf = (seed: number, run: number): Random => {
     c = (((c << 21) | (c >>> 11)) + sum) | 0;
     return sum >>> 0;
   };
-  for (let i = 0; i < WARM_UP; i++) next();
+  for (let i = 0; i < WARM_UP_ROUNDS; i++) next();
   const fraction = () => next() / 2 ** 32;
   return { below: (n) => Math.floor(fraction() * n), fraction };
 };

@@ -12,9 +12,9 @@ import {
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { OfferedStep } from "./offered-step.ts";
+import type { EnabledStep } from "./offered-step.ts";
 
-export class Sampling {
+export class DifferentialSampler {
   readonly differential: DifferentialCheck;
   readonly #pace: Pace;
   readonly #words: number;
@@ -40,7 +40,7 @@ export class Sampling {
   }
 
   /** At each step. */
-  step(action: number, { args }: OfferedStep): void {
+  step(action: number, { args }: EnabledStep): void {
     if (this.#isSampled)
       this.#recorded.push({ action, args, words: CURRENT.slice(0, this.#words) });
   }

@@ -9,7 +9,7 @@ import { GUIDES, type Guide } from "./guide.ts";
 import type { SimulateOptions } from "./simulate-result.ts";
 
 /** The options with what stands for those that were left out. */
-export interface Settled {
+export interface ResolvedOptions {
   readonly seed: number;
   readonly runs: number;
   /** The run that is to be shown. */
@@ -21,10 +21,10 @@ export interface Settled {
 }
 
 /** Why no further runs were taken. */
-export type RunsEnding = "done" | "violated" | "time" | "interrupted";
+export type SimulationStop = "done" | "violated" | "time" | "interrupted";
 
 export const DEFAULTS = { runs: 1_000, depth: 100, guide: "mixed", memory: 128 } as const;
-const SEEDS = 2 ** 32;
+const RANDOM_SEED_RANGE = 2 ** 32;
 
 const OPTIONS = listMembers<SimulateOptions>({
   seed: true,
@@ -40,11 +40,11 @@ const OPTIONS = listMembers<SimulateOptions>({
 });
 
 /** Refuses options that there are not or that mean nothing, before a run is begun. */
-export const settledOptions = (options: SimulateOptions): Settled => {
+export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
   rejectUnknownMembers("the options of simulate", options, OPTIONS);
   validatePropertyNames(options.properties);
   const { seed, seconds, run } = options;
-  const { runs, depth, guide, memory } = { ...DEFAULTS, ...thoseGiven(options) };
+  const { runs, depth, guide, memory } = { ...DEFAULTS, ...omitUndefined(options) };
   for (const [name, value] of Object.entries({ runs, depth, run: run ?? 1 })) {
     if (!Number.isSafeInteger(value) || value < 1)
       throw new SpecError(
@@ -59,7 +59,7 @@ export const settledOptions = (options: SimulateOptions): Settled => {
   if (!GUIDES.includes(guide))
     throw new SpecError(`there is no guide "${String(guide)}"; there are ${GUIDES.join(", ")}.`);
   return {
-    seed: seed ?? Math.floor(Math.random() * SEEDS),
+    seed: seed ?? Math.floor(Math.random() * RANDOM_SEED_RANGE),
     runs: run === undefined ? runs : run - 1,
     run,
     depth,
@@ -70,12 +70,12 @@ export const settledOptions = (options: SimulateOptions): Settled => {
 };
 
 /** What is undefined counts as left out. */
-const thoseGiven = ({
+const omitUndefined = ({
   runs,
   depth,
   guide,
   memory,
-}: SimulateOptions): Partial<Pick<Settled, "runs" | "depth" | "guide" | "memory">> =>
+}: SimulateOptions): Partial<Pick<ResolvedOptions, "runs" | "depth" | "guide" | "memory">> =>
   Object.fromEntries(
     Object.entries({ runs, depth, guide, memory }).filter(([, value]) => value !== undefined),
   );

@@ -4,11 +4,11 @@ import type { PlainState } from "../model/semantics/plain.ts";
 import { argumentsFromJson, argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
 import { applyAction, enabled } from "../model/semantics/step.ts";
 import type { Trace, TraceStep } from "../result.ts";
-import { traceOf } from "../trace/trace-of.ts";
-import type { OfferedStep } from "./offered-step.ts";
+import { buildTrace } from "../trace/trace-of.ts";
+import type { EnabledStep } from "./offered-step.ts";
 
 /** A run that is to be shown, taken along through the reference engine step by step: wherever it is ended, what there is can be shown. */
-export class ShownRun {
+export class TraceRecorder {
   readonly #model: Model;
   readonly #initial: PlainState;
   #state: PlainState;
@@ -25,7 +25,7 @@ export class ShownRun {
     this.#state = this.#initial;
   }
 
-  add({ name, args }: OfferedStep): void {
+  add({ name, args }: EnabledStep): void {
     const { target, actions, variables } = this.#model;
     const action = actions.find((one) => one.name === name)!;
     const json = argumentsToJson(action, args);
@@ -39,7 +39,7 @@ export class ShownRun {
   }
 
   trace(): Trace {
-    const begun = traceOf(this.#model, [this.#initial], { verdict: "incomplete" });
+    const begun = buildTrace(this.#model, [this.#initial], { verdict: "incomplete" });
     return { ...begun, steps: begun.steps.concat(this.#steps) };
   }
 }

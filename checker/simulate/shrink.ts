@@ -1,14 +1,14 @@
 // A run made short: steps are left out as long as it still runs into the same breach.
 import type { Model } from "../model/definition/model.ts";
-import { Follower, type IsWanted, type Run } from "./follow.ts";
-import type { OfferedStep } from "./offered-step.ts";
-import { type Shortcut, shortcut } from "./shortcut.ts";
-import type { Terrain } from "./terrain.ts";
+import { type FailureFilter, StepReplayer, type StepSequence } from "./follow.ts";
+import type { EnabledStep } from "./offered-step.ts";
+import { findShortcut, type ShortcutResult } from "./shortcut.ts";
+import type { StateSpace } from "./terrain.ts";
 
 /** Pairs are tried up to this length: they are many. */
-const MOST_FOR_PAIRS = 64;
+const MAX_LENGTH_FOR_PAIRS = 64;
 
-export interface Shrunk extends Run {
+export interface ShrunkRun extends StepSequence {
   /** Whether it is known that no run is shorter. */
   readonly isShortest: boolean;
   /** Whether it could not be made as short as this way makes it. */
@@ -19,34 +19,37 @@ export interface Shrunk extends Run {
  * Undefined when the run does not run into the breach again: then it was no matter of the spec alone. Pauses now and then, with
  * the shortest run so far.
  */
-export function* shrink(
+export function* shrinkRun(
   model: Model,
-  terrain: Terrain,
+  terrain: StateSpace,
   initials: readonly Int32Array[],
-  run: Run,
-  isWanted: IsWanted,
-): Generator<Run, Shrunk | undefined> {
-  const follower = new Follower(model, terrain, initials, isWanted);
-  const shorter = (steps: readonly OfferedStep[], than: Run): Run | undefined => {
-    const found = follower.follow({ initial: run.initial, steps });
+  run: StepSequence,
+  isWanted: FailureFilter,
+): Generator<StepSequence, ShrunkRun | undefined> {
+  const follower = new StepReplayer(model, terrain, initials, isWanted);
+  const shorter = (steps: readonly EnabledStep[], than: StepSequence): StepSequence | undefined => {
+    const found = follower.replay({ initial: run.initial, steps });
     return found !== undefined && found.steps.length < than.steps.length ? found : undefined;
   };
-  const again = follower.follow(run);
+  const again = follower.replay(run);
   if (again === undefined) return undefined;
   let best = again;
   for (;;) {
-    best = yield* withoutPairs(yield* withoutChunks(best, shorter), shorter);
-    const found: Shortcut = yield* shortcut(terrain, follower, best, isWanted);
+    best = yield* removePairs(yield* removeChunks(best, shorter), shorter);
+    const found: ShortcutResult = yield* findShortcut(terrain, follower, best, isWanted);
     if (found.run === undefined)
       return { ...best, isShortest: found.isShortest && initials.length === 1 };
     best = found.run;
   }
 }
 
-type Shorter = (steps: readonly OfferedStep[], than: Run) => Run | undefined;
+type TryShorter = (steps: readonly EnabledStep[], than: StepSequence) => StepSequence | undefined;
 
 /** Leaves out half of the steps, then quarters, at last single ones, until none of them can be left out. */
-function* withoutChunks(run: Run, shorter: Shorter): Generator<Run, Run> {
+function* removeChunks(
+  run: StepSequence,
+  shorter: TryShorter,
+): Generator<StepSequence, StepSequence> {
   let best = run;
   for (
     let size = Math.ceil(best.steps.length / 2);
@@ -67,8 +70,11 @@ function* withoutChunks(run: Run, shorter: Shorter): Generator<Run, Run> {
 }
 
 /** Leaves out two steps at once, neither of which can be left out alone: a question and its answer. */
-function* withoutPairs(run: Run, shorter: Shorter): Generator<Run, Run> {
-  if (run.steps.length > MOST_FOR_PAIRS) return run;
+function* removePairs(
+  run: StepSequence,
+  shorter: TryShorter,
+): Generator<StepSequence, StepSequence> {
+  if (run.steps.length > MAX_LENGTH_FOR_PAIRS) return run;
   for (let one = 0; one < run.steps.length; one++) {
     for (let other = one + 1; other < run.steps.length; other++) {
       const found = shorter(
@@ -77,7 +83,7 @@ function* withoutPairs(run: Run, shorter: Shorter): Generator<Run, Run> {
       );
       yield found ?? run;
       if (found !== undefined)
-        return yield* withoutPairs(yield* withoutChunks(found, shorter), shorter);
+        return yield* removePairs(yield* removeChunks(found, shorter), shorter);
     }
   }
   return run;

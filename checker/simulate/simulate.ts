@@ -4,8 +4,8 @@ import type { Model } from "../model/definition/model.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "../search/patience.ts";
 import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
-import { type RunsEnding, type Settled, settledOptions } from "./settled-options.ts";
-import type { Shrunk } from "./shrink.ts";
+import { type ResolvedOptions, resolveOptions, type SimulationStop } from "./settled-options.ts";
+import type { ShrunkRun } from "./shrink.ts";
 import type { SimulateOptions, SimulateResult } from "./simulate-result.ts";
 import type { Simulator } from "./simulator.ts";
 
@@ -18,51 +18,54 @@ type AnyInstance = Instance<AnySpec>;
 export const simulate = async (
   instance: AnyInstance,
   options: SimulateOptions = {},
-): Promise<SimulateResult> => simulated(instance, options, WATCHDOG_MS);
+): Promise<SimulateResult> => simulateWithWatchdog(instance, options, WATCHDOG_MS);
 
 /** The same, with so much patience for a slice of it. */
-export const simulated = async (
+export const simulateWithWatchdog = async (
   instance: AnyInstance,
   options: SimulateOptions,
   patience: number,
 ): Promise<SimulateResult> => {
-  let settled: Settled | undefined;
+  let settled: ResolvedOptions | undefined;
   let model: Model;
   let simulator: Simulator;
   try {
-    settled = settledOptions(options);
+    settled = resolveOptions(options);
     model = buildModel(instance, options.properties, false);
     const { Simulator } = await import("./simulator.ts");
     simulator = new Simulator(model, { ...settled, bytes: settled.memory * MEBIBYTE });
   } catch (error) {
-    return failed(emptyResult(instance, settled ?? NOTHING), error);
+    return toErrorResult(createEmptyResult(instance, settled ?? UNRESOLVED_OPTIONS), error);
   }
-  const empty = emptyResult(instance, settled);
+  const empty = createEmptyResult(instance, settled);
   try {
-    const { concludedRuns } = await import("./concluded-runs.ts");
+    const { buildSimulateResult: concludedRuns } = await import("./concluded-runs.ts");
     const { ending, seconds } = await runAll(simulator, settled, options, patience);
-    const shrunk = await shrinkFound(simulator, seconds, options);
+    const shrunk = await shrinkFailingRun(simulator, seconds, options);
     return concludedRuns(model, simulator, { ending, seconds, empty, shrunk });
   } catch (error) {
     if (error instanceof Suspended)
-      return simulated(instance, { ...options, seed: settled.seed }, patience);
-    return failed(empty, error instanceof WatchdogTimeout ? simulator.stuck(error) : error);
+      return simulateWithWatchdog(instance, { ...options, seed: settled.seed }, patience);
+    return toErrorResult(
+      empty,
+      error instanceof WatchdogTimeout ? simulator.createHangError(error) : error,
+    );
   }
 };
 
-const BETWEEN_PROGRESS = 100;
+const PROGRESS_INTERVAL_MS = 100;
 
 /** Takes run after run in slices, between which the signal, the time and progress have their turn. */
 const runAll = async (
   simulator: Simulator,
-  { seconds: most, run }: Settled,
+  { seconds: most, run }: ResolvedOptions,
   { signal, onProgress }: SimulateOptions,
   patience: number,
-): Promise<{ readonly ending: RunsEnding; readonly seconds: number }> => {
+): Promise<{ readonly ending: SimulationStop; readonly seconds: number }> => {
   let spent = 0;
   let told = performance.now();
   let isShowing = false;
-  const ended = (ending: RunsEnding) => ({ ending, seconds: spent / 1_000 });
+  const ended = (ending: SimulationStop) => ({ ending, seconds: spent / 1_000 });
   for (;;) {
     if (signal?.aborted) return ended("interrupted");
     if (spent >= most * 1_000) return ended("time");
@@ -75,9 +78,9 @@ const runAll = async (
     spent += performance.now() - start;
     if (came === "done" && run !== undefined && !isShowing) isShowing = true;
     else if (came !== "more") return ended(came);
-    if (onProgress && performance.now() - told >= BETWEEN_PROGRESS) {
+    if (onProgress && performance.now() - told >= PROGRESS_INTERVAL_MS) {
       told = performance.now();
-      const { runs, steps } = simulator.tally;
+      const { runs, steps } = simulator.statistics;
       onProgress({ runs, steps, seconds: spent / 1_000 });
     }
     await new Promise((resolve) => setTimeout(resolve, 0));
@@ -85,14 +88,14 @@ const runAll = async (
 };
 
 /** Makes the run that was found short, in slices; what there is by an interruption is shown. */
-const shrinkFound = async (
+const shrinkFailingRun = async (
   simulator: Simulator,
   seconds: number,
   { signal, onProgress }: SimulateOptions,
-): Promise<Shrunk | undefined> => {
-  const { broken, tally } = simulator;
+): Promise<ShrunkRun | undefined> => {
+  const { failingRun: broken, statistics: tally } = simulator;
   if (broken === undefined) return undefined;
-  const shrinking = simulator.shrinking(broken);
+  const shrinking = simulator.shrink(broken);
   const tell = (run: typeof broken.run) => {
     const { runs, steps } = tally;
     const [actions, shown] = [broken.run, run].map((one) => one.steps.length);
@@ -109,7 +112,7 @@ const shrinkFound = async (
     });
     if (step.done) return step.value;
     if (signal?.aborted) return { ...step.value, isShortest: false, isUnfinished: true };
-    if (performance.now() - told >= BETWEEN_PROGRESS) {
+    if (performance.now() - told >= PROGRESS_INTERVAL_MS) {
       told = performance.now();
       tell(step.value);
     }
@@ -117,11 +120,11 @@ const shrinkFound = async (
   }
 };
 
-const NOTHING = { seed: 0, guide: "mixed", depth: 0 } as const;
+const UNRESOLVED_OPTIONS = { seed: 0, guide: "mixed", depth: 0 } as const;
 
-const emptyResult = (
+const createEmptyResult = (
   instance: AnyInstance,
-  { seed, guide, depth }: Pick<Settled, "seed" | "guide" | "depth">,
+  { seed, guide, depth }: Pick<ResolvedOptions, "seed" | "guide" | "depth">,
 ): SimulateResult => {
   const { mutant } = (instance ?? {}) as Partial<Mutant<AnySpec>>;
   return {
@@ -149,7 +152,7 @@ const emptyResult = (
   };
 };
 
-const failed = (result: SimulateResult, error: unknown): SimulateResult => {
+const toErrorResult = (result: SimulateResult, error: unknown): SimulateResult => {
   const said = error instanceof Error ? error.message : String(error);
   const message =
     error instanceof SpecError

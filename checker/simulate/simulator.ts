@@ -7,20 +7,20 @@ import { type Layout, layoutOf } from "../engines/compiled/state/encoding/layout
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import { Follower, type Run } from "./follow.ts";
-import { drawBy, type Guide } from "./guide.ts";
-import type { OfferedStep } from "./offered-step.ts";
-import { Offers } from "./offers.ts";
-import { Sampling } from "./sampling.ts";
-import { ShownRun } from "./shown-run.ts";
-import { type Shrunk, shrink } from "./shrink.ts";
-import { type RunEnd, Tally } from "./tally.ts";
-import { type Breach, Terrain } from "./terrain.ts";
-import { Visits } from "./visits.ts";
-import { Walk } from "./walk.ts";
+import { StepReplayer, type StepSequence } from "./follow.ts";
+import { createPickerFactory, type Guide } from "./guide.ts";
+import type { EnabledStep } from "./offered-step.ts";
+import { SuccessorGenerator } from "./offers.ts";
+import { DifferentialSampler } from "./sampling.ts";
+import { TraceRecorder } from "./shown-run.ts";
+import { type ShrunkRun, shrinkRun } from "./shrink.ts";
+import { type RunEnd, RunStatistics } from "./tally.ts";
+import { type RunFailure, StateSpace } from "./terrain.ts";
+import { VisitCounts } from "./visits.ts";
+import { RandomRun } from "./walk.ts";
 
 /** Which runs: numbered from 1. Each depends on the seed and its number, and where rare actions are preferred on those before it. */
-export interface Plan {
+export interface SimulationPlan {
   readonly seed: number;
   readonly runs: number;
   /** Actions of a run, at most. */
@@ -31,67 +31,72 @@ export interface Plan {
 }
 
 /** A run into a breach, by its number. */
-export interface BrokenRun {
+export interface FailingRun {
   readonly number: number;
-  readonly breach: Breach;
-  readonly run: Run;
+  readonly failure: RunFailure;
+  readonly run: StepSequence;
 }
 
-const STEPS_BETWEEN_CLOCKS = 256;
+const STEPS_PER_CLOCK_READ = 256;
 
 export class Simulator {
-  readonly plan: Plan;
+  readonly plan: SimulationPlan;
   readonly #model: Model;
   readonly layout: Layout;
   readonly initials: readonly Int32Array[];
-  readonly offers: Offers;
-  readonly sampling: Sampling;
-  readonly terrain: Terrain;
-  readonly walk: Walk;
+  readonly successors: SuccessorGenerator;
+  readonly sampler: DifferentialSampler;
+  readonly space: StateSpace;
+  readonly currentRun: RandomRun;
   /** Of the runs that are finished. */
-  readonly tally: Tally;
+  readonly statistics: RunStatistics;
   /** The run that came to a breach, with which all is at an end. */
-  broken: BrokenRun | undefined;
+  failingRun: FailingRun | undefined;
   /** The run that was to be shown, as far as it was taken. */
-  shown: ShownRun | undefined;
-  readonly #visits = new Visits();
+  shown: TraceRecorder | undefined;
+  readonly #visits = new VisitCounts();
   #isWalking = false;
 
-  constructor(model: Model, plan: Plan, pace?: Pace) {
+  constructor(model: Model, plan: SimulationPlan, pace?: Pace) {
     this.plan = plan;
     this.#model = model;
     this.layout = layoutOf(model.variables);
     const { words, root } = this.layout;
-    this.sampling = new Sampling(model, this.layout, pace);
-    this.offers = new Offers(model, this.layout, (...learned) =>
-      this.sampling.differential.compareLearned(...learned),
+    this.sampler = new DifferentialSampler(model, this.layout, pace);
+    this.successors = new SuccessorGenerator(model, this.layout, (...learned) =>
+      this.sampler.differential.compareLearned(...learned),
     );
-    this.terrain = this.#terrainOf(model, plan.bytes);
+    this.space = this.#terrainOf(model, plan.bytes);
     this.initials = model.initials.map((initial) => {
       encode(root, initial, CURRENT, words, "init");
       return CURRENT.slice(0, words);
     });
-    this.tally = new Tally(model);
-    this.walk = this.#walkIn(this.terrain);
+    this.statistics = new RunStatistics(model);
+    this.currentRun = this.#walkIn(this.space);
   }
 
-  #terrainOf(model: Model, bytes: number): Terrain {
-    const { layout, offers, sampling } = this;
-    return new Terrain(model, { layout, offers, sampling, bytes });
+  #terrainOf(model: Model, bytes: number): StateSpace {
+    const { layout, successors: offers, sampler: sampling } = this;
+    return new StateSpace(model, {
+      layout,
+      successors: offers,
+      sampler: sampling,
+      maxBytes: bytes,
+    });
   }
 
-  #walkIn(terrain: Terrain): Walk {
-    const draw = drawBy(this.plan.guide, terrain.known, {
-      taken: this.tally.taken,
+  #walkIn(terrain: StateSpace): RandomRun {
+    const draw = createPickerFactory(this.plan.guide, terrain.cache, {
+      actionCounts: this.statistics.actionCounts,
       visits: this.#visits,
     });
-    return new Walk(terrain, draw, this.initials, this.plan);
+    return new RandomRun(terrain, draw, this.initials, this.plan);
   }
 
   /** What to say when it did not come back; it is over then. */
-  stuck({ message }: Error): SpecError {
+  createHangError({ message }: Error): SpecError {
     forget();
-    const { at } = this.offers;
+    const { lastAction: at } = this.successors;
     const { spec, actions } = this.#model;
     return new SpecError(`${at >= 0 ? `${spec.name}.${actions[at].name}` : spec.name} ${message}`);
   }
@@ -100,46 +105,46 @@ export class Simulator {
   advance(milliseconds: number): "more" | "done" | "violated" {
     const until = performance.now() + milliseconds;
     do {
-      for (let i = 0; i < STEPS_BETWEEN_CLOCKS; i++) {
+      for (let i = 0; i < STEPS_PER_CLOCK_READ; i++) {
         const end = this.#advance();
         if (end === "violation") return "violated";
-        if (!this.#isWalking && this.tally.runs >= this.plan.runs) return "done";
+        if (!this.#isWalking && this.statistics.runs >= this.plan.runs) return "done";
       }
     } while (performance.now() < until);
     return "more";
   }
 
   #advance(
-    isMore = this.#isWalking || this.tally.runs < this.plan.runs,
+    isMore = this.#isWalking || this.statistics.runs < this.plan.runs,
     onStep?: (step: number) => void,
   ): RunEnd | undefined {
-    const { walk, tally } = this;
+    const { currentRun: walk, statistics: tally } = this;
     if (!isMore) return undefined;
     const end = this.#isWalking ? walk.step(onStep) : walk.begin(tally.runs + 1);
     this.#isWalking = end === undefined;
     if (end === "violation") this.#breached();
     if (end !== undefined) {
-      tally.add(walk.taken, walk.marks, end);
+      tally.add(walk.actionCounts, walk.witnessBits, end);
       this.#visits.add(walk.visited);
     }
     return end;
   }
 
   /** Takes the next run once more to tell its steps; what guides it has not changed yet. */
-  #told(): { readonly run: Run; readonly breach: Breach | undefined } {
-    const number = this.tally.runs + 1;
+  #told(): { readonly run: StepSequence; readonly breach: RunFailure | undefined } {
+    const number = this.statistics.runs + 1;
     const terrain = this.#terrainOf(this.#model, this.plan.bytes);
     const walk = this.#walkIn(terrain);
-    const steps: OfferedStep[] = [];
+    const steps: EnabledStep[] = [];
     let end = walk.begin(number);
-    while (end === undefined) end = walk.step((step) => steps.push(terrain.known.named(step)));
-    if (terrain.breach?.step !== undefined) steps.push(terrain.breach.step);
-    return { run: { initial: walk.initial, steps }, breach: terrain.breach };
+    while (end === undefined) end = walk.step((step) => steps.push(terrain.cache.stepAt(step)));
+    if (terrain.failure?.step !== undefined) steps.push(terrain.failure.step);
+    return { run: { initial: walk.initial, steps }, breach: terrain.failure };
   }
 
   #breached(): void {
-    const { run, breach = this.terrain.breach! } = this.#told();
-    this.broken = { number: this.tally.runs + 1, breach, run };
+    const { run, breach = this.space.failure! } = this.#told();
+    this.failingRun = { number: this.statistics.runs + 1, failure: breach, run };
   }
 
   /** Goes on in the same way with the next run, which is to be shown. */
@@ -152,11 +157,11 @@ export class Simulator {
   }
 
   #advanceShown(): RunEnd | undefined {
-    let step: OfferedStep | undefined;
+    let step: EnabledStep | undefined;
     const end = this.#advance(true, (taken) => {
-      step = this.terrain.known.named(taken);
+      step = this.space.cache.stepAt(taken);
     });
-    this.shown ??= new ShownRun(this.#model, this.walk.initial);
+    this.shown ??= new TraceRecorder(this.#model, this.currentRun.initial);
     // What breaks a promise is shown as it is found, not as a step of this run.
     if (step !== undefined && end !== "violation") this.shown.add(step);
     return end;
@@ -166,29 +171,30 @@ export class Simulator {
    * The same breach by a shorter run; undefined when it does not come to it again, so that it is no matter of the spec alone.
    * Pauses now and then, with the shortest run so far.
    */
-  shrinking({ breach, run }: BrokenRun): Generator<Run, Shrunk | undefined> {
-    const isWanted = ({ kind, property }: Breach) =>
+  shrink({ failure: breach, run }: FailingRun): Generator<StepSequence, ShrunkRun | undefined> {
+    const isWanted = ({ kind, property }: RunFailure) =>
       kind === breach.kind && property === breach.property;
-    const model = breach.kind === "error" ? this.#model : alone(this.#model, breach.property);
-    return shrink(model, this.#terrainOf(model, this.plan.bytes), this.initials, run, isWanted);
+    const model =
+      breach.kind === "error" ? this.#model : restrictToProperty(this.#model, breach.property);
+    return shrinkRun(model, this.#terrainOf(model, this.plan.bytes), this.initials, run, isWanted);
   }
 
   /** The words of the states on a run, and the breach at its end: this one, if one is given. */
   statesOn(
-    run: Run,
-    wanted?: Breach,
-  ): { readonly states: readonly Int32Array[]; readonly breach: Breach | undefined } {
+    run: StepSequence,
+    wanted?: RunFailure,
+  ): { readonly states: readonly Int32Array[]; readonly breach: RunFailure | undefined } {
     const model =
       wanted === undefined || wanted.kind === "error"
         ? this.#model
-        : alone(this.#model, wanted.property);
+        : restrictToProperty(this.#model, wanted.property);
     const terrain = this.#terrainOf(model, this.plan.bytes);
-    return new Follower(model, terrain, this.initials, () => true).states(run);
+    return new StepReplayer(model, terrain, this.initials, () => true).listStates(run);
   }
 }
 
 /** The model with no other promise than this one. */
-const alone = (model: Model, property: string): Model => {
+const restrictToProperty = (model: Model, property: string): Model => {
   const named = <T extends { readonly name: string }>(all: readonly T[]) =>
     all.filter(({ name }) => name === property);
   return {

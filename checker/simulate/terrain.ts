@@ -5,18 +5,18 @@ import { forget } from "../engines/compiled/state/accessors/array-faces.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
-import { Distinct } from "./distinct.ts";
-import { KnownStates } from "./known-states.ts";
-import type { OfferedStep } from "./offered-step.ts";
-import type { Offers } from "./offers.ts";
-import { type Broken, Questions } from "./questions.ts";
-import type { Sampling } from "./sampling.ts";
+import { HyperLogLog } from "./distinct.ts";
+import { StateCache } from "./known-states.ts";
+import type { EnabledStep } from "./offered-step.ts";
+import type { SuccessorGenerator } from "./offers.ts";
+import { MemoizedProperties, type ViolatedProperty } from "./questions.ts";
+import type { DifferentialSampler } from "./sampling.ts";
 
 /** What a run ran into: a broken promise, or a spec that is wrong. */
-export interface Breach extends Pick<Broken, "property"> {
-  readonly kind: Broken["kind"] | "error";
+export interface RunFailure extends Pick<ViolatedProperty, "property"> {
+  readonly kind: ViolatedProperty["kind"] | "error";
   /** The step that does it; without one it is the state that was reached last. */
-  readonly step?: OfferedStep;
+  readonly step?: EnabledStep;
   readonly action?: number;
   /** The words of the state that does it, unless that can be expanded. */
   readonly words?: Int32Array;
@@ -24,28 +24,28 @@ export interface Breach extends Pick<Broken, "property"> {
   readonly reached?: readonly number[];
   /** Of an error, and the action whose recipe ran, or -1. */
   readonly thrown?: unknown;
-  readonly at?: number;
+  readonly throwingAction?: number;
 }
 
 /** What a terrain is explored with. */
-export interface Means {
+export interface StateSpaceOptions {
   readonly layout: Layout;
-  readonly offers: Offers;
-  readonly sampling: Sampling;
+  readonly successors: SuccessorGenerator;
+  readonly sampler: DifferentialSampler;
   /** What may be kept of the states that were met. */
-  readonly bytes: number;
+  readonly maxBytes: number;
 }
 
 /** What came of an action at best that was offered. */
-export const IN_VAIN = 1;
-const LED_ON = 2;
+export const ENABLED_ONLY = 1;
+const LED_TO_SUCCESSOR = 2;
 
-export class Terrain {
-  readonly known: KnownStates;
-  readonly #offers: Offers;
-  readonly #questions: Questions;
-  readonly #sampling: Sampling;
-  readonly #distinct: Distinct;
+export class StateSpace {
+  readonly cache: StateCache;
+  readonly #offers: SuccessorGenerator;
+  readonly #questions: MemoizedProperties;
+  readonly #sampling: DifferentialSampler;
+  readonly #distinct: HyperLogLog;
   readonly #words: number;
   readonly #witnesses: readonly string[];
   /** The witnesses that the instance declares out of its reach. */
@@ -56,27 +56,30 @@ export class Terrain {
   /** States of which a witness could not be asked: they are no better when they are met again. */
   readonly #unmarked = new Set<number>();
   /** Of each action, whether it was ever offered, and whether it then ever led on. */
-  readonly offered: Uint8Array;
+  readonly actionStatus: Uint8Array;
   #expanded = 0;
   #next = PACE.codedFirst;
   #isLive = false;
   #isCut = false;
-  breach: Breach | undefined;
+  failure: RunFailure | undefined;
 
-  constructor(model: Model, { layout, offers, sampling, bytes }: Means) {
+  constructor(
+    model: Model,
+    { layout, successors: offers, sampler: sampling, maxBytes: bytes }: StateSpaceOptions,
+  ) {
     const { outOfReach = [] } = model.instance.options;
-    this.known = new KnownStates(layout.words, model.witnesses.length, bytes);
+    this.cache = new StateCache(layout.words, model.witnesses.length, bytes);
     this.#offers = offers;
-    this.#questions = new Questions(model, layout);
+    this.#questions = new MemoizedProperties(model, layout);
     this.#sampling = sampling;
-    this.#distinct = new Distinct(layout.words);
+    this.#distinct = new HyperLogLog(layout.words);
     this.#words = layout.words;
     this.#witnesses = model.witnesses.map(({ name }) => name);
     this.#beyond = this.#witnesses.flatMap((name, i) => (outOfReach.includes(name) ? [i] : []));
     this.#isEnvironment = model.actions.map(({ environment }) => environment);
     this.#withinCut = new Float64Array(model.within.length);
     this.#allowCut = new Float64Array(model.allow.length);
-    this.offered = new Uint8Array(model.actions.length);
+    this.actionStatus = new Uint8Array(model.actions.length);
   }
 
   /** About how many different states were reached. */
@@ -91,14 +94,14 @@ export class Terrain {
 
   /** Goes to an initial state; -1 when there is a breach, -2 when it lies beyond a bound. */
   start(words: Int32Array): number {
-    this.breach = undefined;
+    this.failure = undefined;
     return this.#guarded(-1, words, () => {
-      this.#questions.begin();
+      this.#questions.beginRun();
       CURRENT.set(words);
-      const broken = this.#questions.ofInitial();
-      if (broken !== undefined) this.breach = { ...broken, words, reached: this.#reached() };
-      const outside = this.breach === undefined ? this.#questions.outside() : -1;
-      if (outside < 0) return this.#arrived(this.known.size, this.known.number());
+      const broken = this.#questions.checkInitial();
+      if (broken !== undefined) this.failure = { ...broken, words, reached: this.#reached() };
+      const outside = this.failure === undefined ? this.#questions.findStateBound() : -1;
+      if (outside < 0) return this.#arrived(this.cache.size, this.cache.internCurrent());
       this.#withinCut[outside]++;
       return -2;
     });
@@ -106,18 +109,18 @@ export class Terrain {
 
   /** The state to which a step leads; -1 when there is a breach. */
   follow(step: number): number {
-    const { size } = this.known;
-    const state = this.known.target(step);
+    const { size } = this.cache;
+    const state = this.cache.target(step);
     if (state < size) {
       if (!this.#unmarked.has(state) && this.#beyondAt(state) === undefined) return state;
-      this.known.load(state);
+      this.cache.load(state);
     }
     return this.#guarded(state, undefined, () => this.#arrived(size, state));
   }
 
   /** A witness that is reached there and should be out of reach. */
   #beyondAt(state: number): number | undefined {
-    for (const i of this.#beyond) if (this.known.isMarked(state, i)) return i;
+    for (const i of this.#beyond) if (this.cache.isMarked(state, i)) return i;
     return undefined;
   }
 
@@ -127,26 +130,26 @@ export class Terrain {
       this.#distinct.add(CURRENT);
       this.#unmarked.add(state);
       for (let i = 0; i < this.#witnesses.length; i++)
-        if (this.#questions.isWitness(i)) this.known.mark(state, i);
+        if (this.#questions.isWitness(i)) this.cache.mark(state, i);
       this.#unmarked.delete(state);
     }
     const beyond = this.#beyondAt(state);
     if (beyond !== undefined) {
-      const reached = this.#witnesses.flatMap((_, i) => (this.known.isMarked(state, i) ? [i] : []));
-      this.breach ??= {
+      const reached = this.#witnesses.flatMap((_, i) => (this.cache.isMarked(state, i) ? [i] : []));
+      this.failure ??= {
         kind: "witness",
         property: this.#witnesses[beyond],
-        words: this.known.wordsOf(state),
+        words: this.cache.wordsOf(state),
         reached,
       };
     }
-    return this.breach === undefined ? state : -1;
+    return this.failure === undefined ? state : -1;
   }
 
   /** The witnesses that the state at hand reaches; that one of them cannot be asked does not hide what is broken. */
   #reached(): readonly number[] {
     try {
-      if (this.#questions.outside() >= 0) return [];
+      if (this.#questions.findStateBound() >= 0) return [];
       return this.#witnesses.flatMap((_, i) => (this.#questions.isWitness(i) ? [i] : []));
     } catch {
       forget();
@@ -156,23 +159,23 @@ export class Terrain {
 
   /** Finds the steps that lead on from a state, unless there is a breach. A state has another number afterwards when all was forgotten: the one given. */
   expand(given: number): number {
-    const { known } = this;
+    const { cache: known } = this;
     known.load(given);
     let state = given;
     if (known.isFull) {
-      known.forget();
+      known.clear();
       this.#unmarked.clear();
-      state = known.number();
+      state = known.internCurrent();
       this.#arrived(0, state);
     }
     if (++this.#expanded >= this.#next) {
       this.#next *= CODED_AGAIN;
-      this.#questions.code();
+      this.#questions.compile();
     }
-    known.begin(state);
+    known.beginExpansion(state);
     this.#guarded(-1, undefined, () => this.#expand());
-    known.end(state, this.#isCut);
-    if (this.breach !== undefined) known.abandon(state);
+    known.endExpansion(state, this.#isCut);
+    if (this.failure !== undefined) known.abandonExpansion(state);
     return state;
   }
 
@@ -183,55 +186,55 @@ export class Terrain {
     this.#offers.expand(this.#visit);
     this.#sampling.end();
     if (this.#isLive) return 0;
-    this.#offers.back();
-    const broken = this.#questions.ofStandstill();
-    if (broken !== undefined) this.breach ??= broken;
+    this.#offers.restoreState();
+    const broken = this.#questions.checkDeadlock();
+    if (broken !== undefined) this.failure ??= broken;
     return 0;
   }
 
   /** An error is a breach, too: of the state of this number or of these words, or, without either, of the one that is expanded. */
   #guarded(state: number, given: Int32Array | undefined, run: () => number): number {
     try {
-      this.#offers.at = -1;
+      this.#offers.lastAction = -1;
       return run();
     } catch (thrown) {
       forget();
-      const words = state < 0 ? given : this.known.wordsOf(state);
-      this.breach = {
+      const words = state < 0 ? given : this.cache.wordsOf(state);
+      this.failure = {
         kind: "error",
         property: "",
         thrown,
-        at: this.#offers.at,
+        throwingAction: this.#offers.lastAction,
         ...(words === undefined ? {} : { words }),
       };
       return -1;
     }
   }
 
-  readonly #visit = (action: number, step: OfferedStep): void => {
+  readonly #visit = (action: number, step: EnabledStep): void => {
     this.#sampling.step(action, step);
     if (!this.#isEnvironment[action]) this.#isLive = true;
-    if (this.breach !== undefined) return;
+    if (this.failure !== undefined) return;
     if (this.#leadsOn(action, step)) {
-      this.offered[action] = LED_ON;
-      this.known.add(action, step);
+      this.actionStatus[action] = LED_TO_SUCCESSOR;
+      this.cache.addStep(action, step);
     } else {
-      this.offered[action] ||= IN_VAIN;
+      this.actionStatus[action] ||= ENABLED_ONLY;
     }
   };
 
   /** A step that a bound cuts, or that changes nothing, is checked as in a search, and leads nowhere. */
-  #leadsOn(action: number, step: OfferedStep): boolean {
-    const refused = this.#questions.refused(step);
+  #leadsOn(action: number, step: EnabledStep): boolean {
+    const refused = this.#questions.findStepBound(step);
     if (refused >= 0) {
       this.#allowCut[refused]++;
       this.#isCut = true;
       return false;
     }
     const isUnchanged = this.#offers.isUnchanged();
-    const broken = this.#questions.ofStep(step, isUnchanged);
+    const broken = this.#questions.checkStep(step, isUnchanged);
     if (broken !== undefined) {
-      this.breach = {
+      this.failure = {
         ...broken,
         step,
         action,
@@ -241,7 +244,7 @@ export class Terrain {
       return false;
     }
     if (isUnchanged) return false;
-    const outside = this.#questions.outside();
+    const outside = this.#questions.findStateBound();
     if (outside < 0) return true;
     this.#withinCut[outside]++;
     this.#isCut = true;

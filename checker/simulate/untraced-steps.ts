@@ -9,16 +9,16 @@ import { clearLosses } from "../engines/compiled/state/encoding/losses.ts";
 import { rethrowingCaught } from "../engines/compiled/state/encoding/uncatchable.ts";
 import { current, Refusal, refuseReturned } from "../engines/compiled/state/encoding/words.ts";
 import type { Model, ModelAction, Parameter } from "../model/definition/model.ts";
-import type { OfferedStep } from "./offered-step.ts";
+import type { EnabledStep } from "./offered-step.ts";
 
 type Args = Record<string, unknown>;
-type Done = (step: OfferedStep) => void;
+type StepCallback = (step: EnabledStep) => void;
 
 /** Of each action: takes it with all arguments from the state at hand, and calls `done` after each step, which must undo it. */
-export const untracedSteps = (
+export const createUntracedActions = (
   model: Model,
   layout: Layout,
-  done: readonly Done[],
+  done: readonly StepCallback[],
   isAt: (action: number) => void,
 ): (() => void)[] => {
   const { seen: view, draft } = facesOf(layout.root, current);

@@ -6,7 +6,7 @@ import { isAsExpected } from "../report/last-line.ts";
 import { formatMutantResult, measureColumns } from "../report/mutant-lines.ts";
 import { NO_COLORS } from "../report/paint.ts";
 import type { CheckOptions, Result } from "../result.ts";
-import { failureOf } from "./failure.ts";
+import { createTestFailure } from "./failure.ts";
 
 /**
  * Checks an instance and throws unless the result is the recorded one: `verified`, where the instance does not expect another.
@@ -22,7 +22,7 @@ export const assertHolds = async (
 ): Promise<void> => assertRecorded(await check(instance, options));
 
 export const assertRecorded = (result: Result): void => {
-  if (!isAsExpected(result)) throw failureOf(result);
+  if (!isAsExpected(result)) throw createTestFailure(result);
 };
 
 /** Checks a mutant and throws unless the checker finds its mistake, exactly as the mutant says. */

@@ -6,9 +6,9 @@ import { resultText } from "../report/result-text.ts";
 import type { Result } from "../result.ts";
 
 /** A result as the failure of a test: the counterexample as its message, at the line of the property that is broken. */
-export const failureOf = (result: Result): Error => {
+export const createTestFailure = (result: Result): Error => {
   const error = new Error(resultText(result));
-  const at = placeOf(result);
+  const at = locateProperty(result);
   if (at === undefined) return error;
   const frames = (error.stack ?? "").slice(
     (error.stack ?? "").indexOf(error.message) + error.message.length,
@@ -17,7 +17,7 @@ export const failureOf = (result: Result): Error => {
   return error;
 };
 
-const placeOf = (result: Result): string | undefined => {
+const locateProperty = (result: Result): string | undefined => {
   const instance = getCheckedInstance(result);
   if (instance?.spec === undefined) return undefined;
   const root = process.cwd();
@@ -25,10 +25,10 @@ const placeOf = (result: Result): string | undefined => {
     collectFindings(result, instance, root).find((finding) => finding.at !== undefined) ?? {};
   if (at === undefined) return undefined;
   const file = resolve(root, at.file);
-  return `${rule} (${file}:${at.line}:${columnIn(file, at.line)})`;
+  return `${rule} (${file}:${at.line}:${findFirstColumn(file, at.line)})`;
 };
 
-const columnIn = (file: string, line: number): number => {
+const findFirstColumn = (file: string, line: number): number => {
   try {
     return readFileSync(file, "utf8").split("\n")[line - 1].search(/\S/) + 1 || 1;
   } catch {

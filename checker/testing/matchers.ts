@@ -3,9 +3,9 @@ import { FAILING_VERDICTS } from "../check/also-broken.ts";
 import { check } from "../check/check.ts";
 import { resultText } from "../report/result-text.ts";
 import type { CheckOptions, Result } from "../result.ts";
-import { failureOf } from "./failure.ts";
+import { createTestFailure } from "./failure.ts";
 
-interface Matched {
+interface MatcherResult {
   readonly pass: boolean;
   readonly message: () => string;
 }
@@ -20,28 +20,29 @@ interface Matched {
  */
 export const specMatchers = {
   /** Every property holds, and every witness is reached. */
-  async toHold(instance: Instance<AnySpec>, options: CheckOptions = {}): Promise<Matched> {
-    const result = decided(await check(instance, options));
-    return matched(result, result.verdict === "verified");
+  async toHold(instance: Instance<AnySpec>, options: CheckOptions = {}): Promise<MatcherResult> {
+    const result = requireConclusive(await check(instance, options));
+    return toMatcherResult(result, result.verdict === "verified");
   },
   /** The property is violated, or a witness that is never reached; or `"deadlock"`. */
   async toBreak(
     instance: Instance<AnySpec>,
     property: string,
     options: CheckOptions = {},
-  ): Promise<Matched> {
-    const result = decided(await check(instance, { ...options, properties: [property] }));
-    return matched(result, FAILING_VERDICTS.includes(result.properties[property]?.verdict));
+  ): Promise<MatcherResult> {
+    const result = requireConclusive(await check(instance, { ...options, properties: [property] }));
+    return toMatcherResult(result, FAILING_VERDICTS.includes(result.properties[property]?.verdict));
   },
 };
 
 /** What could not be decided is neither the one nor the other. */
-const decided = (result: Result): Result => {
-  if (result.verdict === "error" || result.verdict === "incomplete") throw failureOf(result);
+const requireConclusive = (result: Result): Result => {
+  if (result.verdict === "error" || result.verdict === "incomplete")
+    throw createTestFailure(result);
   return result;
 };
 
-const matched = (result: Result, pass: boolean): Matched => ({
+const toMatcherResult = (result: Result, pass: boolean): MatcherResult => ({
   pass,
   message: () => resultText(result),
 });

@@ -33,7 +33,7 @@ export const assertAvoids = <D extends AnySpec>(
   instance: Instance<D>,
   run: WrittenRun<D>,
 ): void => {
-  const { text, confirmed } = taken(instance, run);
+  const { text, confirmed } = replayWrittenRun(instance, run);
   if (confirmed) throw new Error(text);
 };
 
@@ -42,11 +42,14 @@ export const assertBreaks = <D extends AnySpec>(
   instance: Instance<D>,
   run: WrittenRun<D>,
 ): void => {
-  const { text, confirmed } = taken(instance, run);
+  const { text, confirmed } = replayWrittenRun(instance, run);
   if (!confirmed) throw new Error(text);
 };
 
-const taken = (instance: Instance<AnySpec>, { property, initial = 0, steps, loop }: WrittenRun) => {
+const replayWrittenRun = (
+  instance: Instance<AnySpec>,
+  { property, initial = 0, steps, loop }: WrittenRun,
+) => {
   const model = buildModel(instance, [property], false);
   const walker = new Walker(model, initial);
   for (const [at, [action, args = {}]] of steps.entries()) {
@@ -59,7 +62,7 @@ const taken = (instance: Instance<AnySpec>, { property, initial = 0, steps, loop
       return { confirmed: false, text: `${instance.target}: step ${at + 1}: ${error.message}` };
     }
   }
-  const kind = kindOf(model, property);
+  const kind = findPropertyKind(model, property);
   const run = walker.trace();
   const trace: Trace = {
     ...run,
@@ -79,7 +82,7 @@ const taken = (instance: Instance<AnySpec>, { property, initial = 0, steps, loop
   };
 };
 
-const kindOf = (
+const findPropertyKind = (
   { invariants, steps, witnesses, refinements }: Model,
   property: string,
 ): PropertyKind => {

@@ -25,10 +25,13 @@ type AnyInstance = Instance<AnySpec>;
 type AnyMutant = Mutant<AnySpec>;
 
 /** Gives a search the time of one test, and says so if that was too short. */
-type Within = <T>(instance: AnyInstance, take: (signal: AbortSignal) => Promise<T>) => Promise<T>;
+type WithTimeLimit = <T>(
+  instance: AnyInstance,
+  take: (signal: AbortSignal) => Promise<T>,
+) => Promise<T>;
 
 /** The tests of a module's instances and mutants, by target. */
-export const specTests = (
+export const buildSpecTests = (
   module: object,
   options: SpecTestOptions = {},
 ): ReadonlyMap<string, readonly SpecTest[]> => {
@@ -39,11 +42,11 @@ export const specTests = (
     throw new SpecError(
       `testSpecs: each is ${JSON.stringify(each)}; it must be "instance" or "property"`,
     );
-  if (!(seconds > 0 && seconds <= LONGEST))
+  if (!(seconds > 0 && seconds <= MAX_SECONDS))
     throw new SpecError(
-      `testSpecs: seconds is ${seconds}; it must be above 0, and at most ${LONGEST}`,
+      `testSpecs: seconds is ${seconds}; it must be above 0, and at most ${MAX_SECONDS}`,
     );
-  const exported = listInstances(module).sort(byTarget);
+  const exported = listInstances(module).sort(compareTargets);
   const instances = exported.filter(
     (one) => !isMutant(one) && (all || one.options.default !== false),
   );
@@ -54,7 +57,7 @@ export const specTests = (
     );
 
   // The checker's own limit on seconds would leave the recorded counts out.
-  const within: Within = async ({ target }, take) => {
+  const within: WithTimeLimit = async ({ target }, take) => {
     const signal = AbortSignal.timeout(seconds * 1000);
     try {
       return await take(signal);
@@ -69,7 +72,8 @@ export const specTests = (
   // Many mutants share a base, which is often tested itself.
   const checked = new Map<AnyInstance, Promise<Result>>();
   const resultOf = (instance: AnyInstance): Promise<Result> => {
-    const known = checked.get(instance) ?? within(instance, (signal) => finished(instance, signal));
+    const known =
+      checked.get(instance) ?? within(instance, (signal) => checkToCompletion(instance, signal));
     checked.set(instance, known);
     return known;
   };
@@ -87,7 +91,7 @@ export const specTests = (
     add(
       instance,
       each === "property" && isClean
-        ? [...propertyTests(instance, resultOf, within), whole]
+        ? [...buildPropertyTests(instance, resultOf, within), whole]
         : [whole],
     );
   }
@@ -101,30 +105,30 @@ export const specTests = (
   return tests;
 };
 
-const finished = async (instance: AnyInstance, signal: AbortSignal): Promise<Result> => {
-  const result = await check(instance, { signal, onProgress: progressOf(instance) });
+const checkToCompletion = async (instance: AnyInstance, signal: AbortSignal): Promise<Result> => {
+  const result = await check(instance, { signal, onProgress: createProgressLogger(instance) });
   if (result.stoppedBy === "interrupted") assertRecorded(result);
   return result;
 };
 
 /** Whoever waits for a long search is told now and then how far it is. */
-const progressOf = ({ target }: AnyInstance) => {
+const createProgressLogger = ({ target }: AnyInstance) => {
   let told = 0;
   return (progress: Progress): void => {
-    if (progress.seconds - told < BETWEEN) return;
+    if (progress.seconds - told < PROGRESS_INTERVAL_SECONDS) return;
     told = progress.seconds;
     console.log(formatProgress(target, progress, 200));
   };
 };
-const BETWEEN = 10;
+const PROGRESS_INTERVAL_SECONDS = 10;
 
 /** The longest that a timer can wait, in whole seconds. */
-const LONGEST = Math.floor((2 ** 31 - 1) / 1000);
+const MAX_SECONDS = Math.floor((2 ** 31 - 1) / 1000);
 
-const propertyTests = (
+const buildPropertyTests = (
   instance: AnyInstance,
   resultOf: (instance: AnyInstance) => Promise<Result>,
-  within: Within,
+  within: WithTimeLimit,
 ): readonly SpecTest[] => {
   const { spec, options } = instance;
   const { outOfReach = [], deadlockAllowed } = options;
@@ -140,7 +144,11 @@ const propertyTests = (
       // The search for everything ends at the first violation. Another property is then decided alone, with a run of its own.
       if (properties[name]?.verdict !== "verified")
         await within(instance, (signal) =>
-          assertHolds(instance, { properties: [name], signal, onProgress: progressOf(instance) }),
+          assertHolds(instance, {
+            properties: [name],
+            signal,
+            onProgress: createProgressLogger(instance),
+          }),
         );
     },
   }));
@@ -149,5 +157,5 @@ const propertyTests = (
 const isMutant = (value: AnyInstance): value is AnyMutant =>
   typeof (value as Partial<AnyMutant>).mutant === "string";
 
-const byTarget = (one: AnyInstance, other: AnyInstance): number =>
+const compareTargets = (one: AnyInstance, other: AnyInstance): number =>
   one.target.localeCompare(other.target, "en", { numeric: true });

@@ -7,7 +7,7 @@ import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { PropertyOf } from "../../specs/language/instance.ts";
 import type { CheckOptions } from "../result.ts";
 import { specMatchers } from "./matchers.ts";
-import { type SpecTestOptions, specTests } from "./spec-tests.ts";
+import { buildSpecTests, type SpecTestOptions } from "./spec-tests.ts";
 
 export type { SpecTestOptions };
 
@@ -46,7 +46,7 @@ export const testSpecs = (
 
 const register = (module: object, options: SpecTestOptions): void => {
   // The checker keeps the time limit, and says how far it came.
-  for (const [target, tests] of specTests(module, options))
+  for (const [target, tests] of buildSpecTests(module, options))
     for (const { name, run } of tests) test(`${target} ${name}`, { timeout: 0 }, run);
 };
 

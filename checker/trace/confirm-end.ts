@@ -5,30 +5,31 @@ import type { PlainState } from "../model/semantics/plain.ts";
 import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Trace } from "../result.ts";
 import { confirmLasso } from "./confirm-lasso.ts";
-import { Differs } from "./replay-steps.ts";
-import type { Run } from "./retrace.ts";
+import { ReplayMismatch } from "./replay-steps.ts";
+import type { SpecRun } from "./retrace.ts";
 
 /** Confirms that a run ends as the trace says: in a violation, in a deadlock, or where the spec is wrong. Gives the error, if it is one. */
 export const confirmEnd = (
   model: Model,
   judge: PropertyEvaluator,
-  run: Run,
+  run: SpecRun,
   trace: Trace,
 ): string | undefined => {
   const last = trace.steps.length - 1;
   const state = run.steps.at(-1)?.after ?? run.initial;
-  if (trace.kind === "deadlock" || trace.kind === "witness") notOutside(judge, state, last);
+  if (trace.kind === "deadlock" || trace.kind === "witness")
+    requireWithinBounds(judge, state, last);
   // A run that was only to be shown ends anywhere.
   if (trace.verdict === "incomplete" && trace.kind === undefined) return undefined;
   if (trace.why?.error !== undefined) {
-    const error = errorAt(model, judge, run, state);
-    if (error === undefined) throw new Differs("nothing goes wrong there any more.", last);
+    const error = findSpecError(model, judge, run, state);
+    if (error === undefined) throw new ReplayMismatch("nothing goes wrong there any more.", last);
     return error;
   }
   if (trace.kind === "liveness" || (trace.kind === "refinement" && trace.loop !== undefined)) {
     confirmLasso(model, run, trace);
-  } else if (!endsAsSaid(model, judge, run, trace)) {
-    throw new Differs(
+  } else if (!endsAsClaimed(model, judge, run, trace)) {
+    throw new ReplayMismatch(
       trace.kind === "deadlock"
         ? "it is no deadlock: the protocol can go on."
         : `${trace.property} is as it should be there.`,
@@ -39,17 +40,17 @@ export const confirmEnd = (
 };
 
 /** What lies beyond a bound is held against invariants and step properties alone. */
-const notOutside = (judge: PropertyEvaluator, state: PlainState, last: number): void => {
+const requireWithinBounds = (judge: PropertyEvaluator, state: PlainState, last: number): void => {
   const outside = judge.findFailedWithin(state);
   if (outside !== undefined)
-    throw new Differs(`the state is outside ${outside}, where nothing is explored.`, last);
+    throw new ReplayMismatch(`the state is outside ${outside}, where nothing is explored.`, last);
 };
 
 /** Whether the last state or step of a run is what a trace of this kind ends with. */
-export const endsAsSaid = (
+export const endsAsClaimed = (
   model: Model,
   judge: PropertyEvaluator,
-  { initial, steps }: Run,
+  { initial, steps }: SpecRun,
   { kind, property }: Pick<Trace, "kind" | "property">,
 ): boolean => {
   const last = steps.at(-1);
@@ -75,7 +76,7 @@ export const endsAsSaid = (
     case "deadlock":
       return !canAct(model, state) && !judge.isTerminal(state);
     default:
-      throw new Differs(`a trace of the kind ${String(kind)} cannot be replayed.`);
+      throw new ReplayMismatch(`a trace of the kind ${String(kind)} cannot be replayed.`);
   }
 };
 
@@ -87,10 +88,10 @@ const canAct = (model: Model, state: PlainState): boolean =>
   );
 
 /** Why the state cannot be judged or expanded; undefined when it can. */
-const errorAt = (
+const findSpecError = (
   model: Model,
   judge: PropertyEvaluator,
-  run: Run,
+  run: SpecRun,
   state: PlainState,
 ): string | undefined => {
   try {
@@ -101,7 +102,7 @@ const errorAt = (
     for (const action of model.actions) {
       for (const args of argumentsOf(model, action, state)) {
         if (enabled(model, action, state, args))
-          judgeStep(judge, state, applyAction(model, action, state, args), {
+          evaluateStep(judge, state, applyAction(model, action, state, args), {
             name: action.name,
             args,
           });
@@ -115,7 +116,7 @@ const errorAt = (
   }
 };
 
-const judgeStep = (
+const evaluateStep = (
   judge: PropertyEvaluator,
   before: PlainState,
   after: PlainState,

@@ -6,43 +6,43 @@ import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Trace } from "../result.ts";
 import { violatesAbstractFairness } from "../search/liveness/abstract-fairness.ts";
 import { StepLabels } from "../search/liveness/labels.ts";
-import { Differs } from "./replay-steps.ts";
-import type { Run } from "./retrace.ts";
+import { ReplayMismatch } from "./replay-steps.ts";
+import type { SpecRun } from "./retrace.ts";
 
 /** Confirms that a run goes round for ever, that it is fair, and that it breaks the property. */
 export const confirmLasso = (
   model: Model,
-  { initial, steps }: Run,
+  { initial, steps }: SpecRun,
   { property, loop }: Trace,
 ): void => {
   const states = [initial, ...steps.map(({ after }) => after)];
   if (loop === undefined || !Object.hasOwn(states, loop))
-    throw new Differs("the run does not say where it goes back to.");
+    throw new ReplayMismatch("the run does not say where it goes back to.");
   const key = (state: PlainState) => getStateKey(model.variables, state);
   if (key(states[loop]) !== key(states[states.length - 1]))
-    throw new Differs(
+    throw new ReplayMismatch(
       `the run does not come back to the state of step ${loop}.`,
       states.length - 1,
     );
-  const unfair = putOff(model, states.slice(loop), steps.slice(loop));
+  const unfair = findStarvedActions(model, states.slice(loop), steps.slice(loop));
   if (unfair !== undefined)
-    throw new Differs(`the run is not fair: ${unfair} is put off for ever.`, loop);
-  if (!breaks(model, property, states, loop))
-    throw new Differs(`${property} is as it should be.`, states.length - 1);
+    throw new ReplayMismatch(`the run is not fair: ${unfair} is put off for ever.`, loop);
+  if (!violatesLiveness(model, property, states, loop))
+    throw new ReplayMismatch(`${property} is as it should be.`, states.length - 1);
 };
 
 /** Fair actions that such a round never takes, though it could always, or, where fairness is strong, though it sometimes could. */
-const putOff = (
+const findStarvedActions = (
   model: Model,
   round: readonly PlainState[],
-  steps: Run["steps"],
+  steps: SpecRun["steps"],
 ): string | undefined => {
   const labels = new StepLabels(model);
   const key = (state: PlainState) => getStateKey(model.variables, state);
   // A step that changes nothing is none of its action.
   const changes = steps.filter(({ before, after }) => key(before) !== key(after));
   const labelled = changes.map(({ action, args }) => labels.intern(action.index, args));
-  const labelsAt = round.map((state) => changing(model, labels, state));
+  const labelsAt = round.map((state) => listEnabledLabels(model, labels, state));
   const { kinds, constraintsOf } = labels.fairness();
   const constraintsIn = (some: readonly number[]) =>
     new Set(some.flatMap((label) => constraintsOf[label]));
@@ -63,7 +63,7 @@ const putOff = (
 };
 
 /** The labels of what can be done in a state and changes it. */
-const changing = (model: Model, labels: StepLabels, state: PlainState): number[] => {
+const listEnabledLabels = (model: Model, labels: StepLabels, state: PlainState): number[] => {
   const key = getStateKey(model.variables, state);
   const found = new Set<number>();
   for (const action of model.actions) {
@@ -76,7 +76,7 @@ const changing = (model: Model, labels: StepLabels, state: PlainState): number[]
   return [...found];
 };
 
-const breaks = (
+const violatesLiveness = (
   model: Model,
   property: string | undefined,
   states: readonly PlainState[],
@@ -86,10 +86,12 @@ const breaks = (
   if (refinement !== undefined)
     return violatesAbstractFairness(model, refinement, states.slice(loop));
   // Of a property for each value any of them will do.
-  return model.liveness.some(({ name, of }) => name === property && isBroken(states.map(of), loop));
+  return model.liveness.some(
+    ({ name, of }) => name === property && violatesObligation(states.map(of), loop),
+  );
 };
 
-const isBroken = (said: readonly Obligation[], loop: number): boolean => {
+const violatesObligation = (said: readonly Obligation[], loop: number): boolean => {
   const unmet = (from: number) => said.slice(from).every(({ met }) => !met);
   switch (said[0].kind) {
     case "eventually":

@@ -1,23 +1,24 @@
 import { withExplanationListener } from "../../specs/language/explain.ts";
 
-const MOST = 12;
+const MAX_EXPLANATIONS = 12;
 
 /** The reasons that a predicate gives by `explain`, in the order given, each once. */
-export const explanationsOf = (predicate: () => unknown): readonly string[] => {
+export const collectExplanations = (predicate: () => unknown): readonly string[] => {
   const texts = new Set<string>();
   try {
     // Finding a reason may call predicates that give reasons of their own: those are of no interest.
     withExplanationListener(
-      (reason) => void texts.add(withExplanationListener(undefined, () => textOf(reason))),
+      (reason) =>
+        void texts.add(withExplanationListener(undefined, () => evaluateExplanation(reason))),
       predicate,
     );
   } catch {
     // What was said before it failed is still worth telling.
   }
-  return [...texts].slice(0, MOST);
+  return [...texts].slice(0, MAX_EXPLANATIONS);
 };
 
-const textOf = (reason: () => string): string => {
+const evaluateExplanation = (reason: () => string): string => {
   try {
     return String(reason());
   } catch (error) {

@@ -8,9 +8,9 @@ import type { Json, Trace } from "../result.ts";
 import type { EnabledStep } from "../search/choices.ts";
 import { confirmLasso } from "./confirm-lasso.ts";
 import { decodeItfValue, type ItfObject, isItfObject } from "./itf-values.ts";
-import { Differs } from "./replay-steps.ts";
-import type { Run } from "./retrace.ts";
-import { headOf } from "./trace-of.ts";
+import { ReplayMismatch } from "./replay-steps.ts";
+import type { SpecRun } from "./retrace.ts";
+import { buildTraceHeader } from "./trace-of.ts";
 import { Walker } from "./walker.ts";
 
 export interface Itf {
@@ -30,7 +30,7 @@ export const isItf = (value: unknown): value is Itf =>
   value.states.every(isItfObject);
 
 /** The run as the spec takes it. @throws SpecError if the spec has no such run. */
-export const runOfItf = (
+export const importItfRun = (
   itf: Itf,
   model: Model,
   formatStep: FormatStep = (action) => action,
@@ -122,7 +122,7 @@ const buildLasso = (itf: Itf, model: Model, walker: Walker, loop: number): Trace
   const finite = walker.trace();
   const candidates = [...new Set(model.liveness.map(({ name }) => name))].map(
     (property): Trace => ({
-      ...headOf(model),
+      ...buildTraceHeader(model),
       verdict: "violated",
       kind: "liveness",
       property,
@@ -137,12 +137,12 @@ const buildLasso = (itf: Itf, model: Model, walker: Walker, loop: number): Trace
   return lasso ?? (finite.verdict === "incomplete" ? { ...finite, loop } : finite);
 };
 
-const isCounterexample = (model: Model, run: Run, trace: Trace): boolean => {
+const isCounterexample = (model: Model, run: SpecRun, trace: Trace): boolean => {
   try {
     confirmLasso(model, run, trace);
     return true;
   } catch (error) {
-    if (error instanceof Differs) return false;
+    if (error instanceof ReplayMismatch) return false;
     throw error;
   }
 };

@@ -7,27 +7,27 @@ import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
 import type { Finding } from "../search/search.ts";
 
 /** A step of a run, as the reference engine takes it. */
-export interface Retraced {
+export interface RunStep {
   readonly action: ModelAction;
   readonly args: Arguments;
   readonly before: PlainState;
   readonly after: PlainState;
 }
-export interface Run {
+export interface SpecRun {
   readonly initial: PlainState;
-  readonly steps: readonly Retraced[];
+  readonly steps: readonly RunStep[];
 }
 
 /**
  * Which steps lead along these states: of those that do, and that are allowed, the first in declared order, and last, given a
  * step property, the first that violates it, if any does. That there is none means that an engine is wrong, not the spec.
  */
-export const retrace = (
+export const reconstructRun = (
   model: Model,
   states: readonly PlainState[],
   violated?: string,
   isAllowed: NonNullable<Finding["isTaken"]> = () => true,
-): Run => {
+): SpecRun => {
   const judge = new PropertyEvaluator({
     ...model,
     steps: model.steps.filter(({ name }) => name === violated),
@@ -35,38 +35,38 @@ export const retrace = (
   });
   const initial = model.initials
     .map((init) => buildState(model.variables, init, `${model.spec.name}: init`))
-    .find(sameAs(model, states[0]));
+    .find(createStateMatcher(model, states[0]));
   if (!initial)
     throw new Error(
       `internal error in ${model.target}: a run starts in no initial state. Please report it with the spec.`,
     );
-  const steps: Retraced[] = [];
+  const steps: RunStep[] = [];
   for (let i = 1; i < states.length; i++) {
     const before = steps.at(-1)?.after ?? initial;
     const mustViolate = violated !== undefined && i === states.length - 1;
-    const allowed: Allowed = (action, args) => isAllowed(i, action.index, args);
-    steps.push(stepTo(model, judge, before, states[i], allowed, mustViolate));
+    const allowed: StepFilter = (action, args) => isAllowed(i, action.index, args);
+    steps.push(findStepTo(model, judge, before, states[i], allowed, mustViolate));
   }
   return { initial, steps };
 };
 
-const sameAs = (model: Model, state: PlainState): ((other: PlainState) => boolean) => {
+const createStateMatcher = (model: Model, state: PlainState): ((other: PlainState) => boolean) => {
   const key = getStateKey(model.variables, state);
   return (other) => getStateKey(model.variables, other) === key;
 };
 
-type Allowed = (action: ModelAction, args: Arguments) => boolean;
+type StepFilter = (action: ModelAction, args: Arguments) => boolean;
 
-const stepTo = (
+const findStepTo = (
   model: Model,
   judge: PropertyEvaluator,
   before: PlainState,
   state: PlainState,
-  allowed: Allowed,
+  allowed: StepFilter,
   mustViolate: boolean,
-): Retraced => {
-  const isThere = sameAs(model, state);
-  let harmless: Retraced | undefined;
+): RunStep => {
+  const isThere = createStateMatcher(model, state);
+  let harmless: RunStep | undefined;
   for (const action of model.actions) {
     for (const args of argumentsOf(model, action, before)) {
       if (!allowed(action, args) || !enabled(model, action, before, args)) continue;

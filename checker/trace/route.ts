@@ -6,10 +6,10 @@ import { buildState } from "../model/semantics/build.ts";
 import { stateToJson } from "../model/semantics/state-json.ts";
 import type { TraceStep } from "../result.ts";
 import type { EnabledStep } from "../search/choices.ts";
-import { named, Walker } from "./walker.ts";
+import { toNamedStep, Walker } from "./walker.ts";
 
 /** Each possible step with its part of a route. */
-export const turns = (
+export const listRouteSegments = (
   possible: readonly EnabledStep[],
 ): readonly { readonly turn: string; readonly choice: EnabledStep }[] => {
   const seen = new Map<string, number>();
@@ -17,25 +17,25 @@ export const turns = (
     const { name } = choice.action;
     const at = (seen.get(name) ?? 0) + 1;
     seen.set(name, at);
-    return { turn: `${encoded(name)}${at === 1 ? "" : `~${at}`}`, choice };
+    return { turn: `${encodeActionName(name)}${at === 1 ? "" : `~${at}`}`, choice };
   });
 };
 
 /** Where a route came to, and why not further. */
-export interface Followed {
+export interface FollowedRoute {
   readonly taken: readonly string[];
-  readonly wrong?: string;
+  readonly error?: string;
 }
 
 /** Takes the steps of a route as far as they are possible: the spec may have changed since it was written down. */
-export const follow = (walker: Walker, route: string): Followed => {
+export const followRoute = (walker: Walker, route: string): FollowedRoute => {
   const taken: string[] = [];
   for (const written of route.split(".").filter((one) => one !== "")) {
     const turn = written.replace(/~1$/, "");
-    const name = nameIn(turn);
+    const name = decodeActionName(turn);
     try {
       const { possible, refused } = walker.choicesOf(name);
-      const found = turns(possible).find((one) => one.turn === turn);
+      const found = listRouteSegments(possible).find((one) => one.turn === turn);
       if (found === undefined) {
         if (!walker.model.actions.some((action) => action.name === name)) walker.take(name);
         const why =
@@ -44,24 +44,24 @@ export const follow = (walker: Walker, route: string): Followed => {
             : (refused[0]?.reason ?? "it has no choices");
         return {
           taken,
-          wrong: `Step ${taken.length + 1}, ${name}, cannot be taken as the address says: ${why}.`,
+          error: `Step ${taken.length + 1}, ${name}, cannot be taken as the address says: ${why}.`,
         };
       }
       walker.choose(found.choice);
       taken.push(found.turn);
     } catch (error) {
       if (error instanceof SpecError)
-        return { taken, wrong: `Step ${taken.length + 1}: ${error.message}` };
+        return { taken, error: `Step ${taken.length + 1}: ${error.message}` };
       throw error;
     }
   }
   return { taken };
 };
 
-const encoded = (name: string): string =>
+const encodeActionName = (name: string): string =>
   encodeURIComponent(name).replaceAll(".", "%2E").replaceAll("~", "%7E");
 
-const nameIn = (turn: string): string => {
+const decodeActionName = (turn: string): string => {
   const [name] = turn.split("~");
   try {
     return decodeURIComponent(name);
@@ -78,7 +78,7 @@ export interface Route {
 }
 
 /** The route along the steps of a trace, of which the first is the initial state. @throws SpecError where the spec has no such step. */
-export const routeAlong = (model: Model, [{ state }, ...steps]: readonly TraceStep[]): Route => {
+export const buildRoute = (model: Model, [{ state }, ...steps]: readonly TraceStep[]): Route => {
   const text = JSON.stringify(state);
   const from = model.initials.findIndex((initial) => {
     const built = buildState(model.variables, initial, `${model.spec.name}: init`);
@@ -89,8 +89,8 @@ export const routeAlong = (model: Model, [{ state }, ...steps]: readonly TraceSt
   const walker = new Walker(model, from);
   const run = steps.map(({ action, args }) => {
     const wanted = JSON.stringify(args);
-    const found = turns(walker.choicesOf(action).possible).find(
-      ({ choice }) => JSON.stringify(named(choice).args) === wanted,
+    const found = listRouteSegments(walker.choicesOf(action).possible).find(
+      ({ choice }) => JSON.stringify(toNamedStep(choice).args) === wanted,
     );
     // It says what is wrong.
     if (found === undefined) walker.take(action, args);

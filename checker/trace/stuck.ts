@@ -5,7 +5,7 @@ import { argumentsOf, findFailedCondition } from "../model/semantics/step.ts";
 import type { DisabledAction, Why } from "../result.ts";
 
 /** Why nothing of the protocol can happen: what refuses each of its actions. That the environment could go on is worth a word. */
-export const stuck = (model: Model, state: PlainState): Why => {
+export const explainDeadlock = (model: Model, state: PlainState): Why => {
   const environment: {
     readonly action: ModelAction;
     readonly args: ReturnType<typeof argumentsToJson>;
@@ -22,7 +22,7 @@ export const stuck = (model: Model, state: PlainState): Why => {
     if (action.environment) return [];
     return choices.length === 0
       ? [{ action: action.name, choices: 0 }]
-      : [...by].map((one) => refusedBy(action, ...one));
+      : [...by].map((one) => describeFailedGuard(action, ...one));
   });
   return {
     because: [],
@@ -33,7 +33,7 @@ export const stuck = (model: Model, state: PlainState): Why => {
   };
 };
 
-const refusedBy = (
+const describeFailedGuard = (
   { name }: ModelAction,
   condition: GuardCondition,
   choices: number,

@@ -7,13 +7,13 @@ import { createNondeterministicPropertyError } from "../model/semantics/unsteady
 import { createAsymmetricTraceError } from "../model/symmetry/asymmetric.ts";
 import type { Json, PropertyKind, Trace, TraceStep, Verdict, Why } from "../result.ts";
 import type { Finding } from "../search/search.ts";
-import { endsAsSaid } from "./confirm-end.ts";
-import { type Run, retrace } from "./retrace.ts";
-import { stuck } from "./stuck.ts";
-import { whyOf } from "./why.ts";
+import { endsAsClaimed } from "./confirm-end.ts";
+import { reconstructRun, type SpecRun } from "./retrace.ts";
+import { explainDeadlock } from "./stuck.ts";
+import { explainViolation } from "./why.ts";
 
 /** What a run goes to show. */
-export interface Shown {
+export interface TraceClaim {
   readonly verdict: Verdict;
   readonly kind?: PropertyKind;
   readonly property?: string;
@@ -29,27 +29,31 @@ export interface Shown {
 }
 
 /** A run of states as a trace: each step named, the last one explained. */
-export const traceOf = (model: Model, states: readonly PlainState[], shown: Shown): Trace => {
+export const buildTrace = (
+  model: Model,
+  states: readonly PlainState[],
+  shown: TraceClaim,
+): Trace => {
   const { verdict, kind, property, lasso, isTaken = lasso?.isTaken } = shown;
-  const run = retrace(model, states, kind === "step" ? property : undefined, isTaken);
-  if (!lasso && kind && !endsAsSaid(model, new PropertyEvaluator(model), run, shown))
+  const run = reconstructRun(model, states, kind === "step" ? property : undefined, isTaken);
+  if (!lasso && kind && !endsAsClaimed(model, new PropertyEvaluator(model), run, shown))
     throw model.symmetric.length > 0
       ? createAsymmetricTraceError(model, property)
       : createNondeterministicPropertyError(model, property!, "at the end of a run");
-  const why = reasons(model, run, shown);
+  const why = explainClaim(model, run, shown);
   return {
-    ...headOf(model),
+    ...buildTraceHeader(model),
     verdict,
     ...(property === undefined ? {} : { property }),
     ...(kind === undefined ? {} : { kind }),
     ...(why === undefined ? {} : { why }),
-    steps: stepsOf(model, run),
+    steps: toTraceSteps(model, run),
     ...(lasso?.loop === undefined ? {} : { loop: lasso.loop }),
   };
 };
 
 /** What a trace says of its instance, so that it can be found again. */
-export const headOf = ({
+export const buildTraceHeader = ({
   target,
   instance,
 }: Model): Pick<Trace, "schema" | "target" | "module" | "mutant" | "constants"> => {
@@ -64,13 +68,13 @@ export const headOf = ({
   };
 };
 
-const reasons = (
+const explainClaim = (
   model: Model,
-  run: Run,
-  { kind, property, error, lasso }: Shown,
+  run: SpecRun,
+  { kind, property, error, lasso }: TraceClaim,
 ): Why | undefined => {
   if (error !== undefined) return { because: [], error };
-  if (kind === "deadlock") return stuck(model, run.steps.at(-1)?.after ?? run.initial);
+  if (kind === "deadlock") return explainDeadlock(model, run.steps.at(-1)?.after ?? run.initial);
   if (lasso?.sufficient) {
     const { choice, abstractFairness, sufficient, together } = lasso;
     return {
@@ -81,23 +85,27 @@ const reasons = (
       ...(together === undefined ? {} : { together }),
     };
   }
-  return explained(model, run, kind, property);
+  return explainLastStep(model, run, kind, property);
 };
 
-const explained = (
+const explainLastStep = (
   model: Model,
-  { initial, steps }: Run,
+  { initial, steps }: SpecRun,
   kind: PropertyKind | undefined,
   property: string | undefined,
 ): Why | undefined => {
   if (kind === undefined || property === undefined) return undefined;
   const last = steps.at(-1);
-  if (!last) return whyOf(model, kind, property, { after: initial });
+  if (!last) return explainViolation(model, kind, property, { after: initial });
   const { before, after, action, args } = last;
-  return whyOf(model, kind, property, { before, after, step: { name: action.name, args } });
+  return explainViolation(model, kind, property, {
+    before,
+    after,
+    step: { name: action.name, args },
+  });
 };
 
-export const stepsOf = ({ variables }: Model, { initial, steps }: Run): TraceStep[] => [
+export const toTraceSteps = ({ variables }: Model, { initial, steps }: SpecRun): TraceStep[] => [
   { action: "init", args: {}, state: stateToJson(variables, initial) },
   ...steps.map(({ action, args, after }) => ({
     action: action.name,

@@ -6,60 +6,60 @@ import { getParameterSchema } from "../model/semantics/step-text.ts";
 import type { Json } from "../result.ts";
 
 /** Values as JSON, by what a quantifier over them was called: the only trace that it leaves of its domain. */
-export type ValuesByTitle = (over: string, value: unknown) => Json;
+export type DomainValueEncoder = (over: string, value: unknown) => Json;
 
 /** Knows every domain that the model's variables and parameters mention, and the subsets of those. */
-export const valuesByTitle = (model: Model): ValuesByTitle => {
+export const createDomainValueEncoder = (model: Model): DomainValueEncoder => {
   const known = new Map<string, Schema>();
   for (const { name, schema } of model.variables) {
     if (schema.kind === "network") known.set(name, getMessageSchema(schema));
-    collect(schema, known);
+    collectDomains(schema, known);
   }
   for (const { parameters } of model.actions)
-    for (const { source } of parameters) collect(getParameterSchema(source), known);
+    for (const { source } of parameters) collectDomains(getParameterSchema(source), known);
   return (over, value) => {
-    const schema = known.get(over) ?? subsetsOf(over, known);
-    return schema ? toJson(schema, value) : asItIs(value);
+    const schema = known.get(over) ?? parseSubsetsTitle(over, known);
+    return schema ? toJson(schema, value) : toUntypedJson(value);
   };
 };
 
-const collect = (schema: Schema, known: Map<string, Schema>): void => {
+const collectDomains = (schema: Schema, known: Map<string, Schema>): void => {
   if (isScalar(schema)) {
     known.set(schema.title, schema);
-    if (schema.of) collect(schema.of, known);
+    if (schema.of) collectDomains(schema.of, known);
     return;
   }
   switch (schema.kind) {
     case "tuple":
-      for (const item of schema.items) collect(item, known);
+      for (const item of schema.items) collectDomains(item, known);
       return;
     case "record":
     case "ghost":
-      return collectFields(schema.fields, known);
+      return collectFieldDomains(schema.fields, known);
     case "network":
     case "variants":
-      for (const fields of Object.values(schema.shapes)) collectFields(fields, known);
+      for (const fields of Object.values(schema.shapes)) collectFieldDomains(fields, known);
       return;
     case "map":
-      collect(schema.keys, known);
-      return collect(schema.values, known);
+      collectDomains(schema.keys, known);
+      return collectDomains(schema.values, known);
     case "set":
       known.set(schema.title, schema.of);
-      return collect(schema.of, known);
+      return collectDomains(schema.of, known);
     case "list":
-      return collect(schema.of, known);
+      return collectDomains(schema.of, known);
   }
 };
 
-const collectFields = (
+const collectFieldDomains = (
   fields: Readonly<Record<string, Schema>>,
   known: Map<string, Schema>,
 ): void => {
-  for (const field of Object.values(fields)) collect(field, known);
+  for (const field of Object.values(fields)) collectDomains(field, known);
 };
 
 /** Majorities and the like are often no variable's and no parameter's: `majorities(acceptor)`. */
-const subsetsOf = (over: string, known: Map<string, Schema>): Schema | undefined => {
+const parseSubsetsTitle = (over: string, known: Map<string, Schema>): Schema | undefined => {
   const title = /^(?:majorities|subsets|subsetsOfSize)\((.*?)(?:, \d+)?\)$/.exec(over)?.[1];
   const of = title === undefined ? undefined : known.get(title);
   return of && isScalar(of)
@@ -67,7 +67,7 @@ const subsetsOf = (over: string, known: Map<string, Schema>): Schema | undefined
     : undefined;
 };
 
-const asItIs = (value: unknown): Json => {
+const toUntypedJson = (value: unknown): Json => {
   try {
     return JSON.parse(JSON.stringify(value) ?? "null");
   } catch {

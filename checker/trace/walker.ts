@@ -13,18 +13,18 @@ import {
   listSteps,
   type StepOptions,
 } from "../search/choices.ts";
-import { endsAsSaid } from "./confirm-end.ts";
-import type { Retraced, Run } from "./retrace.ts";
-import { stuck } from "./stuck.ts";
-import { headOf, stepsOf } from "./trace-of.ts";
-import { whyOf } from "./why.ts";
+import { endsAsClaimed } from "./confirm-end.ts";
+import type { RunStep, SpecRun } from "./retrace.ts";
+import { explainDeadlock } from "./stuck.ts";
+import { buildTraceHeader, toTraceSteps } from "./trace-of.ts";
+import { explainViolation } from "./why.ts";
 
 /** Steps through a model by hand. `walk` is the same with the types of a spec. */
 export class Walker {
   readonly model: Model;
   readonly initial: PlainState;
   readonly #judge: PropertyEvaluator;
-  readonly #taken: Retraced[] = [];
+  readonly #taken: RunStep[] = [];
   #choices: StepOptions | undefined;
 
   constructor(model: Model, initial: number) {
@@ -43,7 +43,7 @@ export class Walker {
   }
 
   get path(): readonly NamedStep[] {
-    return this.#taken.map(named);
+    return this.#taken.map(toNamedStep);
   }
 
   /** Whether it is right that nothing more happens. */
@@ -64,7 +64,7 @@ export class Walker {
   }
 
   enabled() {
-    return this.choices().possible.map(named);
+    return this.choices().possible.map(toNamedStep);
   }
 
   refused() {
@@ -102,10 +102,14 @@ export class Walker {
   }
 
   trace(): Trace {
-    return { ...headOf(this.model), ...this.#end(), steps: stepsOf(this.model, this.run) };
+    return {
+      ...buildTraceHeader(this.model),
+      ...this.#end(),
+      steps: toTraceSteps(this.model, this.run),
+    };
   }
 
-  get run(): Run {
+  get run(): SpecRun {
     return { initial: this.initial, steps: this.#taken };
   }
 
@@ -133,16 +137,16 @@ export class Walker {
         before: last.before,
         step: { name: last.action.name, args: last.args },
       };
-      const why = whyOf(model, kind, property, { after: state, ...step });
+      const why = explainViolation(model, kind, property, { after: state, ...step });
       return { verdict: "violated", kind, property, ...(why === undefined ? {} : { why }) };
     }
     const isStuck = model.deadlock && this.#judge.findFailedWithin(state) === undefined;
-    if (isStuck && endsAsSaid(model, this.#judge, this.run, { kind: "deadlock" }))
+    if (isStuck && endsAsClaimed(model, this.#judge, this.run, { kind: "deadlock" }))
       return {
         verdict: "deadlocked",
         kind: "deadlock",
         property: DEADLOCK,
-        why: stuck(model, state),
+        why: explainDeadlock(model, state),
       };
     return { verdict: "incomplete" };
   }
@@ -158,19 +162,20 @@ export class Walker {
         )}`,
       );
     const { possible: choices, refused } = this.choicesOf(name);
-    const found = args === undefined ? choices : choices.filter((choice) => isGiven(choice, args));
+    const found =
+      args === undefined ? choices : choices.filter((choice) => hasArguments(choice, args));
     if (found.length === 1 || (found.length > 1 && args !== undefined)) return found[0];
-    const asked = `${name}(${args === undefined ? "" : textOf(args)})`;
+    const asked = `${name}(${args === undefined ? "" : formatArguments(args)})`;
     if (found.length > 1)
       throw new SpecError(
-        `${name} is possible with several arguments; choose one of ${listed(found.map(textOfChoice))}.`,
+        `${name} is possible with several arguments; choose one of ${formatList(found.map(formatChoice))}.`,
       );
     const why = refused.find(
-      (one) => one.args === undefined || args === undefined || isGiven(one, args),
+      (one) => one.args === undefined || args === undefined || hasArguments(one, args),
     );
     if (why !== undefined) throw new SpecError(`${asked} is not possible now: ${why.reason}.`);
     throw new SpecError(
-      `${asked} has arguments that cannot be chosen now; possible ${choices.length > 0 ? `are ${listed(choices.map(textOfChoice))}` : "is none"}.`,
+      `${asked} has arguments that cannot be chosen now; possible ${choices.length > 0 ? `are ${formatList(choices.map(formatChoice))}` : "is none"}.`,
     );
   }
 }
@@ -181,7 +186,7 @@ interface NamedStep {
 }
 
 /** A step with its arguments by name. */
-export const named = ({
+export const toNamedStep = ({
   action,
   args,
 }: {
@@ -193,7 +198,7 @@ export const named = ({
 });
 
 /** Whether these are the arguments, by name or as the values that they are. */
-const isGiven = (
+const hasArguments = (
   { action, args = {} }: Pick<DisabledStep, "action" | "args">,
   given: Arguments,
 ): boolean => {
@@ -204,19 +209,19 @@ const isGiven = (
     names.every(
       (name) =>
         Object.hasOwn(args, name) &&
-        (same(given[name], json[name]) || same(given[name], args[name])),
+        (isSameValue(given[name], json[name]) || isSameValue(given[name], args[name])),
     )
   );
 };
 
-const same = (one: unknown, other: unknown): boolean =>
+const isSameValue = (one: unknown, other: unknown): boolean =>
   one === other || JSON.stringify(one) === JSON.stringify(other);
-const textOf = (args: Arguments): string => JSON.stringify(args);
-const textOfChoice = ({ action, args }: EnabledStep): string =>
-  textOf(argumentsToJson(action, args));
+const formatArguments = (args: Arguments): string => JSON.stringify(args);
+const formatChoice = ({ action, args }: EnabledStep): string =>
+  formatArguments(argumentsToJson(action, args));
 
-const MOST = 8;
-const listed = (texts: readonly string[]): string =>
-  texts.length > MOST
-    ? `${texts.slice(0, MOST).join(", ")} and ${texts.length - MOST} more`
+const MAX_LISTED = 8;
+const formatList = (texts: readonly string[]): string =>
+  texts.length > MAX_LISTED
+    ? `${texts.slice(0, MAX_LISTED).join(", ")} and ${texts.length - MAX_LISTED} more`
     : texts.join(", ");

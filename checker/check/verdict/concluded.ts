@@ -5,7 +5,7 @@ import type { PlainState } from "../../model/semantics/plain.ts";
 import type { CheckOptions, Result, Trace, Verdict } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchSummary } from "../../search/search.ts";
-import { traceOf } from "../../trace/trace-of.ts";
+import { buildTrace } from "../../trace/trace-of.ts";
 import { measureStrength } from "./strength-of.ts";
 
 type Conclusion = Pick<Result, "verdict"> & Partial<Result>;
@@ -68,7 +68,7 @@ const getFindingVerdict = ({ kind }: Finding): Verdict =>
 const buildCounterexample = (model: Model, finding: Finding): Trace => {
   const { kind, property, loop } = finding;
   const lasso = loop === undefined ? {} : { lasso: finding };
-  return traceOf(model, finding.run(), {
+  return buildTrace(model, finding.run(), {
     verdict: getFindingVerdict(finding),
     kind,
     property,
@@ -86,7 +86,7 @@ const reportReachedWitness = (
   return {
     verdict: "error",
     message: `${model.target} declares the witness ${property} out of reach, and ${run.length - 1} actions reach it. Take it off outOfReach.`,
-    violations: [traceOf(model, run, { verdict: "error", kind: "witness", property })],
+    violations: [buildTrace(model, run, { verdict: "error", kind: "witness", property })],
   };
 };
 

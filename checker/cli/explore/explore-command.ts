@@ -1,6 +1,6 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/model-of.ts";
-import { type Route, routeAlong } from "../../trace/route.ts";
+import { buildRoute, type Route } from "../../trace/route.ts";
 import { createTargetSources } from "../catalogue.ts";
 import type { AnyInstance } from "../exports.ts";
 import { findTargets } from "../find-targets.ts";
@@ -74,6 +74,6 @@ const findStartingPoint = async (
   const { trace, instance } = await loadTrace(given, undefined, places);
   return {
     instances: [instance],
-    route: routeAlong(buildModel(instance, undefined, false), trace.steps),
+    route: buildRoute(buildModel(instance, undefined, false), trace.steps),
   };
 };

@@ -4,7 +4,7 @@ import { buildModel } from "../../model/definition/model-of.ts";
 import { formatStateChanges } from "../../report/state-change.ts";
 import { formatState } from "../../report/state-text.ts";
 import { formatAction } from "../../report/value-text.ts";
-import { follow, type Route } from "../../trace/route.ts";
+import { followRoute, type Route } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../exports.ts";
 
@@ -22,7 +22,7 @@ export const exploreInTerminal = async (
   { input, output }: Terminal,
 ): Promise<number> => {
   const walker = new Walker(buildModel(instance, undefined, false), route.from);
-  follow(walker, route.run);
+  followRoute(walker, route.run);
   const say = (...lines: readonly string[]) => output.write(`${lines.join("\n")}\n`);
   const lines = createInterface({ input, terminal: false });
   const ask = () => output.write("> ");

@@ -5,7 +5,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/model-of.ts";
 import { renderExplorePage } from "../../report/page/explore-page.ts";
 import { createPageSources } from "../../report/page/sources.ts";
-import { follow } from "../../trace/route.ts";
+import { followRoute } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../exports.ts";
 
@@ -93,7 +93,7 @@ const renderPage = (
   );
   const from = Number(given.get("from") ?? 0);
   const walker = new Walker(buildModel(instance, undefined, false), from);
-  const { taken, wrong } = follow(walker, given.get("run") ?? "");
+  const { taken, error: wrong } = followRoute(walker, given.get("run") ?? "");
   const base = getInstancePath(instance);
   const others = instances
     .filter((one) => one !== instance)

@@ -7,7 +7,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import type { LogEvent } from "./log-event.ts";
 
-interface Message {
+interface EtcdMessage {
   readonly type: string;
   readonly term: number;
   readonly from: string;
@@ -17,14 +17,14 @@ interface Message {
   readonly commit: number;
   readonly reject: boolean;
 }
-interface Traced {
+interface EtcdEvent {
   readonly name: string;
   readonly nid: string;
   readonly state: { readonly term: number; readonly vote: string; readonly commit: number };
   readonly role: string;
   readonly log: number;
   readonly conf: readonly [readonly string[], readonly string[]];
-  readonly msg?: Message;
+  readonly msg?: EtcdMessage;
 }
 
 /** What the spec needs to know beforehand, from a first reading. */
@@ -42,7 +42,7 @@ const ROLES: Readonly<Record<string, string>> = {
   StatePreCandidate: "follower",
 };
 
-const MESSAGES = [
+const MESSAGE_TYPES = [
   "RequestVoteRequest",
   "RequestVoteResponse",
   "AppendEntriesRequest",
@@ -50,8 +50,8 @@ const MESSAGES = [
 ] as const;
 
 /** The event in a line; none in a line that is of something else. */
-const tracedIn = (value: unknown, place: string): Traced | undefined => {
-  const given = value as { readonly tag?: string; readonly event?: Traced } & Partial<Traced>;
+const parseEtcdEvent = (value: unknown, place: string): EtcdEvent | undefined => {
+  const given = value as { readonly tag?: string; readonly event?: EtcdEvent } & Partial<EtcdEvent>;
   if (given?.tag !== undefined && given.tag !== "trace") return undefined;
   const event = given?.event ?? given;
   if (
@@ -62,33 +62,33 @@ const tracedIn = (value: unknown, place: string): Traced | undefined => {
     throw new SpecError(
       `${place}: this is no trace event of etcd's raft, which has a name, a nid and a state`,
     );
-  return event as Traced;
+  return event as EtcdEvent;
 };
 
 /** What ends the part of a trace that the spec can follow. */
-const isBeyond = ({ name, msg }: Traced): string | undefined => {
+const findUnsupportedFeature = ({ name, msg }: EtcdEvent): string | undefined => {
   if (name === "ChangeConf") return "the configuration changes";
   return msg?.type === "MsgSnap" ? "a snapshot is sent" : undefined;
 };
 
 /** Reads the events once, for the bounds of the spec. */
-export class EtcdSurvey {
-  private readonly started = new Map<string, Traced>();
-  private readonly settled = new Map<string, Traced>();
+export class EtcdBoundsScanner {
+  private readonly started = new Map<string, EtcdEvent>();
+  private readonly firstReady = new Map<string, EtcdEvent>();
   private members: readonly string[] = [];
   private isOver = false;
-  private most = { term: 1, log: 0, entries: 1, sent: 0 };
+  private max = { term: 1, log: 0, entries: 1, sent: 0 };
 
-  see(value: unknown, place: string): void {
-    const event = tracedIn(value, place);
+  add(value: unknown, place: string): void {
+    const event = parseEtcdEvent(value, place);
     if (!event || this.isOver) return;
     const { nid, name, state, log, msg, conf } = event;
-    if (isBeyond(event)) this.isOver = true;
+    if (findUnsupportedFeature(event)) this.isOver = true;
     if (!this.started.has(nid)) this.started.set(nid, event);
-    if (!this.settled.has(nid) && name === "Ready") this.settled.set(nid, event);
+    if (!this.firstReady.has(nid) && name === "Ready") this.firstReady.set(nid, event);
     if (conf[0].length > this.members.length) this.members = conf[0];
-    const { most } = this;
-    this.most = {
+    const { max: most } = this;
+    this.max = {
       term: Math.max(most.term, state.term, msg?.term ?? 0),
       log: Math.max(most.log, log),
       entries: Math.max(most.entries, msg?.type === "MsgApp" ? msg.entries : 0),
@@ -97,14 +97,14 @@ export class EtcdSurvey {
   }
 
   get bounds(): EtcdBounds {
-    const [first, ...others] = this.settled.values();
+    const [first, ...others] = this.firstReady.values();
     if (!first) throw new SpecError("no node is ever ready, so that there is nothing to follow");
     const { state, log } = first;
     if (others.some((other) => other.state.term !== state.term || other.log !== log))
       throw new SpecError(
         "the nodes do not begin with the same term and log. Trace a cluster from its bootstrap on.",
       );
-    const { most } = this;
+    const { max: most } = this;
     return {
       members: [...this.members].sort((one, other) => Number(one) - Number(other)),
       term: state.term,
@@ -123,11 +123,11 @@ export class EtcdSurvey {
   }
 }
 
-export class EtcdReader {
+export class EtcdTranslator {
   private readonly bounds: EtcdBounds;
   private readonly ready = new Set<string>();
   /** What each node has received last, and answers next, and what it had committed then. */
-  private readonly received = new Map<string, Message & { readonly committed: number }>();
+  private readonly received = new Map<string, EtcdMessage & { readonly committed: number }>();
   /**
    * What leaders had committed when they sent heartbeats, which does not say so. Those that are alike in all else are taken in any
    * order: the spec would follow each way, and come to the same.
@@ -135,31 +135,31 @@ export class EtcdReader {
   private readonly heartbeats = new Map<string, number[]>();
   private readonly restarted = new Set<string>();
   /** Why the rest of the trace is not looked at, and from which line on. */
-  beyond: string | undefined;
+  cutoffReason: string | undefined;
 
   constructor(bounds: EtcdBounds) {
     this.bounds = bounds;
   }
 
   read(value: unknown, place: string): readonly LogEvent[] {
-    const event = tracedIn(value, place);
+    const event = parseEtcdEvent(value, place);
     if (!event) return [];
     const { name, nid, msg } = event;
     if (!this.ready.has(nid)) {
       if (name === "Ready") this.ready.add(nid);
       return [];
     }
-    const beyond = isBeyond(event);
+    const beyond = findUnsupportedFeature(event);
     if (beyond)
-      this.beyond ??= `${place}: ${beyond}, which the spec does not follow here. The lines from there on were not looked at.`;
-    if (this.beyond) return [];
+      this.cutoffReason ??= `${place}: ${beyond}, which the spec does not follow here. The lines from there on were not looked at.`;
+    if (this.cutoffReason) return [];
     if (name.startsWith("Receive") && msg)
       this.received.set(nid, { ...msg, committed: event.state.commit });
-    const does = this.meaning(event);
+    const does = this.toHints(event);
     if (name === "InitState") this.restarted.add(nid);
     // What is received, replicated and applied is traced before it takes effect.
     const isBefore = name.startsWith("Receive") || name === "Replicate";
-    const state = { server: { [this.server(nid)]: this.stateOf(event) } };
+    const state = { toServer: { [this.server(nid)]: this.toState(event) } };
     return [
       { event: `${name} ${nid}`, ...does, ...(isBefore ? { before: state } : { after: state }) },
     ];
@@ -168,27 +168,27 @@ export class EtcdReader {
   private server(nid: string): string {
     return `server${this.bounds.members.indexOf(nid) + 1}`;
   }
-  private term(term: number): number {
+  private toTerm(term: number): number {
     return Math.max(0, term - this.bounds.term);
   }
-  private place(index: number): number {
+  private toIndex(index: number): number {
     return Math.max(0, index - this.bounds.index);
   }
 
-  private stateOf({ name, nid, state, role, log }: Traced): { readonly [field: string]: Json } {
+  private toState({ name, nid, state, role, log }: EtcdEvent): { readonly [field: string]: Json } {
     const vote = state.vote === "0" ? null : this.server(state.vote);
     return {
-      currentTerm: this.term(state.term),
+      currentTerm: this.toTerm(state.term),
       role: ROLES[role] ?? role,
-      log: { length: this.place(log) },
+      log: { length: this.toIndex(log) },
       // The spec forgets in a crash what is committed, and learns it again.
-      ...(this.restarted.has(nid) ? {} : { commitIndex: this.place(state.commit) }),
+      ...(this.restarted.has(nid) ? {} : { commitIndex: this.toIndex(state.commit) }),
       // A vote is given after it is sent, which is before the next Ready.
       ...(name === "Ready" ? { votedFor: vote } : {}),
     };
   }
 
-  private meaning(event: Traced): Pick<LogEvent, "does" | "args"> {
+  private toHints(event: EtcdEvent): Pick<LogEvent, "does" | "args"> {
     const { name, nid, state, msg } = event;
     const i = this.server(nid);
     switch (name) {
@@ -203,14 +203,14 @@ export class EtcdReader {
       case "Commit":
         return {
           does: [
-            { action: "advanceCommitIndex", args: { i, index: this.place(state.commit) } },
+            { action: "advanceCommitIndex", args: { i, index: this.toIndex(state.commit) } },
             "stutter",
           ],
         };
       case "BecomeFollower": {
-        const later = MESSAGES.map((type) => ({
+        const later = MESSAGE_TYPES.map((type) => ({
           action: "updateTerm",
-          args: { m: { type, to: i, term: this.term(state.term) } },
+          args: { m: { type, to: i, term: this.toTerm(state.term) } },
         }));
         const leader = {
           action: "returnToFollowerState",
@@ -221,17 +221,17 @@ export class EtcdReader {
       default:
         return msg === undefined || msg.from === msg.to
           ? { does: "stutter" }
-          : this.passing(event, msg);
+          : this.toMessageHints(event, msg);
     }
   }
 
   /** A message that one node sends to another, or receives. */
-  private passing(
-    { name, nid, role, state }: Traced,
-    msg: Message,
+  private toMessageHints(
+    { name, nid, role, state }: EtcdEvent,
+    msg: EtcdMessage,
   ): Pick<LogEvent, "does" | "args"> {
     const [from, to] = [this.server(msg.from), this.server(msg.to)];
-    const term = this.term(msg.term);
+    const term = this.toTerm(msg.term);
     const request = this.received.get(nid);
     switch (name) {
       case "SendRequestVoteRequest":
@@ -253,12 +253,14 @@ export class EtcdReader {
             };
       case "SendAppendEntriesRequest":
         if (msg.type === "MsgHeartbeat") {
-          const alike = this.heartbeats.get(keyOf(msg)) ?? [];
-          this.heartbeats.set(keyOf(msg), [...alike, this.place(state.commit)]);
+          const alike = this.heartbeats.get(heartbeatKey(msg)) ?? [];
+          this.heartbeats.set(heartbeatKey(msg), [...alike, this.toIndex(state.commit)]);
         }
-        return { does: "streamEntries", args: { i: from, j: to, ...this.entriesOf(msg) } };
+        return { does: "streamEntries", args: { i: from, j: to, ...this.toEntryRange(msg) } };
       case "SendAppendEntriesResponse":
-        return request === undefined ? { does: "stutter" } : this.answering(request, msg);
+        return request === undefined
+          ? { does: "stutter" }
+          : this.toAppendResponseHints(request, msg);
       case "ReceiveAppendEntriesResponse": {
         if (role !== "StateLeader" || msg.term !== state.term || msg.type === "MsgHeartbeatResp")
           return { does: "stutter" };
@@ -267,7 +269,7 @@ export class EtcdReader {
           ? { does: "handleAppendEntriesRefusal", args: { m } }
           : {
               does: "handleAppendEntriesResponse",
-              args: { m: { ...m, matchIndex: this.place(msg.index) } },
+              args: { m: { ...m, matchIndex: this.toIndex(msg.index) } },
             };
       }
       default:
@@ -276,26 +278,29 @@ export class EtcdReader {
   }
 
   /** A heartbeat names no entry but what the other is known to have of what is committed: it is an append of nothing after that. */
-  private entriesOf(msg: Message): { readonly prevLogIndex: number; readonly count: number } {
+  private toEntryRange(msg: EtcdMessage): {
+    readonly prevLogIndex: number;
+    readonly count: number;
+  } {
     return msg.type === "MsgHeartbeat"
-      ? { prevLogIndex: this.place(msg.commit), count: 0 }
-      : { prevLogIndex: this.place(msg.index), count: msg.entries };
+      ? { prevLogIndex: this.toIndex(msg.commit), count: 0 }
+      : { prevLogIndex: this.toIndex(msg.index), count: msg.entries };
   }
 
-  private answering(
-    request: Message & { readonly committed: number },
-    answer: Message,
+  private toAppendResponseHints(
+    request: EtcdMessage & { readonly committed: number },
+    answer: EtcdMessage,
   ): Pick<LogEvent, "does" | "args"> {
     const [from, to, term] = [
       this.server(request.from),
       this.server(request.to),
-      this.term(request.term),
+      this.toTerm(request.term),
     ];
-    const { prevLogIndex, count } = this.entriesOf(request);
+    const { prevLogIndex, count } = this.toEntryRange(request);
     const isHeartbeat = request.type === "MsgHeartbeat";
     const commitIndex = isHeartbeat
-      ? this.heartbeats.get(keyOf(request))?.shift()
-      : this.place(request.commit);
+      ? this.heartbeats.get(heartbeatKey(request))?.shift()
+      : this.toIndex(request.commit);
     const m = {
       type: "AppendEntriesRequest",
       from,
@@ -323,4 +328,5 @@ export class EtcdReader {
   }
 }
 
-const keyOf = ({ from, to, term, commit }: Message): string => [from, to, term, commit].join();
+const heartbeatKey = ({ from, to, term, commit }: EtcdMessage): string =>
+  [from, to, term, commit].join();

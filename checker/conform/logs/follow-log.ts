@@ -1,32 +1,32 @@
 // One log, whose lines are in the order in which things happened: followed in constant memory.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { coverageOf, SAMPLES } from "../coverage.ts";
-import { Follower } from "../follower.ts";
-import { NOTHING, Tracker } from "../tracker.ts";
-import type { Logged } from "./log-event.ts";
+import { DEFAULT_SAMPLES, measureCoverage } from "../coverage.ts";
+import { RunFollower } from "../follower.ts";
+import { EMPTY_VIEW, Tracker } from "../tracker.ts";
+import type { LogEntry } from "./log-event.ts";
 import type { LogOptions, LogResult } from "./log-result.ts";
-import { Observer } from "./observer.ts";
+import { EventDecoder } from "./observer.ts";
 
-const WINDOW = 50;
+const DEFAULT_WINDOW = 50;
 
 export const followLog = async (
   instance: Instance<AnySpec>,
-  batches: AsyncIterable<readonly Logged[]>,
-  { window = WINDOW, ...options }: LogOptions,
+  batches: AsyncIterable<readonly LogEntry[]>,
+  { window = DEFAULT_WINDOW, ...options }: LogOptions,
 ): Promise<LogResult> => {
   const tracker = new Tracker(instance, options);
-  const follower = new Follower(tracker, window);
-  const observer = new Observer(tracker);
+  const follower = new RunFollower(tracker, window);
+  const observer = new EventDecoder(tracker);
   /** The last lines: a step that was looked at again may turn out to be the wrong one. */
-  let recent: Logged[] = [];
+  let recent: LogEntry[] = [];
   let omitted = 0;
-  let first: Logged | undefined;
+  let first: LogEntry | undefined;
 
-  const take = (logged: Logged): boolean => {
+  const take = (logged: LogEntry): boolean => {
     if (!first) {
       first = logged;
-      follower.begin(logged.event.start ? observer.start(logged) : NOTHING);
+      follower.begin(logged.event.start ? observer.start(logged) : EMPTY_VIEW);
       if (logged.event.start && logged.event.does === undefined)
         return follower.outcome.verdict === "conforms";
     }
@@ -44,10 +44,10 @@ export const followLog = async (
   const common = {
     schema: 1 as const,
     target: tracker.model.target,
-    ...coverageOf(tracker, follower, SAMPLES),
+    ...measureCoverage(tracker, follower, DEFAULT_SAMPLES),
   };
   if (outcome.verdict === "conforms") {
-    const isEmpty = tally.empty;
+    const isEmpty = tally.isVacuous;
     return {
       ...common,
       verdict: isEmpty ? "inconclusive" : "conforms",
@@ -68,8 +68,8 @@ export const followLog = async (
     verdict: outcome.verdict,
     steps,
     divergence,
-    ...(at ? { at: lineOf(at) } : {}),
+    ...(at ? { at: toLogLine(at) } : {}),
   };
 };
 
-export const lineOf = ({ file, line, text }: Logged) => ({ file, line, text });
+export const toLogLine = ({ file, line, text }: LogEntry) => ({ file, line, text });

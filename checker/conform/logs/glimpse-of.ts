@@ -14,50 +14,50 @@ import { fromJson, toJson } from "../../model/semantics/json.ts";
 import { formatScalar } from "../../model/semantics/show.ts";
 import type { Json } from "../../result.ts";
 
-type Fields = { readonly [name: string]: Json };
+type JsonObject = { readonly [name: string]: Json };
 
 /** What is not a value of its domain stays as it is: then the spec can have no such state, and the report says why. */
-export const glimpseOf = (schema: Schema, json: Json, place: string): unknown => {
-  if (isScalar(schema)) return valueOf(schema, json);
+export const decodePartial = (schema: Schema, json: Json, place: string): unknown => {
+  if (isScalar(schema)) return decodeValue(schema, json);
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return isObject(json) ? fieldsFrom(schema.fields, json, place) : json;
+      return isObject(json) ? decodeFields(schema.fields, json, place) : json;
     case "variants":
       return isObject(json)
-        ? { ...json, ...fieldsFrom(schema.shapes[String(json.type)] ?? {}, json, place) }
+        ? { ...json, ...decodeFields(schema.shapes[String(json.type)] ?? {}, json, place) }
         : json;
     case "map":
-      return isObject(json) ? byKey(schema, json, place) : json;
+      return isObject(json) ? decodeMap(schema, json, place) : json;
     case "set":
     case "network": {
       const of = schema.kind === "set" ? schema.of : getMessageSchema(schema);
       const all = (values: Json) =>
-        Array.isArray(values) ? values.map((value) => valueOf(of, value)) : values;
+        Array.isArray(values) ? values.map((value) => decodeValue(of, value)) : values;
       if (!isObject(json)) return all(json);
       return Object.fromEntries(
         Object.entries(json).map(([asked, values]) => [asked, all(values)]),
       );
     }
     default:
-      return isObject(json) ? json : valueOf(schema, json);
+      return isObject(json) ? json : decodeValue(schema, json);
   }
 };
 
 /** Fields that the schema does not have stay, and are refused by whoever reads them. */
-export const fieldsFrom = (
+export const decodeFields = (
   schemas: Readonly<Record<string, Schema>>,
-  given: Fields,
+  given: JsonObject,
   place: string,
 ): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(given).map(([name, value]) => {
       const schema = Object.hasOwn(schemas, name) ? schemas[name] : undefined;
-      return [name, schema ? glimpseOf(schema, value, `${place}.${name}`) : value];
+      return [name, schema ? decodePartial(schema, value, `${place}.${name}`) : value];
     }),
   );
 
-const byKey = ({ keys, values }: MapSchema, given: Fields, place: string): object => {
+const decodeMap = ({ keys, values }: MapSchema, given: JsonObject, place: string): object => {
   const known = new Map(keys.values.map((key) => [formatScalar(keys, key), key]));
   return Object.fromEntries(
     Object.entries(given).map(([name, value]) => {
@@ -66,23 +66,23 @@ const byKey = ({ keys, values }: MapSchema, given: Fields, place: string): objec
         throw new SpecError(
           `${place} has no "${name}"; ${suggestion(name, [...known.keys()], "keys")}`,
         );
-      return [key as string, glimpseOf(values, value, `${place}[${name}]`)];
+      return [key as string, decodePartial(values, value, `${place}[${name}]`)];
     }),
   );
 };
 
 /** The values of a domain by their text in JSON: a log names the same ones over and over. */
-const namesOf = memoizeByObject(
+const indexValuesByJson = memoizeByObject(
   (schema: ScalarSchema) =>
     new Map(
       schema.values.map((value) => [JSON.stringify(toJson(schema, value as Untyped)), value]),
     ),
 );
 
-const valueOf = (schema: Schema, json: Json): unknown => {
+const decodeValue = (schema: Schema, json: Json): unknown => {
   if (isScalar(schema)) {
     const text = JSON.stringify(json);
-    const known = namesOf(schema);
+    const known = indexValuesByJson(schema);
     if (known.has(text)) return known.get(text);
     // Ids are numbers inside, and a number in a log names none.
     return typeof json === "number" && schema.kind !== "range" ? text : json;
@@ -95,5 +95,5 @@ const valueOf = (schema: Schema, json: Json): unknown => {
   }
 };
 
-const isObject = (json: Json): json is Fields =>
+const isObject = (json: Json): json is JsonObject =>
   typeof json === "object" && json !== null && !Array.isArray(json);

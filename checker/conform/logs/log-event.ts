@@ -3,22 +3,22 @@ import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 
-type Fields = { readonly [name: string]: Json };
+type JsonObject = { readonly [name: string]: Json };
 
 /** An action of the spec, with as many of its arguments as are known. */
 export type LoggedHint =
   | string
-  | { readonly action: string; readonly args?: Fields }
+  | { readonly action: string; readonly args?: JsonObject }
   | { readonly inOrder: readonly LoggedHint[] };
 
 export interface LogEvent {
   /** What it is to the spec: one of its actions, one of several, or "stutter" for nothing. Without it: any one action, or nothing. */
   readonly does?: LoggedHint | readonly LoggedHint[];
   /** Of the one action that is named. */
-  readonly args?: Fields;
+  readonly args?: JsonObject;
   /** Parts of the spec's state. */
-  readonly before?: Fields;
-  readonly after?: Fields;
+  readonly before?: JsonObject;
+  readonly after?: JsonObject;
   /** Who logged it, where the lines of several nodes are in one file. */
   readonly node?: string | number;
   /** On any clock: of two nodes' events, the earlier is tried first. It decides nothing. */
@@ -26,11 +26,11 @@ export interface LogEvent {
   /** What reports call it. */
   readonly event?: string;
   /** Of a first line: parts of the initial state. */
-  readonly start?: Fields;
+  readonly start?: JsonObject;
 }
 
 /** An event, and where it stands. */
-export interface Logged {
+export interface LogEntry {
   readonly event: LogEvent;
   readonly file: string;
   readonly line: number;
@@ -38,10 +38,10 @@ export interface Logged {
 }
 
 const FIELDS = ["does", "args", "before", "after", "node", "time", "event", "start", "extra"];
-const OBJECTS = ["args", "before", "after", "start"] as const;
+const OBJECT_FIELDS = ["args", "before", "after", "start"] as const;
 
 /** @throws SpecError that says what is wrong with it. */
-export const logEvent = (given: unknown, place: string): LogEvent => {
+export const parseLogEvent = (given: unknown, place: string): LogEvent => {
   const wrong = (message: string) => new SpecError(`${place}: ${message}`);
   if (!isObject(given)) throw wrong(`expected an object such as {"does":"commit","after":{...}}`);
   for (const name in given)
@@ -49,7 +49,7 @@ export const logEvent = (given: unknown, place: string): LogEvent => {
       throw wrong(
         `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`,
       );
-  for (const name of OBJECTS)
+  for (const name of OBJECT_FIELDS)
     if (given[name] !== undefined && !isObject(given[name])) throw wrong(`${name} is no object`);
   const event = given as LogEvent;
   if (event.args !== undefined && typeof event.does !== "string")

@@ -4,14 +4,14 @@ import type { Schema } from "../../model/definition/schema.ts";
 import { getVariableSchemas } from "../../model/semantics/conform.ts";
 import { getParameterSchema } from "../../model/semantics/step-text.ts";
 import type { Json } from "../../result.ts";
-import type { SeenStep } from "../explain.ts";
-import type { Look, Tracker } from "../tracker.ts";
-import { fieldsFrom } from "./glimpse-of.ts";
-import type { Logged, LoggedHint } from "./log-event.ts";
+import type { LabeledStep } from "../explain.ts";
+import type { InternedView, Tracker } from "../tracker.ts";
+import { decodeFields } from "./glimpse-of.ts";
+import type { LogEntry, LoggedHint } from "./log-event.ts";
 
 type Fields = { readonly [name: string]: Json };
 
-export class Observer {
+export class EventDecoder {
   private readonly tracker: Tracker;
   private readonly variables: Readonly<Record<string, Schema>>;
   private readonly parameters: ReadonlyMap<string, Readonly<Record<string, Schema>>>;
@@ -29,42 +29,42 @@ export class Observer {
     );
   }
 
-  start({ event, file, line }: Logged): Look {
-    return this.look(event.start, `${file}:${line}: start`);
+  start({ event, file, line }: LogEntry): InternedView {
+    return this.decodeView(event.start, `${file}:${line}: start`);
   }
 
-  step({ event, file, line }: Logged): SeenStep {
+  step({ event, file, line }: LogEntry): LabeledStep {
     const place = `${file}:${line}`;
     const { does, args, before, after } = event;
     const hint = typeof does === "string" && args !== undefined ? { action: does, args } : does;
     const hints = Array.isArray(hint)
-      ? hint.map((one) => this.hint(one, place))
-      : this.hint(hint as LoggedHint, place);
+      ? hint.map((one) => this.decodeHint(one, place))
+      : this.decodeHint(hint as LoggedHint, place);
     const name = event.event ?? (typeof does === "string" ? does : "event");
     return {
       action: name,
       args: args ?? {},
-      seen: this.tracker.observation(
-        this.tracker.hinted(hints, place),
-        this.look(before, `${place}: before`),
-        this.look(after, `${place}: after`),
+      observed: this.tracker.internStep(
+        this.tracker.parseHints(hints, place),
+        this.decodeView(before, `${place}: before`),
+        this.decodeView(after, `${place}: after`),
       ),
     };
   }
 
-  private look(given: Fields | undefined, place: string): Look {
-    return this.tracker.seen(given && fieldsFrom(this.variables, given, place), place);
+  private decodeView(given: Fields | undefined, place: string): InternedView {
+    return this.tracker.internView(given && decodeFields(this.variables, given, place), place);
   }
 
-  private hint(hint: LoggedHint | undefined, place: string): unknown {
+  private decodeHint(hint: LoggedHint | undefined, place: string): unknown {
     if (hint === undefined) return unobserved;
     if (typeof hint !== "object" || hint === null) return hint;
     if ("inOrder" in hint && Array.isArray(hint.inOrder))
-      return { ...hint, inOrder: hint.inOrder.map((step) => this.hint(step, place)) };
+      return { ...hint, inOrder: hint.inOrder.map((step) => this.decodeHint(step, place)) };
     if (!("action" in hint) || hint.args === undefined) return hint;
     return {
       ...hint,
-      args: fieldsFrom(
+      args: decodeFields(
         this.parameters.get(hint.action) ?? {},
         hint.args,
         `${place}: ${hint.action}`,

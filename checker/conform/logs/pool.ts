@@ -1,17 +1,17 @@
 // Logs that are read side by side: of each, what was taken and may be given back, and what comes next.
-import type { Logged } from "./log-event.ts";
+import type { LogEntry } from "./log-event.ts";
 
-export class Log {
+export class NodeLog {
   /** From the first that may be given back. */
-  private entries: Logged[] = [];
+  private entries: LogEntry[] = [];
   private position = 0;
 
-  get next(): Logged | undefined {
+  get next(): LogEntry | undefined {
     return this.entries[this.position];
   }
 
   /** How many come next and are known already. */
-  get known(): number {
+  get buffered(): number {
     return this.entries.length - this.position;
   }
 
@@ -20,35 +20,35 @@ export class Log {
     return this.position;
   }
 
-  add(logged: Logged): void {
+  add(logged: LogEntry): void {
     this.entries.push(logged);
   }
   take(): void {
     this.position++;
   }
-  giveBack(): void {
+  undoTake(): void {
     this.position--;
   }
   /** The first so many stay taken. */
-  settle(count: number): void {
+  commit(count: number): void {
     this.entries = this.entries.slice(count);
     this.position -= count;
   }
 }
 
-export interface Pool {
-  readonly logs: readonly Log[];
+export interface LogSet {
+  readonly logs: readonly NodeLog[];
   /** Whether it must read on before it is known what comes next. */
-  readonly isShort: boolean;
+  readonly needsFill: boolean;
   readonly fill: () => Promise<void>;
 }
 
 /** A file for each node. */
-export const filesPool = (files: readonly AsyncGenerator<readonly Logged[]>[]): Pool => {
-  const logs = files.map(() => new Log());
+export const combineFiles = (files: readonly AsyncGenerator<readonly LogEntry[]>[]): LogSet => {
+  const logs = files.map(() => new NodeLog());
   const open = new Set(logs.keys());
   const read = async (i: number) => {
-    while (open.has(i) && logs[i].known === 0) {
+    while (open.has(i) && logs[i].buffered === 0) {
       const { done, value } = await files[i].next();
       if (done) open.delete(i);
       else for (const logged of value) logs[i].add(logged);
@@ -56,8 +56,8 @@ export const filesPool = (files: readonly AsyncGenerator<readonly Logged[]>[]): 
   };
   return {
     logs,
-    get isShort() {
-      for (const i of open) if (logs[i].known === 0) return true;
+    get needsFill() {
+      for (const i of open) if (logs[i].buffered === 0) return true;
       return false;
     },
     fill: async () => {
@@ -67,33 +67,33 @@ export const filesPool = (files: readonly AsyncGenerator<readonly Logged[]>[]): 
 };
 
 /** How many lines of a file are looked at together: so late may a line of one node be, compared with those of others. */
-export const AHEAD = 10_000;
+export const READ_AHEAD_LINES = 10_000;
 
 /** One file with the lines of all nodes. */
-export const nodesPool = (file: AsyncGenerator<readonly Logged[]>): Pool => {
-  const logs: Log[] = [];
-  const byNode = new Map<unknown, Log>();
+export const splitByNode = (file: AsyncGenerator<readonly LogEntry[]>): LogSet => {
+  const logs: NodeLog[] = [];
+  const byNode = new Map<unknown, NodeLog>();
   let isOpen = true;
   const read = async () => {
-    while (isOpen && known() < AHEAD) {
+    while (isOpen && known() < READ_AHEAD_LINES) {
       const { done, value } = await file.next();
       if (done) isOpen = false;
       else for (const logged of value) logOf(logged.event.node).add(logged);
     }
   };
-  const logOf = (node: unknown): Log => {
+  const logOf = (node: unknown): NodeLog => {
     const found = byNode.get(node);
     if (found) return found;
-    const log = new Log();
+    const log = new NodeLog();
     byNode.set(node, log);
     logs.push(log);
     return log;
   };
-  const known = () => logs.reduce((sum, log) => sum + log.known, 0);
+  const known = () => logs.reduce((sum, log) => sum + log.buffered, 0);
   return {
     logs,
-    get isShort() {
-      return isOpen && known() < AHEAD / 2;
+    get needsFill() {
+      return isOpen && known() < READ_AHEAD_LINES / 2;
     },
     fill: read,
   };

@@ -2,9 +2,9 @@
 import type { Edge } from "../graph.ts";
 import { KIND } from "./dependencies.ts";
 
-type Writes = (node: number) => boolean;
+type WriterTest = (node: number) => boolean;
 
-const LETTERS = new Map<number, string>([
+const KIND_NAMES = new Map<number, string>([
   [KIND.ww, "ww"],
   [KIND.wr, "wr"],
   [KIND.rw, "rw"],
@@ -13,20 +13,20 @@ const LETTERS = new Map<number, string>([
   [KIND.missed, "rw"],
 ]);
 
-export const kindText = (kind: number): string => LETTERS.get(kind) ?? "";
+export const formatKind = (kind: number): string => KIND_NAMES.get(kind) ?? "";
 
 /** By the kinds in their order, from any edge on. */
-const NAMES: readonly (readonly [
+const ANOMALY_PATTERNS: readonly (readonly [
   name: string,
   kinds: RegExp,
-  holds?: (cycle: readonly Edge[], writes: Writes) => boolean,
+  holds?: (cycle: readonly Edge[], writes: WriterTest) => boolean,
 ])[] = [
   ["dirty write", /^ww( ww)+$/],
   ["dirty read", /^(?=.*wr)(ww|wr)( (ww|wr))+$/],
-  ["lost update", /^rw ww$/, ([one, other]) => one.about === other.about],
-  ["non-repeatable read", /^rw wr$/, ([one, other]) => one.about === other.about],
+  ["lost update", /^rw ww$/, ([one, other]) => one.label === other.label],
+  ["non-repeatable read", /^rw wr$/, ([one, other]) => one.label === other.label],
   ["read skew", /^rw wr$/],
-  ["write skew", /^rw rw$/, ([one, other]) => one.about !== other.about],
+  ["write skew", /^rw rw$/, ([one, other]) => one.label !== other.label],
   ["read-only anomaly", /^rw rw wr$/, ([{ from }], writes) => !writes(from)],
   [
     "long fork",
@@ -37,14 +37,15 @@ const NAMES: readonly (readonly [
 ];
 
 /** The cycle, turned so that it begins as its name describes it. */
-export const named = (
+export const classifyCycle = (
   cycle: readonly Edge[],
-  writes: Writes,
+  writes: WriterTest,
 ): { readonly name?: string; readonly cycle: readonly Edge[] } => {
   const turns = cycle.map((_, i) => [...cycle.slice(i), ...cycle.slice(0, i)]);
-  for (const [name, kinds, holds = () => true] of NAMES) {
+  for (const [name, kinds, holds = () => true] of ANOMALY_PATTERNS) {
     const turned = turns.find(
-      (each) => kinds.test(each.map(({ kind }) => kindText(kind)).join(" ")) && holds(each, writes),
+      (each) =>
+        kinds.test(each.map(({ kind }) => formatKind(kind)).join(" ")) && holds(each, writes),
     );
     if (turned) return { name, cycle: turned };
   }

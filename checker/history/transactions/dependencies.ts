@@ -13,7 +13,7 @@ export const KIND = { ww: 1, wr: 2, rw: 4, time: 8, overwrote: 16, missed: 32 } 
 export type Severity = "always" | "committed" | "atomic";
 
 /** What is wrong without a cycle. */
-export interface Mistake {
+export interface DirectAnomaly {
   readonly anomaly: string;
   readonly why: string;
   readonly severity: Severity;
@@ -33,7 +33,7 @@ export interface UnorderedVersions {
 /** How the dependencies of a history are inferred. */
 export interface InferenceOptions {
   /** Names a line in errors. */
-  readonly place: (line: number) => string;
+  readonly locate: (line: number) => string;
   /** The value of a register before the first write. */
   readonly initial: Json;
   /** For read uncommitted, where reading a write proves neither that it committed nor that it came first. */
@@ -46,16 +46,16 @@ export interface Dependencies {
   readonly graph: Graph;
   /** By the number that an edge is about. */
   readonly keys: readonly string[];
-  readonly mistakes: readonly Mistake[];
+  readonly anomalies: readonly DirectAnomaly[];
   readonly unordered: readonly UnorderedVersions[];
 }
 
 /** Collects dependencies by version. */
-export class Collected implements Dependencies {
+export class DependencyBuilder implements Dependencies {
   readonly transactions: readonly Operation[];
   readonly graph: Graph;
   readonly keys: string[] = [];
-  readonly mistakes: Mistake[] = [];
+  readonly anomalies: DirectAnomaly[] = [];
   readonly unordered: UnorderedVersions[] = [];
   private readonly nodes: ReadonlyMap<Operation, number>;
   private readonly numbers = new Map<string, number>();
@@ -68,7 +68,8 @@ export class Collected implements Dependencies {
 
   add(kind: number, from: Operation, to: Operation, key: string): void {
     const [one, other] = [this.nodes.get(from), this.nodes.get(to)];
-    if (one !== undefined && other !== undefined) this.graph.add(one, other, kind, this.about(key));
+    if (one !== undefined && other !== undefined)
+      this.graph.add(one, other, kind, this.internKey(key));
   }
 
   /**
@@ -106,7 +107,7 @@ export class Collected implements Dependencies {
     });
   }
 
-  private about(key: string): number {
+  private internKey(key: string): number {
     const known = this.numbers.get(key);
     if (known !== undefined) return known;
     this.numbers.set(key, this.keys.length);
@@ -121,7 +122,7 @@ const ABRIDGED_TARGETS = 8;
  * The order in time, with as few edges as say it: from each transaction to those that began after it had ended, unless another lies
  * wholly between the two.
  */
-export const addTime = (
+export const addRealTimeOrder = (
   transactions: readonly Operation[],
   link: (from: number, to: number) => void,
 ): void => {

@@ -5,30 +5,30 @@ import type { Isolation } from "../consistency.ts";
 import type { Violation } from "../history-result.ts";
 import type { Model } from "../models.ts";
 import type { Operation } from "../operation.ts";
-import { kindText, named } from "./anomaly.ts";
-import { addTime, type Dependencies, KIND, type Mistake } from "./dependencies.ts";
+import { classifyCycle, formatKind } from "./anomaly.ts";
+import { addRealTimeOrder, type Dependencies, type DirectAnomaly, KIND } from "./dependencies.ts";
 import { LEVELS } from "./levels.ts";
-import { listAppend } from "./list-append.ts";
-import { rwRegister } from "./rw-register.ts";
-import { stepsOf } from "./transaction.ts";
+import { inferListDependencies } from "./list-append.ts";
+import { inferRegisterDependencies } from "./rw-register.ts";
+import { parseSteps } from "./transaction.ts";
 import type { Refutation } from "./version-search.ts";
 
 /** `undefined` means that the level holds, and "unknown" that the time ran out. */
-type Judge = (
+type IsolationCheck = (
   level: Isolation,
   budget?: Budget,
 ) => Omit<Violation, "consistency"> | "unknown" | undefined;
 
 /** Returns a function that decides whether some outcome of the timed-out transactions and some version order satisfy a level. */
-export const isolationOf = (
+export const createIsolationCheck = (
   operations: readonly Operation[],
   model: Model,
   place: (line: number) => string,
   initial: Json = null,
-): Judge => {
+): IsolationCheck => {
   const infer = (allowsDirtyReads: boolean) =>
-    (model === "list-append" ? listAppend : rwRegister)(operations, {
-      place,
+    (model === "list-append" ? inferListDependencies : inferRegisterDependencies)(operations, {
+      locate: place,
       initial,
       allowsDirtyReads,
     });
@@ -37,12 +37,12 @@ export const isolationOf = (
   return (level, budget = Budget.unlimited()) => {
     const found = level === "read-uncommitted" ? infer(true) : committed;
     const rule = LEVELS[level];
-    const mistake = found.mistakes.find(({ severity }) => rule.mistakes.includes(severity));
-    if (mistake) return ofMistake(mistake);
+    const mistake = found.anomalies.find(({ severity }) => rule.severities.includes(severity));
+    if (mistake) return describeAnomaly(mistake);
     const cycle = rule.cycle(found.graph, budget);
     const writes = (node: number) =>
-      stepsOf(found.transactions[node], model, place).some(({ does }) => does === "write");
-    if (cycle) return ofCycle(found, named(cycle, writes));
+      parseSteps(found.transactions[node], model, place).some(({ does }) => does === "write");
+    if (cycle) return describeCycle(found, classifyCycle(cycle, writes));
     const result = rule.search?.(found, budget);
     return typeof result === "object" ? describeRefutation(found, result) : result;
   };
@@ -52,7 +52,7 @@ const addRealTimeEdges = ({ transactions, graph }: Dependencies): void => {
   const inTime = transactions
     .map((_, node) => node)
     .sort((one, other) => transactions[one].start - transactions[other].start);
-  addTime(
+  addRealTimeOrder(
     inTime.map((node) => transactions[node]),
     (from, to) => graph.add(inTime[from], inTime[to], KIND.time, -1),
   );
@@ -71,24 +71,29 @@ const describeRefutation = (
   };
 };
 
-const ofMistake = ({ anomaly, why, operations, key }: Mistake): Omit<Violation, "consistency"> => ({
+const describeAnomaly = ({
+  anomaly,
+  why,
+  operations,
+  key,
+}: DirectAnomaly): Omit<Violation, "consistency"> => ({
   anomaly,
   why,
   key: JSON.parse(key),
   operations: [...new Set(operations)],
 });
 
-const ofCycle = (
+const describeCycle = (
   { transactions, keys }: Dependencies,
-  { name, cycle }: ReturnType<typeof named>,
+  { name, cycle }: ReturnType<typeof classifyCycle>,
 ): Omit<Violation, "consistency"> => ({
   ...(name === undefined ? {} : { anomaly: name }),
   why: "each of these transactions must come before the next, and the last before the first",
   operations: cycle.map(({ from }) => transactions[from]),
-  dependencies: cycle.map(({ from, to, kind, about }) => ({
+  dependencies: cycle.map(({ from, to, kind, label: about }) => ({
     from: transactions[from].id,
     to: transactions[to].id,
-    kind: kindText(kind) as "ww" | "wr" | "rw" | "time",
+    kind: formatKind(kind) as "ww" | "wr" | "rw" | "time",
     ...(about < 0 ? {} : { key: JSON.parse(keys[about]) }),
   })),
 });

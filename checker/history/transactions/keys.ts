@@ -1,5 +1,5 @@
 /** What is known of each key. It begins when the key is first named. */
-export class Keys<K> extends Map<string, K> {
+export class DefaultMap<K> extends Map<string, K> {
   readonly #begin: () => K;
 
   constructor(begin: () => K) {
@@ -7,7 +7,7 @@ export class Keys<K> extends Map<string, K> {
     this.#begin = begin;
   }
 
-  of(name: string): K {
+  getOrCreate(name: string): K {
     const key = this.get(name) ?? this.#begin();
     this.set(name, key);
     return key;

@@ -7,56 +7,56 @@
 import type { Budget } from "../budget.ts";
 import type { Isolation } from "../consistency.ts";
 import {
-  anyOf,
-  componentsOf,
+  allowKinds,
   type Edge,
+  type EdgeAutomaton,
+  findComponents,
+  findShortestCycle,
+  findShortestPath,
   type Graph,
-  shortestCycle,
-  shortestWalk,
-  type Walk,
 } from "../graph.ts";
 import { KIND, type Severity } from "./dependencies.ts";
 import { type Search, searchCausalOrder, searchTimeline, withShortcuts } from "./version-search.ts";
 
-interface Level {
-  readonly mistakes: readonly Severity[];
+interface LevelRules {
+  readonly severities: readonly Severity[];
   /** The shortest cycle that it forbids. */
   readonly cycle: (graph: Graph, budget: Budget) => readonly Edge[] | undefined;
   /** Absent if any topological order of the known dependencies is a valid version order. */
   readonly search?: Search;
 }
 
-const SEEN = KIND.ww | KIND.wr;
-const ANY = SEEN | KIND.rw;
-const IN_TIME = ANY | KIND.time | KIND.overwrote | KIND.missed;
+const WW_OR_WR = KIND.ww | KIND.wr;
+const DATA_EDGES = WW_OR_WR | KIND.rw;
+const DATA_OR_TIME_EDGES = DATA_EDGES | KIND.time | KIND.overwrote | KIND.missed;
 
-const along = (walk: Walk) => (graph: Graph) => shortestCycle(graph, walk);
+const createCycleFinder = (walk: EdgeAutomaton) => (graph: Graph) => findShortestCycle(graph, walk);
 
 /** No two anti-dependencies follow one another. */
-const NEVER_TWICE: Walk = {
-  memories: 2,
+const NO_CONSECUTIVE_RW: EdgeAutomaton = {
+  stateCount: 2,
   next: (wasMissed, kind) => {
-    if (!(kind & ANY)) return -1;
+    if (!(kind & DATA_EDGES)) return -1;
     if (!(kind & KIND.rw)) return 0;
     return wasMissed ? -1 : 1;
   },
 };
 
 /** One anti-dependency at most: what follows it leads back without another. A cycle that it has no time for is left to the search. */
-const withOneMissed = (graph: Graph, budget: Budget): readonly Edge[] | undefined => {
-  const seen = shortestCycle(graph, anyOf(SEEN));
+const findSingleRwCycle = (graph: Graph, budget: Budget): readonly Edge[] | undefined => {
+  const seen = findShortestCycle(graph, allowKinds(WW_OR_WR));
   if (seen) return seen;
   // Snapshot isolation forbids these cycles too, and is checked in linear time.
-  if (!shortestCycle(graph, NEVER_TWICE, 1)) return undefined;
-  const component = componentsOf(graph, anyOf(ANY));
+  if (!findShortestCycle(graph, NO_CONSECUTIVE_RW, 1)) return undefined;
+  const component = findComponents(graph, allowKinds(DATA_EDGES));
   let best: readonly Edge[] | undefined;
   for (let at = 0; at < graph.edges && best?.length !== 2; at++) {
     const edge = graph.edge(at);
     if (edge.kind !== KIND.rw || component[edge.from] !== component[edge.to]) continue;
     if (!budget.spend()) break;
-    const back = shortestWalk(
+    const back = findShortestPath(
       graph,
-      anyOf(SEEN),
+      allowKinds(WW_OR_WR),
       edge.to,
       (place) => place === edge.from,
       (place) => component[place] === component[edge.from],
@@ -66,41 +66,44 @@ const withOneMissed = (graph: Graph, budget: Budget): readonly Edge[] | undefine
   return best;
 };
 
-const ALL_MISTAKES = ["always", "committed", "atomic"] as const;
+const ALL_SEVERITIES = ["always", "committed", "atomic"] as const;
 
 const searchStrict = searchTimeline({ hasSnapshots: false, isRealTime: true });
 const searchSerial = searchTimeline({ hasSnapshots: false, isRealTime: false });
 const searchStrictSnapshots = searchTimeline({ hasSnapshots: true, isRealTime: true });
 const searchSnapshots = searchTimeline({ hasSnapshots: true, isRealTime: false });
 
-const serial: Level = {
-  mistakes: ALL_MISTAKES,
-  cycle: along(anyOf(ANY)),
+const SERIALIZABLE: LevelRules = {
+  severities: ALL_SEVERITIES,
+  cycle: createCycleFinder(allowKinds(DATA_EDGES)),
   search: withShortcuts([searchStrict], searchSerial),
 };
 
-export const LEVELS: Readonly<Record<Isolation, Level>> = {
-  "read-uncommitted": { mistakes: ["always"], cycle: along(anyOf(KIND.ww)) },
-  "read-committed": { mistakes: ["always", "committed"], cycle: along(anyOf(SEEN)) },
+export const LEVELS: Readonly<Record<Isolation, LevelRules>> = {
+  "read-uncommitted": { severities: ["always"], cycle: createCycleFinder(allowKinds(KIND.ww)) },
+  "read-committed": {
+    severities: ["always", "committed"],
+    cycle: createCycleFinder(allowKinds(WW_OR_WR)),
+  },
   "parallel-snapshot-isolation": {
-    mistakes: ALL_MISTAKES,
-    cycle: withOneMissed,
+    severities: ALL_SEVERITIES,
+    cycle: findSingleRwCycle,
     search: withShortcuts(
       [searchStrict, searchStrictSnapshots, searchSnapshots],
       searchCausalOrder,
     ),
   },
   "snapshot-isolation": {
-    mistakes: ALL_MISTAKES,
-    cycle: along(NEVER_TWICE),
+    severities: ALL_SEVERITIES,
+    cycle: createCycleFinder(NO_CONSECUTIVE_RW),
     search: withShortcuts([searchStrict, searchStrictSnapshots], searchSnapshots),
   },
   // It differs from serializable in scans for rows alone, which these histories do not have.
-  "repeatable-read": serial,
-  serializable: serial,
+  "repeatable-read": SERIALIZABLE,
+  serializable: SERIALIZABLE,
   "strict-serializable": {
-    mistakes: ALL_MISTAKES,
-    cycle: along(anyOf(IN_TIME)),
+    severities: ALL_SEVERITIES,
+    cycle: createCycleFinder(allowKinds(DATA_OR_TIME_EDGES)),
     search: searchStrict,
   },
 };

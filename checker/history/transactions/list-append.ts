@@ -6,17 +6,17 @@
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
-import { type Operation, textOf } from "../operation.ts";
+import { type Operation, toCanonicalText } from "../operation.ts";
 import {
-  Collected,
   type Dependencies,
+  DependencyBuilder,
+  type DirectAnomaly,
   type InferenceOptions,
   KIND,
-  type Mistake,
   type Severity,
 } from "./dependencies.ts";
-import { Keys } from "./keys.ts";
-import { stepsOf } from "./transaction.ts";
+import { DefaultMap } from "./keys.ts";
+import { parseSteps } from "./transaction.ts";
 
 interface Append {
   readonly by: Operation;
@@ -56,15 +56,15 @@ type Report = (
 
 /** Most elements are numbers, which are much faster to look up than their text. */
 const idOf = (element: Json): number | string =>
-  typeof element === "number" ? element : textOf(element);
+  typeof element === "number" ? element : toCanonicalText(element);
 
 /** Infers the dependencies of a `list-append` history. */
-export const listAppend = (
+export const inferListDependencies = (
   operations: readonly Operation[],
-  { place, allowsDirtyReads }: InferenceOptions,
+  { locate: place, allowsDirtyReads }: InferenceOptions,
 ): Dependencies => {
   const lists = collectLists(operations, place);
-  const mistakes: Mistake[] = [];
+  const mistakes: DirectAnomaly[] = [];
   const reportOn =
     (key: string): Report =>
     (anomaly, why, severity, operations) =>
@@ -80,22 +80,22 @@ export const listAppend = (
       (each) => each.outcome === "ok" || (each.outcome === "info" && observed.has(each)),
     ),
   );
-  const found = new Collected([...committed]);
+  const found = new DependencyBuilder([...committed]);
   for (const [name, list] of lists) addEdges(found, name, list, committed, reportOn(name));
-  for (const mistake of mistakes) found.mistakes.push(mistake);
+  for (const mistake of mistakes) found.anomalies.push(mistake);
   return found;
 };
 
 const collectLists = (
   operations: readonly Operation[],
-  place: InferenceOptions["place"],
-): Keys<List> => {
-  const lists = new Keys(() => new List());
+  place: InferenceOptions["locate"],
+): DefaultMap<List> => {
+  const lists = new DefaultMap(() => new List());
   for (const by of operations) {
-    const ownAppends = new Keys((): Append[] => []);
-    stepsOf(by, "list-append", place).forEach(({ does, key: name, value }, step) => {
-      const { reads, appends } = lists.of(name);
-      const own = ownAppends.of(name);
+    const ownAppends = new DefaultMap((): Append[] => []);
+    parseSteps(by, "list-append", place).forEach(({ does, key: name, value }, step) => {
+      const { reads, appends } = lists.getOrCreate(name);
+      const own = ownAppends.getOrCreate(name);
       if (does === "read") {
         if (by.outcome === "ok")
           reads.push({ by, step, list: (value ?? []) as readonly Json[], own: [...own] });
@@ -104,7 +104,7 @@ const collectLists = (
       const before = appends.get(idOf(value));
       if (before)
         throw new SpecError(
-          `${place(by.lines[0])}: ${textOf(value)} is appended to ${name} a second time, after line ${before.by.lines[0]}. Elements of a list must differ, so that each can be followed.`,
+          `${place(by.lines[0])}: ${toCanonicalText(value)} is appended to ${name} a second time, after line ${before.by.lines[0]}. Elements of a list must differ, so that each can be followed.`,
         );
       const previous = own.at(-1);
       if (previous) previous.isLast = false;
@@ -132,7 +132,7 @@ const orderAppends = (
     const appends = allowsDirtyReads ? all.filter(({ by }) => by.outcome === "ok") : all;
     const failed = appends.find(({ by }) => by.outcome === "fail");
     if (failed) {
-      const why = `${textOf(failed.element)} was read from ${name}, and its transaction failed`;
+      const why = `${toCanonicalText(failed.element)} was read from ${name}, and its transaction failed`;
       report("dirty read", why, "committed", [failed.by, read.by]);
       continue;
     }
@@ -173,17 +173,17 @@ const resolveRead = (
     if (!append)
       return reject(
         "unwritten",
-        `${textOf(element)} was read from ${name}, and nobody appended it`,
+        `${toCanonicalText(element)} was read from ${name}, and nobody appended it`,
       );
     if (append.seenIn === read)
       return reject("duplicate", `an element that was appended to ${name} once stands there twice`);
     if (append.by === read.by && append.step > read.step)
       return reject(
         "future read",
-        `a transaction read ${textOf(element)} from ${name} before it appended it`,
+        `a transaction read ${toCanonicalText(element)} from ${name} before it appended it`,
       );
     if (append.previous && append.previous.seenIn !== read) {
-      const [first, second] = [textOf(append.previous.element), textOf(element)];
+      const [first, second] = [toCanonicalText(append.previous.element), toCanonicalText(element)];
       const why = `a transaction appended ${first} and then ${second} to ${name}, but a read shows ${second} without ${first} before it`;
       return reject("reordered appends", why, append.by);
     }
@@ -197,7 +197,7 @@ const resolveRead = (
 };
 
 const addEdges = (
-  found: Collected,
+  found: DependencyBuilder,
   name: string,
   list: List,
   committed: ReadonlySet<Operation>,

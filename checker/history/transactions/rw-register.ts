@@ -5,17 +5,17 @@
  * Source: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB 14(3), 2020.
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { type Operation, textOf } from "../operation.ts";
+import { type Operation, toCanonicalText } from "../operation.ts";
 import {
-  addTime,
-  Collected,
+  addRealTimeOrder,
   type Dependencies,
+  DependencyBuilder,
+  type DirectAnomaly,
   type InferenceOptions,
   KIND,
-  type Mistake,
 } from "./dependencies.ts";
-import { Keys } from "./keys.ts";
-import { stepsOf } from "./transaction.ts";
+import { DefaultMap } from "./keys.ts";
+import { parseSteps } from "./transaction.ts";
 
 interface Write {
   readonly by: Operation;
@@ -24,7 +24,7 @@ interface Write {
   readonly after: string | undefined;
 }
 
-class Key {
+class RegisterHistory {
   readonly readers = new Map<string, Operation[]>();
   /** All writes, by value; the last of each transaction are versions that others may see. */
   readonly writes = new Map<string, Write>();
@@ -32,13 +32,13 @@ class Key {
 }
 
 /** Infers the dependencies of an `rw-register` history. */
-export const rwRegister = (
+export const inferRegisterDependencies = (
   operations: readonly Operation[],
   options: InferenceOptions,
 ): Dependencies => {
-  const initial = textOf(options.initial);
-  const keys = new Keys(() => new Key());
-  const mistakes: Mistake[] = [];
+  const initial = toCanonicalText(options.initial);
+  const keys = new DefaultMap(() => new RegisterHistory());
+  const mistakes: DirectAnomaly[] = [];
   for (const by of operations) collectSteps(by, keys, options, mistakes);
   const seen = new Set(
     [...keys.values()].flatMap(({ readers, writes }) =>
@@ -46,7 +46,7 @@ export const rwRegister = (
     ),
   );
   // A transaction that timed out has committed if any of its writes was read. Otherwise it may have aborted, which breaks no level.
-  const took = new Collected(
+  const took = new DependencyBuilder(
     operations.filter(
       (each) => each.outcome === "ok" || (each.outcome === "info" && seen.has(each)),
     ),
@@ -65,28 +65,28 @@ export const rwRegister = (
       });
     }
   }
-  for (const mistake of mistakes) took.mistakes.push(mistake);
+  for (const mistake of mistakes) took.anomalies.push(mistake);
   // If reads may be dirty, they say nothing about the order of versions.
   if (!options.allowsDirtyReads)
-    for (const [name, key] of keys) connect(took, name, key, effective, initial);
+    for (const [name, key] of keys) addEdges(took, name, key, effective, initial);
   return took;
 };
 
 /** Records the reads and writes of one transaction, and the mistakes that it shows on its own. */
 const collectSteps = (
   by: Operation,
-  keys: Keys<Key>,
-  { place, initial }: InferenceOptions,
-  mistakes: Mistake[],
+  keys: DefaultMap<RegisterHistory>,
+  { locate: place, initial }: InferenceOptions,
+  mistakes: DirectAnomaly[],
 ): void => {
   const lastRead = new Map<string, string>();
-  for (const { does, key: name, value } of stepsOf(by, "rw-register", place)) {
-    const key = keys.of(name);
-    const text = textOf(value);
-    const report = (anomaly: string, why: string, severity: Mistake["severity"]) =>
+  for (const { does, key: name, value } of parseSteps(by, "rw-register", place)) {
+    const key = keys.getOrCreate(name);
+    const text = toCanonicalText(value);
+    const report = (anomaly: string, why: string, severity: DirectAnomaly["severity"]) =>
       mistakes.push({ anomaly, why, severity, operations: [by], key: name });
     if (does === "write") {
-      if (text === textOf(initial))
+      if (text === toCanonicalText(initial))
         throw new SpecError(
           `${place(by.lines[0])}: ${text} is written to ${name}, but it is also the initial value, so a read of it could come from either. Write another value.`,
         );
@@ -131,10 +131,10 @@ const collectSteps = (
   }
 };
 
-const connect = (
-  took: Collected,
+const addEdges = (
+  took: DependencyBuilder,
   name: string,
-  { readers, writes, versions }: Key,
+  { readers, writes, versions }: RegisterHistory,
   effective: ReadonlySet<Operation>,
   initial: string,
 ): void => {
@@ -155,7 +155,7 @@ const connect = (
 
   for (const [value, by] of readers) {
     const write = writes.get(value);
-    if (write) mistakesOf(took, name, write, versions, by);
+    if (write) reportUncommittedRead(took, name, write, versions, by);
     if (write) took.addAll(KIND.wr, [write.by], by, name);
     const next = (followers.get(value) ?? []).map((each) => each.by);
     took.addAll(KIND.rw, by, next, name);
@@ -169,11 +169,11 @@ const connect = (
         after.map(({ by }) => by),
         name,
       );
-    lostUpdate(took, name, value, after);
+    reportLostUpdate(took, name, value, after);
   }
 
   const inTime = visible.toSorted((one, other) => one.by.start - other.by.start);
-  addTime(
+  addRealTimeOrder(
     inTime.map(({ by }) => by),
     (from, to) => {
       took.add(KIND.overwrote, inTime[from].by, inTime[to].by, name);
@@ -183,24 +183,24 @@ const connect = (
   );
 };
 
-const mistakesOf = (
-  took: Collected,
+const reportUncommittedRead = (
+  took: DependencyBuilder,
   key: string,
   { by, value }: Write,
-  versions: Key["versions"],
+  versions: RegisterHistory["versions"],
   readers: readonly Operation[],
 ): void => {
   const other = readers.find((reader) => reader !== by);
   if (!other) return;
   const common = { severity: "committed", operations: [by, other], key } as const;
   if (by.outcome === "fail")
-    took.mistakes.push({
+    took.anomalies.push({
       ...common,
       anomaly: "dirty read",
       why: `${value} was read from ${key}, and its transaction failed`,
     });
   else if (versions.get(by)?.value !== value)
-    took.mistakes.push({
+    took.anomalies.push({
       ...common,
       anomaly: "intermediate read",
       why: `${key} was read in the middle of a transaction`,
@@ -208,11 +208,16 @@ const mistakesOf = (
 };
 
 /** Two transactions read the same version and wrote the next: whichever was first, the other had not seen it. */
-const lostUpdate = (took: Collected, key: string, value: string, after: readonly Write[]): void => {
+const reportLostUpdate = (
+  took: DependencyBuilder,
+  key: string,
+  value: string,
+  after: readonly Write[],
+): void => {
   const [one, other] = after.filter((write) => write.after === value);
   if (!other) return;
   const why = `two transactions read ${value} from ${key}, and each wrote the next version`;
-  took.mistakes.push({
+  took.anomalies.push({
     anomaly: "lost update",
     why,
     severity: "atomic",

@@ -1,15 +1,17 @@
 // The steps of a transaction, as they are recorded: `["r", key, value]`, `["w", key, value]`, `["append", key, element]`.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
-import { type Operation, textOf } from "../operation.ts";
+import { type Operation, toCanonicalText } from "../operation.ts";
 
-export interface Step {
+export interface TransactionStep {
   readonly does: "read" | "write";
   readonly key: string;
   readonly value: Json;
 }
 
-const NAMES: Readonly<Record<string, { readonly does: Step["does"]; readonly only?: string }>> = {
+const STEP_KINDS: Readonly<
+  Record<string, { readonly does: TransactionStep["does"]; readonly only?: string }>
+> = {
   r: { does: "read" },
   read: { does: "read" },
   w: { does: "write", only: "rw-register" },
@@ -18,19 +20,21 @@ const NAMES: Readonly<Record<string, { readonly does: Step["does"]; readonly onl
 };
 
 /** A transaction with a `key` of its own runs on a separate store, so that key becomes part of the keys of its steps. */
-export const stepsOf = (
+export const parseSteps = (
   { key: store, value, lines, outcome }: Operation,
   model: string,
   place: (line: number) => string,
-): Step[] => {
+): TransactionStep[] => {
   const at = place(lines.at(-1) ?? 0);
   if (!Array.isArray(value))
-    throw new SpecError(`${at}: the value of a txn is ${textOf(value)}. Give a list of its steps.`);
-  return value.map((step: Json): Step => {
-    const known = Array.isArray(step) && step.length >= 2 ? NAMES[String(step[0])] : undefined;
+    throw new SpecError(
+      `${at}: the value of a txn is ${toCanonicalText(value)}. Give a list of its steps.`,
+    );
+  return value.map((step: Json): TransactionStep => {
+    const known = Array.isArray(step) && step.length >= 2 ? STEP_KINDS[String(step[0])] : undefined;
     if (!known || (known.only ?? model) !== model)
       throw new SpecError(
-        `${at}: ${textOf(step)} is no step of a ${model}. Steps are ["r", key, value] and ${model === "list-append" ? '["append", key, element]' : '["w", key, value]'}.`,
+        `${at}: ${toCanonicalText(step)} is no step of a ${model}. Steps are ["r", key, value] and ${model === "list-append" ? '["append", key, element]' : '["w", key, value]'}.`,
       );
     const [, key, given = null] = step as readonly Json[];
     if (
@@ -41,11 +45,11 @@ export const stepsOf = (
       !Array.isArray(given)
     )
       throw new SpecError(
-        `${at}: ${textOf(step)} reads no list. Give the whole list, or null where there is none.`,
+        `${at}: ${toCanonicalText(step)} reads no list. Give the whole list, or null where there is none.`,
       );
     return {
       does: known.does,
-      key: textOf(store === undefined ? key : [store, key]),
+      key: toCanonicalText(store === undefined ? key : [store, key]),
       value: given,
     };
   });

@@ -2,8 +2,8 @@
 import { buildState } from "../../model/semantics/build.ts";
 import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
-import { turns } from "../../trace/route.ts";
-import { named, type Walker } from "../../trace/walker.ts";
+import { listRouteSegments } from "../../trace/route.ts";
+import { toNamedStep, type Walker } from "../../trace/walker.ts";
 import { formatAction } from "../value-text.ts";
 import { renderDocument } from "./document.ts";
 import { buildTraceData, diffJson } from "./run-page.ts";
@@ -33,8 +33,8 @@ export const renderExplorePage = (
   const { model, state } = walker;
   const { possible } = walker.choices();
   const now = stateToJson(model.variables, state);
-  const choices = turns(possible).map(({ turn, choice }) => ({
-    ...{ turn, ...named(choice) },
+  const choices = listRouteSegments(possible).map(({ turn, choice }) => ({
+    ...{ turn, ...toNamedStep(choice) },
     ...(choice.action.environment && { environment: true }),
     patch: diffJson(now, stateToJson(model.variables, choice.after)),
   }));

@@ -8,7 +8,7 @@ import type { PlainState } from "../../model/semantics/plain.ts";
 import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
 import { listSteps } from "../../search/choices.ts";
-import { named } from "../../trace/walker.ts";
+import { toNamedStep } from "../../trace/walker.ts";
 import { formatAction } from "../value-text.ts";
 
 export interface GraphState {
@@ -57,7 +57,7 @@ export const buildStateGraph = (model: Model, most: number): StateGraph | undefi
     const witnesses = judge.findWitnesses(state, witnessed);
     for (const name of witnesses) witnessed.add(name);
     const steps = choices.possible.map((choice) => {
-      const { action, args } = named(choice);
+      const { action, args } = toNamedStep(choice);
       return { to: numberOf(choice.after, at), call: formatAction(action, args) };
     });
     states.push({

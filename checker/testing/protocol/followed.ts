@@ -16,10 +16,10 @@ import { requireSync } from "../../../specs/language/synchronous.ts";
 import { conforms } from "../../conform/conforms.ts";
 import { watch } from "../../conform/watch.ts";
 import { conformanceText, runText } from "../../report/conformance-text.ts";
-import { nodesOf, type Sized } from "./trials.ts";
+import { type ClusterShape, listNodes } from "./trials.ts";
 
-export interface Followed<W extends Schema, S, C>
-  extends Pick<Sized, "nodes" | "config">,
+export interface FollowedRow<W extends Schema, S, C>
+  extends Pick<ClusterShape, "nodes" | "config">,
     Pick<SystemOptions<RuntimeTypes<W, S>>, "crashes" | "losses" | "duplicates" | "timers"> {
   /** Of the spec. */
   readonly constants: C;
@@ -39,31 +39,31 @@ export interface Followed<W extends Schema, S, C>
 }
 
 type Types = RuntimeTypes<Schema, unknown>;
-type Row = Followed<Schema, unknown, object>;
-type Runs = ReturnType<typeof runsOf>;
-interface Specified {
+type AnyFollowedRow = FollowedRow<Schema, unknown, object>;
+type RowSystem = ReturnType<typeof buildSystem>;
+interface SpecWithMapping {
   readonly target: Instance<AnySpec>;
-  readonly mapped: Mapping<AnySpec, Cluster<Types>, ClusterEvent<Types>>;
+  readonly mapping: Mapping<AnySpec, Cluster<Types>, ClusterEvent<Types>>;
 }
 /** How a run left the spec, or else the actions that none took. */
-type Outcome = string | readonly string[];
+type FollowOutcome = string | readonly string[];
 
-const MOST_STATES = 100_000;
+const MAX_STATES = 100_000;
 /** Of a random run: nodes may talk for ever. */
-const MOST_STEPS = 1_000;
+const MAX_STEPS = 1_000;
 
-export const clientScene = (row: Row) => ({
-  nodes: nodesOf(row),
+export const buildClientScene = (row: AnyFollowedRow) => ({
+  nodes: listNodes(row),
   requests: row.clients.flatMap((asked, i) =>
     asked.map(([to, command], n) => ({ session: `client${i}`, seq: n + 1, to, command })),
   ),
 });
 
 /** What is wrong, if anything is. Throws if it cannot tell. */
-export const follow = async (
+export const followInSpec = async (
   protocol: Protocol<Schema, unknown>,
-  row: Row,
-  specified: Specified,
+  row: AnyFollowedRow,
+  specified: SpecWithMapping,
 ): Promise<string | undefined> => {
   const { walks, takes } = row;
   const { spec, target } = specified.target;
@@ -76,9 +76,11 @@ export const follow = async (
   if (walks !== undefined && !(Number.isInteger(walks) && walks > 0))
     throw new SpecError(`walks: expected a whole number from 1, got ${walks}.`);
 
-  const runs = runsOf(protocol, row);
+  const runs = buildSystem(protocol, row);
   const outcome =
-    walks === undefined ? await searched(runs, specified) : walked(runs, specified, walks, takes);
+    walks === undefined
+      ? await followAllRuns(runs, specified)
+      : followRandomRuns(runs, specified, walks, takes);
   if (typeof outcome === "string") return outcome;
   const missed = takes.filter((action) => outcome.includes(action));
   return missed.length === 0
@@ -86,9 +88,9 @@ export const follow = async (
     : `actions of ${target} that never happen: ${missed.join(", ")}.`;
 };
 
-const runsOf = (protocol: Protocol<Schema, unknown>, row: Row) => {
+const buildSystem = (protocol: Protocol<Schema, unknown>, row: AnyFollowedRow) => {
   const { config, crashes = 0, losses = 0, duplicates = 0, timers = 0, allows = () => true } = row;
-  const { nodes, requests } = clientScene(row);
+  const { nodes, requests } = buildClientScene(row);
   const whole = createSystem({
     core: createPureCore(protocol),
     nodes: Object.fromEntries(
@@ -104,8 +106,11 @@ const runsOf = (protocol: Protocol<Schema, unknown>, row: Row) => {
   };
 };
 
-const searched = async (runs: Runs, { target, mapped }: Specified): Promise<Outcome> => {
-  const result = await conforms(target, runs, mapped as never, { states: MOST_STATES, samples: 0 });
+const followAllRuns = async (
+  runs: RowSystem,
+  { target, mapping: mapped }: SpecWithMapping,
+): Promise<FollowOutcome> => {
+  const result = await conforms(target, runs, mapped as never, { states: MAX_STATES, samples: 0 });
   if (result.verdict === "conforms") return result.neverMatched;
   const text = conformanceText(target, result);
   // A mutant that throws says nothing of the mapping.
@@ -114,20 +119,20 @@ const searched = async (runs: Runs, { target, mapped }: Specified): Promise<Outc
   return text;
 };
 
-const walked = (
-  runs: Runs,
-  { target, mapped }: Specified,
+const followRandomRuns = (
+  runs: RowSystem,
+  { target, mapping: mapped }: SpecWithMapping,
   walks: number,
   takes: readonly string[],
-): Outcome => {
+): FollowOutcome => {
   let missed = Object.keys(target.spec.actions);
   let hasObservation = false;
   for (let seed = 0; seed < walks; seed++) {
     const draw = new Tape({ seed });
-    const watched = watch(target, mapped, { window: MOST_STEPS });
+    const watched = watch(target, mapped, { window: MAX_STEPS });
     let [state] = runs.initial();
     let { verdict } = watched.start(state);
-    for (let taken = 0; taken < MOST_STEPS && verdict === "conforms"; taken++) {
+    for (let taken = 0; taken < MAX_STEPS && verdict === "conforms"; taken++) {
       const steps = runs.successors(state);
       if (steps.length === 0) break;
       // Or the few faults would all come at the beginning.

@@ -5,11 +5,11 @@ import type { Address } from "../../../impl/runtime/tcp/address.ts";
 const host = "127.0.0.1";
 
 /** Below those that systems give to clients, so that none takes them while a node is down. */
-const [LEAST, MOST] = [10_000, 32_000];
+const [MIN_PORT, MAX_PORT] = [10_000, 32_000];
 
-export const freeAddress = async (): Promise<Address> => {
+export const findFreeAddress = async (): Promise<Address> => {
   for (;;) {
-    const port = randomInt(LEAST, MOST);
+    const port = randomInt(MIN_PORT, MAX_PORT);
     const server = createServer((socket) => socket.destroy());
     const isFree = await new Promise<boolean>((resolve) => {
       server.once("error", () => resolve(false));

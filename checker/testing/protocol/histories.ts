@@ -14,7 +14,7 @@ export interface Tagged {
   readonly type: string;
 }
 
-export interface Seen {
+export interface ClientOperation {
   readonly id: string;
   readonly client: string;
   readonly call: Tagged;
@@ -43,7 +43,10 @@ export interface Model<State, Command extends Tagged = Tagged> {
 }
 
 /** Whether clients could have seen this of an object that does one thing at a time. */
-export const isLinearizable = <State>(history: readonly Seen[], model: Model<State>): boolean => {
+export const isLinearizable = <State>(
+  history: readonly ClientOperation[],
+  model: Model<State>,
+): boolean => {
   // An answer that leaves it open says as much as none.
   const known = history
     .filter(
@@ -52,31 +55,34 @@ export const isLinearizable = <State>(history: readonly Seen[], model: Model<Sta
     )
     .filter(({ result }) => !model.undone?.includes(result?.type ?? ""))
     .map(
-      (one): Seen =>
+      (one): ClientOperation =>
         model.open.includes(one.result?.type ?? "")
           ? { ...one, result: undefined }
-          : without(one, model.ignored),
+          : omitResultFields(one, model.ignored),
     );
   const parts = new Set(
     known.map(({ call }) => requireSync(model.partOf(call), "the model's partOf")),
   );
   return [...parts].every((part) =>
-    isExplained(
+    hasLinearization(
       known.filter(({ call }) => model.partOf(call) === part),
       model,
     ),
   );
 };
 
-const without = (one: Seen, fields: readonly string[] | undefined): Seen => {
+const omitResultFields = (
+  one: ClientOperation,
+  fields: readonly string[] | undefined,
+): ClientOperation => {
   if (fields === undefined || one.result === undefined) return one;
   const kept = Object.entries(one.result).filter(([field]) => !fields.includes(field));
   return { ...one, result: { ...Object.fromEntries(kept), type: one.result.type } };
 };
 
 /** The operations on a part that is not linearizable, if there is one. */
-export const wrongHistory = <State>(
-  history: readonly Seen[],
+export const findHistoryViolation = <State>(
+  history: readonly ClientOperation[],
   model: Model<State>,
 ): string | undefined => {
   if (isLinearizable(history, model)) return undefined;
@@ -87,13 +93,16 @@ export const wrongHistory = <State>(
   const wrong = parts
     .map((part) => own.filter(({ call }) => model.partOf(call) === part))
     .find((part) => !isLinearizable(part, model));
-  const lineOf = ({ client, call, result }: Seen) =>
+  const lineOf = ({ client, call, result }: ClientOperation) =>
     `  ${client}: ${JSON.stringify(call)} -> ${JSON.stringify(result) ?? "no answer"}`;
   return ["not linearizable:", ...(wrong ?? own).map(lineOf)].join("\n");
 };
 
 /** Whether the operations can be put in an order that time allows, and in which the object gives these answers. */
-const isExplained = <State>(operations: readonly Seen[], model: Model<State>): boolean => {
+const hasLinearization = <State>(
+  operations: readonly ClientOperation[],
+  model: Model<State>,
+): boolean => {
   const results = operations.map(({ result }) =>
     result === undefined ? undefined : canonicalText(result),
   );
@@ -127,11 +136,11 @@ const isExplained = <State>(operations: readonly Seen[], model: Model<State>): b
 };
 
 /** The history after a step of a cluster: a request begins when a node is first asked, and ends with its answer. */
-export const continued = <P extends Protocol>(
-  history: readonly Seen[],
+export const extendHistory = <P extends Protocol>(
+  history: readonly ClientOperation[],
   step: { readonly action: string; readonly args: unknown },
   { replies }: Cluster<P>,
-): readonly Seen[] => {
+): readonly ClientOperation[] => {
   let next = history;
   if (step.action === "request") {
     const { session, seq, command } = step.args as {
@@ -157,7 +166,7 @@ export const continued = <P extends Protocol>(
 
 export interface WithHistory<State> {
   readonly state: State;
-  readonly history: readonly Seen[];
+  readonly history: readonly ClientOperation[];
 }
 
 export const withHistory = <State extends Cluster<Protocol>>(
@@ -168,7 +177,7 @@ export const withHistory = <State extends Cluster<Protocol>>(
     for (const step of system.successors(state) as Iterable<Transition<State, unknown>>)
       yield {
         ...step,
-        state: { state: step.state, history: continued(history, step, step.state) },
+        state: { state: step.state, history: extendHistory(history, step, step.state) },
       };
   },
   key: ({ state, history }) =>

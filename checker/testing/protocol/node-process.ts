@@ -5,7 +5,7 @@ import type { Schema } from "../../../impl/kit/schema.ts";
 import { type StartOptions, start } from "../../../impl/kit/start.ts";
 import { importModule } from "../../loader/import-module.ts";
 
-export interface Program {
+export interface NodeProgram {
   readonly module: string;
   readonly name: string;
   readonly mutant: string | undefined;
@@ -15,7 +15,7 @@ export interface Program {
 process.on("disconnect", () => process.exit());
 if (!process.connected) process.exit();
 
-const { module, name, mutant, ...options } = JSON.parse(process.argv[2]) as Program &
+const { module, name, mutant, ...options } = JSON.parse(process.argv[2]) as NodeProgram &
   StartOptions<Schema>;
 const loaded = await importModule(module);
 const [right, ...others] = findProtocols(loaded).filter((one) => one.name === name);

@@ -7,8 +7,8 @@ import { extname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
-import { freeAddress } from "./free-address.ts";
-import type { Program } from "./node-process.ts";
+import { findFreeAddress } from "./free-address.ts";
+import type { NodeProgram } from "./node-process.ts";
 
 export interface ProcessCluster {
   readonly peers: Readonly<Record<NodeId, Address>>;
@@ -20,26 +20,26 @@ export interface ProcessCluster {
   close(): Promise<void>;
 }
 
-const ending = extname(import.meta.url);
-const main = join(fileURLToPath(import.meta.url), "..", `node-process${ending}`);
+const EXTENSION = extname(import.meta.url);
+const NODE_PROGRAM = join(fileURLToPath(import.meta.url), "..", `node-process${EXTENSION}`);
 /** Run from its sources, the program itself needs the loader. */
 const execArgv =
-  ending === ".ts"
+  EXTENSION === ".ts"
     ? ["--import", pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href]
     : [];
 
 /** Characters of a node's stderr that are kept. */
-const LAST_WORDS = 4_000;
+const MAX_STDERR_CHARS = 4_000;
 
-export const processCluster = async (
-  program: Program,
+export const createProcessCluster = async (
+  program: NodeProgram,
   all: readonly NodeId[],
   config: object,
 ): Promise<ProcessCluster> => {
   const peers: Record<NodeId, Address> = {};
   for (const id of all)
     while (peers[id] === undefined) {
-      const address = await freeAddress();
+      const address = await findFreeAddress();
       if (Object.values(peers).every(({ port }) => port !== address.port)) peers[id] = address;
     }
   const home = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
@@ -51,10 +51,13 @@ export const processCluster = async (
 
   const start = (id: NodeId): Promise<unknown> => {
     const order = JSON.stringify({ ...program, id, peers, config, data: join(home, id) });
-    const child = fork(main, [order], { execArgv, stdio: ["ignore", "ignore", "pipe", "ipc"] });
+    const child = fork(NODE_PROGRAM, [order], {
+      execArgv,
+      stdio: ["ignore", "ignore", "pipe", "ipc"],
+    });
     let said = "";
     const hear = (more: unknown): void => {
-      said = `${said}${more}`.slice(-LAST_WORDS);
+      said = `${said}${more}`.slice(-MAX_STDERR_CHARS);
     };
     child.on("error", hear).stderr?.on("data", hear);
     const ended = new Promise((resolve) => child.once("close", resolve)).then(() => {

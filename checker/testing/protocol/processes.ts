@@ -7,12 +7,12 @@ import type { Schema, Tagged } from "../../../impl/kit/schema.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { type Seen, wrongHistory } from "./histories.ts";
-import { processCluster } from "./process-cluster.ts";
-import { nodesOf, type Simulated, type Tried } from "./trials.ts";
+import { type ClientOperation, findHistoryViolation } from "./histories.ts";
+import { createProcessCluster } from "./process-cluster.ts";
+import { listNodes, type ProtocolChecks, type SimulatedRow } from "./trials.ts";
 
-export interface Processes<W extends Schema>
-  extends Pick<Simulated<W>, "nodes" | "config" | "next" | "to"> {
+export interface ProcessesRow<W extends Schema>
+  extends Pick<SimulatedRow<W>, "nodes" | "config" | "next" | "to"> {
   /** Each process imports it: a path from the working folder, or a URL. It exports the protocol, and the table's `mutants`. */
   readonly module: string | URL;
   /** How often nodes are killed: 4. */
@@ -25,15 +25,15 @@ export interface Processes<W extends Schema>
 }
 
 /** What went wrong, if anything did. @throws SpecError if the nodes cannot be started at all. */
-export const killed = async <State>(
+export const runProcessesRow = async <State>(
   protocol: Protocol<Schema, unknown>,
-  { config, model }: Tried<unknown, State>,
-  row: Processes<Schema>,
+  { config, model }: ProtocolChecks<unknown, State>,
+  row: ProcessesRow<Schema>,
   mutant?: string,
 ): Promise<string | undefined> => {
   const { module, next, kills = 4, answers = 20, seconds = 120 } = row;
-  const nodes = nodesOf(row);
-  const cluster = await processCluster(
+  const nodes = listNodes(row);
+  const cluster = await createProcessCluster(
     {
       module: String(typeof module === "string" ? pathToFileURL(module) : module),
       name: protocol.name,
@@ -46,8 +46,8 @@ export const killed = async <State>(
     },
   );
   const draw = new Tape({ seed: 0 });
-  const history: Seen[] = [];
-  const isAnswered = ({ result }: Seen): boolean =>
+  const history: ClientOperation[] = [];
+  const isAnswered = ({ result }: ClientOperation): boolean =>
     result !== undefined && ![...model.open, "refused"].includes(result.type);
 
   /** Asks until there are enough answers, and kills these nodes then. */
@@ -76,9 +76,12 @@ export const killed = async <State>(
             result: undefined,
             after,
           }) - 1;
-        history[at] = { ...history[at], result: await client[call.type](call).catch(unanswered) };
+        history[at] = {
+          ...history[at],
+          result: await client[call.type](call).catch(toFailedResult),
+        };
         if (isAnswered(history[at])) left--;
-        else await sleep(PAUSE);
+        else await sleep(RETRY_DELAY_MS);
       }
     });
     try {
@@ -105,20 +108,20 @@ export const killed = async <State>(
     if (cluster.failure() !== undefined) throw new SpecError(`processes: ${cluster.failure()}`);
     for (let kill = 0; kill < kills; kill++) {
       const victims = kill % 2 === 0 ? nodes : [nodes[((kill - 1) / 2) % nodes.length]];
-      const wrong = (await round(victims)) ?? wrongHistory(history, model);
+      const wrong = (await round(victims)) ?? findHistoryViolation(history, model);
       if (wrong !== undefined) return wrong;
       await cluster.start(victims);
     }
-    return (await round([])) ?? wrongHistory(history, model);
+    return (await round([])) ?? findHistoryViolation(history, model);
   } finally {
     await cluster.close();
   }
 };
 
 /** Milliseconds after a request without an answer. Each such request makes the history harder to judge. */
-const PAUSE = 100;
+const RETRY_DELAY_MS = 100;
 
-const unanswered = (error: unknown): Tagged | undefined => {
+const toFailedResult = (error: unknown): Tagged | undefined => {
   if (!(error instanceof RequestFailed)) throw error;
   return error.outcome === "not-sent" ? { type: "refused" } : undefined;
 };

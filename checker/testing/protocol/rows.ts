@@ -6,24 +6,25 @@ import { type AnySpec, instance } from "../../../specs/language/index.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { conforms } from "../../conform/conforms.ts";
-import { guidedTour } from "../../conform/guided-tour.ts";
+import { runGuidedTour } from "../../conform/guided-tour.ts";
 import { conformanceText, runText } from "../../report/conformance-text.ts";
-import { clientScene, type Followed, follow } from "./followed.ts";
-import { killed } from "./processes.ts";
-import { played } from "./scripts.ts";
-import type { Scene, Table, Toured } from "./table.ts";
+import { buildClientScene, type FollowedRow, followInSpec } from "./followed.ts";
+import { runProcessesRow } from "./processes.ts";
+import { runScriptedRow } from "./scripts.ts";
+import type { Scene, Table, TouredRow } from "./table.ts";
 import {
-  type Explored,
-  MOST_STATES,
-  type Simulated,
-  sceneOf,
-  type Tried,
-  trials,
+  buildScene,
+  createTrials,
+  type ExploredRow,
+  MAX_EXPLORED_STATES,
+  type ProtocolChecks,
+  type SimulatedRow,
 } from "./trials.ts";
 
-export type AnyTable = Table<Schema, unknown, unknown, object, AnySpec> & Tried<unknown, unknown>;
+export type AnyTable = Table<Schema, unknown, unknown, object, AnySpec> &
+  ProtocolChecks<unknown, unknown>;
 
-export interface Subject {
+export interface ProtocolUnderTest {
   readonly protocol: Protocol<Schema, unknown>;
   /** The name of its mistake. Recorded numbers do not apply to a mutant. */
   readonly mutant?: string;
@@ -31,52 +32,58 @@ export interface Subject {
   readonly seeds: (asked: number) => number;
 }
 
-type Found = string | undefined;
+type RowFailure = string | undefined;
 
-export interface Row {
+export interface RunnableRow {
   readonly mode: "explored" | "toured" | "followed" | "simulated" | "scripted" | "processes";
   readonly name: string;
   readonly large: boolean;
   /** Throws if it cannot tell: that finds no mutant. */
-  readonly wrong: (subject: Subject) => Found | Promise<Found>;
+  readonly run: (subject: ProtocolUnderTest) => RowFailure | Promise<RowFailure>;
 }
 
-export const rowsOf = (table: AnyTable): readonly Row[] => {
+export const listRows = (table: AnyTable): readonly RunnableRow[] => {
   const { simulated, processes } = table;
   const rows = <R extends object>(
-    mode: Row["mode"],
+    mode: RunnableRow["mode"],
     all: Readonly<Record<string, R>> | undefined,
-    wrong: (table: AnyTable, row: R, subject: Subject) => ReturnType<Row["wrong"]>,
-  ): Row[] =>
+    wrong: (table: AnyTable, row: R, subject: ProtocolUnderTest) => ReturnType<RunnableRow["run"]>,
+  ): RunnableRow[] =>
     Object.entries(all ?? {}).map(([name, row]) => ({
       ...{ mode, name, large: "large" in row && row.large === true },
       wrong: (subject) => wrong(table, row, subject),
     }));
   return [
-    ...rows("explored", table.explored, explored),
-    ...rows("toured", table.toured, toured),
-    ...rows("followed", table.followed, followed),
-    ...rows("simulated", { ...(simulated && { simulated }), ...table.alsoSimulated }, sampled),
-    ...rows("scripted", table.scripted, (_, row, { protocol }) => played(protocol, table, row)),
+    ...rows("explored", table.explored, runExploredRow),
+    ...rows("toured", table.toured, runTouredRow),
+    ...rows("followed", table.followed, runFollowedRow),
+    ...rows(
+      "simulated",
+      { ...(simulated && { simulated }), ...table.alsoSimulated },
+      runSimulatedRow,
+    ),
+    ...rows("scripted", table.scripted, (_, row, { protocol }) =>
+      runScriptedRow(protocol, table, row),
+    ),
     ...rows("processes", processes && { processes }, (_, row, { protocol, mutant }) =>
-      killed(protocol, table, row, mutant),
+      runProcessesRow(protocol, table, row, mutant),
     ),
   ];
 };
 
-const specified = ({ spec, mapping }: AnyTable, scene: Scene<Schema>, constants: object) => {
+const instantiateSpec = ({ spec, mapping }: AnyTable, scene: Scene<Schema>, constants: object) => {
   if (spec === undefined || mapping === undefined)
     throw new SpecError("a row has `constants`, so the table needs `spec` and `mapping`.");
   const target = instance(spec, constants);
   return { target, mapped: requireSync(mapping(target, scene), "the table's mapping") };
 };
 
-const explored = async (
+const runExploredRow = async (
   table: AnyTable,
-  row: Explored<Schema> & { readonly constants?: object },
-  { protocol, mutant }: Subject,
-): Promise<Found> => {
-  const { searched, systemOf } = trials(table);
+  row: ExploredRow<Schema> & { readonly constants?: object },
+  { protocol, mutant }: ProtocolUnderTest,
+): Promise<RowFailure> => {
+  const { searched, systemOf } = createTrials(table);
   const { ended, states, wrong } = searched(protocol, row);
   if (wrong)
     return [
@@ -85,27 +92,27 @@ const explored = async (
     ].join("\n");
   if (ended === "bounded")
     throw new SpecError(
-      `the row has more than ${MOST_STATES} states. Take fewer nodes, requests or faults.`,
+      `the row has more than ${MAX_EXPLORED_STATES} states. Take fewer nodes, requests or faults.`,
     );
   if (row.constants !== undefined) {
-    const { target, mapped } = specified(table, sceneOf(row), row.constants);
+    const { target, mapped } = instantiateSpec(table, buildScene(row), row.constants);
     const result = await conforms(target, systemOf(protocol, row), mapped);
     if (result.verdict === "diverges") return conformanceText(target, result);
     if (result.verdict === "inconclusive") throw new SpecError(conformanceText(target, result));
   }
-  return mutant === undefined ? changed("states", row.states, states) : undefined;
+  return mutant === undefined ? compareWithRecorded("states", row.states, states) : undefined;
 };
 
-const toured = (
+const runTouredRow = (
   table: AnyTable,
-  row: Toured<Schema, object>,
-  { protocol, mutant }: Subject,
-): Found => {
+  row: TouredRow<Schema, object>,
+  { protocol, mutant }: ProtocolUnderTest,
+): RowFailure => {
   const { constants, detour = 4, never = [] } = row;
-  const { target, mapped } = specified(table, sceneOf(row), constants);
-  const { steps, taken, neverTaken, diverged } = guidedTour(
+  const { target, mapped } = instantiateSpec(table, buildScene(row), constants);
+  const { steps, taken, neverTaken, diverged } = runGuidedTour(
     target,
-    trials(table).systemOf(protocol, row),
+    createTrials(table).systemOf(protocol, row),
     mapped,
     detour,
   );
@@ -114,26 +121,30 @@ const toured = (
   const missing = neverTaken.filter((action) => !never.includes(action));
   if (missing.length > 0)
     return `actions of ${target.target} that never happen: ${missing.join(", ")}. If that is right, list them in \`never\`; if they take longer, raise \`detour\`.`;
-  return mutant === undefined ? changed("steps", row.steps, [taken, steps]) : undefined;
+  return mutant === undefined ? compareWithRecorded("steps", row.steps, [taken, steps]) : undefined;
 };
 
-const followed = (
+const runFollowedRow = (
   table: AnyTable,
-  row: Followed<Schema, unknown, object>,
-  { protocol, mutant }: Subject,
-): Promise<Found> => {
+  row: FollowedRow<Schema, unknown, object>,
+  { protocol, mutant }: ProtocolUnderTest,
+): Promise<RowFailure> => {
   // A mutant counts as found only if it leaves the spec.
   const takes = mutant === undefined ? row.takes : [];
   const config = { ...table.config, ...row.config };
-  return follow(
+  return followInSpec(
     protocol,
     { ...row, config, takes },
-    specified(table, clientScene(row), row.constants),
+    instantiateSpec(table, buildClientScene(row), row.constants),
   );
 };
 
-const sampled = (table: AnyTable, row: Simulated<Schema>, { protocol, seeds }: Subject): Found => {
-  const { failureOf } = trials(table);
+const runSimulatedRow = (
+  table: AnyTable,
+  row: SimulatedRow<Schema>,
+  { protocol, seeds }: ProtocolUnderTest,
+): RowFailure => {
+  const { failureOf } = createTrials(table);
   for (let seed = 0; seed < seeds(row.seeds); seed++) {
     const failure = failureOf(protocol, seed, row);
     if (failure !== undefined) return `seed ${seed}: ${failure}`;
@@ -141,7 +152,7 @@ const sampled = (table: AnyTable, row: Simulated<Schema>, { protocol, seeds }: S
   return undefined;
 };
 
-const changed = <T>(field: string, recorded: T | undefined, found: T): Found => {
+const compareWithRecorded = <T>(field: string, recorded: T | undefined, found: T): RowFailure => {
   const [before, now] = [recorded ?? found, found].map((value) => JSON.stringify(value));
   return before === now ? undefined : `${field}: found ${now}, but the row says ${before}`;
 };

@@ -9,21 +9,21 @@ import { createSystem, type System } from "../../../impl/runtime/system.ts";
 import type { SystemTransition } from "../../../impl/runtime/system-options.ts";
 import type { SystemState } from "../../../impl/runtime/system-state.ts";
 import { requireSync, synchronous } from "../../../specs/language/synchronous.ts";
-import { continued, type Seen, wrongHistory } from "./histories.ts";
-import { names, type Sized, type Tried } from "./trials.ts";
+import { type ClientOperation, extendHistory, findHistoryViolation } from "./histories.ts";
+import { type ClusterShape, NODE_NAMES, type ProtocolChecks } from "./trials.ts";
 
-export interface Scripted<W extends Schema, S> extends Sized {
+export interface Scripted<W extends Schema, S> extends ClusterShape {
   /** Each is a client's only request, and goes to the node of that name. */
   readonly requests: readonly (readonly [to: string, command: Union<W["commands"]>])[];
   readonly script: (run: Script<W, S>) => void;
 }
 
 type Types<W extends Schema, S> = RuntimeTypes<W, S>;
-export type Said = Tagged & { readonly [field: string]: unknown };
-type Wanted = (envelope: {
+export type ScriptMessage = Tagged & { readonly [field: string]: unknown };
+type EnvelopeFilter = (envelope: {
   readonly from: string;
   readonly to: string;
-  readonly message: Said;
+  readonly message: ScriptMessage;
 }) => boolean;
 
 /** What cannot happen is left out: a protocol with a mistake may not come to it. */
@@ -31,7 +31,7 @@ export class Script<W extends Schema, S> {
   readonly #system: System<Types<W, S>>;
   readonly #wrong: (states: readonly S[]) => string | undefined;
   #state: SystemState<Types<W, S>>;
-  history: readonly Seen[] = [];
+  history: readonly ClientOperation[] = [];
   failure: string | undefined;
 
   constructor(whole: System<Types<W, S>>, wrong: (states: readonly S[]) => string | undefined) {
@@ -66,17 +66,21 @@ export class Script<W extends Schema, S> {
   }
 
   /** Delivers one such message. */
-  deliver(from: string, to: string, isIt: (message: Said) => boolean = () => true): boolean {
+  deliver(
+    from: string,
+    to: string,
+    isIt: (message: ScriptMessage) => boolean = () => true,
+  ): boolean {
     return this.#take(
       ({ action, args }) =>
         action === "deliver" &&
         args.from === from &&
         args.to === to &&
-        requireSync(isIt(args.message as Said), "the predicate of deliver"),
+        requireSync(isIt(args.message as ScriptMessage), "the predicate of deliver"),
     );
   }
 
-  lose(isLost: Wanted = () => true): void {
+  lose(isLost: EnvelopeFilter = () => true): void {
     while (
       this.#take(
         ({ action, args }) =>
@@ -133,7 +137,7 @@ export class Script<W extends Schema, S> {
     for (const step of this.#system.successors(this.#state)) {
       if (!isIt(step)) continue;
       this.#state = step.state;
-      this.history = continued(this.history, step, step.state);
+      this.history = extendHistory(this.history, step, step.state);
       this.failure ??= this.#wrong(
         Object.values(step.state.nodes).flatMap(({ core }) =>
           core === undefined ? [] : [core.state],
@@ -146,25 +150,25 @@ export class Script<W extends Schema, S> {
 }
 
 /** What went wrong, if anything did. */
-export const played = <W extends Schema, S, State>(
+export const runScriptedRow = <W extends Schema, S, State>(
   protocol: Protocol<W, S>,
-  { config, model, wrong = () => undefined }: Tried<S, State>,
+  { config, model, wrong = () => undefined }: ProtocolChecks<S, State>,
   { nodes, joining = 0, config: own, requests, script, gathers }: Scripted<W, S>,
 ): string | undefined => {
   const all = resolveConfig(protocol, {
-    nodes: names.slice(0, nodes - joining),
+    nodes: NODE_NAMES.slice(0, nodes - joining),
     ...config,
     ...own,
   });
   const whole = createSystem<Types<W, S>>({
     core: createPureCore(protocol, { gathers: gathers ?? false }),
-    nodes: Object.fromEntries(names.slice(0, nodes).map((node) => [node, all])),
+    nodes: Object.fromEntries(NODE_NAMES.slice(0, nodes).map((node) => [node, all])),
     ...{ crashes: 100, losses: 10_000, unchecked: true },
     requests: requests.map(([to, command], i) => ({ session: `client${i}`, seq: 1, command, to })),
   });
   const run = new Script<W, S>(whole, synchronous(wrong, "wrong"));
   // Each has started, and written that it has.
-  for (const node of names.slice(0, nodes)) run.sync(node);
+  for (const node of NODE_NAMES.slice(0, nodes)) run.sync(node);
   requireSync(script(run), "the script");
-  return run.failure ?? wrongHistory(run.history, model);
+  return run.failure ?? findHistoryViolation(run.history, model);
 };

@@ -5,7 +5,7 @@ import type { AnySpec } from "../../../specs/language/index.ts";
 import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { type AnyTable, type Row, rowsOf, type Subject } from "./rows.ts";
+import { type AnyTable, listRows, type ProtocolUnderTest, type RunnableRow } from "./rows.ts";
 import type { Mutant, Table } from "./table.ts";
 
 export interface TableTest {
@@ -14,7 +14,7 @@ export interface TableTest {
   readonly run: () => Promise<string | undefined>;
 }
 
-const PARTS = listMembers<AnyTable>({
+const TABLE_FIELDS = listMembers<AnyTable>({
   ...{
     protocol: true,
     spec: true,
@@ -37,18 +37,18 @@ const PARTS = listMembers<AnyTable>({
 });
 
 /** A large run takes so many times the seeds of a row. */
-const MORE_SEEDS = 50;
+const LARGE_SEED_FACTOR = 50;
 
 /** @throws SpecError if the table is wrong. */
-export const tableTests = <W extends Schema, S, State, C, D extends AnySpec>(
+export const buildTableTests = <W extends Schema, S, State, C, D extends AnySpec>(
   given: Table<W, S, State, C, D>,
   isLarge: boolean,
 ): readonly TableTest[] => {
   const table = given as unknown as AnyTable;
-  rejectUnknownMembers("the table of conformance", table, PARTS);
+  rejectUnknownMembers("the table of conformance", table, TABLE_FIELDS);
   if (table.protocol === undefined)
     throw new SpecError("the table of conformance has no `protocol`.");
-  const rows = rowsOf(table);
+  const rows = listRows(table);
   if (
     table.model === undefined &&
     rows.some(({ mode }) => mode !== "toured" && mode !== "followed")
@@ -60,27 +60,27 @@ export const tableTests = <W extends Schema, S, State, C, D extends AnySpec>(
     throw new SpecError(
       "the table of conformance has no row. Give explored, toured, followed, simulated, scripted or processes.",
     );
-  const right: Subject = {
+  const right: ProtocolUnderTest = {
     protocol: table.protocol,
-    seeds: (asked) => asked * (isLarge ? MORE_SEEDS : 1),
+    seeds: (asked) => asked * (isLarge ? LARGE_SEED_FACTOR : 1),
   };
-  const testOf = ({ mode, name, wrong }: Row): TableTest => ({
+  const testOf = ({ mode, name, run: wrong }: RunnableRow): TableTest => ({
     name: name === mode ? mode : `${mode}: ${name}`,
-    run: async () => fail(await wrong(right)),
+    run: async () => throwIfFailed(await wrong(right)),
   });
   return [
     ...rows.filter(({ large }) => isLarge || !large).map(testOf),
     ...Object.entries(table.mutants ?? {}).flatMap(([name, mutant]) =>
-      mutantTests(right, name, mutant, rows, isLarge),
+      buildMutantTests(right, name, mutant, rows, isLarge),
     ),
   ];
 };
 
-const mutantTests = (
-  right: Subject,
+const buildMutantTests = (
+  right: ProtocolUnderTest,
   mutant: string,
   { mistake, foundBy, large }: Mutant<Schema, unknown>,
-  all: readonly Row[],
+  all: readonly RunnableRow[],
   isLarge: boolean,
 ): readonly TableTest[] => {
   const isList = typeof foundBy !== "string";
@@ -105,30 +105,34 @@ const mutantTests = (
     ];
     if (finders.includes(way))
       return test("finds", async () => {
-        const found = await firstWrong(rows, {
+        const found = await findFirstFailure(rows, {
           ...subject,
           seeds: (asked) => Math.max(asked, isLarge ? 20_000 : 500),
         });
-        return fail(found === undefined ? `${way} does not find the mistake` : undefined);
+        return throwIfFailed(found === undefined ? `${way} does not find the mistake` : undefined);
       });
     // What processes find depends on their timing.
     if (way === "processes")
-      return test("may find", async () => ((await firstWrong(rows, subject)) ? "found" : "missed"));
+      return test("may find", async () =>
+        (await findFirstFailure(rows, subject)) ? "found" : "missed");
     return test("misses", async () => {
-      const found = await firstWrong(rows, subject);
-      return fail(found && `${way} finds the mistake; add it to foundBy:\n${found}`);
+      const found = await findFirstFailure(rows, subject);
+      return throwIfFailed(found && `${way} finds the mistake; add it to foundBy:\n${found}`);
     });
   });
 };
 
-const firstWrong = async (rows: readonly Row[], subject: Subject): Promise<string | undefined> => {
-  for (const { wrong } of rows) {
+const findFirstFailure = async (
+  rows: readonly RunnableRow[],
+  subject: ProtocolUnderTest,
+): Promise<string | undefined> => {
+  for (const { run: wrong } of rows) {
     const found = await wrong(subject);
     if (found !== undefined) return found;
   }
   return undefined;
 };
 
-const fail = (why: string | undefined): undefined => {
+const throwIfFailed = (why: string | undefined): undefined => {
   if (why !== undefined) throw new Error(why);
 };

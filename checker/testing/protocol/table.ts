@@ -5,11 +5,11 @@ import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
-import type { Followed } from "./followed.ts";
+import type { FollowedRow } from "./followed.ts";
 import type { Model } from "./histories.ts";
-import type { Processes } from "./processes.ts";
+import type { ProcessesRow } from "./processes.ts";
 import type { Scripted } from "./scripts.ts";
-import type { Bounded, Explored, Simulated, Tried } from "./trials.ts";
+import type { BoundedRow, ExploredRow, ProtocolChecks, SimulatedRow } from "./trials.ts";
 
 /** The nodes of a row, and what its clients ask. */
 export interface Scene<W extends Schema> {
@@ -22,7 +22,7 @@ export interface Scene<W extends Schema> {
   }[];
 }
 
-export interface Toured<W extends Schema, C> extends Bounded<W> {
+export interface TouredRow<W extends Schema, C> extends BoundedRow<W> {
   /** Of the spec. */
   readonly constants: C;
   /** Actions of the spec that cannot happen in this row. All others must. */
@@ -47,7 +47,7 @@ export interface Mutant<W extends Schema, S> {
 type Rows<Row> = Readonly<Record<string, Row>>;
 
 export interface Table<W extends Schema, S, State, C = never, D extends AnySpec = AnySpec>
-  extends Omit<Tried<NoInfer<S>, State>, "model"> {
+  extends Omit<ProtocolChecks<NoInfer<S>, State>, "model"> {
   readonly protocol: Protocol<W, S>;
   /** What clients may see: every history must be linearizable for it. Toured and followed rows need none. */
   readonly model?: Model<State, NoInfer<Union<W["commands"]>>>;
@@ -59,18 +59,18 @@ export interface Table<W extends Schema, S, State, C = never, D extends AnySpec 
     ) => Mapping<D, Cluster<RuntimeTypes<W, S>>, ClusterEvent<RuntimeTypes<W, S>>>
   >;
   /** Every interleaving. A row with `constants` is held against the spec, too. */
-  readonly explored?: NoInfer<Rows<Explored<W> & { readonly constants?: C }>>;
+  readonly explored?: NoInfer<Rows<ExploredRow<W> & { readonly constants?: C }>>;
   /** Along the spec's graph. */
-  readonly toured?: NoInfer<Rows<Toured<W, C>>>;
+  readonly toured?: NoInfer<Rows<TouredRow<W, C>>>;
   /** Step by step in the spec, with clients that ask several things, and under the assumptions of the protocol. */
-  readonly followed?: NoInfer<Rows<Followed<W, S, C>>>;
+  readonly followed?: NoInfer<Rows<FollowedRow<W, S, C>>>;
   /** Random runs with faults. */
-  readonly simulated?: NoInfer<Simulated<W>>;
+  readonly simulated?: NoInfer<SimulatedRow<W>>;
   /** Random runs of other kinds. */
-  readonly alsoSimulated?: NoInfer<Rows<Simulated<W>>>;
+  readonly alsoSimulated?: NoInfer<Rows<SimulatedRow<W>>>;
   /** Runs in which the test says what happens. */
   readonly scripted?: NoInfer<Rows<Scripted<W, S>>>;
   /** Over TCP, with logs on disk and `kill -9`. */
-  readonly processes?: NoInfer<Processes<W>>;
+  readonly processes?: NoInfer<ProcessesRow<W>>;
   readonly mutants?: NoInfer<Rows<Mutant<W, S>>>;
 }

@@ -13,9 +13,15 @@ import type { SystemState } from "../../../impl/runtime/system-state.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import type { TransitionSystem } from "../../model/semantics/transition-system.ts";
 import { explore } from "../../search/explore.ts";
-import { continued, type Model, type Seen, withHistory, wrongHistory } from "./histories.ts";
+import {
+  type ClientOperation,
+  extendHistory,
+  findHistoryViolation,
+  type Model,
+  withHistory,
+} from "./histories.ts";
 
-export interface Sized {
+export interface ClusterShape {
   readonly nodes: number;
   /** So many of them, the last, are no members at first. */
   readonly joining?: number;
@@ -25,8 +31,8 @@ export interface Sized {
   readonly config?: object;
 }
 
-export interface Bounded<W extends Schema>
-  extends Sized,
+export interface BoundedRow<W extends Schema>
+  extends ClusterShape,
     Pick<SystemOptions<RuntimeTypes<W, unknown>>, "crashes" | "losses" | "timers" | "inFlight"> {
   /** Each is a client's only request, and goes to the node of that number, from 0. */
   readonly requests: readonly (readonly [to: number, command: Union<W["commands"]>])[];
@@ -34,14 +40,18 @@ export interface Bounded<W extends Schema>
   readonly large?: true;
 }
 
-export interface Explored<W extends Schema> extends Bounded<W> {
+export interface ExploredRow<W extends Schema> extends BoundedRow<W> {
   /** States that it has: a change must be made knowingly. */
   readonly states?: number;
 }
 
-export interface Simulated<W extends Schema> extends Sized {
+export interface SimulatedRow<W extends Schema> extends ClusterShape {
   /** The next command, of a client that has asked so many before. */
-  readonly next: (draw: Chooser, count: number, history: readonly Seen[]) => Union<W["commands"]>;
+  readonly next: (
+    draw: Chooser,
+    count: number,
+    history: readonly ClientOperation[],
+  ) => Union<W["commands"]>;
   /** The node that a command is for, where not every node serves it. */
   readonly to?: (command: Union<W["commands"]>) => string;
   readonly seeds: number;
@@ -51,7 +61,7 @@ export interface Simulated<W extends Schema> extends Sized {
   readonly requests?: number;
 }
 
-export interface Tried<S, State> {
+export interface ProtocolChecks<S, State> {
   readonly config?: object;
   /** What clients may see: the history must be linearizable for it. */
   readonly model: Model<State>;
@@ -61,27 +71,28 @@ export interface Tried<S, State> {
   readonly unsettled?: (states: readonly S[]) => string | undefined;
 }
 
-export const names = ["a", "b", "c", "d", "e", "f"];
+export const NODE_NAMES = ["a", "b", "c", "d", "e", "f"];
 
-export const nodesOf = ({ nodes }: Sized): string[] => {
-  if (Number.isInteger(nodes) && nodes >= 1 && nodes <= names.length) return names.slice(0, nodes);
-  throw new RangeError(`nodes: ${nodes} is not allowed; a row has 1 to ${names.length} nodes`);
+export const listNodes = ({ nodes }: ClusterShape): string[] => {
+  if (Number.isInteger(nodes) && nodes >= 1 && nodes <= NODE_NAMES.length)
+    return NODE_NAMES.slice(0, nodes);
+  throw new RangeError(`nodes: ${nodes} is not allowed; a row has 1 to ${NODE_NAMES.length} nodes`);
 };
 
-export const sceneOf = <W extends Schema>(size: Bounded<W>) => ({
-  nodes: nodesOf(size),
+export const buildScene = <W extends Schema>(size: BoundedRow<W>) => ({
+  nodes: listNodes(size),
   requests: size.requests.map(([to, command], i) => ({
     session: `client${i}`,
     seq: 1,
     command,
-    to: names[to],
+    to: NODE_NAMES[to],
   })),
 });
 
-export const MOST_STATES = 2_000_000;
+export const MAX_EXPLORED_STATES = 2_000_000;
 
 /** A run is short, so a lot must go wrong in it. */
-const harsh: Partial<Faults> = {
+const DEFAULT_FAULTS: Partial<Faults> = {
   ...{
     loss: 0.3,
     delay: 0.3,
@@ -93,22 +104,25 @@ const harsh: Partial<Faults> = {
   },
 };
 
-export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
+export const createTrials = <W extends Schema, S, State>(tried: ProtocolChecks<S, State>) => {
   const { config, model, wrong = () => undefined, unsettled = () => undefined } = tried;
-  const configsOf = (protocol: Protocol<W, S>, { nodes, joining = 0, config: own }: Sized) => {
+  const configsOf = (
+    protocol: Protocol<W, S>,
+    { nodes, joining = 0, config: own }: ClusterShape,
+  ) => {
     const all = resolveConfig(protocol, {
-      nodes: names.slice(0, nodes - joining),
+      nodes: NODE_NAMES.slice(0, nodes - joining),
       ...config,
       ...own,
     });
-    return Object.fromEntries(nodesOf({ nodes }).map((node) => [node, all]));
+    return Object.fromEntries(listNodes({ nodes }).map((node) => [node, all]));
   };
   const statesOf = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
     Object.values(hosts).flatMap(({ core }) => (core === undefined ? [] : [core.state]));
   const wrongStates = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
     requireSync(wrong(statesOf(hosts)), "wrong");
 
-  const systemOf = (protocol: Protocol<W, S>, size: Bounded<W>) => {
+  const systemOf = (protocol: Protocol<W, S>, size: BoundedRow<W>) => {
     const { crashes, losses, timers = 0, inFlight } = size;
     const bounds = {
       ...(crashes && { crashes }),
@@ -120,18 +134,18 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
       nodes: configsOf(protocol, size),
       timers,
       ...bounds,
-      requests: sceneOf(size).requests,
+      requests: buildScene(size).requests,
     });
   };
 
-  const searched = (protocol: Protocol<W, S>, size: Bounded<W>) => {
+  const searched = (protocol: Protocol<W, S>, size: BoundedRow<W>) => {
     const whole = systemOf(protocol, size);
     return explore(
       withHistory(whole as unknown as TransitionSystem<SystemState<RuntimeTypes<W, S>>, unknown>),
       {
-        states: MOST_STATES,
+        states: MAX_EXPLORED_STATES,
         wrongState: ({ state, history }) =>
-          wrongStates(state.nodes) ?? wrongHistory(history, model),
+          wrongStates(state.nodes) ?? findHistoryViolation(history, model),
       },
     );
   };
@@ -140,10 +154,10 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
   const failureOf = (
     protocol: Protocol<W, S>,
     seed: number,
-    kind: Simulated<W>,
+    kind: SimulatedRow<W>,
   ): string | undefined => {
     const { nodes, next, faults, requests = 6 } = kind;
-    let history: readonly Seen[] = [];
+    let history: readonly ClientOperation[] = [];
     let count = 0;
     const { failure } = simulate<RuntimeTypes<W, S>>(
       {
@@ -155,25 +169,25 @@ export const trials = <W extends Schema, S, State>(tried: Tried<S, State>) => {
           patience: 600,
           impatient: "gives up",
           next: (draw) => {
-            const drawn = names[draw.choose(nodes)];
+            const drawn = NODE_NAMES[draw.choose(nodes)];
             const command = requireSync(next(draw, count++, history), "next");
             return { to: requireSync(kind.to?.(command), "to") ?? drawn, command };
           },
         },
         faulty: 8_000,
         events: 20_000,
-        faults: { ...harsh, ...faults },
+        faults: { ...DEFAULT_FAULTS, ...faults },
         unsettled: ({ nodes }) => requireSync(unsettled(statesOf(nodes)), "unsettled"),
         observe: () => ({
           step: (step) => {
-            history = continued(history, step, step.after);
+            history = extendHistory(history, step, step.after);
             return wrongStates(step.after.nodes);
           },
         }),
       },
       { seed },
     );
-    return failure?.what ?? wrongHistory(history, model);
+    return failure?.what ?? findHistoryViolation(history, model);
   };
 
   return { systemOf, searched, failureOf };

@@ -1,50 +1,50 @@
 import type { QuantifierResult } from "../../../specs/language/quantify.ts";
 import type { Schema } from "../../model/definition/schema.ts";
 import type { Expression } from "./expression.ts";
-import type { Read } from "./reads.ts";
+import type { PropertyRead } from "./reads.ts";
 
 /** A value, and its type where it is a part of the state. */
-export interface Known {
+export interface KnownValue {
   readonly value: unknown;
   readonly schema?: Schema | undefined;
 }
 
 /** What a predicate refers to, as far as it can be known from outside. */
-export interface Scope {
-  readonly names: ReadonlyMap<string, Known>;
+export interface EvaluationScope {
+  readonly names: ReadonlyMap<string, KnownValue>;
   /** The quantifiers that were evaluated, which tells the results of calls to them. */
-  readonly told: readonly QuantifierResult[];
+  readonly quantifiers: readonly QuantifierResult[];
   /** What was read of the state, in this order: it tells indices that cannot be evaluated. */
-  readonly reads: readonly Read[];
+  readonly reads: readonly PropertyRead[];
 }
 
 type Loose = Readonly<Record<PropertyKey, unknown>>;
 
 /** Evaluates the expressions of a predicate again, as far as possible: what a closure holds is not known. */
-export class Evaluation {
+export class PartialEvaluator {
   readonly #text: string;
-  readonly #scope: Scope;
-  readonly #known = new Map<Expression, Known | undefined>();
+  readonly #scope: EvaluationScope;
+  readonly #known = new Map<Expression, KnownValue | undefined>();
   #read = 0;
 
-  constructor(text: string, scope: Scope) {
+  constructor(text: string, scope: EvaluationScope) {
     this.#text = text;
     this.#scope = scope;
   }
 
   /** Undefined of what is not known. */
-  of(expression: Expression): Known | undefined {
+  evaluate(expression: Expression): KnownValue | undefined {
     if (!this.#known.has(expression)) this.#known.set(expression, this.#evaluated(expression));
     return this.#known.get(expression);
   }
 
   /** What has been evaluated so far. */
-  before(expression: Expression): Known | undefined {
+  getCached(expression: Expression): KnownValue | undefined {
     return this.#known.get(expression);
   }
 
   /** The quantifier that this calls, if it was evaluated. */
-  told(expression: Expression): QuantifierResult | undefined {
+  findQuantifier(expression: Expression): QuantifierResult | undefined {
     if (
       expression.kind !== "call" ||
       expression.callee.kind !== "member" ||
@@ -54,28 +54,28 @@ export class Evaluation {
     const { name } = expression.callee;
     const [{ start, end }] = expression.args;
     const predicate = this.#text.slice(start, end);
-    return this.#scope.told.find(
+    return this.#scope.quantifiers.find(
       (one) => one.quantifier === name && String(one.predicate) === predicate,
     );
   }
 
-  #evaluated(expression: Expression): Known | undefined {
+  #evaluated(expression: Expression): KnownValue | undefined {
     switch (expression.kind) {
       case "literal":
         return { value: expression.value };
       case "name":
         return this.#scope.names.get(expression.name);
       case "member":
-        return partOf(this.of(expression.of), expression.name);
+        return readMember(this.evaluate(expression.of), expression.name);
       case "index": {
-        const of = this.of(expression.of);
-        const at = this.of(expression.at)?.value ?? this.#nextRead(of?.value);
-        return at === undefined ? undefined : partOf(of, at as PropertyKey);
+        const of = this.evaluate(expression.of);
+        const at = this.evaluate(expression.at)?.value ?? this.#nextRead(of?.value);
+        return at === undefined ? undefined : readMember(of, at as PropertyKey);
       }
       case "call":
         return this.#called(expression);
       case "not": {
-        const of = this.of(expression.of);
+        const of = this.evaluate(expression.of);
         return of && { value: !of.value };
       }
       case "binary":
@@ -88,20 +88,20 @@ export class Evaluation {
   /** The key under which the object was read next. */
   #nextRead(of: unknown): PropertyKey | undefined {
     const { reads } = this.#scope;
-    const found = reads.findIndex((read, i) => i >= this.#read && read.of === of);
+    const found = reads.findIndex((read, i) => i >= this.#read && read.object === of);
     if (found < 0) return undefined;
     this.#read = found + 1;
     return reads[found].key;
   }
 
-  #called(expression: Expression & { readonly kind: "call" }): Known | undefined {
-    const told = this.told(expression);
+  #called(expression: Expression & { readonly kind: "call" }): KnownValue | undefined {
+    const told = this.findQuantifier(expression);
     if (told !== undefined)
       return told.quantifier === "filter" ? undefined : { value: told.result };
     const { callee, args } = expression;
     if (callee.kind !== "member") return undefined;
-    const of = this.of(callee.of);
-    const given = args.map((argument) => this.of(argument));
+    const of = this.evaluate(callee.of);
+    const given = args.map((argument) => this.evaluate(argument));
     if (of?.schema === undefined || given.includes(undefined)) return undefined;
     // Only what is read of the state is called, which changes nothing.
     const method = (of.value as Loose | null)?.[callee.name];
@@ -119,13 +119,14 @@ export class Evaluation {
     operator,
     left,
     right,
-  }: Expression & { readonly kind: "binary" }): Known | undefined {
-    const one = this.of(left);
+  }: Expression & { readonly kind: "binary" }): KnownValue | undefined {
+    const one = this.evaluate(left);
     if (one === undefined) return undefined;
-    if (operator === "&&") return one.value ? this.of(right) : one;
-    if (operator === "||") return one.value ? one : this.of(right);
-    if (operator === "??") return (one.value ?? undefined) === undefined ? this.of(right) : one;
-    const other = this.of(right);
+    if (operator === "&&") return one.value ? this.evaluate(right) : one;
+    if (operator === "||") return one.value ? one : this.evaluate(right);
+    if (operator === "??")
+      return (one.value ?? undefined) === undefined ? this.evaluate(right) : one;
+    const other = this.evaluate(right);
     return other && { value: OPERATORS[operator]?.(one.value as number, other.value as number) };
   }
 }
@@ -146,13 +147,13 @@ const OPERATORS: Readonly<Record<string, (one: number, other: number) => unknown
   "%": (one, other) => one % other,
 };
 
-const partOf = (of: Known | undefined, key: PropertyKey): Known | undefined => {
+const readMember = (of: KnownValue | undefined, key: PropertyKey): KnownValue | undefined => {
   if (of === undefined || typeof of.value !== "object" || of.value === null) return undefined;
   const value = (of.value as Loose)[key];
-  return typeof value === "function" ? undefined : { value, schema: schemaAt(of, key) };
+  return typeof value === "function" ? undefined : { value, schema: findMemberSchema(of, key) };
 };
 
-const schemaAt = ({ schema, value }: Known, key: PropertyKey): Schema | undefined => {
+const findMemberSchema = ({ schema, value }: KnownValue, key: PropertyKey): Schema | undefined => {
   switch (schema?.kind) {
     case "record":
     case "ghost":

@@ -30,7 +30,7 @@ export interface ParsedFunction {
 
 const TOKEN =
   /\s*(?:(\d[\w.]*)|("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`(?:[^`\\$]|\\.)*`)|([A-Za-z_$][\w$]*)|(=>|===|!==|==|!=|<=|>=|&&|\|\||\?\?|\?\.|\.\.\.|[^\s\w]))/y;
-const BINDS: Readonly<Record<string, number>> = {
+const PRECEDENCE: Readonly<Record<string, number>> = {
   "??": 1,
   "||": 2,
   "&&": 3,
@@ -48,7 +48,7 @@ const BINDS: Readonly<Record<string, number>> = {
   "/": 7,
   "%": 7,
 };
-const WORDS: Readonly<Record<string, unknown>> = {
+const KEYWORD_VALUES: Readonly<Record<string, unknown>> = {
   true: true,
   false: false,
   null: null,
@@ -60,13 +60,13 @@ interface Token extends Span {
   readonly type: "number" | "string" | "name" | "sign";
 }
 
-export const parsedFunction = (text: string): ParsedFunction | undefined => {
+export const parseFunction = (text: string): ParsedFunction | undefined => {
   const head = /^\s*(?:\(([^()]*)\)|([A-Za-z_$][\w$]*))\s*=>\s*(?!\{)/.exec(text);
   if (head === null) return undefined;
-  const tokens = tokensOf(text, head[0].length);
+  const tokens = tokenize(text, head[0].length);
   if (tokens === undefined) return undefined;
   const parser = new Parser(tokens);
-  const body = parser.expression(0);
+  const body = parser.parseExpression(0);
   // A part of destructuring is no name, and is not known.
   const parameters = (head[1] ?? head[2])
     .split(",")
@@ -74,7 +74,7 @@ export const parsedFunction = (text: string): ParsedFunction | undefined => {
   return parser.isDone ? { text, parameters, body } : undefined;
 };
 
-const tokensOf = (text: string, from: number): Token[] | undefined => {
+const tokenize = (text: string, from: number): Token[] | undefined => {
   const tokens: Token[] = [];
   TOKEN.lastIndex = from;
   while (text.slice(TOKEN.lastIndex).trim() !== "") {
@@ -100,14 +100,14 @@ class Parser {
     return this.#at === this.#tokens.length;
   }
 
-  expression(binding: number): Expression {
+  parseExpression(binding: number): Expression {
     let left = this.#operand();
     for (;;) {
       const operator = this.#tokens[this.#at]?.text;
-      const binds = BINDS[operator] ?? 0;
+      const binds = PRECEDENCE[operator] ?? 0;
       if (binds <= binding) return left;
       this.#at++;
-      const right = this.expression(binds);
+      const right = this.parseExpression(binds);
       left = { kind: "binary", operator, left, right, start: left.start, end: right.end };
     }
   }
@@ -123,7 +123,7 @@ class Parser {
       return { kind: "not", of, start, end: of.end };
     }
     if (token.text === "(") {
-      const inner = this.expression(0);
+      const inner = this.parseExpression(0);
       const end = this.#tokens[this.#at]?.end ?? inner.end;
       this.#at++;
       return this.#followed({ ...inner, start, end });
@@ -138,7 +138,7 @@ class Parser {
     if (token.type === "string")
       return this.#followed({
         kind: "literal",
-        value: unquoted(token.text),
+        value: unquote(token.text),
         start,
         end: token.end,
       });
@@ -146,8 +146,8 @@ class Parser {
       this.#at--;
       return this.#skipped(start);
     }
-    if (Object.hasOwn(WORDS, token.text))
-      return { kind: "literal", value: WORDS[token.text], start, end: token.end };
+    if (Object.hasOwn(KEYWORD_VALUES, token.text))
+      return { kind: "literal", value: KEYWORD_VALUES[token.text], start, end: token.end };
     return this.#followed({ kind: "name", name: token.text, start, end: token.end });
   }
 
@@ -163,14 +163,14 @@ class Parser {
         of = { kind: "member", of, name: name?.text ?? "", start, end: name?.end ?? of.end };
       } else if (next === "[") {
         this.#at++;
-        const at = this.expression(0);
+        const at = this.parseExpression(0);
         of = { kind: "index", of, at, start, end: this.#tokens[this.#at]?.end ?? at.end };
         this.#at++;
       } else if (next === "(") {
         this.#at++;
         const args: Expression[] = [];
         while (!this.isDone && this.#tokens[this.#at].text !== ")") {
-          args.push(this.expression(0));
+          args.push(this.parseExpression(0));
           if (this.#tokens[this.#at]?.text === ",") this.#at++;
           else break;
         }
@@ -207,7 +207,7 @@ class Parser {
   }
 }
 
-const unquoted = (text: string): string =>
+const unquote = (text: string): string =>
   text
     .slice(1, -1)
     .replace(/\\x([0-9a-f]{2})|\\u([0-9a-f]{4})|\\(.)/gi, (_, byte, unit, letter) =>

@@ -1,23 +1,23 @@
 import { toJson } from "../../model/semantics/json.ts";
 import type { Part } from "../../result.ts";
-import { Evaluation, type Scope } from "./evaluation.ts";
-import { type Expression, parsedFunction } from "./expression.ts";
+import { type EvaluationScope, PartialEvaluator } from "./evaluation.ts";
+import { type Expression, parseFunction } from "./expression.ts";
 
 /**
  * The part of a false predicate that is false, `b` of `a && b && c`, and the values of the state in it. Undefined where that is not
  * known, or where the part is a quantifier, which tells of itself.
  */
-export const falsePart = (predicate: unknown, scope: Scope): Part | undefined => {
-  const parsed = parsedFunction(String(predicate));
+export const findFalsePart = (predicate: unknown, scope: EvaluationScope): Part | undefined => {
+  const parsed = parseFunction(String(predicate));
   if (parsed === undefined) return undefined;
   const { text, body } = parsed;
-  const evaluation = new Evaluation(text, scope);
-  const part = conjunct(body, evaluation);
+  const evaluation = new PartialEvaluator(text, scope);
+  const part = findFalseConjunct(body, evaluation);
   if (part === undefined || callsQuantifier(part, evaluation)) return undefined;
-  evaluation.of(part);
+  evaluation.evaluate(part);
   const values = new Map<string, Part["values"][number]>();
-  for (const path of pathsIn(part)) {
-    const known = evaluation.before(path);
+  for (const path of listStatePaths(part)) {
+    const known = evaluation.getCached(path);
     const of = text.slice(path.start, path.end);
     if (known?.schema === undefined || known.value === undefined || known.schema.kind === "map")
       continue;
@@ -30,21 +30,24 @@ export const falsePart = (predicate: unknown, scope: Scope): Part | undefined =>
   };
 };
 
-const conjunct = (expression: Expression, evaluation: Evaluation): Expression | undefined => {
+const findFalseConjunct = (
+  expression: Expression,
+  evaluation: PartialEvaluator,
+): Expression | undefined => {
   if (expression.kind !== "binary" || expression.operator !== "&&") return expression;
   const { left, right } = expression;
-  const known = evaluation.of(left);
-  if (known !== undefined) return conjunct(known.value ? right : left, evaluation);
+  const known = evaluation.evaluate(left);
+  if (known !== undefined) return findFalseConjunct(known.value ? right : left, evaluation);
   // A quantifier that was never asked stands behind what was false.
-  const first = leftmost(right);
-  return isQuantifier(first) && evaluation.told(first) === undefined
-    ? conjunct(left, evaluation)
+  const first = findLeftmost(right);
+  return isQuantifier(first) && evaluation.findQuantifier(first) === undefined
+    ? findFalseConjunct(left, evaluation)
     : undefined;
 };
 
-const leftmost = (expression: Expression): Expression => {
-  if (expression.kind === "binary") return leftmost(expression.left);
-  return expression.kind === "not" ? leftmost(expression.of) : expression;
+const findLeftmost = (expression: Expression): Expression => {
+  if (expression.kind === "binary") return findLeftmost(expression.left);
+  return expression.kind === "not" ? findLeftmost(expression.of) : expression;
 };
 
 const isQuantifier = (expression: Expression): boolean =>
@@ -53,8 +56,8 @@ const isQuantifier = (expression: Expression): boolean =>
   ["every", "some", "count"].includes(expression.callee.name) &&
   expression.args[0]?.kind === "opaque";
 
-const callsQuantifier = (expression: Expression, evaluation: Evaluation): boolean => {
-  if (evaluation.told(expression) !== undefined) return true;
+const callsQuantifier = (expression: Expression, evaluation: PartialEvaluator): boolean => {
+  if (evaluation.findQuantifier(expression) !== undefined) return true;
   if (expression.kind === "not") return callsQuantifier(expression.of, evaluation);
   return (
     expression.kind === "binary" &&
@@ -63,7 +66,7 @@ const callsQuantifier = (expression: Expression, evaluation: Evaluation): boolea
 };
 
 /** The longest paths, such as `s.node[n].votes`: of a call that of its object. */
-const pathsIn = (expression: Expression): readonly Expression[] => {
+const listStatePaths = (expression: Expression): readonly Expression[] => {
   switch (expression.kind) {
     case "member":
       // Of a size the collection itself says more.
@@ -72,13 +75,13 @@ const pathsIn = (expression: Expression): readonly Expression[] => {
       return [expression];
     case "call":
       return [
-        ...(expression.callee.kind === "member" ? pathsIn(expression.callee.of) : []),
-        ...expression.args.flatMap(pathsIn),
+        ...(expression.callee.kind === "member" ? listStatePaths(expression.callee.of) : []),
+        ...expression.args.flatMap(listStatePaths),
       ];
     case "not":
-      return pathsIn(expression.of);
+      return listStatePaths(expression.of);
     case "binary":
-      return [...pathsIn(expression.left), ...pathsIn(expression.right)];
+      return [...listStatePaths(expression.left), ...listStatePaths(expression.right)];
     default:
       return [];
   }

@@ -3,7 +3,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { kill, started } from "../../impl/processes/processes.ts";
 import { buildGoProgram } from "../go-program.ts";
@@ -21,7 +21,7 @@ export const etcdClient = (folder: string): string | undefined =>
 export const etcd = async (client: string, nodes: number, folder: string): Promise<Service> => {
   const urls = () =>
     Promise.all(
-      Array.from({ length: nodes }, async () => `http://${formatAddress(await freeAddress())}`),
+      Array.from({ length: nodes }, async () => `http://${formatAddress(await findFreeAddress())}`),
     );
   const [peers, endpoints] = [await urls(), await urls()];
   const processes = peers.map((peer, i) =>

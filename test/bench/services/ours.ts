@@ -1,6 +1,6 @@
 // Our services, as `quorate run` starts them, with the library's clients.
 import { join } from "node:path";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { requestStatus } from "../../../impl/runtime/tcp/ask-status.ts";
 import { kill, type Process, started } from "../../impl/processes/processes.ts";
@@ -72,7 +72,7 @@ export const leaderAmong = async (addresses: readonly Address[]): Promise<number
 };
 
 export const ours = async (name: string, nodes: number, folder: string): Promise<Service> => {
-  const addresses = await Promise.all(Array.from({ length: nodes }, freeAddress));
+  const addresses = await Promise.all(Array.from({ length: nodes }, findFreeAddress));
   const processes = await Promise.all(
     addresses.map((_, i) => nodeOf(name, addresses, i, folder, "--initialise")),
   );

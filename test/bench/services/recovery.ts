@@ -1,6 +1,6 @@
 // How long five nodes take to answer a put, from the moment at which a majority could.
 import { setTimeout as sleep } from "node:timers/promises";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { cuttable } from "../../impl/processes/cuttable.ts";
 import { kill } from "../../impl/processes/processes.ts";
 import { clientOf, leaderAmong, nodeOf } from "./ours.ts";
@@ -19,7 +19,7 @@ export const recoveryLines = async (
   folder: string,
   runs: number,
 ): Promise<string[]> => {
-  const addresses = await Promise.all(Array.from({ length: 5 }, freeAddress));
+  const addresses = await Promise.all(Array.from({ length: 5 }, findFreeAddress));
   const links = await Promise.all(addresses.map(cuttable));
   const peersOf = (i: number) => links.map(({ at }, other) => (other === i ? addresses[i] : at));
   const nodes = await Promise.all(

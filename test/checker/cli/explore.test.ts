@@ -12,7 +12,7 @@ import {
   startExploreServer,
 } from "../../../checker/cli/explore/explore-server.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { routeAlong } from "../../../checker/trace/route.ts";
+import { buildRoute } from "../../../checker/trace/route.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "../report/sending.ts";
@@ -121,7 +121,7 @@ test("the route along a run leads to its end again", () => {
     .take("rmPrepare", { rm: "rm2" })
     .take("rmPrepare", { rm: "rm1" })
     .take("tmAbort");
-  expect(routeAlong(buildModel(two, undefined, false), run.trace().steps)).toEqual({
+  expect(buildRoute(buildModel(two, undefined, false), run.trace().steps)).toEqual({
     from: 0,
     run: "rmPrepare~2.rmPrepare.tmAbort",
   });

@@ -7,7 +7,7 @@ import { createTargetSources } from "../../../checker/cli/catalogue.ts";
 import { findMutants, findTargets } from "../../../checker/cli/find-targets.ts";
 import { findExportedInstances } from "../../../checker/loader/exported-instances.ts";
 import { createLocator, loadInstance } from "../../../checker/loader/whereabouts.ts";
-import { specTests } from "../../../checker/testing/spec-tests.ts";
+import { buildSpecTests } from "../../../checker/testing/spec-tests.ts";
 import { built } from "../../build.setup.ts";
 import { three, two } from "../testing/lamp.ts";
 import { called } from "./called.ts";
@@ -76,7 +76,7 @@ test("mutants, workers and test suites find them", async () => {
   ]);
   const [nine] = await findTargets({ targets: ["./specs/nested.mjs#sizes[1]"] }, places);
   expect((await loadInstance(createLocator(nine)!)).spec).toBe(nine.spec);
-  const tests = specTests(await import(pathToFileURL(join(cwd, "specs/nested.mjs")).href));
+  const tests = buildSpecTests(await import(pathToFileURL(join(cwd, "specs/nested.mjs")).href));
   expect([...tests.keys()]).toEqual(["counter/1", "counter/3", "counter/9"]);
 });
 

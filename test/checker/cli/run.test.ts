@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
@@ -215,7 +215,7 @@ describe("a node's life", () => {
   });
 
   test("ends with status 2 when its disk fails", async () => {
-    const address = formatAddress(await freeAddress());
+    const address = formatAddress(await findFreeAddress());
     const data = join(folder(), "a");
     // A file of more than so many KiB is an error.
     const limited = `ulimit -f 4096 && exec "$0" "$@"`;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { holds, unlike } from "../../../checker/conform/leaf-holds.ts";
-import { otherValue } from "../../../checker/conform/other-value.ts";
-import { leafOf } from "../../../checker/conform/seen.ts";
+import { listMismatches, matchesObservation } from "../../../checker/conform/leaf-holds.ts";
+import { perturbValue } from "../../../checker/conform/other-value.ts";
+import { observePart } from "../../../checker/conform/seen.ts";
 import { Tracker } from "../../../checker/conform/tracker.ts";
 import {
   boolean,
@@ -76,7 +76,7 @@ const only = instance(everything, undefined as never);
 const tracker = new Tracker(only);
 const [{ state }] = tracker.states.initial();
 type View = Glimpse<(typeof only)["spec"]["state"]>;
-const look = (view: View) => tracker.seen(view, "the test");
+const look = (view: View) => tracker.internView(view, "the test");
 
 const Ask = { type: "Ask", from: one, to: two } as const;
 const vote = (term: number) => ({ type: "Vote", from: one, to: two, term }) as const;
@@ -179,9 +179,10 @@ describe("what is so, and what is not", () => {
   ];
   for (const [what, is, isNot, differs] of table) {
     test(what, () => {
-      expect(holds(look(is), state)).toBe(true);
-      expect(holds(look(isNot), state)).toBe(false);
-      if (differs) expect(unlike(look(isNot), state).map(({ part }) => part.path)).toEqual(differs);
+      expect(matchesObservation(look(is), state)).toBe(true);
+      expect(matchesObservation(look(isNot), state)).toBe(false);
+      if (differs)
+        expect(listMismatches(look(isNot), state).map(({ part }) => part.path)).toEqual(differs);
     });
   }
 });
@@ -197,7 +198,7 @@ test("parts of different variables are not taken for each other", () => {
   const tracker = new Tracker(instance(() => two, {}));
   // The one says nothing of the first field, the other nothing of the first variable.
   const looks = [{ first: { b: "yes" } }, { second: { c: "yes" } }].map((view) =>
-    tracker.seen(view, "a look"),
+    tracker.internView(view, "a look"),
   );
   expect(looks.map(({ leaves }) => leaves.map(({ part }) => part.path))).toEqual([
     ["first.b"],
@@ -270,9 +271,9 @@ test("each part can be changed into something else that it can be", () => {
   expect(new Set(seen.leaves.map(({ part }) => part.at[0]))).toEqual(new Set(Object.keys(fields)));
   for (const leaf of seen.leaves) {
     for (let salt = 0; salt < 7; salt++) {
-      const other = otherValue(leaf.part.schema, leaf.value, salt);
+      const other = perturbValue(leaf.part.schema, leaf.value, salt);
       expect(other, leaf.part.path).toBeDefined();
-      const changed = leafOf(leaf.part, other);
+      const changed = observePart(leaf.part, other);
       expect([leaf.part.path, changed.key !== leaf.key, changed.foreign]).toEqual([
         leaf.part.path,
         true,
@@ -284,8 +285,8 @@ test("each part can be changed into something else that it can be", () => {
 
 test("where there is nothing else, nothing is changed", () => {
   const alone = oneOf("only") as unknown as Schema;
-  expect(otherValue(alone, "only", 3)).toBe(undefined);
-  expect(otherValue(listOf(oneOf("only"), { atMost: 0 }) as unknown as Schema, [], 1)).toBe(
+  expect(perturbValue(alone, "only", 3)).toBe(undefined);
+  expect(perturbValue(listOf(oneOf("only"), { atMost: 0 }) as unknown as Schema, [], 1)).toBe(
     undefined,
   );
 });

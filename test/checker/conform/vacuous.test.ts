@@ -1,6 +1,6 @@
 // Runs that check nothing must not pass: callbacks that return promises, and observations that are empty.
 import { describe, expect, test } from "vitest";
-import { guidedTour } from "../../../checker/conform/guided-tour.ts";
+import { runGuidedTour } from "../../../checker/conform/guided-tour.ts";
 import { followLog } from "../../../checker/conform/logs/follow-log.ts";
 import {
   conforms,
@@ -126,7 +126,7 @@ test("a Matcher rejects promises", () => {
 
 test("a mapping that shows nothing does not pass, and one that shows only actions or only state does", async () => {
   expect((await conforms(lamp, system, blind as never)).verdict).toBe("inconclusive");
-  expect(() => guidedTour(lamp, system, blind as never, 2)).toThrow("no step named an action");
+  expect(() => runGuidedTour(lamp, system, blind as never, 2)).toThrow("no step named an action");
   expect(runText(lamp, watchOneStep(blind))).toMatch(
     /nothing-observed[\s\S]*^inconclusive lamp\/only /m,
   );

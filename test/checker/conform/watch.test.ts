@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { Follower } from "../../../checker/conform/follower.ts";
-import { NOTHING, Tracker } from "../../../checker/conform/tracker.ts";
+import { RunFollower } from "../../../checker/conform/follower.ts";
+import { EMPTY_VIEW, Tracker } from "../../../checker/conform/tracker.ts";
 import {
   instance,
   Matcher,
@@ -83,15 +83,15 @@ const clock = instance(
 
 test("what is not needed any more is forgotten, and the run goes on", () => {
   const tracker = new Tracker(clock);
-  const follower = new Follower(tracker, 5, 300);
+  const follower = new RunFollower(tracker, 5, 300);
   const looks = (seen: number, unseen?: number) =>
-    tracker.seen(unseen === undefined ? { seen } : { seen, unseen }, "the test");
+    tracker.internView(unseen === undefined ? { seen } : { seen, unseen }, "the test");
   const step = (seen: number, unseen?: number) => {
-    const does = tracker.hinted("tick", "the test");
+    const does = tracker.parseHints("tick", "the test");
     return follower.follow({
       action: "tick",
       args: {},
-      seen: tracker.observation(does, NOTHING, looks(seen, unseen)),
+      observed: tracker.internStep(does, EMPTY_VIEW, looks(seen, unseen)),
     });
   };
   follower.begin(looks(0));
@@ -102,7 +102,7 @@ test("what is not needed any more is forgotten, and the run goes on", () => {
     most = Math.max(most, tracker.size);
   }
   expect(most).toBeLessThan(330);
-  expect(tracker.states.met).toBeGreaterThan(1_000);
+  expect(tracker.states.visitedCount).toBeGreaterThan(1_000);
   expect(follower.candidates).toHaveLength(10);
   const outcome = step(7);
   expect(outcome).toMatchObject({

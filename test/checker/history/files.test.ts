@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { judge } from "../../../checker/history/check-history.ts";
+import { checkOperations } from "../../../checker/history/check-history.ts";
 import { readHistory } from "../../../checker/history/read-history.ts";
 import { historyText } from "../../../checker/report/history-text.ts";
 
@@ -15,8 +15,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const drawn = async (content: string | Buffer): Promise<string> => {
   writeFileSync(join(folder, "run.ndjson"), content);
-  const { operations, place } = await readHistory("run.ndjson", folder);
-  return historyText({ ...judge(operations, {}, place), seconds: 0 }, "run.ndjson");
+  const { operations, locate: place } = await readHistory("run.ndjson", folder);
+  return historyText({ ...checkOperations(operations, {}, place), seconds: 0 }, "run.ndjson");
 };
 
 const STALE = `{"process":"ann","type":"invoke","f":"write","key":"x","value":1}
@@ -271,8 +271,8 @@ test("a guess that values are pairs is reported, and can be overridden", async (
   expect((await readHistory("pairs.edn", folder)).notes).toEqual([
     expect.stringContaining("--keys field"),
   ]);
-  const { operations, place } = await readHistory("pairs.edn", folder, "field");
-  expect(judge(operations, {}, place).verdict).toBe("violated");
+  const { operations, locate: place } = await readHistory("pairs.edn", folder, "field");
+  expect(checkOperations(operations, {}, place).verdict).toBe("violated");
 });
 
 test("what somebody wrote cannot steer the terminal", async () => {

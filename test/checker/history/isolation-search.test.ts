@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { Budget } from "../../../checker/history/budget.ts";
 import { checkHistory } from "../../../checker/history/check-history.ts";
 import { ISOLATION_LEVELS, type Isolation } from "../../../checker/history/consistency.ts";
-import { isolationOf } from "../../../checker/history/transactions/isolation.ts";
+import { createIsolationCheck } from "../../../checker/history/transactions/isolation.ts";
 import { TopologicalOrder } from "../../../checker/history/transactions/topological-order.ts";
 import {
   type Assignment,
@@ -22,7 +22,8 @@ import {
 
 const MODELS = ["list-append", "rw-register"] as const;
 
-const checkerOf = (txns: Txn[], model: TxnModel) => isolationOf(toOperations(txns), model, String);
+const checkerOf = (txns: Txn[], model: TxnModel) =>
+  createIsolationCheck(toOperations(txns), model, String);
 
 /** Concurrent transactions in the notation `w x 1, r y -, a z 2, r z [1,2]`. A leading `?` marks one that timed out. */
 const parse = (...texts: string[]): Txn[] =>

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ISOLATION_LEVELS, type Isolation } from "../../../checker/history/consistency.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
-import { isolationOf } from "../../../checker/history/transactions/isolation.ts";
+import { createIsolationCheck } from "../../../checker/history/transactions/isolation.ts";
 import type { TransactionHistory } from "../../../specs/histories/dependencies.ts";
 import { type IsolationLevel, LEVELS } from "../../../specs/histories/isolation.ts";
 import { randomOf } from "./random-history.ts";
@@ -106,7 +106,7 @@ test("random histories of lists are judged as the specs judge them, level by lev
   const answers = new Map(ISOLATION_LEVELS.map((level) => [level, [0, 0]]));
   for (let seed = 0; seed < Number(process.env.SEEDS ?? 500); seed++) {
     const { history, operations, isRead } = random(seed, "list-append");
-    const decide = isolationOf(operations, "list-append", String);
+    const decide = createIsolationCheck(operations, "list-append", String);
     for (const level of ISOLATION_LEVELS) {
       const expected = LEVELS[inSpecs(level)](history);
       const holds = decide(level) === undefined;
@@ -121,7 +121,7 @@ test("what is found in random histories of registers is really there", () => {
   let found = 0;
   for (let seed = 0; seed < Number(process.env.SEEDS ?? 500); seed++) {
     const { history, operations } = random(seed, "rw-register");
-    const decide = isolationOf(operations, "rw-register", String);
+    const decide = createIsolationCheck(operations, "rw-register", String);
     for (const level of ISOLATION_LEVELS) {
       const violation = decide(level);
       if (violation === undefined) continue;

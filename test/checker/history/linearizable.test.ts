@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { observed, registersOf } from "../../../checker/history/accesses.ts";
+import { dropUnobservedWrites, groupIntoRegisters } from "../../../checker/history/accesses.ts";
 import { Budget } from "../../../checker/history/budget.ts";
-import { judge } from "../../../checker/history/check-history.ts";
-import { linearizableConflict } from "../../../checker/history/linearizable.ts";
+import { checkOperations } from "../../../checker/history/check-history.ts";
+import { findLinearizabilityViolation } from "../../../checker/history/linearizable.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
 import { searchOrder } from "../../../checker/history/register-search.ts";
 import { type CustomModel, checkHistory, type Json } from "../../../checker/index.ts";
@@ -46,12 +46,13 @@ test.each([
   const answers = [0, 0];
   for (let seed = 0; seed < Number(process.env.SEEDS ?? 300); seed++) {
     const history = randomHistory(seed, { ...kind, clients: 3, operations: 7 });
-    const [register] = registersOf(history, null);
+    const [register] = groupIntoRegisters(history, null);
     if (!register) continue;
     const expected = isLinearizable(history);
-    expect(linearizableConflict(register, Budget.unlimited()) === undefined, `seed ${seed}`).toBe(
-      expected,
-    );
+    expect(
+      findLinearizabilityViolation(register, Budget.unlimited()) === undefined,
+      `seed ${seed}`,
+    ).toBe(expected);
     answers[Number(expected)]++;
   }
   expect(Math.min(...answers)).toBeGreaterThan(30);
@@ -90,16 +91,17 @@ test("the register's own search agrees with the general one on longer histories"
   const verdicts = new Set<string>();
   for (let seed = 0; seed < Number(process.env.SEEDS ?? (isLarge ? 3_000 : 100)); seed++) {
     const history = randomHistory(seed, { unique: false, cas: true, clients: 5, operations: 30 });
-    const { verdict } = judge(history, { model, consistency: "linearizable" }, String);
+    const { verdict } = checkOperations(history, { model, consistency: "linearizable" }, String);
     // Without the shortcut for stale reads, which would decide most violations.
     const { kind } = searchOrder(
-      observed(registersOf(history, null)[0].accesses),
+      dropUnobservedWrites(groupIntoRegisters(history, null)[0].accesses),
       Budget.unlimited(),
     );
     expect(kind, `seed ${seed}`).toBe(verdict === "holds" ? "order" : "none");
-    expect(judge(history, { consistency: "linearizable" }, String).verdict, `seed ${seed}`).toBe(
-      verdict,
-    );
+    expect(
+      checkOperations(history, { consistency: "linearizable" }, String).verdict,
+      `seed ${seed}`,
+    ).toBe(verdict);
     verdicts.add(verdict);
   }
   expect([...verdicts].sort()).toEqual(["holds", "violated"]);

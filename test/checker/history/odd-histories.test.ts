@@ -1,7 +1,7 @@
 // Whatever somebody records gets a result, or an error that says what is wrong with it.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { consistencyOf } from "../../../checker/history/consistency.ts";
+import { listConsistencyLevels } from "../../../checker/history/consistency.ts";
 import { MODEL_NAMES } from "../../../checker/history/models.ts";
 import {
   checkHistory,
@@ -64,7 +64,10 @@ test("random events of every model are judged, or refused with a reason", () => 
   fc.assert(
     fc.property(histories, ([model, events]) => {
       try {
-        checkHistory(events as HistoryEvent[], { model, consistency: consistencyOf(model) });
+        checkHistory(events as HistoryEvent[], {
+          model,
+          consistency: listConsistencyLevels(model),
+        });
       } catch (error) {
         if (!(error instanceof SpecError)) throw error;
       }

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { registersOf } from "../../../checker/history/accesses.ts";
+import { groupIntoRegisters } from "../../../checker/history/accesses.ts";
 import { Budget } from "../../../checker/history/budget.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
-import { sequentialConflict } from "../../../checker/history/sequential-registers.ts";
-import { sessionConflict } from "../../../checker/history/session-guarantees.ts";
+import { findSequentialViolation } from "../../../checker/history/sequential-registers.ts";
+import { findSessionViolation } from "../../../checker/history/session-guarantees.ts";
 import {
   monotonicReads,
   readYourWrites,
@@ -80,12 +80,13 @@ test.each([
     for (let seed = 0; seed < Number(process.env.SEEDS ?? 300); seed++) {
       const history = random(seed, kind);
       const expected = sequentiallyConsistent(asSpec(history), registers);
-      const found = sequentialConflict(registersOf(history, 0), Budget.unlimited());
+      const found = findSequentialViolation(groupIntoRegisters(history, 0), Budget.unlimited());
       expect(found, `seed ${seed}`).not.toBe("unknown");
       expect(found === undefined, `seed ${seed}`).toBe(expected);
       // Operations are looked at in groups, too, in which they stand in any order.
       expect(
-        sequentialConflict(registersOf(history.toReversed(), 0), Budget.unlimited()) === undefined,
+        findSequentialViolation(groupIntoRegisters(history.toReversed(), 0), Budget.unlimited()) ===
+          undefined,
         `seed ${seed}, reversed`,
       ).toBe(expected);
       answers[Number(expected)]++;
@@ -143,8 +144,8 @@ test.each([
           definition(operations, registers, { isUpdate, precedes })
         );
       });
-      const all = registersOf(history, 0);
-      expect(sessionConflict(all, name, String) === undefined, `seed ${seed}`).toBe(expected);
+      const all = groupIntoRegisters(history, 0);
+      expect(findSessionViolation(all, name, String) === undefined, `seed ${seed}`).toBe(expected);
       answers[Number(expected)]++;
     }
     expect(Math.min(...answers)).toBeGreaterThan(10);

@@ -5,7 +5,7 @@ import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { exportTrace } from "../../../checker/report/formats/run-as.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";
-import { runOfItf } from "../../../checker/trace/itf-run.ts";
+import { importItfRun } from "../../../checker/trace/itf-run.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";
@@ -72,7 +72,7 @@ test("a run in the Informal Trace Format can be read again, whatever its names",
     [run, commitsEarly],
     [oddRun, odd],
   ] as const) {
-    const { steps } = runOfItf(
+    const { steps } = importItfRun(
       JSON.parse(exportTrace("itf", trace, of)),
       buildModel(of, undefined, false),
     );
@@ -105,7 +105,7 @@ const states = [
 ];
 
 test("a run that Apalache wrote is read: types in names, variants, and steps that change nothing", () => {
-  const { steps } = runOfItf({ states }, buildModel(two, undefined, false));
+  const { steps } = importItfRun({ states }, buildModel(two, undefined, false));
   expect(steps.map(({ action, args }) => [action, args])).toEqual([
     ["init", {}],
     ["rmPrepare", { rm: "rm2" }],
@@ -115,7 +115,7 @@ test("a run that Apalache wrote is read: types in names, variants, and steps tha
 
 test("a run that the spec does not take is refused at its state", () => {
   const read = (given: readonly object[]) => () =>
-    runOfItf({ states: given as never }, buildModel(two, undefined, false));
+    importItfRun({ states: given as never }, buildModel(two, undefined, false));
   expect(read([states[1]])).toThrow("state 0 is no initial state of two-phase-commit/2.");
   expect(read([states[0], states[3]])).toThrow(
     "no step of two-phase-commit/2 leads from state 0 to state 1.",

@@ -8,7 +8,7 @@ import { runWithWatchdog, WatchdogTimeout } from "../../../checker/search/patien
 import { runLiveness } from "../../../checker/search/run-liveness.ts";
 import { runSearch } from "../../../checker/search/run-search.ts";
 import type { Search } from "../../../checker/search/search.ts";
-import { simulated } from "../../../checker/simulate/simulate.ts";
+import { simulateWithWatchdog } from "../../../checker/simulate/simulate.ts";
 import { type AnySpec, eventually, instance, range, spec } from "../../../specs/language/index.ts";
 
 const PATIENCE = 400;
@@ -149,11 +149,11 @@ test("a broken search may take longer to resume than a slice may", async () => {
 
 test("random runs say so, too", async () => {
   for (const where of ["guard", "effect", "invariant"] as const)
-    expect(await simulated(counting(where), {}, PATIENCE)).toMatchObject({
+    expect(await simulateWithWatchdog(counting(where), {}, PATIENCE)).toMatchObject({
       verdict: "error",
       message: expect.stringMatching(/^counting.*has run for 0\.4 seconds/),
     });
-  expect(await simulated(counting("nowhere"), { runs: 5 }, PATIENCE)).toMatchObject({
+  expect(await simulateWithWatchdog(counting("nowhere"), { runs: 5 }, PATIENCE)).toMatchObject({
     verdict: "incomplete",
   });
 });

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { Distinct } from "../../../checker/simulate/distinct.ts";
+import { HyperLogLog } from "../../../checker/simulate/distinct.ts";
 
 test.for([0, 1, 10, 1_000, 10_000, 30_000, 300_000])(
   "%i different states are counted within 5 %%",
   (count) => {
-    const distinct = new Distinct(3);
+    const distinct = new HyperLogLog(3);
     const words = new Int32Array(3);
     for (let again = 0; again < 2; again++) {
       for (let i = 0; i < count; i++) {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { randomOf } from "../../../checker/simulate/random.ts";
+import { createRandom } from "../../../checker/simulate/random.ts";
 
 const stream = (seed: number, run: number, length = 8) => {
-  const random = randomOf(seed, run);
+  const random = createRandom(seed, run);
   return Array.from({ length }, () => random.below(1_000_000));
 };
 
@@ -23,8 +23,8 @@ test("a seed and a run give the same numbers, and others other ones", () => {
 
 test("every number is as likely as any other, in the first draws of many runs and in the draws of one", () => {
   const [sides, draws] = [6, 60_000];
-  const oneRun = randomOf(3, 1);
-  for (const draw of [(i: number) => randomOf(7, i).below(sides), () => oneRun.below(sides)]) {
+  const oneRun = createRandom(3, 1);
+  for (const draw of [(i: number) => createRandom(7, i).below(sides), () => oneRun.below(sides)]) {
     const counts = Array<number>(sides).fill(0);
     for (let i = 0; i < draws; i++) counts[draw(i)]++;
     // Chi-squared with five degrees of freedom exceeds 20.5 once in a thousand times.
@@ -36,7 +36,7 @@ test("every number is as likely as any other, in the first draws of many runs an
 });
 
 test("fractions are at least 0 and below 1", () => {
-  const random = randomOf(5, 5);
+  const random = createRandom(5, 5);
   const fractions = Array.from({ length: 10_000 }, () => random.fraction());
   expect(Math.min(...fractions)).toBeGreaterThanOrEqual(0);
   expect(Math.max(...fractions)).toBeLessThan(1);

@@ -48,8 +48,8 @@ describe("the language", () => {
     "%s",
     { timeout: 60_000 },
     async ([, one]) => {
-      const { broken, sampling } = compared(one, 20, 20);
-      expect(String(broken?.breach.thrown ?? "")).not.toMatch(DISAGREE);
+      const { failingRun: broken, sampler: sampling } = compared(one, 20, 20);
+      expect(String(broken?.failure.thrown ?? "")).not.toMatch(DISAGREE);
       if (broken !== undefined) expect((await check(one)).verdict).toBe("error");
       else expect(sampling.states).toBeGreaterThan(0);
     },
@@ -67,8 +67,8 @@ describe.runIf(isLarge)("the catalogue, long enough for recipes to become code",
     "%s",
     { timeout: 120_000 },
     ([, one]) => {
-      const { broken, sampling } = compared(one, 200, 25, SOME);
-      expect(broken?.breach).toBeUndefined();
+      const { failingRun: broken, sampler: sampling } = compared(one, 200, 25, SOME);
+      expect(broken?.failure).toBeUndefined();
       expect(sampling.states).toBeGreaterThan(10);
     },
   );
@@ -79,8 +79,8 @@ test("random specs: a spec is wrong only where a search finds it wrong", {
 }, () => {
   fc.assert(
     fc.property(plans, (plan) => {
-      const { broken } = compared(instanceOf(plan), 5, 10);
-      expect(String(broken?.breach.thrown ?? "")).not.toMatch(DISAGREE);
+      const { failingRun: broken } = compared(instanceOf(plan), 5, 10);
+      expect(String(broken?.failure.thrown ?? "")).not.toMatch(DISAGREE);
     }),
     {
       numRuns: Number(process.env.QUORATE_RUNS ?? 60),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { assertHolds, assertKilled } from "../../../checker/testing/assertions.ts";
-import { type SpecTestOptions, specTests } from "../../../checker/testing/spec-tests.ts";
+import { buildSpecTests, type SpecTestOptions } from "../../../checker/testing/spec-tests.ts";
 import { testSpecs } from "../../../checker/testing/vitest.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";
 import * as lamp from "./lamp.ts";
@@ -17,7 +17,7 @@ const outcomes = async (
   options?: SpecTestOptions,
 ): Promise<Record<string, string>> => {
   const all: Record<string, string> = {};
-  for (const [target, tests] of specTests(module, options))
+  for (const [target, tests] of buildSpecTests(module, options))
     for (const { name, run } of tests)
       all[`${target} ${name}`] = await run().then(
         () => "passes",
@@ -79,7 +79,7 @@ test.each([
   [{ two }, { seconds: 0 }, "seconds is 0; it must be above 0"],
   [{ two }, { each: "state" }, 'each is "state"; it must be "instance" or "property"'],
 ])("bad input %# is refused", (module, options, message) => {
-  expect(() => specTests(module as object, options as SpecTestOptions)).toThrow(message);
+  expect(() => buildSpecTests(module as object, options as SpecTestOptions)).toThrow(message);
 });
 
 test("the assertions throw what the command line prints", async () => {

@@ -6,8 +6,8 @@ import {
   type SetSchema,
 } from "../../../checker/model/definition/schema.ts";
 import { createPlainSent, createPlainSet } from "../../../checker/model/semantics/collections.ts";
-import { becauseOf } from "../../../checker/trace/because.ts";
-import { valuesByTitle } from "../../../checker/trace/values-by-title.ts";
+import { explainQuantifiers } from "../../../checker/trace/because.ts";
+import { createDomainValueEncoder } from "../../../checker/trace/values-by-title.ts";
 import {
   ids,
   instance,
@@ -32,9 +32,9 @@ const sample = () =>
     init: { role: "idle", votes: [], sent: [] },
     actions: { stay: { params: { term: range(0, 3) }, effect: () => undefined } },
   });
-const valueOf = valuesByTitle(buildModel(instance(sample, {})));
+const valueOf = createDomainValueEncoder(buildModel(instance(sample, {})));
 const because = (predicate: () => unknown) =>
-  becauseOf(predicate, valueOf).map(({ quantifier, over, result, values }) => [
+  explainQuantifiers(predicate, valueOf).map(({ quantifier, over, result, values }) => [
     quantifier,
     over,
     result,
@@ -99,7 +99,7 @@ describe("the quantifiers that decided a predicate", () => {
   });
 
   test("are given in their own words, in one line", () => {
-    const [first] = becauseOf(() => P.every((p) => String(p) === "0"), valueOf);
+    const [first] = explainQuantifiers(() => P.every((p) => String(p) === "0"), valueOf);
     expect(first.predicate).toMatch(/^\(?p\)? => String\(p\) === "0"$/);
   });
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
-import { explanationsOf } from "../../../checker/trace/explanations.ts";
+import { collectExplanations } from "../../../checker/trace/explanations.ts";
 import { explain, ids, instance, listOf, spec } from "../../../specs/language/index.ts";
 
 const Node = ids("node", 2);
@@ -53,7 +53,7 @@ test("reasons are told once, without those that were given while one was found",
     explain(() => "second");
     throw new Error("later");
   };
-  expect(explanationsOf(holds)).toEqual(["outer", "second"]);
+  expect(collectExplanations(holds)).toEqual(["outer", "second"]);
 });
 
 test("a reason that cannot be given says why", () => {
@@ -61,5 +61,5 @@ test("a reason that cannot be given says why", () => {
     explain(() => {
       throw new TypeError("no such key");
     });
-  expect(explanationsOf(explaining)).toEqual(["explain threw TypeError: no such key"]);
+  expect(collectExplanations(explaining)).toEqual(["explain threw TypeError: no such key"]);
 });

@@ -21,11 +21,11 @@ import {
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { exportTrace } from "../../../checker/report/formats/run-as.ts";
 import { formatAction } from "../../../checker/report/value-text.ts";
-import { type Itf, runOfItf } from "../../../checker/trace/itf-run.ts";
+import { type Itf, importItfRun } from "../../../checker/trace/itf-run.ts";
 import { decodeItfValue } from "../../../checker/trace/itf-values.ts";
 
 const read = (itf: Itf, of: Instance<AnySpec>) =>
-  runOfItf(itf, buildModel(of, undefined, false), formatAction);
+  importItfRun(itf, buildModel(of, undefined, false), formatAction);
 const Node = ids("n", 2);
 
 describe("a loop", () => {

@@ -6,7 +6,7 @@ import { replay } from "../../../checker/check/replay.ts";
 import type { Untyped } from "../../../checker/model/definition/model.ts";
 import { formatReplayResult } from "../../../checker/report/replay-lines.ts";
 import type { Trace } from "../../../checker/result.ts";
-import { malformed } from "../../../checker/trace/malformed.ts";
+import { findFormatError } from "../../../checker/trace/malformed.ts";
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { counting } from "../counter.ts";
@@ -26,7 +26,7 @@ describe("a trace as it was saved", () => {
   test.for(traces.map(([of, trace]) => [of.target, of, trace] as const))(
     "of %s",
     ([, of, trace]) => {
-      expect(malformed(trace)).toBeUndefined();
+      expect(findFormatError(trace)).toBeUndefined();
       expect(replay(trace, of)).toMatchObject({ confirmed: true });
     },
   );
@@ -67,7 +67,7 @@ describe("a trace that was changed", () => {
     ),
   ])("%s", ([, change, wrong]) => {
     const changed = { ...trace, ...change } as Trace;
-    expect(malformed(changed)).toEqual(wrong);
+    expect(findFormatError(changed)).toEqual(wrong);
     const { confirmed, message } = replay(changed, of);
     expect({ confirmed, message }).toEqual({
       confirmed: false,
@@ -105,7 +105,7 @@ describe("a trace that was changed", () => {
           const changed = edited(saved, path, value);
           const result = replay(changed, of);
           expect(result.message).not.toMatch(/Cannot|not a function|not iterable|is not an/);
-          if (malformed(changed) === undefined)
+          if (findFormatError(changed) === undefined)
             expect(
               formatReplayResult(changed, result, { ...around, spec: of.spec } as Untyped).length,
             ).toBeGreaterThan(2);

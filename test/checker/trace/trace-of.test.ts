@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { createTransitionSystem } from "../../../checker/model/semantics/system-of.ts";
-import { retrace } from "../../../checker/trace/retrace.ts";
-import { traceOf } from "../../../checker/trace/trace-of.ts";
+import { reconstructRun } from "../../../checker/trace/retrace.ts";
+import { buildTrace } from "../../../checker/trace/trace-of.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { counter, counting } from "../counter.ts";
 import { searched } from "../searched.ts";
@@ -11,7 +11,7 @@ const states = (...numbers: readonly number[]) => numbers.map((n) => ({ n }));
 
 describe("a run of states", () => {
   test("is retraced by the first steps in declared order", () => {
-    const { initial, steps } = retrace(buildModel(counting(6)), states(0, 2, 1, 2));
+    const { initial, steps } = reconstructRun(buildModel(counting(6)), states(0, 2, 1, 2));
     expect(initial).toEqual({ n: 0 });
     expect(steps.map(({ action, args, after }) => [action.name, args, after])).toEqual([
       ["up", { by: 2 }, { n: 2 }],
@@ -34,7 +34,7 @@ describe("a run of states", () => {
         ),
       );
     const first = (model: ReturnType<typeof of>, violated?: string) =>
-      retrace(model, states(0, 1), violated).steps[0].action.name;
+      reconstructRun(model, states(0, 1), violated).steps[0].action.name;
     expect(first(of(() => true))).toBe("up");
     expect(first(of((name) => name !== "up"))).toBe("leap");
     expect(
@@ -46,17 +46,17 @@ describe("a run of states", () => {
   });
 
   test("that no action takes is an error of ours", () => {
-    expect(() => retrace(buildModel(counting(6)), states(0, 3))).toThrow(
+    expect(() => reconstructRun(buildModel(counting(6)), states(0, 3))).toThrow(
       "internal error in counter/6: no action takes a step that was found.",
     );
-    expect(() => retrace(buildModel(counting(6)), states(1))).toThrow(
+    expect(() => reconstructRun(buildModel(counting(6)), states(1))).toThrow(
       "internal error in counter/6: a run starts in no initial state.",
     );
   });
 
   test("that ends in no violation is no counterexample", () => {
     const of = (kind: "invariant" | "step", property: string) => () =>
-      traceOf(buildModel(counting(6)), states(0, 1), { verdict: "violated", kind, property });
+      buildTrace(buildModel(counting(6)), states(0, 1), { verdict: "violated", kind, property });
     expect(of("step", "slow")).toThrow(
       "counter: slow says of the same values at the end of a run once yes and once no.",
     );
@@ -67,7 +67,7 @@ describe("a run of states", () => {
 describe("a trace", () => {
   const trace = (property: string, kind: "invariant" | "step" | "deadlock", most = 6) => {
     const of = counting(most);
-    return traceOf(buildModel(of, [property]), searched(of, [property]).runs[0], {
+    return buildTrace(buildModel(of, [property]), searched(of, [property]).runs[0], {
       verdict: "violated",
       kind,
       property,
@@ -118,7 +118,7 @@ describe("a trace", () => {
     };
     const [initial] = createTransitionSystem(buildModel(of)).initial();
     expect(
-      traceOf(buildModel(of), [initial], { verdict: "error", error: "it went wrong" }),
+      buildTrace(buildModel(of), [initial], { verdict: "error", error: "it went wrong" }),
     ).toMatchObject({
       module: "file:///specs/counter.ts",
       mutant: "it jumps",

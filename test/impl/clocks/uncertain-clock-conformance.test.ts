@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { planTours } from "../../../checker/conform/plan-tours.ts";
-import { stateGraph } from "../../../checker/conform/state-graph.ts";
+import { buildStateGraph } from "../../../checker/conform/state-graph.ts";
 import { uncertainClock } from "../../../impl/clocks/uncertain-clock.ts";
 import { type Id, instance, type Read } from "../../../specs/language/index.ts";
 import { commitWait } from "../../../specs/transactions/commit-wait.ts";
@@ -17,7 +17,7 @@ const target = instance(commitWait, {
   error: 1,
   time: isLarge ? 7 : 3,
 });
-const graph = stateGraph(target, 10_000);
+const graph = buildStateGraph(target, 10_000);
 const states = graph.states as unknown as Read<typeof target.spec.state>[];
 const every = () => true;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Script } from "../../../checker/testing/protocol/scripts.ts";
-import { trials } from "../../../checker/testing/protocol/trials.ts";
+import { createTrials } from "../../../checker/testing/protocol/trials.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-commit/words.ts";
 import { type Conformance, conformance } from "../kit/conformance.ts";
@@ -137,7 +137,9 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
 conformance(threePhaseCommit, table);
 
 test("a partition can split the sites", () => {
-  const { failureOf } = trials<typeof threePhaseCommit.schema, ThreePhaseCommitState, null>(table);
+  const { failureOf } = createTrials<typeof threePhaseCommit.schema, ThreePhaseCommitState, null>(
+    table,
+  );
   const cut = { ...table.simulated, faults: { ...onlyCrashes, partitions: 2 } };
   const isSplit = (seed: number) =>
     failureOf(threePhaseCommit, seed, cut) === "t0 is committed and aborted";

@@ -1,7 +1,7 @@
 // With exact timeouts, the bully election ends as its spec does, after each sequence of faults. The two number terms differently, so
 // they are compared when they have come to rest. bully-election.test.ts follows single steps, with any timing.
 import { expect, test } from "vitest";
-import { type GraphEdge, stateGraph } from "../../../checker/conform/state-graph.ts";
+import { buildStateGraph, type GraphEdge } from "../../../checker/conform/state-graph.ts";
 import { bullyElection } from "../../../impl/consensus/leader-election/bully.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { majority } from "../../../specs/consensus/leader-election/leader-election.instances.ts";
@@ -10,7 +10,7 @@ import { timedCluster } from "../kit/timed-cluster.ts";
 
 const NODES = ["a", "b", "c"];
 const ids = majority.spec.state.node.keys.values;
-const graph = stateGraph(majority, 10_000);
+const graph = buildStateGraph(majority, 10_000);
 const states = graph.states as unknown as Read<typeof majority.spec.state>[];
 const isFault = ({ action }: GraphEdge) =>
   ["crash", "restart", "partition", "heal"].includes(action);

@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
@@ -53,7 +53,11 @@ test("a node on a new disk takes its place when it has heard all others", {
   timeout: 60_000,
 }, async () => {
   const home = temporaryFolder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const open = (id: keyof typeof peers, more = {}) =>
     start(casPaxos, { id, peers, data: join(home, id), timeoutMs: 30_000, ...more });
   const [a, b, c] = await Promise.all([open("a"), open("b"), open("c")]);

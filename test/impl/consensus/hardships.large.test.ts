@@ -1,7 +1,7 @@
 // Three nodes over TCP under load, one of which is in trouble. The others go on, and each request counts once.
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
@@ -43,7 +43,11 @@ const filesWith = (beforeWrite: () => Promise<void> | undefined): Files => ({
 
 const clusterOf = async (protocol: Log, role: string) => {
   const home = folder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const disks = new Map<Name, () => Promise<void>>();
   const start = async (self: Name, initialise = false) => {
     const config = { keep: 500, election: [600, 1_200] };

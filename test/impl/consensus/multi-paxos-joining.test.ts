@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { alone } from "../../../checker/testing/protocol/alone.ts";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
@@ -91,7 +91,11 @@ test("a node on a new disk takes its place when it has heard all others", {
   timeout: 120_000,
 }, async () => {
   const home = temporaryFolder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const open = (id: keyof typeof peers, more = {}) =>
     start(protocol, { id, peers, data: join(home, id), timeoutMs: 60_000, ...more });
   const [a, b, c] = await Promise.all([open("a"), open("b"), open("c")]);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { natural } from "../../../impl/kit/fields.ts";
@@ -29,7 +29,7 @@ type Node = Started<typeof counter.schema, ReturnType<typeof counter.initial>>;
 const cluster = async () => {
   const home = mkdtempSync(join(tmpdir(), "quorate-members-"));
   const places: Record<string, string> = {};
-  for (const id of ["a", "b", "c", "d", "e"]) places[id] = formatAddress(await freeAddress());
+  for (const id of ["a", "b", "c", "d", "e"]) places[id] = formatAddress(await findFreeAddress());
   const nodes: Record<string, Node> = {};
   onTestFinished(async () => {
     await Promise.all(Object.values(nodes).map(({ close }) => close()));

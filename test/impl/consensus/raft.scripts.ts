@@ -1,6 +1,6 @@
 // Runs of Raft in which a mistake would show. With nodes a, b and c, unless it says otherwise.
 
-import type { Said, Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Scripted, ScriptMessage } from "../../../checker/testing/protocol/scripts.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { batchScripts } from "./raft-batches.scripts.ts";
@@ -71,7 +71,7 @@ export const scripts: Readonly<Record<string, Scripted<Schema, RaftState>>> = {
     script: (run) => {
       begin(run, "a");
       run.ask(0);
-      const brings = ({ entries }: Said) => (entries as unknown[]).length > 0;
+      const brings = ({ entries }: ScriptMessage) => (entries as unknown[]).length > 0;
       run.require("b is sent the entry", run.deliver("a", "b", brings));
       for (let beats = 0; beats < 3; beats++) run.fire("a", "heartbeat");
       run.require("b is sent the entry once", !run.deliver("a", "b", brings));

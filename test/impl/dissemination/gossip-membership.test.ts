@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import {
   type GossipMembershipState,
   gossipMembership,
@@ -103,7 +103,7 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
 test("a node joins by a seed, and is known to all", { timeout: 60_000 }, async () => {
   const home = mkdtempSync(join(tmpdir(), "quorate-gossip-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
-  const [a, b, c] = [await freeAddress(), await freeAddress(), await freeAddress()];
+  const [a, b, c] = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
   const config = { period: [20, 30] as [number, number] };
   const run = (id: string, peers: object, joins = false) =>
     start(gossipMembership, { id, peers: { ...peers }, data: join(home, id), join: joins, config });

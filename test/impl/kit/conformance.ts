@@ -1,7 +1,7 @@
 // `quorate/conformance`, with the protocol before the table.
 import { conformance as tested } from "../../../checker/testing/protocol/conformance.ts";
 import type { Mutant as AnyMutant, Table } from "../../../checker/testing/protocol/table.ts";
-import type { Simulated } from "../../../checker/testing/protocol/trials.ts";
+import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 
@@ -12,7 +12,7 @@ export type Conformance<W extends Schema, S, State> = Omit<
   "protocol" | "simulated" | "mutants"
 > & {
   readonly model: NonNullable<Table<W, S, State>["model"]>;
-  readonly simulated: Simulated<W>;
+  readonly simulated: SimulatedRow<W>;
   readonly mutants: Readonly<Record<string, Mutant<W, S>>>;
 };
 

@@ -1,6 +1,6 @@
 // A protocol whose node b loses its disk at some moment, and takes its place again: what clients saw, for a seed.
 
-import type { Seen } from "../../../checker/testing/protocol/histories.ts";
+import type { ClientOperation } from "../../../checker/testing/protocol/histories.ts";
 import { resolveConfig } from "../../../impl/kit/config-of.ts";
 import { createLiveCore } from "../../../impl/kit/core-of.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
@@ -20,7 +20,7 @@ class World<P extends Types> {
   readonly #states = new Map<string, P["state"]>();
   readonly #flying: { from: string; to: string; message: P["message"] }[] = [];
   readonly #timers = new Map<string, string>();
-  history: readonly Seen[] = [];
+  history: readonly ClientOperation[] = [];
 
   constructor(random: (below: number) => number, core: Core<P>, config: P["config"]) {
     this.#random = random;
@@ -109,7 +109,7 @@ export const historyOf = <W extends Schema, S extends Joining>(
   protocol: Protocol<W, S>,
   seed: number,
   { next, config = {}, steps }: Lost<W>,
-): { readonly history: readonly Seen[]; readonly isJoined: boolean } => {
+): { readonly history: readonly ClientOperation[]; readonly isJoined: boolean } => {
   const { history, state } = runOf(
     createLiveCore(protocol),
     resolveConfig(protocol, { nodes: ["a", "b", "c"], ...config }),
@@ -134,7 +134,7 @@ export const runOf = <P extends Types>(
     readonly next: (random: (below: number) => number, count: number) => P["command"];
     readonly steps: number;
   },
-): { readonly history: readonly Seen[]; readonly state: P["state"] } => {
+): { readonly history: readonly ClientOperation[]; readonly state: P["state"] } => {
   const random = randomFrom(seed);
   const world = new World(random, core, config);
   const lost = random(steps / 5);

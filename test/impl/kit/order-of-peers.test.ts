@@ -1,7 +1,7 @@
 // Each node may list its peers in another order, for example itself first.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
 import { ringElection } from "../../../impl/consensus/leader-election/ring.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
@@ -11,7 +11,11 @@ import { temporaryFolder } from "../temporary-folder.ts";
 
 const started = async <W extends Schema, S>(protocol: Protocol<W, S>, config: object = {}) => {
   const home = temporaryFolder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const nodes = await Promise.all(
     Object.entries(peers).map(([id, own]) =>
       start(protocol, {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
@@ -39,7 +39,11 @@ test("a node inside a program is asked without a connection, and keeps what it a
 
 test("three nodes of one program", async () => {
   const home = folder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   // On a busy machine an answer may take long.
   const config = { retry: [20_000, 30_000] as [number, number] };
   const [a, b, c] = await Promise.all(
@@ -64,7 +68,7 @@ test("a node is not started among others than before", async () => {
   const data = join(folder(), "data");
   const node = await start(casPaxos, { data });
   await node.close();
-  const [a, b] = [await freeAddress(), await freeAddress()];
+  const [a, b] = [await findFreeAddress(), await findFreeAddress()];
   await expect(start(casPaxos, { data, id: "a", peers: { a, b } })).rejects.toThrow(
     `peers: the node in ${data} ran with a before, not with a,b. What a majority of those has stored need not be known`,
   );

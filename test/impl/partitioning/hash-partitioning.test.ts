@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
 import {
   connectRouter,
@@ -156,7 +156,7 @@ conformance({
 
 test("a router finds rows while their range is split and merged", async () => {
   const home = temporaryFolder();
-  const peers = { a: await freeAddress(), b: await freeAddress() };
+  const peers = { a: await findFreeAddress(), b: await findFreeAddress() };
   const nodes = await Promise.all(
     ["a", "b"].map((id) => start(hashPartitioning, { id, peers, data: join(home, id) })),
   );

@@ -2,7 +2,7 @@
 import { cpSync, lstatSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { connectCommit } from "../../../impl/entries/two-phase-commit.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
@@ -15,7 +15,11 @@ type Name = "till" | "bank" | "shop";
 
 const market = async () => {
   const [home, orders] = [folder(), folder()];
-  const peers = { till: await freeAddress(), bank: await freeAddress(), shop: await freeAddress() };
+  const peers = {
+    till: await findFreeAddress(),
+    bank: await findFreeAddress(),
+    shop: await findFreeAddress(),
+  };
   // Nobody gives up, however slow the machine is.
   const config = {
     cooperative: false,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
@@ -39,7 +39,7 @@ export const crashingCluster = async <N extends NodeId>(
 ): Promise<CrashingCluster<N>> => {
   const home = mkdtempSync(join(tmpdir(), "quorate-crashes-"));
   const addresses = {} as Record<N, Address>;
-  for (const node of nodes) addresses[node] = await freeAddress();
+  for (const node of nodes) addresses[node] = await findFreeAddress();
   const folderOf = (node: N) => join(home, node);
   const running = {} as Record<N, Process>;
   onTestFinished(async () => {

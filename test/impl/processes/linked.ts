@@ -1,6 +1,6 @@
 // Nodes as an operator starts them, each of whose links to another can be cut, frozen and mended.
 import { join } from "node:path";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { type Relay, relay } from "../runtime/tcp/relay.ts";
 import { kill, type Process } from "./processes.ts";
@@ -26,7 +26,7 @@ export const linked = async (
 ): Promise<Linked> => {
   const home = folder();
   const addresses: Record<string, Address> = {};
-  for (const name of names) addresses[name] = await freeAddress();
+  for (const name of names) addresses[name] = await findFreeAddress();
   const relays = new Map<string, Relay>();
   for (const from of names)
     for (const to of names)

@@ -1,7 +1,7 @@
 // A state that is longer than a frame must reach a node that fell behind, and survive a restart of all nodes.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
@@ -20,7 +20,7 @@ test.for([
   ["primary-backup", primaryBackup, []],
 ] as const)("%s carries 30 MB", async ([name, carrying, flags]) => {
   const home = folder();
-  const at = [await freeAddress(), await freeAddress(), await freeAddress()];
+  const at = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
   const peers = at.map((address, i) => `n${i}=${formatAddress(address)}`).join();
   const start = async (i: number, ...more: string[]) => {
     const node = quorate(

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { isLarge } from "../../large.ts";
 import { until } from "../until.ts";
@@ -48,7 +48,7 @@ test("of three replicas one is killed: puts and gets go on, and it catches up wh
   const status = [
     "status",
     "--at",
-    `${formatAddress(addresses.c)},${formatAddress(await freeAddress())}`,
+    `${formatAddress(addresses.c)},${formatAddress(await findFreeAddress())}`,
   ];
   expect(await said(...status)).toEqual([
     3,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress, parseAddress } from "../../../impl/runtime/tcp/address.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { called } from "../../checker/cli/called.ts";
@@ -56,7 +56,7 @@ export const operated = async <N extends string>(
 ): Promise<Operated<N>> => {
   const home = folder();
   const addresses = {} as Record<N, Address>;
-  for (const name of names) addresses[name] = await freeAddress();
+  for (const name of names) addresses[name] = await findFreeAddress();
   const peers = names.map((name) => `${name}=${formatAddress(addresses[name])}`).join();
   const nodes = {} as Record<N, Process>;
   const folderOf = (node: N) => join(home, node);

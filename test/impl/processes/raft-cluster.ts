@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { checkHistory } from "../../../checker/history/check-history.ts";
 import type { HistoryEvent } from "../../../checker/history/operation.ts";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
@@ -38,7 +38,7 @@ export const raftCluster = async (
 ): Promise<RaftCluster> => {
   const home = folder();
   const addresses: Record<string, Address> = {};
-  for (const name of names) addresses[name] = await freeAddress();
+  for (const name of names) addresses[name] = await findFreeAddress();
   const links = new Map<string, Cuttable>();
   for (const from of names)
     for (const to of names)

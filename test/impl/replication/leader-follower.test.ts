@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { alone } from "../../../checker/testing/protocol/alone.ts";
-import { freeAddress } from "../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
@@ -160,7 +160,11 @@ conformance<Words, LeaderFollowerState, unknown>(protocol, {
 test("a follower is promoted while the leader is down", { timeout: 60_000 }, async () => {
   const home = mkdtempSync(join(tmpdir(), "quorate-follower-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const run = (id: string) => start(leaderFollower(keyValue), { id, peers, data: join(home, id) });
   const nodes = await Promise.all([run("b"), run("c")]);
   // Whoever hears no leader has clients, too.

@@ -1,5 +1,5 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
-import type { Followed } from "../../../checker/testing/protocol/followed.ts";
+import type { FollowedRow } from "../../../checker/testing/protocol/followed.ts";
 import type { Mistake } from "../../../impl/kit/protocol.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { readConcernsMapping } from "../../../impl/replication/leader-follower/read-concerns.mapping.ts";
@@ -9,7 +9,7 @@ import { type ReadConcerns, readConcerns } from "../../../specs/replication/read
 import { recordByRecord } from "../kit/record-by-record.ts";
 
 const store = leaderFollower(keyValue);
-type Row = Followed<typeof store.schema, LeaderFollowerState, ReadConcerns>;
+type Row = FollowedRow<typeof store.schema, LeaderFollowerState, ReadConcerns>;
 const STORIES = [
   "one leader",
   "an election during the write",

@@ -1,6 +1,10 @@
 // What each read concern of leader-follower replication sees of one write, as it spreads or is lost.
 import { expect, test } from "vitest";
-import { played, type Said, type Script } from "../../../checker/testing/protocol/scripts.ts";
+import {
+  runScriptedRow,
+  type Script,
+  type ScriptMessage,
+} from "../../../checker/testing/protocol/scripts.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
@@ -23,7 +27,7 @@ const seen = (
     (readConcern) => [at, { type: "get", key: "k", readConcern }] as const,
   );
   let answers: unknown[] = [];
-  played(
+  runScriptedRow(
     protocol,
     { model: noObject },
     {
@@ -44,7 +48,9 @@ const seen = (
         run.settle(among);
         answers = run.history
           .slice(-3)
-          .map(({ result }) => (result as Said | undefined)?.value ?? result?.type ?? "waits");
+          .map(
+            ({ result }) => (result as ScriptMessage | undefined)?.value ?? result?.type ?? "waits",
+          );
       },
     },
   );

@@ -1,6 +1,6 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Scripted } from "../../../checker/testing/protocol/scripts.ts";
-import type { Simulated } from "../../../checker/testing/protocol/trials.ts";
+import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import { deadlockDetectionMapping } from "../../../impl/transactions/deadlock-detection.mapping.ts";
 import {
   type DeadlockDetectionState,
@@ -15,7 +15,7 @@ const lock = (transaction: string, key: string) =>
   ({ type: "lock", transaction, key, mode: "exclusive" }) as const;
 const release = (transaction: string) => ({ type: "release", transaction }) as const;
 
-const simulated = (detection: string): Simulated<Words> => ({
+const simulated = (detection: string): SimulatedRow<Words> => ({
   ...{ nodes: 3, seeds: 2, config: { detection } },
   next: (draw) => {
     const transaction = `t${draw.choose(4)}`;

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { EtcdReader, EtcdSurvey } from "../../../../checker/conform/logs/etcd-raft.ts";
+import { EtcdBoundsScanner, EtcdTranslator } from "../../../../checker/conform/logs/etcd-raft.ts";
 import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
 import type { LogResult } from "../../../../checker/conform/logs/log-result.ts";
 import { raft } from "../../../../specs/consensus/raft/raft.ts";
@@ -37,10 +37,10 @@ const trace = readFileSync(new URL("etcd-raft.ndjson", import.meta.url), "utf8")
 const follow = async (
   lines: readonly Line[],
 ): Promise<LogResult & { readonly beyond: string | undefined }> => {
-  const survey = new EtcdSurvey();
-  lines.forEach((line, i) => survey.see(line, `trace:${i + 1}`));
+  const survey = new EtcdBoundsScanner();
+  lines.forEach((line, i) => survey.add(line, `trace:${i + 1}`));
   const { bounds } = survey;
-  const reader = new EtcdReader(bounds);
+  const reader = new EtcdTranslator(bounds);
   const events = lines.flatMap((line, i) =>
     reader
       .read(line, `trace:${i + 1}`)
@@ -51,7 +51,7 @@ const follow = async (
     inBatches(events),
     {},
   );
-  return { ...result, beyond: reader.beyond };
+  return { ...result, beyond: reader.cutoffReason };
 };
 
 /** The trace with one event changed, and its line. */

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
-import { interleave } from "../../../../checker/conform/logs/interleave.ts";
+import { followInterleavedLogs } from "../../../../checker/conform/logs/interleave.ts";
 import type { LogEvent } from "../../../../checker/conform/logs/log-event.ts";
-import { filesPool, nodesPool } from "../../../../checker/conform/logs/pool.ts";
+import { combineFiles, splitByNode } from "../../../../checker/conform/logs/pool.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import {
   boolean,
@@ -79,9 +79,9 @@ test("logs of several nodes are followed in any order that fits", async () => {
     const files = ["rm3", "tm", "rm1", "rm2"].map((node) =>
       events.filter((event) => event.node === node),
     );
-    const all = await interleave(
+    const all = await followInterleavedLogs(
       three,
-      filesPool(files.map((own, i) => inBatches(logged(own, `${i}`)))),
+      combineFiles(files.map((own, i) => inBatches(logged(own, `${i}`)))),
       {},
     );
     expect(all, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
@@ -91,7 +91,7 @@ test("logs of several nodes are followed in any order that fits", async () => {
       at: i + { tm: 0, rm1: 9, rm2: 4, rm3: 14 }[event.node as "tm"],
     }));
     const mixed = late.sort((one, other) => one.at - other.at).map(({ event }) => event);
-    const one = await interleave(three, nodesPool(inBatches(logged(mixed))), {});
+    const one = await followInterleavedLogs(three, splitByNode(inBatches(logged(mixed))), {});
     expect(one, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
   }
 });
@@ -106,7 +106,11 @@ test("what is missing in one log is blamed, and what waits for it is named", asy
     { does: "tmCommit" },
   ];
   const of = (...logs: LogEvent[][]) =>
-    interleave(three, filesPool(logs.map((log, i) => inBatches(logged(log, `${i}.ndjson`)))), {});
+    followInterleavedLogs(
+      three,
+      combineFiles(logs.map((log, i) => inBatches(logged(log, `${i}.ndjson`)))),
+      {},
+    );
   expect(await of(tm("rm1", "rm2", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
     verdict: "conforms",
     steps: 10,
@@ -167,7 +171,7 @@ test("long logs are followed in memory that does not grow, and a mistake far on 
   expect(alone).toMatchObject({ verdict: "conforms", steps: 10_000 });
 
   const files = (all: readonly LogEvent[]) =>
-    filesPool(
+    combineFiles(
       ["node1", "node2", "node3", "node4"].map((node) =>
         inBatches(
           logged(
@@ -177,7 +181,7 @@ test("long logs are followed in memory that does not grow, and a mistake far on 
         ),
       ),
     );
-  expect(await interleave(writers, files(events), {})).toMatchObject({
+  expect(await followInterleavedLogs(writers, files(events), {})).toMatchObject({
     verdict: "conforms",
     steps: 10_000,
   });
@@ -187,7 +191,7 @@ test("long logs are followed in memory that does not grow, and a mistake far on 
   const node = events[at].args?.n;
   const next = events.slice(at).findIndex(({ does }) => does === "lock");
   expect(next).toBeGreaterThan(0);
-  const result = await interleave(writers, files(events.toSpliced(at, 1)), {});
+  const result = await followInterleavedLogs(writers, files(events.toSpliced(at, 1)), {});
   expect(result.verdict).toBe("diverges");
   expect([result.at, ...(result.waiting ?? [])].map((line) => line?.file)).toContain(node);
 });

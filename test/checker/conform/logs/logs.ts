@@ -1,5 +1,5 @@
 // Logs of random runs of a spec, as a program that keeps to it would write them.
-import type { LogEvent, Logged } from "../../../../checker/conform/logs/log-event.ts";
+import type { LogEntry, LogEvent } from "../../../../checker/conform/logs/log-event.ts";
 import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { buildState } from "../../../../checker/model/semantics/build.ts";
 import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/state-json.ts";
@@ -34,12 +34,12 @@ export const randomRun = (
   return events;
 };
 
-export const logged = (events: readonly LogEvent[], file = "run.ndjson"): Logged[] =>
+export const logged = (events: readonly LogEvent[], file = "run.ndjson"): LogEntry[] =>
   events.map((event, i) => ({ event, file, line: i + 1, text: JSON.stringify(event) }));
 
 export async function* inBatches(
-  events: readonly Logged[],
+  events: readonly LogEntry[],
   size = 7,
-): AsyncGenerator<readonly Logged[]> {
+): AsyncGenerator<readonly LogEntry[]> {
   for (let i = 0; i < events.length; i += size) yield events.slice(i, i + size);
 }

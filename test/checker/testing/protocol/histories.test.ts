@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
+  type ClientOperation,
+  findHistoryViolation,
   type Model,
-  type Seen,
-  wrongHistory,
 } from "../../../../checker/testing/protocol/histories.ts";
 
 type Call = { type: "add" | "set" | "get"; n: number };
@@ -19,7 +19,7 @@ const model: Model<number, Call> = {
 };
 
 /** Tries every order. */
-const isLinearizable = (left: readonly Seen[], state: number): boolean =>
+const isLinearizable = (left: readonly ClientOperation[], state: number): boolean =>
   left.every(({ result }) => result === undefined) ||
   left.some((next) => {
     const { state: after, result } = model.apply(state, next.call as Call);
@@ -48,7 +48,7 @@ test("a history with unanswered requests is judged as by trying every order", ()
     }));
     const holds = isLinearizable(history, 0);
     verdicts.add(holds);
-    expect(wrongHistory(history, model as Model<number>) === undefined).toBe(holds);
+    expect(findHistoryViolation(history, model as Model<number>) === undefined).toBe(holds);
   });
   fc.assert(property, { numRuns: 2_000 });
   expect(verdicts.size).toBe(2);
@@ -74,5 +74,5 @@ test.for([
       return model.apply(state, call);
     },
   };
-  expect(wrongHistory(history, counted as Model<number>)).toContain("not linearizable");
+  expect(findHistoryViolation(history, counted as Model<number>)).toContain("not linearizable");
 });

@@ -1,7 +1,7 @@
 // A table must fail where it claims something that is not so.
 import { expect, test } from "vitest";
 import type { AnyTable } from "../../../../checker/testing/protocol/rows.ts";
-import { tableTests } from "../../../../checker/testing/protocol/table-tests.ts";
+import { buildTableTests } from "../../../../checker/testing/protocol/table-tests.ts";
 import { casPaxosMapping } from "../../../../impl/consensus/cas-paxos.mapping.ts";
 import { mutate } from "../../../../impl/kit/protocol.ts";
 import { casPaxos as spec } from "../../../../specs/consensus/cas-paxos.ts";
@@ -35,7 +35,7 @@ const following = (row: object) => ({
 });
 
 const run = async (changes: object): Promise<string[]> => {
-  const tests = tableTests({ ...table, ...changes } as unknown as AnyTable, true);
+  const tests = buildTableTests({ ...table, ...changes } as unknown as AnyTable, true);
   for (const { run } of tests) await run();
   return tests.map(({ name }) => name);
 };
@@ -104,6 +104,6 @@ test.runIf(isLarge)("processes that cannot start find no mutant", async () => {
     processes: { module, nodes: 1, next: () => put },
     mutants: { early: { mistake: early, foundBy: "processes" } },
   };
-  const tests = tableTests({ ...table, ...more } as unknown as AnyTable, false);
+  const tests = buildTableTests({ ...table, ...more } as unknown as AnyTable, false);
   await expect(tests.at(-1)?.run()).rejects.toThrow('must export `mutants` with "early"');
 });

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import {
   type CommitNodeOptions,
   startCommitNode,
@@ -9,7 +9,7 @@ import { temporaryFolder } from "../../temporary-folder.ts";
 
 test("a coordinator on an empty folder is refused and says what to do; the balances can be read", async () => {
   const home = temporaryFolder();
-  const peers = { till: await freeAddress(), bank: await freeAddress() };
+  const peers = { till: await findFreeAddress(), bank: await findFreeAddress() };
   const open = async (id: string, folder: string) => {
     const node = await startCommitNode({
       id,
@@ -33,7 +33,11 @@ test("a coordinator on an empty folder is refused and says what to do; the balan
 
 test("an empty store replaces a lost one; earlier transfers are not done again, and new ones are", async () => {
   const home = temporaryFolder();
-  const peers = { till: await freeAddress(), east: await freeAddress(), west: await freeAddress() };
+  const peers = {
+    till: await findFreeAddress(),
+    east: await findFreeAddress(),
+    west: await findFreeAddress(),
+  };
   const config = { milliseconds: { votes: [60_000, 60_000] } } as const;
   const open = async (id: string, more: Partial<CommitNodeOptions> = {}) => {
     const node = await startCommitNode({

@@ -1,6 +1,6 @@
 // A store whose data is in the hands of a resource manager, with real nodes: orders there, accounts elsewhere.
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import {
   type ResourceManager,
   type StartedCommitNode,
@@ -45,7 +45,11 @@ class Shop implements ResourceManager {
 
 const site = async () => {
   const home = temporaryFolder();
-  const peers = { till: await freeAddress(), bank: await freeAddress(), shop: await freeAddress() };
+  const peers = {
+    till: await findFreeAddress(),
+    bank: await findFreeAddress(),
+    shop: await findFreeAddress(),
+  };
   const running = new Map<string, StartedCommitNode>();
   onTestFinished(
     async () => void (await Promise.all([...running.values()].map((node) => node.close()))),

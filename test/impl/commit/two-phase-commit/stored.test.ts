@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 
@@ -11,7 +11,11 @@ test("what the first release stored is there, and no transfer is done twice", {
 }, async () => {
   const home = temporaryFolder();
   cpSync(join(import.meta.dirname, "stored"), home, { recursive: true });
-  const peers = { till: await freeAddress(), east: await freeAddress(), west: await freeAddress() };
+  const peers = {
+    till: await findFreeAddress(),
+    east: await findFreeAddress(),
+    west: await findFreeAddress(),
+  };
   const start = (id: keyof typeof peers) =>
     startCommitNode({
       id,

@@ -1,9 +1,9 @@
 // Changes that depend on the value, deletions and plain writes, of the same keys and through different nodes, while much goes wrong.
 import {
-  continued,
+  type ClientOperation,
+  extendHistory,
   isLinearizable,
   type Model,
-  type Seen,
   type Tagged,
 } from "../../../../checker/testing/protocol/histories.ts";
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
@@ -75,7 +75,7 @@ export const runOf = (seed: number, rules: QuorumRules = quorumRules, hasEarlier
   } as const;
   const config = quorumStoreConfig(options);
   const answers = new Map<string, number>();
-  let history: readonly Seen[] = [];
+  let history: readonly ClientOperation[] = [];
   const { failure } = simulate<QuorumStore>(
     {
       core: hasEarlier ? withEarlier(quorumStore(rules)) : quorumStore(rules),
@@ -103,7 +103,7 @@ export const runOf = (seed: number, rules: QuorumRules = quorumRules, hasEarlier
           if (step.after.replies !== step.before.replies)
             for (const { result } of step.after.replies)
               answers.set(result.type, (answers.get(result.type) ?? 0) + 1);
-          history = continued(history, step, { ...step.after, replies } as never);
+          history = extendHistory(history, step, { ...step.after, replies } as never);
           return undefined;
         },
       }),

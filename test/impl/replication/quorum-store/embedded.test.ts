@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { connectStore, startStore } from "../../../../impl/entries/quorum-store.ts";
 
 const folder = (): string => {
@@ -44,7 +44,11 @@ test("a store in a program: what it answered is kept", async () => {
 
 test("three nodes count together, each through its own and through clients", async () => {
   const home = folder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const config = { limits: { chunk: { keys: 4, units: 100 } } };
   const nodes = await Promise.all(
     (["a", "b", "c"] as const).map((id) =>

@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
 import { type CommonStartOptions, start } from "../../../../impl/kit/start.ts";
 import { startStore } from "../../../../impl/replication/quorum-store/embedded.ts";
@@ -24,7 +24,11 @@ const logIn = (folder: string): Buffer[] =>
 const backedUp = async (startOne: (options: CommonStartOptions) => Promise<Node>) => {
   const home = temporaryFolder();
   const [folder, backup] = [join(home, "b"), join(home, "backup")];
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const open = async (id: string, more: Partial<CommonStartOptions> = {}) => {
     const node = await startOne({ id, peers, data: join(home, id), timeoutMs: 30_000, ...more });
     onTestFinished(node.close);

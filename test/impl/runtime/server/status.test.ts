@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { statusText } from "../../../../impl/cli/status.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
@@ -11,7 +11,11 @@ import { until } from "../../until.ts";
 
 const nodesOf = async () => {
   const home = temporaryFolder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const starting = (["a", "b", "c"] as const).map((id) =>
     start(raft(keyValue), { id, peers, data: `${home}/${id}` }),
   );
@@ -67,7 +71,7 @@ test("a node of any protocol says how it is, and who is behind", async () => {
 });
 
 test("where nobody listens", async () => {
-  const nowhere = await freeAddress();
+  const nowhere = await findFreeAddress();
   await expect(requestStatus(nowhere)).rejects.toThrow(`127.0.0.1:${nowhere.port}: ECONNREFUSED`);
 });
 

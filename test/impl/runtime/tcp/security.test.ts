@@ -1,6 +1,6 @@
 import { connect as connectTls } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos.ts";
 import { connect } from "../../../../impl/kit/client.ts";
 import { start } from "../../../../impl/kit/start.ts";
@@ -19,7 +19,11 @@ test("peers, clients and operators prove who they are, and others get nothing", 
 }, async () => {
   const ours = authority();
   const home = temporaryFolder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const lines: string[] = [];
   const log = (line: string) => void lines.push(line);
   const starting = (id: "a" | "b" | "c", tls?: TlsOptions) =>

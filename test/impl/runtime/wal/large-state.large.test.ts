@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { natural, z } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/replicated.ts";
@@ -55,7 +55,7 @@ test.for(protocols)(
 
 test("Raft sends a new member a snapshot that exceeds a string", async () => {
   const home = temporaryFolder();
-  const [a, b] = [await freeAddress(), await freeAddress()];
+  const [a, b] = [await findFreeAddress(), await findFreeAddress()];
   const common = {
     timeoutMs: 600_000,
     config: { keep: 2, election: [20_000, 21_000] as [number, number] },

@@ -1,7 +1,7 @@
 // Nodes of the database as an operator starts them. From time to time one is killed with kill -9, or a link between two is cut.
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { connect } from "../../../../impl/kit/client.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { type Address, formatAddress } from "../../../../impl/runtime/tcp/address.ts";
@@ -29,7 +29,7 @@ export const processCluster = async (
   const home = folder();
   const draw = new Tape({ seed });
   const addresses = {} as Record<Name, Address>;
-  for (const node of NODES) addresses[node] = await freeAddress();
+  for (const node of NODES) addresses[node] = await findFreeAddress();
   /** From whom to whom. */
   const links = {} as Record<Name, Partial<Record<Name, Cuttable>>>;
   for (const from of NODES) {

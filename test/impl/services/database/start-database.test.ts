@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import {
   connectDatabase,
   type DatabaseOptions,
@@ -129,7 +129,11 @@ test("ranges are split, moved with their rows, and merged", async () => {
 
 test("a node joins, another one leaves, and nothing is lost", async () => {
   const home = folder();
-  const peers = { a: await freeAddress(), b: await freeAddress(), c: await freeAddress() };
+  const peers = {
+    a: await findFreeAddress(),
+    b: await findFreeAddress(),
+    c: await findFreeAddress(),
+  };
   const at = (id: string) => ({ id, data: join(home, id), shards: 2, keep: 5 });
   const [a, b] = await Promise.all([
     startDatabase({ ...at("a"), peers: { a: peers.a, b: peers.b } }),

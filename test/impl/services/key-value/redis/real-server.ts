@@ -3,7 +3,7 @@ import { accessSync, constants, mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { freeAddress } from "../../../../../checker/testing/protocol/free-address.ts";
+import { findFreeAddress } from "../../../../../checker/testing/protocol/free-address.ts";
 import type { Address } from "../../../../../impl/runtime/tcp/address.ts";
 import { kill, started } from "../../../processes/processes.ts";
 
@@ -32,7 +32,7 @@ export interface RealServer {
 
 /** On loopback, with nothing kept on disk. */
 export const startRealServer = async (program: string): Promise<RealServer> => {
-  const address = await freeAddress();
+  const address = await findFreeAddress();
   const folder = mkdtempSync(join(tmpdir(), "quorate-real-redis-"));
   const options = {
     bind: address.host,
