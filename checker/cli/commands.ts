@@ -1,5 +1,5 @@
-import { type CommandRow, type CommonFlags, common } from "../../impl/cli/command-table.ts";
-import { tuned } from "../../impl/cli/tuned.ts";
+import { type CommandRow, type CommonFlags, commonOptions } from "../../impl/cli/command-table.ts";
+import { tuneForSearch } from "../../impl/cli/tuned.ts";
 import type {
   CheckFlags,
   ExploreFlags,
@@ -29,8 +29,9 @@ const TARGETS_HELP = `A target is one of these:
 
 export const list: CommandRow<ListFlags> = {
   usage: "list [target...]",
-  says: "list what there is: protocols, and how they run; of a target its instances, properties and mutants",
-  more: `${TARGETS_HELP}
+  description:
+    "list what there is: protocols, and how they run; of a target its instances, properties and mutants",
+  helpText: `${TARGETS_HELP}
 
 Without a target, the specs of your project are listed, or else the catalogue.
 
@@ -44,8 +45,8 @@ Examples:
 
 export const check: CommandRow<CheckFlags> = {
   usage: "check [target...]",
-  says: "check specs exhaustively (default: those of your project, or the catalogue)",
-  more: `${TARGETS_HELP}
+  description: "check specs exhaustively (default: those of your project, or the catalogue)",
+  helpText: `${TARGETS_HELP}
 
 Examples:
   quorate check two-phase-commit/3
@@ -62,13 +63,13 @@ Exit status, the first that applies to any target:
   3  incomplete: stopped by a limit or Ctrl-C
   0  everything is as expected`,
   options: checkOptions,
-  load: async () => tuned((await import("./check-command.ts")).checkCommand),
+  load: async () => tuneForSearch((await import("./check-command.ts")).checkCommand),
 };
 
 export const worker: CommandRow<WorkerFlags> = {
   usage: "worker",
-  says: "do the jobs of check --cluster, until Ctrl-C",
-  more: `Start one for each core, in a copy of the project. A worker may join or be killed at any time.
+  description: "do the jobs of check --cluster, until Ctrl-C",
+  helpText: `Start one for each core, in a copy of the project. A worker may join or be killed at any time.
 It needs three packages: npm install bullmq ioredis @duckdb/node-api
 
 Example:
@@ -80,8 +81,8 @@ Example:
 
 export const simulate: CommandRow<SimulateFlags> = {
   usage: "simulate [target...]",
-  says: "check random runs, for specs with too many states to explore",
-  more: `${TARGETS_HELP}
+  description: "check random runs, for specs with too many states to explore",
+  helpText: `${TARGETS_HELP}
 
 In each state of a run all possible steps are checked, and a random one is taken. A run that ends in a violation is
 shortened before it is shown. The same seed gives the same runs. The printed number of states is an estimate.
@@ -102,8 +103,8 @@ Exit status, the first that applies to any target:
 
 export const mutants: CommandRow<MutantsFlags> = {
   usage: "mutants [target...]",
-  says: "check that every mutant is killed: its mistake is found as it says",
-  more: `${TARGETS_HELP}
+  description: "check that every mutant is killed: its mistake is found as it says",
+  helpText: `${TARGETS_HELP}
 
 Examples:
   quorate mutants
@@ -120,13 +121,13 @@ Exit status:
   2  an error in a spec or the call
   3  incomplete: stopped by a limit or Ctrl-C`,
   options: mutantsOptions,
-  load: async () => tuned((await import("./mutants-command.ts")).mutantsCommand),
+  load: async () => tuneForSearch((await import("./mutants-command.ts")).mutantsCommand),
 };
 
 export const replay: CommandRow<ReplayFlags> = {
   usage: "replay <trace.json> [target]",
-  says: "repeat a saved run with the reference engine",
-  more: `The file is a run saved by check, or a line of check --json or simulate --json, of which the first run is used. It names
+  description: "repeat a saved run with the reference engine",
+  helpText: `The file is a run saved by check, or a line of check --json or simulate --json, of which the first run is used. It names
 its spec. If that has moved, give the new place as the target: path/to/spec.ts, with or without #export.
 
 Examples:
@@ -143,8 +144,8 @@ Exit status:
 
 export const explore: CommandRow<ExploreFlags> = {
   usage: "explore <target>",
-  says: "step through a spec by hand, in the browser",
-  more: `${TARGETS_HELP}
+  description: "step through a spec by hand, in the browser",
+  helpText: `${TARGETS_HELP}
   run.trace.json           a saved run: its steps are taken first
 
 The page is served on this machine alone. Its address names the steps that were taken.
@@ -159,12 +160,12 @@ Examples:
 
 export const init: CommandRow<CommonFlags> = {
   usage: "init [folder]",
-  says: "write a first protocol into an existing project, with its test and a CI job",
-  more: `The folder is specs unless you name another. Files that exist are kept.
+  description: "write a first protocol into an existing project, with its test and a CI job",
+  helpText: `The folder is specs unless you name another. Files that exist are kept.
 
 Examples:
   quorate init
   quorate init protocols`,
-  options: common,
+  options: commonOptions,
   load: async () => (await import("./init-command.ts")).initCommand,
 };

@@ -1,7 +1,7 @@
 // The commands that read what programs have recorded.
 
 import type { CommandRow } from "../../impl/cli/command-table.ts";
-import { tuned } from "../../impl/cli/tuned.ts";
+import { tuneForSearch } from "../../impl/cli/tuned.ts";
 import {
   type ConformFlags,
   conformOptions,
@@ -11,8 +11,9 @@ import {
 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",
-  says: "decide whether what clients saw of a store keeps its promise: linearizability, isolation levels and others",
-  more: `A file holds events as JSON, or is Jepsen's history.edn, history.txt or jepsen.log. "-" is the standard input.
+  description:
+    "decide whether what clients saw of a store keeps its promise: linearizability, isolation levels and others",
+  helpText: `A file holds events as JSON, or is Jepsen's history.edn, history.txt or jepsen.log. "-" is the standard input.
   {"process":1,"type":"invoke","f":"write","key":"x","value":1}
   {"process":1,"type":"ok","f":"write","key":"x","value":1}
 The type of what came back is ok (it happened), fail (it did not) or info (nobody knows).
@@ -28,13 +29,13 @@ Exit status, the first that applies to any file:
   3  incomplete: a search ran out of time, or no operation succeeded
   0  every promise holds`,
   options: historyOptions,
-  load: async () => tuned((await import("./history-command.ts")).historyCommand),
+  load: async () => tuneForSearch((await import("./history-command.ts")).historyCommand),
 };
 
 export const conform: CommandRow<ConformFlags> = {
   usage: "conform <target> <log...>",
-  says: "hold the log of a program, in any language, against a spec",
-  more: `The target is one instance: protocol/instance, path/to/spec.ts#export, or a protocol with --constants. A log holds one event
+  description: "hold the log of a program, in any language, against a spec",
+  helpText: `The target is one instance: protocol/instance, path/to/spec.ts#export, or a protocol with --constants. A log holds one event
 a line, as JSON: what the program did, by the spec's names, and as much of the state as it likes to say.
   {"does":"rmPrepare","args":{"rm":"rm1"}}
   {"does":"tmCommit","after":{"tm":{"state":"committed"}}}

@@ -2,10 +2,10 @@
 import { InvalidArgumentError } from "commander";
 import {
   type CommonFlags,
-  common,
+  commonOptions,
   type OptionTable,
-  positive,
-  whole,
+  positiveIntegerParser,
+  positiveNumberParser,
 } from "../../impl/cli/command-table.ts";
 import { type Consistency, ISOLATION_LEVELS, SESSION_GUARANTEES } from "../history/consistency.ts";
 import { MODEL_NAMES, type Model } from "../history/models.ts";
@@ -59,12 +59,12 @@ const parseJsonValue = (text: string): { readonly value: Json } => {
 export const historyOptions: OptionTable<HistoryFlags> = {
   model: {
     flags: "--model <name>",
-    says: `what the store is (default: what its operations speak of): ${MODEL_NAMES.join(", ")}`,
+    description: `what the store is (default: what its operations speak of): ${MODEL_NAMES.join(", ")}`,
     parse: (text) => parseChoice(MODEL_NAMES, text),
   },
   consistency: {
     flags: "--consistency <name>",
-    says: `what it is held to (default: the strongest for its model); may be repeated: ${CONSISTENCY_NAMES.join(", ")}`,
+    description: `what it is held to (default: the strongest for its model); may be repeated: ${CONSISTENCY_NAMES.join(", ")}`,
     parse: (text, before = []) => [
       ...before,
       ...text.split(",").map((name) => parseChoice(CONSISTENCY_NAMES, name.trim())),
@@ -72,56 +72,62 @@ export const historyOptions: OptionTable<HistoryFlags> = {
   },
   initial: {
     flags: "--initial <json>",
-    says: "the value of a register, counter or string that nobody has written, or a bank's balances (default for registers: null)",
+    description:
+      "the value of a register, counter or string that nobody has written, or a bank's balances (default for registers: null)",
     parse: parseJsonValue,
   },
   keys: {
     flags: "--keys <style>",
-    says: "field, or pairs: each value is [key, value], as in Jepsen's tests of independent keys (default: detected)",
+    description:
+      "field, or pairs: each value is [key, value], as in Jepsen's tests of independent keys (default: detected)",
     parse: (text) => parseChoice(["field", "pairs"], text),
   },
   time: {
     flags: "--time <s>",
-    says: "stop the searches of each file after this many seconds (default: 60)",
-    parse: positive("a number of seconds above 0"),
+    description: "stop the searches of each file after this many seconds (default: 60)",
+    parse: positiveNumberParser("a number of seconds above 0"),
   },
   json: {
     flags: "--json",
-    says: "print one line of JSON for each file, with the fields of HistoryResult",
+    description: "print one line of JSON for each file, with the fields of HistoryResult",
   },
-  ...common,
+  ...commonOptions,
 };
 
 export const conformOptions: OptionTable<ConformFlags> = {
   constants: checkOptions.constants,
   hidden: {
     flags: "--hidden <actions>",
-    says: "actions of the spec that nobody logs, such as the loss of a message: --hidden lose,timeout",
+    description:
+      "actions of the spec that nobody logs, such as the loss of a message: --hidden lose,timeout",
     parse: (text, before = []) => [...before, ...text.split(",").map((name) => name.trim())],
   },
   maxHidden: {
     flags: "--max-hidden <n>",
-    says: "the most hidden actions between two events (default: 2)",
-    parse: whole("a whole number of actions, at least 1"),
+    description: "the most hidden actions between two events (default: 2)",
+    parse: positiveIntegerParser("a whole number of actions, at least 1"),
   },
   byNode: {
     flags: "--by-node",
-    says: "only the lines of one node are in order, not those of different nodes: a line says its node",
+    description:
+      "only the lines of one node are in order, not those of different nodes: a line says its node",
   },
   eager: {
     flags: "--eager",
-    says: "follow hidden actions wherever they are possible, and not only where they are needed",
+    description:
+      "follow hidden actions wherever they are possible, and not only where they are needed",
   },
   candidates: {
     flags: "--candidates <n>",
-    says: "the most states that the spec may be in at once (default: 4096)",
-    parse: whole("a whole number of states, at least 1"),
+    description: "the most states that the spec may be in at once (default: 4096)",
+    parse: positiveIntegerParser("a whole number of states, at least 1"),
   },
   format: {
     flags: "--format <name>",
-    says: "events (default), or etcd-raft: the trace events of etcd's raft, for the target raft",
+    description:
+      "events (default), or etcd-raft: the trace events of etcd's raft, for the target raft",
     parse: (text) => parseChoice(["events", "etcd-raft"], text),
   },
-  json: { flags: "--json", says: "print the result as one line of JSON" },
-  ...common,
+  json: { flags: "--json", description: "print the result as one line of JSON" },
+  ...commonOptions,
 };

@@ -1,11 +1,11 @@
 import { InvalidArgumentError } from "commander";
 import {
   type CommonFlags,
-  common,
+  commonOptions,
   type OptionRow,
   type OptionTable,
-  positive,
-  whole,
+  positiveIntegerParser,
+  positiveNumberParser,
 } from "../../impl/cli/command-table.ts";
 import { MAX_WORKERS } from "../search/validate-options.ts";
 import { GUIDES, type Guide } from "../simulate/guide.ts";
@@ -70,13 +70,13 @@ const parseEngine = (text: string): "compiled" | "reference" => {
 };
 
 export const listOptions: OptionTable<ListFlags> = {
-  json: { flags: "--json", says: "print one line of JSON for each protocol" },
-  ...common,
+  json: { flags: "--json", description: "print one line of JSON for each protocol" },
+  ...commonOptions,
 };
 
 const hideOption: OptionRow<readonly string[] | undefined> = {
   flags: "--hide <names>",
-  says: "leave variables, or fields of them, out of printed runs: --hide network,node.log",
+  description: "leave variables, or fields of them, out of printed runs: --hide network,node.log",
   parse: (text, before = []) => [...before, ...text.split(",").map((name) => name.trim())],
 };
 
@@ -86,110 +86,127 @@ const FORMATS_HELP =
 const searchOptions: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
   states: {
     flags: "--states <n>",
-    says: "stop after n states",
-    parse: whole("a whole number of states, at least 1"),
+    description: "stop after n states",
+    parse: positiveIntegerParser("a whole number of states, at least 1"),
   },
   memory: {
     flags: "--memory <MiB>",
-    says: "stop when the search has allocated this much memory",
-    parse: positive("a number of MiB above 0"),
+    description: "stop when the search has allocated this much memory",
+    parse: positiveNumberParser("a number of MiB above 0"),
   },
   time: {
     flags: "--time <s>",
-    says: "stop each target after this many seconds",
-    parse: positive("a number of seconds above 0"),
+    description: "stop each target after this many seconds",
+    parse: positiveNumberParser("a number of seconds above 0"),
   },
   workers: {
     flags: "--workers <n>",
-    says: "search with up to n threads (default: 1); the result is the same",
+    description: "search with up to n threads (default: 1); the result is the same",
     parse: parseWorkerCount,
   },
   engine: {
     flags: "--engine <name>",
-    says: "compiled (default), or reference, which is slow and simple",
+    description: "compiled (default), or reference, which is slow and simple",
     parse: parseEngine,
   },
   symmetry: {
     flags: "--symmetry",
-    says: "treat states that differ only by swapping symmetric ids as one",
+    description: "treat states that differ only by swapping symmetric ids as one",
   },
 };
 
 export const checkOptions: OptionTable<CheckFlags> = {
   property: {
     flags: "--property <name>",
-    says: "check only this property; may be repeated",
+    description: "check only this property; may be repeated",
     parse: (text, before = []) => [...before, text],
   },
   mutant: {
     flags: "--mutant <name>",
-    says: "check the mutant with this name instead of the target",
+    description: "check the mutant with this name instead of the target",
   },
   constants: {
     flags: "--constants <json>",
-    says: "give the spec these constants instead of those of the target",
+    description: "give the spec these constants instead of those of the target",
     parse: parseJsonObject,
   },
-  all: { flags: "--all", says: "print a run for every violated property, not only for the first" },
+  all: {
+    flags: "--all",
+    description: "print a run for every violated property, not only for the first",
+  },
   keepGoing: {
     flags: "--keep-going",
-    says: "continue after a violation until every property is decided",
+    description: "continue after a violation until every property is decided",
   },
-  watch: { flags: "--watch", says: "check again whatever a saved file is part of, until Ctrl-C" },
+  watch: {
+    flags: "--watch",
+    description: "check again whatever a saved file is part of, until Ctrl-C",
+  },
   ...searchOptions,
   compress: {
     flags: "--compress",
-    says: "store states in about half the memory; slower, and the result is the same",
+    description: "store states in about half the memory; slower, and the result is the same",
   },
   partialOrder: {
     flags: "--partial-order",
-    says: "take steps that are proven to be independent in one order only; runs need not be the shortest",
+    description:
+      "take steps that are proven to be independent in one order only; runs need not be the shortest",
   },
-  profile: { flags: "--profile", says: "say which actions and properties took longest, and why" },
+  profile: {
+    flags: "--profile",
+    description: "say which actions and properties took longest, and why",
+  },
   checkpoint: {
     flags: "--checkpoint <dir>",
-    says: "write the search into this folder now and then, and go on from what is there, also after a crash",
+    description:
+      "write the search into this folder now and then, and go on from what is there, also after a crash",
   },
   cluster: {
     flags: "--cluster <url>",
-    says: "let the workers of this Redis search: redis://HOST:PORT; see quorate worker",
+    description: "let the workers of this Redis search: redis://HOST:PORT; see quorate worker",
   },
   store: {
     flags: "--store <dir>",
-    says: "the folder for the states of a cluster, which all its machines share",
+    description: "the folder for the states of a cluster, which all its machines share",
   },
   html: {
     flags: "--html <file>",
-    says: "draw the first counterexample, or else the results, as a page that opens in a browser",
+    description:
+      "draw the first counterexample, or else the results, as a page that opens in a browser",
   },
   format: {
     flags: "--format <name>",
-    says: `text (default), or the first counterexample alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
+    description: `text (default), or the first counterexample alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
     parse: parseFormat,
   },
   reporter: {
     flags: "--reporter <name>",
-    says: "report to a CI service. github: annotations (default on GitHub Actions); junit, sarif: a document on stdout, everything else on stderr",
+    description:
+      "report to a CI service. github: annotations (default on GitHub Actions); junit, sarif: a document on stdout, everything else on stderr",
     parse: parseReporter,
   },
   json: {
     flags: "--json",
-    says: "print one line of JSON for each target on stdout, everything else on stderr; runs are part of it, and are saved, too",
+    description:
+      "print one line of JSON for each target on stdout, everything else on stderr; runs are part of it, and are saved, too",
   },
   hide: hideOption,
-  hash: { flags: "--hash", says: "add a hash of the set of states to the JSON" },
-  ...common,
+  hash: { flags: "--hash", description: "add a hash of the set of states to the JSON" },
+  ...commonOptions,
 };
 
 export const workerOptions: OptionTable<WorkerFlags> = {
-  cluster: { flags: "--cluster <url>", says: "take jobs from this Redis: redis://HOST:PORT" },
+  cluster: {
+    flags: "--cluster <url>",
+    description: "take jobs from this Redis: redis://HOST:PORT",
+  },
   store: checkOptions.store,
   memory: {
     flags: "--memory <MiB>",
-    says: "memory for comparing states (default: 1024); past it temporary files are used",
-    parse: positive("a number of MiB above 0"),
+    description: "memory for comparing states (default: 1024); past it temporary files are used",
+    parse: positiveNumberParser("a number of MiB above 0"),
   },
-  ...common,
+  ...commonOptions,
 };
 
 export const simulateOptions: OptionTable<SimulateFlags> = {
@@ -198,38 +215,39 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
   constants: checkOptions.constants,
   runs: {
     flags: "--runs <n>",
-    says: "number of runs (default: 1000)",
-    parse: whole("a whole number of runs, at least 1"),
+    description: "number of runs (default: 1000)",
+    parse: positiveIntegerParser("a whole number of runs, at least 1"),
   },
   depth: {
     flags: "--depth <n>",
-    says: "greatest number of actions in a run (default: 100)",
-    parse: whole("a whole number of actions, at least 1"),
+    description: "greatest number of actions in a run (default: 100)",
+    parse: positiveIntegerParser("a whole number of actions, at least 1"),
   },
   seed: {
     flags: "--seed <n>",
-    says: "repeat the runs of this seed (default: random, and printed)",
+    description: "repeat the runs of this seed (default: random, and printed)",
     parse: parseSeed,
   },
   run: {
     flags: "--run <n>",
-    says: "show this run step by step; one that ends in a violation is shortened",
-    parse: whole("the number of a run, at least 1"),
+    description: "show this run step by step; one that ends in a violation is shortened",
+    parse: positiveIntegerParser("the number of a run, at least 1"),
   },
   guide: {
     flags: "--guide <name>",
-    says: "how steps are chosen. uniform: all alike; rare: prefer actions that were rarely taken; swarm: each run prefers other actions; fresh: prefer states that few runs have visited; mixed (default): each in turn",
+    description:
+      "how steps are chosen. uniform: all alike; rare: prefer actions that were rarely taken; swarm: each run prefers other actions; fresh: prefer states that few runs have visited; mixed (default): each in turn",
     parse: parseGuide,
   },
   time: searchOptions.time,
   memory: {
     flags: "--memory <MiB>",
-    says: "memory for known states (default: 128); it affects only the speed",
-    parse: positive("a number of MiB above 0"),
+    description: "memory for known states (default: 128); it affects only the speed",
+    parse: positiveNumberParser("a number of MiB above 0"),
   },
   json: checkOptions.json,
   hide: hideOption,
-  ...common,
+  ...commonOptions,
 };
 
 const parseSourceRange = (text: string): SourceRange => {
@@ -247,48 +265,51 @@ const parseSourceRange = (text: string): SourceRange => {
 export const mutantsOptions: OptionTable<MutantsFlags> = {
   auto: {
     flags: "--auto",
-    says: "generate mutants from the source of guards and effects, and list those that survive",
+    description:
+      "generate mutants from the source of guards and effects, and list those that survive",
   },
   at: {
     flags: "--at <file:lines>",
-    says: "with --auto: mutate only this file, line or range, such as lock.ts:20-35; may be repeated",
+    description:
+      "with --auto: mutate only this file, line or range, such as lock.ts:20-35; may be repeated",
     parse: (text, before = []) => [...before, parseSourceRange(text)],
   },
   json: {
     flags: "--json",
-    says: "print one line of JSON for each mutant on stdout, with its run, and nothing else",
+    description: "print one line of JSON for each mutant on stdout, with its run, and nothing else",
   },
   ...searchOptions,
-  ...common,
+  ...commonOptions,
 };
 export const replayOptions: OptionTable<ReplayFlags> = {
   emitTest: {
     flags: "--emit-test [runner]",
-    says: "print the run as a test file, everything else on stderr. For vitest, or node (default: vitest where the project has it)",
+    description:
+      "print the run as a test file, everything else on stderr. For vitest, or node (default: vitest where the project has it)",
     parse: parseTestRunner,
   },
   hide: hideOption,
-  html: { flags: "--html <file>", says: "draw the run as a page that opens in a browser" },
+  html: { flags: "--html <file>", description: "draw the run as a page that opens in a browser" },
   format: {
     flags: "--format <name>",
-    says: `text (default), or the run alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
+    description: `text (default), or the run alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
     parse: parseFormat,
   },
-  ...common,
+  ...commonOptions,
 };
 
 export const exploreOptions: OptionTable<ExploreFlags> = {
   constants: checkOptions.constants,
   mutant: {
     flags: "--mutant <name>",
-    says: "explore the mutant with this name instead of the target",
+    description: "explore the mutant with this name instead of the target",
   },
   port: {
     flags: "--port <n>",
-    says: "listen on this port of this machine (0: any free one)",
+    description: "listen on this port of this machine (0: any free one)",
     parse: parsePort,
   },
-  open: { flags: "--open", says: "open the page in the browser" },
-  text: { flags: "--text", says: "explore in this terminal, without a browser" },
-  ...common,
+  open: { flags: "--open", description: "open the page in the browser" },
+  text: { flags: "--text", description: "explore in this terminal, without a browser" },
+  ...commonOptions,
 };

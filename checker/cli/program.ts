@@ -91,8 +91,8 @@ const addCommand = <F extends object>(
 ): void => {
   const command = program
     .command(row.usage)
-    .description(row.says)
-    .addHelpText("after", `\n${row.more}`);
+    .description(row.description)
+    .addHelpText("after", `\n${row.helpText}`);
   // Schemas are slow to load, so only the command that is called gets the flags of its fields.
   program.hook("preSubcommand", async (_, called) => {
     if (called === command && row.fields) addFields(command, await row.fields());

@@ -2,14 +2,14 @@ import type { Core, Protocol } from "../runtime/core.ts";
 import type { Address } from "../runtime/tcp/address.ts";
 import { connect } from "../runtime/tcp/client.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
-import { requireText } from "./given-text.ts";
-import { addressIn, CLUSTER } from "./members.ts";
+import { assertUtf8Arguments } from "./given-text.ts";
+import { DEFAULT_CLUSTER, parseAddressFlag } from "./members.ts";
 import type { AskFlags } from "./node-options.ts";
-import { required } from "./required.ts";
-import { securityIn } from "./security-in.ts";
+import { requireFlag } from "./required.ts";
+import { loadTlsFiles } from "./security-in.ts";
 
 /** What a client asks for, and how it knows the answer. */
-export interface Question<P extends Protocol> {
+export interface NodeRequest<P extends Protocol> {
   readonly core: Pick<Core<P>, "name" | "version">;
   readonly command: P["command"];
   isResult(value: unknown): value is P["result"];
@@ -25,21 +25,21 @@ export interface NoAnswer {
 }
 
 /** Asks one of the nodes at `--at`, and lets go of it. */
-export const ask = async <P extends Protocol>(
-  { core, command, isResult, isBound = () => false }: Question<P>,
+export const sendRequest = async <P extends Protocol>(
+  { core, command, isResult, isBound = () => false }: NodeRequest<P>,
   flags: AskFlags,
 ): Promise<P["result"] | NoAnswer> => {
   const { at, cluster, timeout = 10 } = flags;
-  requireText();
+  assertUtf8Arguments();
   const client = connect<P>({
-    addresses: addressesIn(required(at, "--at 127.0.0.1:7001")),
-    cluster: cluster ?? CLUSTER,
+    addresses: parseAddressList(requireFlag(at, "--at 127.0.0.1:7001")),
+    cluster: cluster ?? DEFAULT_CLUSTER,
     protocol: core.name,
     version: core.version,
     isResult,
     isBound,
     timeoutMs: timeout * 1000,
-    security: securityIn(flags),
+    security: loadTlsFiles(flags),
   });
   try {
     return await client.request(command);
@@ -52,5 +52,5 @@ export const ask = async <P extends Protocol>(
   }
 };
 
-const addressesIn = (text: string): Address[] =>
-  text.split(",").map((one) => addressIn("--at", one.trim()));
+const parseAddressList = (text: string): Address[] =>
+  text.split(",").map((one) => parseAddressFlag("--at", one.trim()));

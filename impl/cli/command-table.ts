@@ -7,8 +7,8 @@ import type { FieldTypes } from "../kit/schema.ts";
 export interface CommandRow<F> {
   /** As commander writes arguments: `[target...]`. */
   readonly usage: string;
-  readonly says: string;
-  readonly more: string;
+  readonly description: string;
+  readonly helpText: string;
   readonly options: OptionTable<F>;
   /** Loads the schema fields that also become flags. It runs only when this command is called. */
   readonly fields?: () => Promise<FieldTypes>;
@@ -21,14 +21,14 @@ export type LoadModule = (path: string, cwd: string) => Promise<Readonly<Record<
 /** One option: how it is written, what it does, and how its text becomes a value. */
 export interface OptionRow<T> {
   readonly flags: string;
-  readonly says: string;
+  readonly description: string;
   readonly parse?: (text: string, before: T | undefined) => NonNullable<T>;
 }
 
 /** The options of a command. One without a row does not compile. */
 export type OptionTable<F> = { readonly [K in keyof F]-?: OptionRow<F[K]> };
 
-export const positive =
+export const positiveNumberParser =
   (noun: string) =>
   (text: string): number => {
     const value = Number(text.replaceAll("_", ""));
@@ -37,10 +37,10 @@ export const positive =
     return value;
   };
 
-export const whole =
+export const positiveIntegerParser =
   (noun: string) =>
   (text: string): number => {
-    const value = positive(noun)(text);
+    const value = positiveNumberParser(noun)(text);
     if (!Number.isInteger(value)) throw new InvalidArgumentError(`Expected ${noun}.`);
     return value;
   };
@@ -50,8 +50,8 @@ export interface CommonFlags {
   readonly stack?: true;
 }
 
-export const common: OptionTable<CommonFlags> = {
-  stack: { flags: "--stack", says: "print the stack trace of an error" },
+export const commonOptions: OptionTable<CommonFlags> = {
+  stack: { flags: "--stack", description: "print the stack trace of an error" },
 };
 
 export const addOptions = <F>(command: Command, table: OptionTable<F>): Command => {
@@ -59,7 +59,10 @@ export const addOptions = <F>(command: Command, table: OptionTable<F>): Command 
   return command;
 };
 
-const addOption = <T>(command: Command, { flags, says, parse }: OptionRow<T>): Command =>
+const addOption = <T>(
+  command: Command,
+  { flags, description: says, parse }: OptionRow<T>,
+): Command =>
   parse === undefined
     ? command.option(flags, says)
     : command.option<T | undefined>(flags, says, parse);

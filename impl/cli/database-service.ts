@@ -10,7 +10,7 @@ import type { Service } from "./kit-commands.ts";
 
 const { key } = row.shape;
 const value = row.shape.value.unwrap().describe("text of up to 65536 UTF-16 units");
-const first = key.describe("the first key of the range");
+const rangeStart = key.describe("the first key of the range");
 
 const commands = {
   get: { key },
@@ -24,8 +24,8 @@ const commands = {
   },
   ranges: {},
   split: { key: key.describe("where the second range begins") },
-  merge: { key: first.describe("the first key of the second range") },
-  move: { key: first, to: natural.describe("number of the shard") },
+  merge: { key: rangeStart.describe("the first key of the second range") },
+  move: { key: rangeStart, to: natural.describe("number of the shard") },
   members: {},
   "add-member": clusterCommands["add-member"],
   "remove-member": clusterCommands["remove-member"],
@@ -33,7 +33,7 @@ const commands = {
 
 type Fields = Readonly<Record<string, never>>;
 
-const callsOf = (
+const createHandlers = (
   db: Database,
 ): Record<keyof typeof commands, (fields: Fields) => Promise<object>> => {
   const ranges = async (change?: Promise<void>): Promise<object> => {
@@ -46,8 +46,8 @@ const callsOf = (
   };
   return {
     get: async ({ key }) => ({ type: "value", value: await db.transaction((tx) => tx.get(key)) }),
-    put: ({ key, value }) => committed(db.transaction((tx) => tx.put(key, value))),
-    delete: ({ key }) => committed(db.transaction((tx) => tx.delete(key))),
+    put: ({ key, value }) => awaitCommit(db.transaction((tx) => tx.put(key, value))),
+    delete: ({ key }) => awaitCommit(db.transaction((tx) => tx.delete(key))),
     list: async (wanted) => ({ type: "rows", rows: await db.transaction((tx) => tx.list(wanted)) }),
     ranges: () => ranges(),
     split: ({ key }) => ranges(db.split(key)),
@@ -59,13 +59,13 @@ const callsOf = (
   };
 };
 
-const committed = async (transaction: Promise<void>): Promise<object> => {
+const awaitCommit = async (transaction: Promise<void>): Promise<object> => {
   await transaction;
   return { type: "committed" };
 };
 
 /** What went wrong, as an answer. */
-const told = (error: unknown): object => {
+const errorToAnswer = (error: unknown): object => {
   if (error instanceof RangeError) return { type: "refused", why: error.message };
   if (!(error instanceof TransactionFailed)) throw error;
   return { type: error.outcome === "unknown" ? "unknown" : "refused", why: error.message };
@@ -76,9 +76,9 @@ export const databaseService: Service = {
   commands: commands as Record<string, Record<string, z.ZodType>>,
   connect: (options) => {
     const db = connectDatabase(options);
-    const calls = Object.entries(callsOf(db)).map(([name, call]) => [
+    const calls = Object.entries(createHandlers(db)).map(([name, call]) => [
       name,
-      (fields: object) => call(fields as Fields).catch(told),
+      (fields: object) => call(fields as Fields).catch(errorToAnswer),
     ]);
     return { ...Object.fromEntries(calls), close: db.close };
   },

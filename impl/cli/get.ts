@@ -2,9 +2,9 @@ import { match, P } from "ts-pattern";
 import type { QuorumStore } from "../replication/quorum-store/protocol.ts";
 import { store } from "../replication/quorum-store/store.ts";
 import { isResult } from "../replication/quorum-store/wire.ts";
-import { ask } from "./ask.ts";
+import { sendRequest } from "./ask.ts";
 import type { GetFlags } from "./node-options.ts";
-import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./say.ts";
 
 export const getCommand = async ([key]: readonly string[], flags: GetFlags): Promise<number> => {
   const command: QuorumStore["command"] = {
@@ -14,19 +14,19 @@ export const getCommand = async ([key]: readonly string[], flags: GetFlags): Pro
     // Commander says true where nothing was said.
     ...(flags.writeBack === false ? { writeBack: false } : {}),
   };
-  const answer = await ask<QuorumStore>({ core: store, command, isResult }, flags);
+  const answer = await sendRequest<QuorumStore>({ core: store, command, isResult }, flags);
   const [status, text] = match(answer)
-    .with({ type: "value", value: P.string }, ({ value }) => [DONE, value] as const)
-    .with({ type: "value" }, () => [NOT_DONE, `${JSON.stringify(key)} has no value`] as const)
-    .with({ type: "refused" }, ({ why }) => [NOT_DONE, `refused: ${why}`] as const)
+    .with({ type: "value", value: P.string }, ({ value }) => [EXIT_DONE, value] as const)
+    .with({ type: "value" }, () => [EXIT_NOT_DONE, `${JSON.stringify(key)} has no value`] as const)
+    .with({ type: "refused" }, ({ why }) => [EXIT_NOT_DONE, `refused: ${why}`] as const)
     .with(
       { type: P.union("unavailable", "unknown") },
-      ({ why }) => [NOT_KNOWN, `no answer: ${why}`] as const,
+      ({ why }) => [EXIT_UNKNOWN, `no answer: ${why}`] as const,
     )
-    .with({ type: "no-answer" }, ({ why }) => [NOT_KNOWN, why] as const)
+    .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
     .otherwise(
       ({ type }) =>
-        [NOT_KNOWN, `the node answered with a ${type}, which is no answer to a get`] as const,
+        [EXIT_UNKNOWN, `the node answered with a ${type}, which is no answer to a get`] as const,
     );
-  return say(status, text, { key, ...answer }, flags);
+  return printResult(status, text, { key, ...answer }, flags);
 };

@@ -9,26 +9,26 @@ import type { Protocol } from "../kit/protocol.ts";
 import type { FieldTypes, Schema, Tagged, Variants } from "../kit/schema.ts";
 import { fixedPeers } from "../runtime/server/settings.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
-import { asFlags } from "./as-flags.ts";
+import { withFlagErrors } from "./as-flags.ts";
 import { addFields, addOptions, type OptionTable } from "./command-table.ts";
-import { addressIn, CLUSTER, membersOf } from "./members.ts";
+import { DEFAULT_CLUSTER, parseAddressFlag, parseMembers } from "./members.ts";
 import {
   type AskFlags,
-  anyNode,
+  anyNodeOption,
   askOptions,
   type RunFlags,
   type RunStoreFlags,
   runOptions,
   runStoreOptions,
 } from "./node-options.ts";
-import { required } from "./required.ts";
-import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
-import { securityIn, tlsIn } from "./security-in.ts";
+import { requireFlag } from "./required.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./say.ts";
+import { loadTlsFiles, parseTlsFlags } from "./security-in.ts";
 import { serve } from "./serve.ts";
 
 type AnyProtocol = Protocol<Schema, unknown>;
-type Texts = Readonly<Record<string, string | undefined>>;
-type Done = (status: number) => void;
+type FlagTexts = Readonly<Record<string, string | undefined>>;
+type ExitCallback = (status: number) => void;
 
 /** What can be asked, and how. */
 export interface Service {
@@ -43,12 +43,12 @@ export interface Service {
 }
 
 /** Settings that must stay as they were at the first start, with the reason. */
-export type Fixed = Readonly<Record<string, string>>;
+export type FixedSettings = Readonly<Record<string, string>>;
 
-const machine: OptionTable<{ readonly machine?: string }> = {
+const machineOption: OptionTable<{ readonly machine?: string }> = {
   machine: {
     flags: "--machine <file>",
-    says: "of a replicated log: the module whose state machine it carries",
+    description: "of a replicated log: the module whose state machine it carries",
   },
 };
 
@@ -57,78 +57,81 @@ interface JoinFlags {
 }
 type ReplaceFlags = Pick<RunStoreFlags, "replace">;
 
-const replacing: OptionTable<ReplaceFlags> = { replace: runStoreOptions.replace };
+const replaceOption: OptionTable<ReplaceFlags> = { replace: runStoreOptions.replace };
 
-const join: OptionTable<JoinFlags> = {
+const joinOption: OptionTable<JoinFlags> = {
   join: {
     flags: "--join",
-    says: "create the folder of a new node for a cluster that runs; `quorate ask … add-member` makes it a member",
+    description:
+      "create the folder of a new node for a cluster that runs; `quorate ask … add-member` makes it a member",
   },
 };
 
 /** For those that carry the key-value store. */
-const redis: OptionTable<{ readonly redis?: string }> = {
+const redisOption: OptionTable<{ readonly redis?: string }> = {
   redis: {
     flags: "--redis <port>",
-    says: "serve clients of Redis, too, on this port of this machine, or on host:port; the store must be the built-in one",
+    description:
+      "serve clients of Redis, too, on this port of this machine, or on host:port; the store must be the built-in one",
   },
 };
-const REDIS = ["raft", "multi-paxos", "zab", "primary-backup"];
+const REDIS_PROTOCOLS = ["raft", "multi-paxos", "zab", "primary-backup"];
 /** An entry holds the commands of many clients, so that fewer entries say as much. */
-const KEPT = { keep: 1_000 } as const;
+const REDIS_DEFAULTS = { keep: 1_000 } as const;
 
 export const installRun = (
   running: Command,
   name: string,
   protocol: AnyProtocol,
-  done: Done,
-  fixed: Fixed = {},
+  done: ExitCallback,
+  fixed: FixedSettings = {},
 ): void => {
   const command = running.command(name).description(`run a node of ${protocol.name}`);
-  if (REDIS.includes(name)) addOptions(command, redis);
-  if (protocol.members) addOptions(command, join);
-  if (protocol.replacing) addOptions(command, replacing);
-  addOptions(addFields(command, protocol.schema.config), { ...runOptions, ...machine }).action(
-    async () => {
-      const flags = command.opts<RunFlags & JoinFlags & ReplaceFlags & Texts>();
-      const { self, nodes, peers, listen } = membersOf(flags);
-      const data = required(flags.data, `--data data/${self}`);
-      const options = asFlags(() =>
-        buildNodeOptions(protocol, {
-          ...{ self, peers, listen, data },
-          cluster: flags.cluster ?? CLUSTER,
-          initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
-          replace: flags.replace ?? false,
-          join: flags.join ?? false,
-          config: {
-            ...(flags.redis !== undefined && KEPT),
-            ...parseFlags(protocol.schema.config, flags),
-          },
-        }),
-      );
-      const config = options.config as Readonly<Record<string, unknown>>;
-      const kept = Object.entries(fixed).map(([field, why]) => [
-        flagName(field),
-        { value: String(config[field]), why },
-      ]);
-      // Where members can change, the log says who they are.
-      const members = protocol.members ? {} : fixedPeers(nodes);
-      const settings = { ...members, ...Object.fromEntries(kept) };
-      const joining = { ...options, isJoining: flags.join ?? false };
-      if (flags.redis === undefined) return done(await serve(joining, settings, flags));
-      const { serveWithRedis } = await import("./serve-with-redis.ts");
-      done(await serveWithRedis(protocol, flags.redis, joining, settings, flags));
-    },
-  );
+  if (REDIS_PROTOCOLS.includes(name)) addOptions(command, redisOption);
+  if (protocol.members) addOptions(command, joinOption);
+  if (protocol.replacing) addOptions(command, replaceOption);
+  addOptions(addFields(command, protocol.schema.config), {
+    ...runOptions,
+    ...machineOption,
+  }).action(async () => {
+    const flags = command.opts<RunFlags & JoinFlags & ReplaceFlags & FlagTexts>();
+    const { self, nodes, peers, listen } = parseMembers(flags);
+    const data = requireFlag(flags.data, `--data data/${self}`);
+    const options = withFlagErrors(() =>
+      buildNodeOptions(protocol, {
+        ...{ self, peers, listen, data },
+        cluster: flags.cluster ?? DEFAULT_CLUSTER,
+        initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
+        replace: flags.replace ?? false,
+        join: flags.join ?? false,
+        config: {
+          ...(flags.redis !== undefined && REDIS_DEFAULTS),
+          ...parseFlags(protocol.schema.config, flags),
+        },
+      }),
+    );
+    const config = options.config as Readonly<Record<string, unknown>>;
+    const kept = Object.entries(fixed).map(([field, why]) => [
+      flagName(field),
+      { value: String(config[field]), why },
+    ]);
+    // Where members can change, the log says who they are.
+    const members = protocol.members ? {} : fixedPeers(nodes);
+    const settings = { ...members, ...Object.fromEntries(kept) };
+    const joining = { ...options, isJoining: flags.join ?? false };
+    if (flags.redis === undefined) return done(await serve(joining, settings, flags));
+    const { serveWithRedis } = await import("./serve-with-redis.ts");
+    done(await serveWithRedis(protocol, flags.redis, joining, settings, flags));
+  });
 };
 
-export const serviceOf = (protocol: AnyProtocol): Service => ({
+export const createService = (protocol: AnyProtocol): Service => ({
   name: protocol.name,
   commands: protocol.schema.commands,
   connect: (options) => connect(protocol, options) as unknown as ReturnType<Service["connect"]>,
 });
 
-const STATUS = `The answer is a line of JSON.
+const ASK_HELP = `The answer is a line of JSON.
 
 Exit status:
   0  there is an answer
@@ -137,54 +140,63 @@ Exit status:
   2  an error: the call is wrong`;
 
 /** What a request says, as its options: `--key --value`. */
-const fieldsOf = (fields: FieldTypes): string =>
+const formatFieldFlags = (fields: FieldTypes): string =>
   Object.keys(withoutClock(fields)).map(flagName).join(" ");
 
-export const installAsk = (asking: Command, name: string, service: Service, done: Done): void => {
+export const installAsk = (
+  asking: Command,
+  name: string,
+  service: Service,
+  done: ExitCallback,
+): void => {
   const all = addOptions(
     asking.command(name).description(`ask a node of ${service.name}`),
-    machine,
+    machineOption,
   );
   for (const [type, fields] of Object.entries(service.commands)) {
     const command = all
       .command(type)
-      .description(fieldsOf(fields))
-      .addHelpText("after", `\n${STATUS}`);
+      .description(formatFieldFlags(fields))
+      .addHelpText("after", `\n${ASK_HELP}`);
     addOptions(addFields(command, withoutClock(fields)), {
       ...askOptions,
-      at: anyNode,
-      ...machine,
+      at: anyNodeOption,
+      ...machineOption,
     }).action(async () => {
-      const flags = command.opts<AskFlags & Texts>();
-      const given = asFlags(() => parseFlags(fields, flags));
-      done(await ask(service, type, given, flags));
+      const flags = command.opts<AskFlags & FlagTexts>();
+      const given = withFlagErrors(() => parseFlags(fields, flags));
+      done(await runAskCommand(service, type, given, flags));
     });
   }
 };
 
-const ask = async (
+const runAskCommand = async (
   service: Service,
   type: string,
   fields: object,
   flags: AskFlags,
 ): Promise<number> => {
-  const at = required(flags.at, "--at 127.0.0.1:7001");
-  securityIn(flags);
+  const at = requireFlag(flags.at, "--at 127.0.0.1:7001");
+  loadTlsFiles(flags);
   const client = service.connect({
-    ...tlsIn(flags),
-    at: at.split(",").map((one) => addressIn("--at", one.trim())),
-    cluster: flags.cluster ?? CLUSTER,
+    ...parseTlsFlags(flags),
+    at: at.split(",").map((one) => parseAddressFlag("--at", one.trim())),
+    cluster: flags.cluster ?? DEFAULT_CLUSTER,
     timeoutMs: (flags.timeout ?? 10) * 1000,
   });
   try {
     const answer = (await client[type](fields)) as Tagged & { readonly why?: string };
     const status =
-      answer.type === "refused" ? NOT_DONE : answer.type === "unknown" ? NOT_KNOWN : DONE;
-    return say(status, JSON.stringify(answer), answer, flags);
+      answer.type === "refused"
+        ? EXIT_NOT_DONE
+        : answer.type === "unknown"
+          ? EXIT_UNKNOWN
+          : EXIT_DONE;
+    return printResult(status, JSON.stringify(answer), answer, flags);
   } catch (error) {
     if (!(error instanceof RequestFailed)) throw error;
-    return say(
-      NOT_KNOWN,
+    return printResult(
+      EXIT_UNKNOWN,
       error.message,
       { type: "no-answer", why: error.message, sent: error.outcome === "unknown" },
       flags,

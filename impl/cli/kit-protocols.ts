@@ -6,17 +6,17 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { findProtocols } from "../kit/protocols-in.ts";
 import type { AnyStateMachine } from "../kit/replicated.ts";
 import type { LoadModule } from "./command-table.ts";
-import type { Fixed, Service } from "./kit-commands.ts";
+import type { FixedSettings, Service } from "./kit-commands.ts";
 
-interface Row {
-  readonly says: string;
+interface ProtocolRow {
+  readonly description: string;
   /** The protocols of the catalogue that it implements, if not the one of the same name. `quorate list` shows it beside them. */
   readonly of?: readonly string[];
   /** A replicated log calls `loadMachine` for the state machine that it carries. */
   readonly load: (loadMachine: () => Promise<AnyStateMachine>) => Promise<unknown>;
   /** How it is asked, if not by the protocol's own commands. */
   readonly service?: () => Promise<Service>;
-  readonly fixed?: Fixed;
+  readonly fixed?: FixedSettings;
 }
 
 /** Loads the state machine that `--machine` names, or else the key-value store. */
@@ -25,14 +25,16 @@ const loadStateMachine = async (
   loadModule: LoadModule,
 ): Promise<AnyStateMachine> => {
   if (path === undefined) return (await import("../services/key-value/key-value.ts")).keyValue;
-  const machines = Object.values(await loadModule(resolve(path), process.cwd())).filter(isMachine);
+  const machines = Object.values(await loadModule(resolve(path), process.cwd())).filter(
+    isStateMachine,
+  );
   if (machines.length === 1) return machines[0];
   throw new SpecError(
     `--machine: ${path} exports ${machines.length} state machines, made by replicated(); expected one`,
   );
 };
 
-const isMachine = (value: unknown): value is AnyStateMachine => {
+const isStateMachine = (value: unknown): value is AnyStateMachine => {
   const { commands, results, initial, apply } = (value ?? {}) as Partial<AnyStateMachine>;
   return (
     [commands, results, apply].every((part) => typeof part === "object") &&
@@ -40,27 +42,28 @@ const isMachine = (value: unknown): value is AnyStateMachine => {
   );
 };
 
-export const kitProtocols: Readonly<Record<string, Row>> = {
+export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   "cas-paxos": {
-    says: "registers that are changed by compare-and-set, without a leader",
+    description: "registers that are changed by compare-and-set, without a leader",
     load: async () => (await import("../consensus/cas-paxos.ts")).casPaxos,
   },
   raft: {
-    says: "a state machine replicated by Raft: a key-value store, or your own, given as --machine ./file.ts",
+    description:
+      "a state machine replicated by Raft: a key-value store, or your own, given as --machine ./file.ts",
     load: async (loadMachine) =>
       (await import("../consensus/raft/raft.ts")).raft(await loadMachine()),
   },
   "multi-paxos": {
-    says: "a state machine replicated by Multi-Paxos, with --machine as for raft",
+    description: "a state machine replicated by Multi-Paxos, with --machine as for raft",
     load: async (loadMachine) =>
       (await import("../consensus/multi-paxos/multi-paxos.ts")).multiPaxos(await loadMachine()),
   },
   zab: {
-    says: "a state machine replicated by Zab, with --machine as for raft",
+    description: "a state machine replicated by Zab, with --machine as for raft",
     load: async (loadMachine) => (await import("../consensus/zab/zab.ts")).zab(await loadMachine()),
   },
   "leader-follower": {
-    says: "a state machine on a leader and its followers, with --machine as for raft",
+    description: "a state machine on a leader and its followers, with --machine as for raft",
     of: ["leader-follower", "read-concerns"],
     load: async (loadMachine) =>
       (await import("../replication/leader-follower/leader-follower.ts")).leaderFollower(
@@ -68,84 +71,87 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
       ),
   },
   "primary-backup": {
-    says: "a state machine on a primary and its backup, which spares replace, with --machine as for raft",
+    description:
+      "a state machine on a primary and its backup, which spares replace, with --machine as for raft",
     load: async (loadMachine) =>
       (await import("../consensus/primary-backup/primary-backup.ts")).primaryBackup(
         await loadMachine(),
       ),
   },
   "sloppy-quorum": {
-    says: "a key-value store over data centres, in which other nodes stand in for replicas that are down",
+    description:
+      "a key-value store over data centres, in which other nodes stand in for replicas that are down",
     of: ["sloppy-quorum", "consistency-levels"],
     load: async () => (await import("../replication/sloppy-quorum/sloppy-quorum.ts")).sloppyQuorum,
   },
   "multi-leader": {
-    says: "a key-value store whose nodes all take writes, and keep those that conflict",
+    description: "a key-value store whose nodes all take writes, and keep those that conflict",
     load: async () => (await import("../replication/multi-leader.ts")).multiLeader,
   },
   "lock-service": {
-    says: "locks with leases and fencing tokens, replicated by Raft",
+    description: "locks with leases and fencing tokens, replicated by Raft",
     load: async () => {
       const { lockService } = await import("../transactions/lock-service.ts");
       return (await import("../consensus/raft/raft.ts")).raft(lockService);
     },
   },
   "paxos-commit": {
-    says: "sites that commit a transaction together, or all abort it, though some crash",
+    description: "sites that commit a transaction together, or all abort it, though some crash",
     load: async () => (await import("../commit/paxos-commit.ts")).paxosCommit,
   },
   "three-phase-commit": {
-    says: "sites that commit a transaction together; no crash blocks them, but a partition can split them",
+    description:
+      "sites that commit a transaction together; no crash blocks them, but a partition can split them",
     load: async () =>
       (await import("../commit/three-phase-commit/three-phase-commit.ts")).threePhaseCommit,
   },
   "byzantine-broadcast": {
-    says: "reliable broadcast, though fewer than a third of the nodes lie",
+    description: "reliable broadcast, though fewer than a third of the nodes lie",
     load: async () => (await import("../consensus/byzantine-broadcast.ts")).byzantineBroadcast,
   },
   "bully-election": {
-    says: "nodes that elect a leader: the highest that reaches a majority",
+    description: "nodes that elect a leader: the highest that reaches a majority",
     of: ["leader-election"],
     load: async () => (await import("../consensus/leader-election/bully.ts")).bullyElection,
   },
   "ring-election": {
-    says: "nodes on a ring that elect the highest of them",
+    description: "nodes on a ring that elect the highest of them",
     of: ["leader-election"],
     load: async () => (await import("../consensus/leader-election/ring.ts")).ringElection,
   },
   "gossip-membership": {
-    says: "nodes that learn from each other who belongs to the cluster, and who has crashed",
+    description: "nodes that learn from each other who belongs to the cluster, and who has crashed",
     load: async () => (await import("../dissemination/gossip-membership.ts")).gossipMembership,
   },
   "failure-detector": {
-    says: "nodes that say which of the others they suspect to have crashed",
+    description: "nodes that say which of the others they suspect to have crashed",
     load: async () => (await import("../dissemination/failure-detector.ts")).failureDetector,
   },
   gossip: {
-    says: "items that spread by rumours and by anti-entropy",
+    description: "items that spread by rumours and by anti-entropy",
     load: async () => (await import("../dissemination/gossip.ts")).gossip,
   },
   paxos: {
-    says: "one value for each name, chosen once and for all",
+    description: "one value for each name, chosen once and for all",
     of: ["paxos", "paxos-roles"],
     load: async () => (await import("../consensus/paxos.ts")).paxos,
   },
   "lamport-mutex": {
-    says: "one lock that no node is in charge of, granted in the order of the requests",
+    description: "one lock that no node is in charge of, granted in the order of the requests",
     load: async () => (await import("../clocks/lamport-mutex.ts")).lamportMutex,
   },
   "deadlock-detection": {
-    says: "lock managers that find deadlocks across their nodes",
+    description: "lock managers that find deadlocks across their nodes",
     load: async () => (await import("../transactions/deadlock-detection.ts")).deadlockDetection,
   },
   "hash-partitioning": {
-    says: "a store whose keys are spread over the nodes by hash, in slots that move",
+    description: "a store whose keys are spread over the nodes by hash, in slots that move",
     service: async () => (await import("./router-service.ts")).routerService,
     load: async () =>
       (await import("../partitioning/hash-partitioning/hash-partitioning.ts")).hashPartitioning,
   },
   "commit-coordinator": {
-    says: "a coordinator of two-phase commit, replicated by Raft",
+    description: "a coordinator of two-phase commit, replicated by Raft",
     of: ["two-phase-commit"],
     load: async () => {
       const { coordinator } = await import("../commit/replicated-coordinator/coordinator.ts");
@@ -153,7 +159,7 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
     },
   },
   database: {
-    says: "a transactional key-value store over several shards, each replicated by Raft",
+    description: "a transactional key-value store over several shards, each replicated by Raft",
     of: ["deadlock-detection", "distributed-locking", "range-partitioning", "snapshot-isolation"],
     load: async () => (await import("../services/database/database.ts")).database,
     service: async () => (await import("./database-service.ts")).databaseService,
@@ -165,21 +171,24 @@ export const kitProtocols: Readonly<Record<string, Row>> = {
 };
 
 /** Protocols that are run by commands of their own. */
-const others: Readonly<
+const askOnlyServices: Readonly<
   Record<string, { readonly says: string; readonly load: () => Promise<Service> }>
 > = {
   "quorum-store": {
     says: "a replicated key-value store with quorums of your choice",
     load: async () => ({
       name: "quorum-store",
-      commands: (await import("../replication/quorum-store/words.ts")).words.commands,
+      commands: (await import("../replication/quorum-store/words.ts")).quorumStoreSchema.commands,
       connect: (await import("../replication/quorum-store/embedded.ts")).connectStore as never,
     }),
   },
 };
 
 /** `quorate run ./vote.ts` */
-const ownRow = (path: string, loadModule: LoadModule): Readonly<Record<string, Row>> => {
+const createUserProtocolRow = (
+  path: string,
+  loadModule: LoadModule,
+): Readonly<Record<string, ProtocolRow>> => {
   const load = async (): Promise<unknown> => {
     const found = findProtocols(await loadModule(resolve(path), process.cwd()));
     if (found.length === 1) return found[0];
@@ -188,7 +197,7 @@ const ownRow = (path: string, loadModule: LoadModule): Readonly<Record<string, R
     );
   };
   return /^[^\s-]\S*\.[cm]?[jt]s$/.test(path)
-    ? { [path]: { says: "a protocol of your own", load } }
+    ? { [path]: { description: "a protocol of your own", load } }
     : {};
 };
 
@@ -218,17 +227,21 @@ export const installKit = async (
   done: (status: number) => void,
 ): Promise<void> => {
   const { verb, called, machine } = parseSelection(argv);
-  for (const [name, { says, load }] of Object.entries(others)) {
+  for (const [name, { says, load }] of Object.entries(askOnlyServices)) {
     if (called === name && verb === "ask")
       (await import("./kit-commands.ts")).installAsk(asking, name, await load(), done);
     else asking.command(name).description(says);
   }
-  for (const [name, { says, load, service, fixed }] of Object.entries({
+  for (const [name, { description: says, load, service, fixed }] of Object.entries({
     ...kitProtocols,
-    ...ownRow(called, loadModule),
+    ...createUserProtocolRow(called, loadModule),
   })) {
     if (called === name && (verb === "run" || verb === "ask")) {
-      const { installAsk, installRun, serviceOf } = await import("./kit-commands.ts");
+      const {
+        installAsk,
+        installRun,
+        createService: serviceOf,
+      } = await import("./kit-commands.ts");
       const protocol = (await load(() => loadStateMachine(machine, loadModule))) as Parameters<
         typeof installRun
       >[2];

@@ -14,7 +14,7 @@ import {
 
 const EXAMPLE_AT = "--at 127.0.0.1:7601,127.0.0.1:7602,127.0.0.1:7603";
 
-const status = (done: string, notDone: string): string => `Exit status:
+const formatExitStatuses = (done: string, notDone: string): string => `Exit status:
   0  ${done}
   1  ${notDone}
   3  not known: no node has answered in time
@@ -24,53 +24,53 @@ const REFUSED = "it was refused, and nothing is changed";
 
 const get: CommandRow<KvFlags> = {
   usage: "get <key>",
-  says: "print the value of a key",
-  more: `Examples:\n  quorate kv get colour ${EXAMPLE_AT}\n\n${status("the value is on stdout", "there is no such key")}`,
+  description: "print the value of a key",
+  helpText: `Examples:\n  quorate kv get colour ${EXAMPLE_AT}\n\n${formatExitStatuses("the value is on stdout", "there is no such key")}`,
   options: kvOptions,
   load: async () => (await import("./kv.ts")).kvGet,
 };
 
 const put: CommandRow<KvPutFlags> = {
   usage: "put <key> <value>",
-  says: "write the value of a key",
-  more: `Examples:
+  description: "write the value of a key",
+  helpText: `Examples:
   quorate kv put colour blue ${EXAMPLE_AT}
   quorate kv put session 7f3a --ttl 3600 ${EXAMPLE_AT}
 
-${status("the value is written", REFUSED)}`,
+${formatExitStatuses("the value is written", REFUSED)}`,
   options: kvPutOptions,
   load: async () => (await import("./kv.ts")).kvPut,
 };
 
 const remove: CommandRow<KvFlags> = {
   usage: "delete <key>",
-  says: "delete a key",
-  more: status("there is no such key now", REFUSED),
+  description: "delete a key",
+  helpText: formatExitStatuses("there is no such key now", REFUSED),
   options: kvOptions,
   load: async () => (await import("./kv.ts")).kvDelete,
 };
 
 const cas: CommandRow<KvCasFlags> = {
   usage: "cas <key>",
-  says: "change a key only if it has the expected value",
-  more: `Examples:
+  description: "change a key only if it has the expected value",
+  helpText: `Examples:
   quorate kv cas colour --expected blue --value green ${EXAMPLE_AT}
   quorate kv cas colour --value green ${EXAMPLE_AT}      only if there is no such key
   quorate kv cas colour --expected green ${EXAMPLE_AT}   deletes it
 
-${status("the value is changed", "the key has another value, which is on stderr, and nothing is changed")}`,
+${formatExitStatuses("the value is changed", "the key has another value, which is on stderr, and nothing is changed")}`,
   options: kvCasOptions,
   load: async () => (await import("./kv.ts")).kvCas,
 };
 
 const list: CommandRow<KvListFlags> = {
   usage: "list [prefix]",
-  says: "print the keys that begin with a prefix, in order, one a line",
-  more: `Examples:
+  description: "print the keys that begin with a prefix, in order, one a line",
+  helpText: `Examples:
   quorate kv list user/ ${EXAMPLE_AT}
   quorate kv list user/ --after user/ann --most 20 ${EXAMPLE_AT}
 
-${status("the keys are on stdout", "it was refused")}`,
+${formatExitStatuses("the keys are on stdout", "it was refused")}`,
   options: kvListOptions,
   load: async () => (await import("./kv.ts")).kvList,
 };

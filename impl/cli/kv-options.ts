@@ -1,6 +1,6 @@
 // The options of `quorate kv …`.
 import { InvalidArgumentError } from "commander";
-import { type OptionTable, positive, whole } from "./command-table.ts";
+import { type OptionTable, positiveIntegerParser, positiveNumberParser } from "./command-table.ts";
 import { type AskFlags, askOptions } from "./node-options.ts";
 
 export const PROTOCOLS = ["raft", "multi-paxos", "zab", "primary-backup"] as const;
@@ -24,11 +24,11 @@ export const kvOptions: OptionTable<KvFlags> = {
   ...askOptions,
   at: {
     flags: "--at <list>",
-    says: "comma-separated host:port of one or more nodes; any of them finds the leader",
+    description: "comma-separated host:port of one or more nodes; any of them finds the leader",
   },
   protocol: {
     flags: "--protocol <name>",
-    says: `what the nodes run: ${PROTOCOLS.join(", ")} (default: ask them)`,
+    description: `what the nodes run: ${PROTOCOLS.join(", ")} (default: ask them)`,
     parse: (text) => {
       const found = PROTOCOLS.find((name) => name === text);
       if (found === undefined)
@@ -41,7 +41,7 @@ export const kvOptions: OptionTable<KvFlags> = {
 const ttl = {
   flags: "--ttl <s>",
   says: "seconds after which the key expires (default: it stays)",
-  parse: positive("a number of seconds above 0"),
+  parse: positiveNumberParser("a number of seconds above 0"),
 };
 
 export const kvPutOptions: OptionTable<KvPutFlags> = { ...kvOptions, ttl };
@@ -50,17 +50,17 @@ export const kvCasOptions: OptionTable<KvCasFlags> = {
   ...kvPutOptions,
   expected: {
     flags: "--expected <value>",
-    says: "the value that it must have (default: there must be no such key)",
+    description: "the value that it must have (default: there must be no such key)",
   },
-  value: { flags: "--value <value>", says: "the new value (default: delete the key)" },
+  value: { flags: "--value <value>", description: "the new value (default: delete the key)" },
 };
 
 export const kvListOptions: OptionTable<KvListFlags> = {
   ...kvOptions,
-  after: { flags: "--after <key>", says: "only keys after this one" },
+  after: { flags: "--after <key>", description: "only keys after this one" },
   most: {
     flags: "--most <n>",
-    says: "at most so many (default: all)",
-    parse: whole("a whole number of keys, at least 1"),
+    description: "at most so many (default: all)",
+    parse: positiveIntegerParser("a whole number of keys, at least 1"),
   },
 };

@@ -5,7 +5,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { type Address, formatAddress, parseAddress, quoteAddress } from "../runtime/tcp/address.ts";
 import type { RunFlags } from "./node-options.ts";
-import { required } from "./required.ts";
+import { requireFlag } from "./required.ts";
 
 export interface Members {
   readonly self: NodeId;
@@ -16,17 +16,17 @@ export interface Members {
 }
 
 /** What belongs together and was given no name. */
-export const CLUSTER = "quorate";
+export const DEFAULT_CLUSTER = "quorate";
 
-const LIST = "--peers a=127.0.0.1:7001,b=127.0.0.1:7002";
+const PEERS_EXAMPLE = "--peers a=127.0.0.1:7001,b=127.0.0.1:7002";
 
 /** @throws SpecError that says what is wrong with the flags. */
-export const membersOf = ({ id, peers, listen }: RunFlags): Members => {
-  const self = nameIn("--id", required(id, "--id a"));
-  const own = listen === undefined ? undefined : addressIn("--listen", listen);
+export const parseMembers = ({ id, peers, listen }: RunFlags): Members => {
+  const self = parseNodeName("--id", requireFlag(id, "--id a"));
+  const own = listen === undefined ? undefined : parseAddressFlag("--listen", listen);
   if (peers === undefined && own !== undefined)
     return { self, nodes: [self], peers: { [self]: own }, listen: own };
-  const all = peersIn(required(peers, LIST));
+  const all = parsePeers(requireFlag(peers, PEERS_EXAMPLE));
   const named = all.get(self);
   if (named === undefined)
     throw new SpecError(
@@ -35,16 +35,16 @@ export const membersOf = ({ id, peers, listen }: RunFlags): Members => {
   return { self, nodes: [...all.keys()], peers: Object.fromEntries(all), listen: own ?? named };
 };
 
-const peersIn = (text: string): Map<NodeId, Address> => {
+const parsePeers = (text: string): Map<NodeId, Address> => {
   const all = new Map<NodeId, Address>();
   for (const peer of text.split(",")) {
     const [, id, at] = /^\s*([^=]*)=(.*?)\s*$/.exec(peer) ?? [];
     if (id === undefined)
       throw new SpecError(
-        `--peers: ${quoteAddress(peer)} is not a node; expected a list of id=host:port, for example ${LIST}`,
+        `--peers: ${quoteAddress(peer)} is not a node; expected a list of id=host:port, for example ${PEERS_EXAMPLE}`,
       );
-    const name = nameIn("--peers", id);
-    const address = addressIn(`--peers: ${name}`, at);
+    const name = parseNodeName("--peers", id);
+    const address = parseAddressFlag(`--peers: ${name}`, at);
     if (address.port === 0)
       throw new SpecError(
         `--peers: the port of ${name} is 0, which no other node can reach; port 0 is only for --listen`,
@@ -62,7 +62,7 @@ const peersIn = (text: string): Map<NodeId, Address> => {
 };
 
 /** Names stand in lists, in places such as store/account, and in logs. */
-const nameIn = (where: string, text: string): NodeId => {
+const parseNodeName = (where: string, text: string): NodeId => {
   if (/^[A-Za-z0-9][\w.-]{0,63}$/.test(text)) return text;
   throw new SpecError(
     `${where}: ${quoteAddress(text)} is not a node name; expected 1 to 64 letters, digits, dots, dashes and underscores, ` +
@@ -70,7 +70,7 @@ const nameIn = (where: string, text: string): NodeId => {
   );
 };
 
-export const addressIn = (where: string, text: string): Address => {
+export const parseAddressFlag = (where: string, text: string): Address => {
   try {
     return parseAddress(text);
   } catch (error) {

@@ -20,7 +20,7 @@ import {
   transferOptions,
 } from "./node-options.ts";
 
-const RUNNING = `One line on stdout says that the node is ready, and its address. Messages go to stderr. Ctrl-C or SIGTERM stops the node
+const RUN_HELP = `One line on stdout says that the node is ready, and its address. Messages go to stderr. Ctrl-C or SIGTERM stops the node
 cleanly. After a crash, including kill -9, start it again with the same command without --initialise: nothing that was
 answered is lost. Without --tls-cert, --tls-key and --tls-ca nothing is encrypted, and whoever reaches the node can read and
 change everything: then use it only on loopback or a private network.
@@ -33,8 +33,8 @@ Exit status:
 
 export const runStore: CommandRow<RunStoreFlags> = {
   usage: "quorum-store",
-  says: "a replicated key-value store: every node stores all keys and answers clients",
-  more: `A get returns the latest put if --read plus --write is greater than the number of nodes, which is true of majorities.
+  description: "a replicated key-value store: every node stores all keys and answers clients",
+  helpText: `A get returns the latest put if --read plus --write is greater than the number of nodes, which is true of majorities.
 
 Examples:
   P=a=127.0.0.1:7001,b=127.0.0.1:7002,c=127.0.0.1:7003
@@ -45,7 +45,7 @@ Examples:
 If the disk of b is lost:
   quorate run quorum-store --id b --peers $P --data data/b-2 --replace
 
-${RUNNING}`,
+${RUN_HELP}`,
   options: runStoreOptions,
   fields: async () => (await import("./run-quorum-store.ts")).storeFields,
   load: async () => (await import("./run-quorum-store.ts")).runQuorumStore,
@@ -53,14 +53,14 @@ ${RUNNING}`,
 
 export const runCommit: CommandRow<RunCommitFlags> = {
   usage: "two-phase-commit",
-  says: "stores with accounts, and a coordinator that moves money between them",
-  more: `Examples:
+  description: "stores with accounts, and a coordinator that moves money between them",
+  helpText: `Examples:
   P=bank=127.0.0.1:7101,east=127.0.0.1:7102,west=127.0.0.1:7103
   quorate run two-phase-commit --id bank --coordinator bank --peers $P --data data/bank --initialise
   quorate run two-phase-commit --id east --coordinator bank --peers $P --data data/east --initialise
   quorate run two-phase-commit --id west --coordinator bank --peers $P --data data/west --initialise
 
-${RUNNING}`,
+${RUN_HELP}`,
   options: runCommitOptions,
   fields: async () => (await import("./run-two-phase-commit.ts")).commitFields,
   load: async () => (await import("./run-two-phase-commit.ts")).runTwoPhaseCommit,
@@ -68,8 +68,8 @@ ${RUNNING}`,
 
 export const status: CommandRow<StatusFlags> = {
   usage: "status",
-  says: "show how running nodes are: role, peers, log, disk and requests",
-  more: `It works for every protocol that \`quorate run\` knows. "behind" is by how many entries a peer lacks what this node has, as far as
+  description: "show how running nodes are: role, peers, log, disk and requests",
+  helpText: `It works for every protocol that \`quorate run\` knows. "behind" is by how many entries a peer lacks what this node has, as far as
 the node knows; "waiting" and "dropped" are messages to the peer.
 
 Examples:
@@ -86,8 +86,8 @@ Exit status:
 
 export const put: CommandRow<PutFlags> = {
   usage: "put <key> <value>",
-  says: "write to a quorum-store",
-  more: `If the connection is lost, the same node is asked again. It recognises the request, also after a restart, and writes the
+  description: "write to a quorum-store",
+  helpText: `If the connection is lost, the same node is asked again. It recognises the request, also after a restart, and writes the
 value only once. A value is text of up to 65536 UTF-16 units, unless the nodes run with another --max-value.
 
 Examples:
@@ -104,8 +104,8 @@ Exit status:
 
 export const get: CommandRow<GetFlags> = {
   usage: "get <key>",
-  says: "read from a quorum-store",
-  more: `Examples:
+  description: "read from a quorum-store",
+  helpText: `Examples:
   quorate get colour --at 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
   quorate get colour --at 127.0.0.1:7001 --json | jq .version
 
@@ -120,8 +120,8 @@ Exit status:
 
 export const transfer: CommandRow<TransferFlags> = {
   usage: "transfer",
-  says: "move money between accounts of stores that run two-phase-commit",
-  more: `Examples:
+  description: "move money between accounts of stores that run two-phase-commit",
+  helpText: `Examples:
   quorate transfer --at 127.0.0.1:7101 --from east/alice --to west/bob --amount 30 --id rent-2031-05
 
 Exit status:
@@ -142,8 +142,8 @@ const ACCOUNT_STATUS = `Exit status:
 
 export const openAccount: CommandRow<OpenFlags> = {
   usage: "open <account>",
-  says: "open an account of a store that runs two-phase-commit",
-  more: `Examples:
+  description: "open an account of a store that runs two-phase-commit",
+  helpText: `Examples:
   quorate account open alice --amount 100 --at 127.0.0.1:7102
 
 ${ACCOUNT_STATUS}`,
@@ -153,8 +153,8 @@ ${ACCOUNT_STATUS}`,
 
 export const balance: CommandRow<AskFlags> = {
   usage: "balance <account>",
-  says: "print the balance of an account",
-  more: `Examples:
+  description: "print the balance of an account",
+  helpText: `Examples:
   quorate account balance alice --at 127.0.0.1:7102
 
 ${ACCOUNT_STATUS}`,
@@ -170,19 +170,19 @@ const IN_DOUBT_STATUS = `Exit status:
 
 export const listInDoubt: CommandRow<AskFlags> = {
   usage: "list",
-  says: "list the transactions whose outcome no store knows, and say how new ids must begin",
-  more: `Examples:
+  description: "list the transactions whose outcome no store knows, and say how new ids must begin",
+  helpText: `Examples:
   quorate in-doubt list --at 127.0.0.1:7101
 
 ${IN_DOUBT_STATUS}`,
   options: inDoubtOptions,
-  load: async () => (await import("./in-doubt.ts")).listCommand,
+  load: async () => (await import("./in-doubt.ts")).listInDoubtCommand,
 };
 
 export const resolveInDoubt: CommandRow<AskFlags> = {
   usage: "resolve <transaction> <outcome>",
-  says: "commit or abort one of them, for good",
-  more: `The old coordinator must have stopped. Commit if the client was told "committed", or if a store that was lost too had committed.
+  description: "commit or abort one of them, for good",
+  helpText: `The old coordinator must have stopped. Commit if the client was told "committed", or if a store that was lost too had committed.
 Otherwise abort.
 
 Examples:
@@ -190,5 +190,5 @@ Examples:
 
 ${IN_DOUBT_STATUS}`,
   options: inDoubtOptions,
-  load: async () => (await import("./in-doubt.ts")).resolveCommand,
+  load: async () => (await import("./in-doubt.ts")).resolveInDoubtCommand,
 };

@@ -1,6 +1,12 @@
 // The options of the commands that run protocols and ask them. Addresses stay text here: what reads them is loaded with the command.
 import { InvalidArgumentError } from "commander";
-import { type CommonFlags, common, type OptionTable, positive, whole } from "./command-table.ts";
+import {
+  type CommonFlags,
+  commonOptions,
+  type OptionTable,
+  positiveIntegerParser,
+  positiveNumberParser,
+} from "./command-table.ts";
 
 export interface TlsFlags {
   readonly tlsCert?: string;
@@ -57,166 +63,177 @@ export interface OpenFlags extends AskFlags {
   readonly amount?: number;
 }
 
-const natural = (text: string): number => {
+const parseNatural = (text: string): number => {
   const value = Number(text.replaceAll("_", ""));
   if (text.trim() !== "" && Number.isSafeInteger(value) && value >= 0) return value;
   throw new InvalidArgumentError(`Expected a whole number from 0 to ${Number.MAX_SAFE_INTEGER}.`);
 };
 
-const port = (text: string): number => {
-  const value = natural(text);
+const parsePort = (text: string): number => {
+  const value = parseNatural(text);
   if (value <= 65_535) return value;
   throw new InvalidArgumentError("Expected a port, from 0 to 65535.");
 };
 
-const tls: OptionTable<TlsFlags> = {
+const tlsOptions: OptionTable<TlsFlags> = {
   tlsCert: {
     flags: "--tls-cert <file>",
-    says: "certificate of this node or client, in PEM; with it all connections use TLS",
+    description: "certificate of this node or client, in PEM; with it all connections use TLS",
   },
-  tlsKey: { flags: "--tls-key <file>", says: "its key" },
+  tlsKey: { flags: "--tls-key <file>", description: "its key" },
   tlsCa: {
     flags: "--tls-ca <file>",
-    says: "certificate of the authority that all nodes and clients of the cluster share",
+    description: "certificate of the authority that all nodes and clients of the cluster share",
   },
 };
 
-const cluster: OptionTable<ClusterFlags> = {
+const clusterOptions: OptionTable<ClusterFlags> = {
   cluster: {
     flags: "--cluster <name>",
-    says: "name of the cluster, the same for all of its nodes and clients (default: quorate)",
+    description:
+      "name of the cluster, the same for all of its nodes and clients (default: quorate)",
   },
-  ...tls,
-  ...common,
+  ...tlsOptions,
+  ...commonOptions,
 };
 
 export const runOptions: OptionTable<RunFlags> = {
-  id: { flags: "--id <id>", says: "the id of this node, one of --peers" },
+  id: { flags: "--id <id>", description: "the id of this node, one of --peers" },
   peers: {
     flags: "--peers <list>",
-    says: "comma-separated id=host:port of every node, including this one; the same for every node",
+    description:
+      "comma-separated id=host:port of every node, including this one; the same for every node",
   },
   listen: {
     flags: "--listen <host:port>",
-    says: "address to listen at (default: the node's address in --peers); port 0 lets the system choose",
+    description:
+      "address to listen at (default: the node's address in --peers); port 0 lets the system choose",
   },
-  data: { flags: "--data <dir>", says: "folder of the node's log; no other process may use it" },
+  data: {
+    flags: "--data <dir>",
+    description: "folder of the node's log; no other process may use it",
+  },
   initialise: {
     flags: "--initialise",
-    says: "create the folder; only for a node that has never run before",
+    description: "create the folder; only for a node that has never run before",
   },
   metrics: {
     flags: "--metrics <port>",
-    says: "serve Prometheus metrics at http://127.0.0.1:<port>/metrics; port 0 lets the system choose",
-    parse: port,
+    description:
+      "serve Prometheus metrics at http://127.0.0.1:<port>/metrics; port 0 lets the system choose",
+    parse: parsePort,
   },
-  ...cluster,
+  ...clusterOptions,
 };
 
-const replicas = whole("a whole number of replicas, at least 1");
+const parseReplicaCount = positiveIntegerParser("a whole number of replicas, at least 1");
 const read = {
   flags: "--read <n>",
   says: "number of replicas to read from (default: a majority)",
-  parse: replicas,
+  parse: parseReplicaCount,
 };
 const write = {
   flags: "--write <n>",
   says: "number of replicas that must store a write (default: a majority)",
-  parse: replicas,
+  parse: parseReplicaCount,
 };
 
 export const runStoreOptions: OptionTable<RunStoreFlags> = {
   read,
   write,
-  writeBack: { flags: "--no-write-back", says: "the same as --write-back false" },
-  readRepair: { flags: "--no-read-repair", says: "the same as --read-repair false" },
+  writeBack: { flags: "--no-write-back", description: "the same as --write-back false" },
+  readRepair: { flags: "--no-read-repair", description: "the same as --read-repair false" },
   maxValue: {
     flags: "--max-value <n>",
-    says: "the longest value, in UTF-16 units, up to 5000000; the same for every node (default: 65536)",
-    parse: whole("a whole number of UTF-16 units, at least 1"),
+    description:
+      "the longest value, in UTF-16 units, up to 5000000; the same for every node (default: 65536)",
+    parse: positiveIntegerParser("a whole number of UTF-16 units, at least 1"),
   },
   ...runOptions,
   replace: {
     flags: "--replace",
-    says: "create the folder anew for a node that lost its disk; it catches up from all other nodes before it counts",
+    description:
+      "create the folder anew for a node that lost its disk; it catches up from all other nodes before it counts",
   },
 };
 
 export const runCommitOptions: OptionTable<RunCommitFlags> = {
   takeOver: {
     flags: "--take-over <n>",
-    says: "the same as --takes-over-after",
-    parse: natural,
+    description: "the same as --takes-over-after",
+    parse: parseNatural,
   },
   ...runOptions,
   replace: {
     flags: "--replace",
-    says: "start a node whose disk was lost, on an empty folder: a store has no accounts then; for the coordinator see quorate in-doubt",
+    description:
+      "start a node whose disk was lost, on an empty folder: a store has no accounts then; for the coordinator see quorate in-doubt",
   },
 };
 
 export const askOptions: OptionTable<AskFlags> = {
-  at: { flags: "--at <host:port>", says: "address of the node to ask" },
+  at: { flags: "--at <host:port>", description: "address of the node to ask" },
   timeout: {
     flags: "--timeout <s>",
-    says: "seconds to wait for the answer (default: 10)",
-    parse: positive("a number of seconds above 0"),
+    description: "seconds to wait for the answer (default: 10)",
+    parse: positiveNumberParser("a number of seconds above 0"),
   },
-  json: { flags: "--json", says: "print the answer as one line of JSON" },
-  ...cluster,
+  json: { flags: "--json", description: "print the answer as one line of JSON" },
+  ...clusterOptions,
 };
 
 export const statusOptions: OptionTable<StatusFlags> = {
-  at: { flags: "--at <list>", says: "comma-separated host:port of the nodes" },
+  at: { flags: "--at <list>", description: "comma-separated host:port of the nodes" },
   timeout: askOptions.timeout,
-  json: { flags: "--json", says: "print one line of JSON for each node" },
-  ...tls,
-  ...common,
+  json: { flags: "--json", description: "print one line of JSON for each node" },
+  ...tlsOptions,
+  ...commonOptions,
 };
 
-export const anyNode = {
+export const anyNodeOption = {
   flags: "--at <list>",
   says: "comma-separated host:port of one or more nodes; the first that is up is asked",
 };
-const asConfigured = "(default: as configured at the node)";
-const readOnce = { ...read, says: `number of replicas to read from ${asConfigured}` };
-const writeOnce = {
+const NODE_DEFAULT = "(default: as configured at the node)";
+const requestRead = { ...read, says: `number of replicas to read from ${NODE_DEFAULT}` };
+const requestWrite = {
   ...write,
-  says: `number of replicas that must store the value ${asConfigured}`,
+  says: `number of replicas that must store the value ${NODE_DEFAULT}`,
 };
 
 export const putOptions: OptionTable<PutFlags> = {
-  read: readOnce,
-  write: writeOnce,
+  read: requestRead,
+  write: requestWrite,
   ...askOptions,
-  at: anyNode,
+  at: anyNodeOption,
 };
 
 export const getOptions: OptionTable<GetFlags> = {
-  read: readOnce,
-  write: writeOnce,
+  read: requestRead,
+  write: requestWrite,
   writeBack: {
     flags: "--no-write-back",
-    says: "do not wait until --write replicas have stored the returned value",
+    description: "do not wait until --write replicas have stored the returned value",
   },
   ...askOptions,
-  at: anyNode,
+  at: anyNodeOption,
 };
 
 export const transferOptions: OptionTable<TransferFlags> = {
-  from: { flags: "--from <store/account>", says: "the account that pays" },
-  to: { flags: "--to <store/account>", says: "the account that is paid" },
+  from: { flags: "--from <store/account>", description: "the account that pays" },
+  to: { flags: "--to <store/account>", description: "the account that is paid" },
   amount: {
     flags: "--amount <n>",
-    says: "amount in the smallest unit of money",
-    parse: whole("a whole number of at least 1"),
+    description: "amount in the smallest unit of money",
+    parse: positiveIntegerParser("a whole number of at least 1"),
   },
   id: {
     flags: "--id <id>",
-    says: "name of the transfer; a repeated transfer with the same name is done only once (default: random, and printed)",
+    description:
+      "name of the transfer; a repeated transfer with the same name is done only once (default: random, and printed)",
   },
   ...askOptions,
-  at: { flags: "--at <host:port>", says: "the coordinator" },
+  at: { flags: "--at <host:port>", description: "the coordinator" },
 };
 
 export const inDoubtOptions: OptionTable<AskFlags> = { ...askOptions, at: transferOptions.at };
@@ -224,14 +241,14 @@ export const inDoubtOptions: OptionTable<AskFlags> = { ...askOptions, at: transf
 export const openOptions: OptionTable<OpenFlags> = {
   amount: {
     flags: "--amount <n>",
-    says: "initial balance in the smallest unit of money",
-    parse: natural,
+    description: "initial balance in the smallest unit of money",
+    parse: parseNatural,
   },
   ...askOptions,
-  at: { flags: "--at <host:port>", says: "the store" },
+  at: { flags: "--at <host:port>", description: "the store" },
 };
 
 export const balanceOptions: OptionTable<AskFlags> = {
   ...askOptions,
-  at: { flags: "--at <host:port>", says: "the store" },
+  at: { flags: "--at <host:port>", description: "the store" },
 };

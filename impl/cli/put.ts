@@ -2,9 +2,9 @@ import { match, P } from "ts-pattern";
 import type { QuorumStore } from "../replication/quorum-store/protocol.ts";
 import { store } from "../replication/quorum-store/store.ts";
 import { isBound, isResult } from "../replication/quorum-store/wire.ts";
-import { ask } from "./ask.ts";
+import { sendRequest } from "./ask.ts";
 import type { PutFlags } from "./node-options.ts";
-import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./say.ts";
 
 export const putCommand = async (
   [key, value]: readonly string[],
@@ -15,24 +15,25 @@ export const putCommand = async (
     ...(flags.read === undefined ? {} : { r: flags.read }),
     ...(flags.write === undefined ? {} : { w: flags.write }),
   };
-  const answer = await ask<QuorumStore>({ core: store, command, isResult, isBound }, flags);
+  const answer = await sendRequest<QuorumStore>({ core: store, command, isResult, isBound }, flags);
   const [status, text] = match(answer)
     .with(
       { type: "written" },
-      ({ version }) => [DONE, `written, as version ${version.counter} by ${version.node}`] as const,
+      ({ version }) =>
+        [EXIT_DONE, `written, as version ${version.counter} by ${version.node}`] as const,
     )
     .with(
       { type: P.union("unavailable", "refused") },
-      ({ why }) => [NOT_DONE, `not written: ${why}`] as const,
+      ({ why }) => [EXIT_NOT_DONE, `not written: ${why}`] as const,
     )
     .with(
       { type: "unknown" },
-      ({ why }) => [NOT_KNOWN, `not known to be written: ${why}; it may be, or be yet`] as const,
+      ({ why }) => [EXIT_UNKNOWN, `not known to be written: ${why}; it may be, or be yet`] as const,
     )
-    .with({ type: "no-answer" }, ({ why }) => [NOT_KNOWN, why] as const)
+    .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
     .otherwise(
       ({ type }) =>
-        [NOT_KNOWN, `the node answered with a ${type}, which is no answer to a put`] as const,
+        [EXIT_UNKNOWN, `the node answered with a ${type}, which is no answer to a put`] as const,
     );
-  return say(status, text, { key, ...answer }, flags);
+  return printResult(status, text, { key, ...answer }, flags);
 };

@@ -1,7 +1,7 @@
 import type { NodeId, Protocol } from "../runtime/core.ts";
 import type { NodeEvent } from "../runtime/server/node-event.ts";
 
-interface Telling {
+interface ReadinessListener {
   ready(): void;
   /** Every other node refuses this one; it goes on trying. */
   refused(why: string): void;
@@ -11,7 +11,7 @@ interface Telling {
  * A node that all others refuse is not ready, whatever it may do itself. So each is heard first, unless one is away: then nothing is
  * known against this node. `listening` is to be called once it runs.
  */
-export const readiness = (peers: readonly NodeId[], telling: Telling) => {
+export const createReadinessTracker = (peers: readonly NodeId[], telling: ReadinessListener) => {
   const refusing = new Set<NodeId>();
   let isReady = false;
   const ready = (): void => {

@@ -8,16 +8,16 @@ import {
   quorumStoreConfig,
 } from "../replication/quorum-store/config.ts";
 import { store } from "../replication/quorum-store/store.ts";
-import { words } from "../replication/quorum-store/words.ts";
+import { quorumStoreSchema } from "../replication/quorum-store/words.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { fixedPeers } from "../runtime/server/settings.ts";
-import { asFlags } from "./as-flags.ts";
-import { CLUSTER, membersOf } from "./members.ts";
+import { withFlagErrors } from "./as-flags.ts";
+import { DEFAULT_CLUSTER, parseMembers } from "./members.ts";
 import type { RunStoreFlags } from "./node-options.ts";
-import { required } from "./required.ts";
+import { requireFlag } from "./required.ts";
 import { serve } from "./serve.ts";
 
-const { nodes: _nodes, ...settings } = words.config;
+const { nodes: _nodes, ...settings } = quorumStoreSchema.config;
 
 /** The settings that become flags. The nodes come from `--peers`. */
 export const storeFields: FieldTypes = settings;
@@ -26,11 +26,11 @@ export const runQuorumStore = async (
   _: readonly string[],
   flags: RunStoreFlags,
 ): Promise<number> => {
-  const { self, nodes, peers, listen } = membersOf(flags);
-  const data = required(flags.data, `--data data/${self}`);
-  const config = configOf(nodes, flags);
-  warnIfApart(config);
-  const cluster = flags.cluster ?? CLUSTER;
+  const { self, nodes, peers, listen } = parseMembers(flags);
+  const data = requireFlag(flags.data, `--data data/${self}`);
+  const config = buildConfig(nodes, flags);
+  warnIfQuorumsDisjoint(config);
+  const cluster = flags.cluster ?? DEFAULT_CLUSTER;
   const replace = flags.replace ?? false;
   if (replace && nodes.length === 1)
     throw new SpecError(
@@ -51,21 +51,21 @@ export const runQuorumStore = async (
 };
 
 /** So that a value fits into a frame. */
-const LONGEST_VALUE = 5_000_000;
+const MAX_VALUE_LENGTH = 5_000_000;
 
-const configOf = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreConfig => {
+const buildConfig = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreConfig => {
   const { read, write, maxValue } = flags;
   // Commander gives booleans for --no-write-back and --no-read-repair, and the schema's parser takes text.
   const texts = Object.fromEntries(
     Object.entries(flags).map(([name, value]) => [name, String(value)]),
   );
-  const given: Partial<QuorumStoreOptions> = asFlags(() => parseFlags(storeFields, texts));
+  const given: Partial<QuorumStoreOptions> = withFlagErrors(() => parseFlags(storeFields, texts));
   const longest = maxValue ?? given.limits?.value;
-  if (longest !== undefined && longest > LONGEST_VALUE) {
+  if (longest !== undefined && longest > MAX_VALUE_LENGTH) {
     const flag = maxValue === undefined ? "--limits" : "--max-value";
-    throw new SpecError(`${flag}: ${longest} is too long; at most ${LONGEST_VALUE} is allowed`);
+    throw new SpecError(`${flag}: ${longest} is too long; at most ${MAX_VALUE_LENGTH} is allowed`);
   }
-  return asFlags(() =>
+  return withFlagErrors(() =>
     quorumStoreConfig({
       ...given,
       nodes,
@@ -76,7 +76,7 @@ const configOf = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreCo
   );
 };
 
-const warnIfApart = ({ nodes, read, write }: QuorumStoreConfig): void => {
+const warnIfQuorumsDisjoint = ({ nodes, read, write }: QuorumStoreConfig): void => {
   if (read + write > nodes.length) return;
   process.stderr.write(
     `quorate: --read ${read} and --write ${write} of ${nodes.length} nodes need have none in common: a get may miss the latest put\n`,

@@ -7,10 +7,10 @@ import { commitSchema } from "../commit/two-phase-commit/words.ts";
 import { parseFlags } from "../kit/flags.ts";
 import { buildNodeOptions } from "../kit/node-options.ts";
 import type { FieldTypes } from "../kit/schema.ts";
-import { asFlags } from "./as-flags.ts";
-import { CLUSTER, membersOf } from "./members.ts";
+import { withFlagErrors } from "./as-flags.ts";
+import { DEFAULT_CLUSTER, parseMembers } from "./members.ts";
 import type { RunCommitFlags } from "./node-options.ts";
-import { required } from "./required.ts";
+import { requireFlag } from "./required.ts";
 import { serve } from "./serve.ts";
 
 const { participants: _participants, ...settings } = commitSchema.config;
@@ -22,11 +22,11 @@ export const runTwoPhaseCommit = async (
   _: readonly string[],
   flags: RunCommitFlags,
 ): Promise<number> => {
-  const { self, nodes, peers, listen } = membersOf(flags);
-  const data = required(flags.data, `--data data/${self}`);
+  const { self, nodes, peers, listen } = parseMembers(flags);
+  const data = requireFlag(flags.data, `--data data/${self}`);
   // Commander adds the text of each schema flag to the declared flags.
   const texts = flags as Readonly<Record<string, string | undefined>>;
-  const coordinator = required(texts.coordinator, `--coordinator ${nodes[0]}`);
+  const coordinator = requireFlag(texts.coordinator, `--coordinator ${nodes[0]}`);
   if (!nodes.includes(coordinator))
     throw new SpecError(
       `--coordinator: ${JSON.stringify(coordinator)} is not listed in --peers; ${suggestion(coordinator, nodes, "nodes")}`,
@@ -36,7 +36,7 @@ export const runTwoPhaseCommit = async (
     throw new SpecError(
       `--peers: expected at least one store beside the coordinator ${coordinator}`,
     );
-  const config = asFlags(() =>
+  const config = withFlagErrors(() =>
     commitConfig({
       ...parseFlags(commitFields, texts),
       coordinator,
@@ -44,7 +44,7 @@ export const runTwoPhaseCommit = async (
       ...(flags.takeOver === undefined ? {} : { takesOverAfter: flags.takeOver }),
     }),
   );
-  const cluster = flags.cluster ?? CLUSTER;
+  const cluster = flags.cluster ?? DEFAULT_CLUSTER;
   const replace = flags.replace ?? false;
   const initialise = replace || (flags.initialise ?? false);
   const protocol = self === coordinator ? replaceableCoordinator : replaceableStore;

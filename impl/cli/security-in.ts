@@ -4,13 +4,13 @@ import {
   type TlsCredentials,
   type TlsOptions,
 } from "../runtime/tcp/security.ts";
-import { asFlags } from "./as-flags.ts";
+import { withFlagErrors } from "./as-flags.ts";
 import type { TlsFlags } from "./node-options.ts";
 
-const NAMES: TlsOptions = { cert: "tls-cert", key: "tls-key", ca: "tls-ca" };
+const TLS_FLAG_NAMES: TlsOptions = { cert: "tls-cert", key: "tls-key", ca: "tls-ca" };
 
 /** @throws SpecError when one of the three is missing. */
-export const tlsIn = ({
+export const parseTlsFlags = ({
   tlsCert: cert,
   tlsKey: key,
   tlsCa: ca,
@@ -18,7 +18,7 @@ export const tlsIn = ({
   if (cert !== undefined && key !== undefined && ca !== undefined)
     return { tls: { cert, key, ca } };
   const missing = Object.entries({ cert, key, ca }).flatMap(([part, file]) =>
-    file === undefined ? [`--${NAMES[part as keyof TlsOptions]}`] : [],
+    file === undefined ? [`--${TLS_FLAG_NAMES[part as keyof TlsOptions]}`] : [],
   );
   if (missing.length === 3) return {};
   throw new SpecError(
@@ -27,7 +27,7 @@ export const tlsIn = ({
 };
 
 /** @throws SpecError when one of them cannot be used, as well. */
-export const securityIn = (flags: TlsFlags): TlsCredentials | undefined => {
-  const { tls } = tlsIn(flags);
-  return tls && asFlags(() => loadTlsCredentials(tls, NAMES));
+export const loadTlsFiles = (flags: TlsFlags): TlsCredentials | undefined => {
+  const { tls } = parseTlsFlags(flags);
+  return tls && withFlagErrors(() => loadTlsCredentials(tls, TLS_FLAG_NAMES));
 };

@@ -10,7 +10,7 @@ import { formatAddress } from "../runtime/tcp/address.ts";
 import { keyValue } from "../services/key-value/key-value.ts";
 import { startRedis } from "../services/key-value/redis/start-redis.ts";
 import type { KeyValueNode } from "../services/key-value/redis/store.ts";
-import { addressIn } from "./members.ts";
+import { parseAddressFlag } from "./members.ts";
 import { serve } from "./serve.ts";
 import type { Settings } from "./settings.ts";
 
@@ -26,7 +26,7 @@ export const serveWithRedis = async <P extends RuntimeProtocol>(
     throw new SpecError(
       "--redis: only the built-in key-value store serves clients of Redis; leave --machine out",
     );
-  const listen = addressIn("--redis", at);
+  const listen = parseAddressFlag("--redis", at);
   let begin: (node: Calls<Schema>) => void = () => undefined;
   const started = new Promise<Calls<Schema>>((resolve) => {
     begin = resolve;

@@ -4,8 +4,8 @@ import type { RunningNode } from "../runtime/server/start-node.ts";
 import { formatAddress } from "../runtime/tcp/address.ts";
 import { LogError } from "../runtime/wal/log-error.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
-import { readiness } from "./readiness.ts";
-import { securityIn } from "./security-in.ts";
+import { createReadinessTracker } from "./readiness.ts";
+import { loadTlsFiles } from "./security-in.ts";
 import { keep, requireSame, type Settings } from "./settings.ts";
 import { tuneForServing } from "./tuned.ts";
 
@@ -18,7 +18,7 @@ export const serve = async <P extends Protocol>(
 ): Promise<number> => {
   const { core, self, data, peers, isJoining = false } = options;
   const { metrics } = flags;
-  const security = securityIn(flags);
+  const security = loadTlsFiles(flags);
   requireSame(data, settings);
   let at: string | undefined;
   let isReady = false;
@@ -27,7 +27,7 @@ export const serve = async <P extends Protocol>(
     if (isReady && at !== undefined)
       process.stdout.write(`${core.name} ${self} is ready at ${at}\n`);
   };
-  const state = readiness(
+  const state = createReadinessTracker(
     // The others refuse whoever is no member yet.
     isJoining ? [] : Object.keys(peers).filter((peer) => peer !== self),
     {
@@ -50,22 +50,25 @@ export const serve = async <P extends Protocol>(
     options.replace && error instanceof LogError && error.code === "already-initialised"
       ? `--replace needs an empty folder, and ${data} holds a log. If that is an older copy, move it away. If the node has been ` +
         "started with --replace on this folder before, leave the flag out."
-      : explain(error, core.ifLost ?? (core.replacing && REPLACE));
+      : explainStartError(error, core.ifLost ?? (core.replacing && REPLACE_ADVICE));
   const status = await runNode<P>({ ...options, security, onEvent, explain: explained }, (node) => {
     tuneForServing();
-    if (metrics !== undefined) void measure(node, metrics);
+    if (metrics !== undefined) void startMetrics(node, metrics);
     keep(data, settings);
     at = formatAddress(node.address);
     started(node);
     announce();
-    state.listening(PATIENCE_MS);
+    state.listening(PEER_TIMEOUT_MS);
   });
   // As with every other command, what went wrong is 2.
   return status === NODE_EXIT_STATUS.failed ? 2 : status;
 };
 
 /** A port that is taken is no reason for a node to stop. */
-const measure = async <P extends Protocol>(node: RunningNode<P>, port: number): Promise<void> => {
+const startMetrics = async <P extends Protocol>(
+  node: RunningNode<P>,
+  port: number,
+): Promise<void> => {
   try {
     const { serveMetrics } = await import("../runtime/server/metrics.ts");
     const metrics = await serveMetrics(node, port);
@@ -79,31 +82,31 @@ const measure = async <P extends Protocol>(node: RunningNode<P>, port: number): 
 };
 
 /** Peers that neither answer nor refuse by then are away. */
-const PATIENCE_MS = 1000;
+const PEER_TIMEOUT_MS = 1000;
 
 /** Why it could not start, and what to do, in words of the command line. */
-const explain = (error: unknown, ifLost: string | undefined): string => {
+const explainStartError = (error: unknown, ifLost: string | undefined): string => {
   const said = error instanceof Error ? error.message : String(error);
   if (error instanceof LogError) {
     const isLost = error.code === "corrupt" || error.code === "not-initialised";
-    return [said, adviceOn[error.code], isLost ? ifLost : undefined]
+    return [said, LOG_ADVICE[error.code], isLost ? ifLost : undefined]
       .filter((part) => part !== undefined)
       .join(" ");
   }
   const { code = "" } = error as NodeJS.ErrnoException;
-  const advice = adviceOnListening[code];
+  const advice = LISTEN_ADVICE[code];
   return advice === undefined ? said : `${said}: ${advice}`;
 };
 
-const REPLACE =
+const REPLACE_ADVICE =
   "(If the node's disk was lost, start it once on an empty folder with --replace: it gets from the others what it has lost.)";
 
-const adviceOn: Partial<Record<LogError["code"], string>> = {
+const LOG_ADVICE: Partial<Record<LogError["code"], string>> = {
   "not-initialised": "(--initialise has it initialised.)",
   "already-initialised": "(Leave --initialise out.)",
 };
 
-const adviceOnListening: Readonly<Record<string, string>> = {
+const LISTEN_ADVICE: Readonly<Record<string, string>> = {
   EADDRINUSE:
     "another process listens there. Stop it, or give this node another address: in --peers, at every node; or by --listen, if " +
     "the others reach it elsewhere. (Leave --initialise out next time: its folder has been made.)",

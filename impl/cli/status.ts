@@ -1,31 +1,31 @@
 // How nodes are: the same for every protocol.
 import type { NodeStatus } from "../runtime/status.ts";
 import { requestStatus } from "../runtime/tcp/ask-status.ts";
-import { addressIn } from "./members.ts";
+import { parseAddressFlag } from "./members.ts";
 import type { StatusFlags } from "./node-options.ts";
-import { required } from "./required.ts";
-import { DONE, NOT_KNOWN } from "./say.ts";
-import { securityIn } from "./security-in.ts";
+import { requireFlag } from "./required.ts";
+import { EXIT_DONE, EXIT_UNKNOWN } from "./say.ts";
+import { loadTlsFiles } from "./security-in.ts";
 
 export const statusCommand = async (_: readonly string[], flags: StatusFlags): Promise<number> => {
   const { at, timeout = 10, json } = flags;
-  const security = securityIn(flags);
-  const addresses = required(at, "--at 127.0.0.1:7001")
+  const security = loadTlsFiles(flags);
+  const addresses = requireFlag(at, "--at 127.0.0.1:7001")
     .split(",")
-    .map((one) => addressIn("--at", one.trim()));
+    .map((one) => parseAddressFlag("--at", one.trim()));
   const answers = await Promise.allSettled(
     addresses.map((address) => requestStatus(address, timeout * 1000, security)),
   );
   const told = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
   if (json) for (const status of told) process.stdout.write(`${JSON.stringify(status)}\n`);
-  else if (told.length > 0) process.stdout.write(`${told.map(statusText).join("\n\n")}\n`);
+  else if (told.length > 0) process.stdout.write(`${told.map(formatStatus).join("\n\n")}\n`);
   for (const answer of answers)
     if (answer.status === "rejected")
       process.stderr.write(`quorate: ${(answer.reason as Error).message}\n`);
-  return told.length === answers.length ? DONE : NOT_KNOWN;
+  return told.length === answers.length ? EXIT_DONE : EXIT_UNKNOWN;
 };
 
-export const statusText = (status: NodeStatus): string => {
+export const formatStatus = (status: NodeStatus): string => {
   const {
     node,
     protocol,
@@ -44,17 +44,17 @@ export const statusText = (status: NodeStatus): string => {
   const rows = [
     ["role", [role, ...others].join(", ")],
     ["log", `${log.last} records${pending > 0 ? `, ${pending} of them not on disk yet` : ""}`],
-    ["disk", bytesText(log.bytes)],
+    ["disk", formatBytes(log.bytes)],
     [
       "requests",
       `${requests.taken} taken, ${requests.answered} answered; ${requests.clients} clients`,
     ],
-    ["running for", durationText(seconds)],
+    ["running for", formatDuration(seconds)],
   ];
   const peerRows = Object.entries(peers).map(
     ([peer, { address, connected, waiting, dropped, behind, silentSeconds }]) => {
       const state = connected ? "connected" : "not connected";
-      const silent = silentSeconds === undefined ? "-" : durationText(silentSeconds);
+      const silent = silentSeconds === undefined ? "-" : formatDuration(silentSeconds);
       return [
         peer,
         address,
@@ -70,27 +70,27 @@ export const statusText = (status: NodeStatus): string => {
   const table =
     peerRows.length === 0
       ? []
-      : columns([
+      : formatColumns([
           ["peer", "address", "state", "behind", "waiting", "dropped", "silent"],
           ...peerRows,
         ]);
-  return [head, ...columns(rows), ...table].join("\n");
+  return [head, ...formatColumns(rows), ...table].join("\n");
 };
 
-const columns = (rows: readonly (readonly string[])[]): string[] => {
+const formatColumns = (rows: readonly (readonly string[])[]): string[] => {
   const widths = rows[0].map((_, i) => Math.max(...rows.map((row) => row[i].length)));
   return rows.map((row) =>
     `  ${row.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`.trimEnd(),
   );
 };
 
-const bytesText = (bytes: number): string => {
+const formatBytes = (bytes: number): string => {
   const units = ["bytes", "KiB", "MiB", "GiB", "TiB"];
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(bytes, 1)) / 10));
   return `${power === 0 ? bytes : (bytes / 1024 ** power).toFixed(1)} ${units[power]}`;
 };
 
-const durationText = (seconds: number): string => {
+const formatDuration = (seconds: number): string => {
   const [days, hours, minutes] = [seconds / 86_400, (seconds / 3600) % 24, (seconds / 60) % 60].map(
     Math.floor,
   );

@@ -5,22 +5,22 @@ import { commit } from "../commit/two-phase-commit/commit.ts";
 import type { AccountRef, Outcome } from "../commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../commit/two-phase-commit/protocol.ts";
 import { isResult } from "../commit/two-phase-commit/wire.ts";
-import { ask } from "./ask.ts";
+import { sendRequest } from "./ask.ts";
 import type { TransferFlags } from "./node-options.ts";
-import { required } from "./required.ts";
-import { DONE, NOT_DONE, NOT_KNOWN, say } from "./say.ts";
+import { requireFlag } from "./required.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./say.ts";
 
 export const transferCommand = async (
   _: readonly string[],
   flags: TransferFlags,
 ): Promise<number> => {
-  const from = placeIn("--from", required(flags.from, "--from east/alice"));
-  const to = placeIn("--to", required(flags.to, "--to west/bob"));
-  const amount = required(flags.amount, "--amount 30");
+  const from = parseAccount("--from", requireFlag(flags.from, "--from east/alice"));
+  const to = parseAccount("--to", requireFlag(flags.to, "--to west/bob"));
+  const amount = requireFlag(flags.amount, "--amount 30");
   // A coordinator that replaces a lost one says in each refusal how ids must begin, and every release refuses `balance`. To ask
   // afterwards would not do: the transfer may have reached the lost coordinator first.
   const asked = (command: TwoPhaseCommit["command"]) =>
-    ask<TwoPhaseCommit>({ core: commit, command, isResult }, flags);
+    sendRequest<TwoPhaseCommit>({ core: commit, command, isResult }, flags);
   const first =
     flags.id === undefined ? await asked({ type: "balance", account: from.account }) : undefined;
   const id =
@@ -31,33 +31,38 @@ export const transferCommand = async (
   const [status, text] = match(answer)
     .with(
       { type: "committed" },
-      () => [DONE, `committed: ${amount} from ${textOf(from)} to ${textOf(to)}, as ${id}`] as const,
+      () =>
+        [
+          EXIT_DONE,
+          `committed: ${amount} from ${formatAccount(from)} to ${formatAccount(to)}, as ${id}`,
+        ] as const,
     )
     .with(
       { type: "aborted" },
-      (outcome) => [NOT_DONE, `${abortText(outcome)}; another try takes another --id`] as const,
+      (outcome) =>
+        [EXIT_NOT_DONE, `${formatAbort(outcome)}; another try takes another --id`] as const,
     )
     .with(
       { type: "refused", outcome: "unknown" },
-      ({ why }) => [NOT_KNOWN, `refused: ${why}`] as const,
+      ({ why }) => [EXIT_UNKNOWN, `refused: ${why}`] as const,
     )
     .with(
       { type: P.union("unavailable", "refused") },
-      ({ type, why }) => [NOT_DONE, `${type}: ${why}`] as const,
+      ({ type, why }) => [EXIT_NOT_DONE, `${type}: ${why}`] as const,
     )
-    .with({ type: "no-answer" }, ({ why }) => [NOT_KNOWN, `${why}; ${again}`] as const)
+    .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, `${why}; ${again}`] as const)
     .otherwise(
       ({ type }) =>
         [
-          NOT_KNOWN,
+          EXIT_UNKNOWN,
           `the node answered with ${type}, which is no answer to a transfer; ${again}`,
         ] as const,
     );
-  return say(status, text, { id, ...answer }, flags);
+  return printResult(status, text, { id, ...answer }, flags);
 };
 
 /** A store's name has no slash; an account's may. */
-const placeIn = (option: string, text: string): AccountRef => {
+const parseAccount = (option: string, text: string): AccountRef => {
   const [, store, account] = /^([^/]+)\/(.+)$/.exec(text) ?? [];
   if (store !== undefined) return { store, account };
   throw new SpecError(
@@ -65,7 +70,7 @@ const placeIn = (option: string, text: string): AccountRef => {
   );
 };
 
-const abortText = ({ reason, store }: Extract<Outcome, { type: "aborted" }>): string =>
+const formatAbort = ({ reason, store }: Extract<Outcome, { type: "aborted" }>): string =>
   `aborted, nothing was moved: ${reason}${store === null ? "" : ` at ${store}`}`;
 
-const textOf = ({ store, account }: AccountRef): string => `${store}/${account}`;
+const formatAccount = ({ store, account }: AccountRef): string => `${store}/${account}`;

@@ -15,12 +15,12 @@ import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts
 import { schema, type Union } from "../kit/schema.ts";
 import { hashText } from "../partitioning/hash.ts";
 import {
-  change,
-  childrenOf,
   type DigestTree,
-  differing,
+  findDifferingChildren,
+  getChildDigests,
+  getLeafPath,
   isLeaf,
-  leafOf,
+  updateDigests,
 } from "../replication/digest-tree.ts";
 
 const key = name(1_024);
@@ -98,8 +98,13 @@ export const gossip = protocol(
 
     apply: {
       Stored: (state, { item }) => {
-        const [leaf, before] = [leafOf(item.key), getItem(state, item.key)];
-        change(state.digests, item.key, before && formatVersion(before), formatVersion(item));
+        const [leaf, before] = [getLeafPath(item.key), getItem(state, item.key)];
+        updateDigests(
+          state.digests,
+          item.key,
+          before && formatVersion(before),
+          formatVersion(item),
+        );
         state.items[leaf] ??= dictionary();
         state.items[leaf][item.key] = item;
       },
@@ -131,7 +136,7 @@ export const gossip = protocol(
       // Anti-entropy.
       Digests: (node, { path: parent, digests, gives, takes }, from) => {
         const { state } = node;
-        for (const path of differing(state.digests, parent, digests)) {
+        for (const path of findDifferingChildren(state.digests, parent, digests)) {
           const below = { path, gives: takes, takes: gives };
           if (isLeaf(path))
             node.send(from, {
@@ -143,7 +148,7 @@ export const gossip = protocol(
             node.send(from, {
               type: "Digests",
               ...below,
-              digests: childrenOf(state.digests, path),
+              digests: getChildDigests(state.digests, path),
             });
         }
       },
@@ -181,7 +186,7 @@ export const gossip = protocol(
         node.send(pickPartner(node, state.comparisons++), {
           type: "Digests",
           ...root,
-          digests: childrenOf(state.digests, ""),
+          digests: getChildDigests(state.digests, ""),
         });
         node.expireIn({ type: "compare" }, config.compare);
       },
@@ -194,7 +199,7 @@ export const gossip = protocol(
 );
 
 export const getItem = ({ items }: GossipState, key: string): Item | undefined =>
-  items[leafOf(key)]?.[key];
+  items[getLeafPath(key)]?.[key];
 const listLeafItems = ({ items }: GossipState, leaf: string): Item[] =>
   Object.values(items[leaf] ?? {});
 const toVersion = ({ key, time, by }: Version): Version => ({ key, time, by });

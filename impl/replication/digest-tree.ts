@@ -19,11 +19,11 @@ const DIGITS = [..."0123456789abcdef"];
 export type DigestTree = Record<string, [number, number]>;
 
 /** The leaf of a key. */
-export const leafOf = (key: string): string => fingerprintText(key).slice(0, DEPTH);
+export const getLeafPath = (key: string): string => fingerprintText(key).slice(0, DEPTH);
 export const isLeaf = (path: string): boolean => path.length === DEPTH;
 
 /** A key had the first content, and has the second one now; undefined stands for none. */
-export const change = (
+export const updateDigests = (
   tree: DigestTree,
   key: string,
   before: string | undefined,
@@ -32,13 +32,14 @@ export const change = (
   for (const content of [before, after]) {
     if (content === undefined) continue;
     const digest = fingerprintText(JSON.stringify([key, content]));
-    const leaf = leafOf(key);
-    for (let length = 0; length <= DEPTH; length++) add(tree, leaf.slice(0, length), digest);
+    const leaf = getLeafPath(key);
+    for (let length = 0; length <= DEPTH; length++)
+      toggleDigest(tree, leaf.slice(0, length), digest);
   }
 };
 
 /** Exclusive or: what is added twice is gone. */
-const add = (tree: DigestTree, path: string, digest: string): void => {
+const toggleDigest = (tree: DigestTree, path: string, digest: string): void => {
   const [one, other] = tree[path] ?? [0, 0];
   const sum: [number, number] = [
     one ^ Number.parseInt(digest.slice(0, 8), 16),
@@ -49,17 +50,17 @@ const add = (tree: DigestTree, path: string, digest: string): void => {
 };
 
 /** The digests of a node's children, by digit. */
-export const childrenOf = (tree: DigestTree, path: string): Record<string, string> =>
+export const getChildDigests = (tree: DigestTree, path: string): Record<string, string> =>
   Object.fromEntries(
     DIGITS.flatMap((digit) => (tree[path + digit] ? [[digit, tree[path + digit].join()]] : [])),
   );
 
 /** The paths of the children that are not the same in another tree. */
-export const differing = (
+export const findDifferingChildren = (
   tree: DigestTree,
   path: string,
   theirs: Readonly<Record<string, string>>,
 ): string[] => {
-  const own = childrenOf(tree, path);
+  const own = getChildDigests(tree, path);
   return DIGITS.filter((digit) => own[digit] !== theirs[digit]).map((digit) => path + digit);
 };

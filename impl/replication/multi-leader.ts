@@ -18,7 +18,14 @@ import { clock } from "../kit/clock.ts";
 import { dictionary, interval, name, natural, node as nodeName, text, z } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema, type Union } from "../kit/schema.ts";
-import { change, childrenOf, type DigestTree, differing, isLeaf, leafOf } from "./digest-tree.ts";
+import {
+  type DigestTree,
+  findDifferingChildren,
+  getChildDigests,
+  getLeafPath,
+  isLeaf,
+  updateDigests,
+} from "./digest-tree.ts";
 
 const key = name(1_024);
 const value = text(65_536);
@@ -30,14 +37,14 @@ const version = z.object({
   time: natural,
   value: value.nullable(),
 });
-const held = { key, seen: vector, versions: z.array(version) };
+const keyStateFields = { key, seen: vector, versions: z.array(version) };
 const path = z.string().regex(/^[0-9a-f]{0,3}$/);
 
 const seen = vector
   .optional()
   .describe("what you have read, as `get` gave it; left out, all that the node holds is replaced");
 
-const words = schema({
+const multiLeaderSchema = schema({
   config: {
     conflicts: z
       .enum(["siblings", "last-writer-wins"])
@@ -49,13 +56,13 @@ const words = schema({
   },
   messages: {
     /** All that the sender knows of a key. */
-    Held: held,
+    Held: keyStateFields,
     /** Of what is below a node of the tree. */
     Digests: { path, digests: z.record(z.string(), z.string()) },
     /** Of the keys of a leaf. */
     Seen: { path, keys: z.record(key, vector) },
   },
-  records: { Held: held },
+  records: { Held: keyStateFields },
   commands: {
     get: { key },
     put: { key, value, seen, now: clock },
@@ -70,36 +77,36 @@ const words = schema({
 
 type Vector = z.infer<typeof vector>;
 type Version = z.infer<typeof version>;
-interface Held {
+interface KeyState {
   readonly seen: Vector;
   readonly versions: readonly Version[];
 }
 
 export interface MultiLeaderState {
   // On disk, by leaf of the tree and by key.
-  keys: Record<string, Record<string, Held>>;
+  keys: Record<string, Record<string, KeyState>>;
   digests: DigestTree;
   /** Lost in a crash: comparisons so far. The other nodes take turns. */
   compared: number;
 }
-type Leader = Node<typeof words, MultiLeaderState>;
+type MultiLeaderNode = Node<typeof multiLeaderSchema, MultiLeaderState>;
 
 export const multiLeader = protocol(
-  { name: "multi-leader", version: 1, schema: words },
+  { name: "multi-leader", version: 1, schema: multiLeaderSchema },
   {
     initial: (): MultiLeaderState => ({ keys: dictionary(), digests: {}, compared: 0 }),
     start: (node) => node.expireIn({ type: "compare" }, node.config.compare),
 
     apply: {
       Held: (state, { key, seen, versions }) => {
-        const leaf = leafOf(key);
+        const leaf = getLeafPath(key);
         state.keys[leaf] ??= dictionary();
         const before = state.keys[leaf][key];
-        change(state.digests, key, before && textOf(before.seen), textOf(seen));
+        updateDigests(state.digests, key, before && formatVector(before.seen), formatVector(seen));
         state.keys[leaf][key] = { seen, versions };
       },
     },
-    ...inParts<MultiLeaderState, Union<(typeof words)["records"]>>({
+    ...inParts<MultiLeaderState, Union<(typeof multiLeaderSchema)["records"]>>({
       first: () => [],
       names: ({ keys }) => Object.keys(keys),
       *part({ keys }, leaf) {
@@ -109,21 +116,21 @@ export const multiLeader = protocol(
     }),
 
     serve: {
-      get: (node, { key }, request) => answer(node, key, request),
+      get: (node, { key }, request) => replyWithValues(node, key, request),
       put: (node, command, request) => write(node, command, command.value, request),
       delete: (node, command, request) => write(node, command, null, request),
     },
 
     receive: {
       Held: (node, { key, ...theirs }, from) => {
-        const own = find(node.state, key);
-        const both = merged(node, own, theirs);
-        if (!isSame(both.seen, own.seen)) node.append({ type: "Held", key, ...both });
-        if (!isSame(both.seen, theirs.seen)) node.send(from, { type: "Held", key, ...both });
+        const own = getKeyState(node.state, key);
+        const both = mergeKeyStates(node, own, theirs);
+        if (!isSameVector(both.seen, own.seen)) node.append({ type: "Held", key, ...both });
+        if (!isSameVector(both.seen, theirs.seen)) node.send(from, { type: "Held", key, ...both });
       },
       Digests: (node, { path, digests }, from) => {
         const { state } = node;
-        for (const child of differing(state.digests, path, digests)) {
+        for (const child of findDifferingChildren(state.digests, path, digests)) {
           if (isLeaf(child)) {
             const keys = Object.entries(state.keys[child] ?? {}).map(([key, { seen }]) => [
               key,
@@ -134,7 +141,7 @@ export const multiLeader = protocol(
             node.send(from, {
               type: "Digests",
               path: child,
-              digests: childrenOf(state.digests, child),
+              digests: getChildDigests(state.digests, child),
             });
         }
       },
@@ -143,10 +150,10 @@ export const multiLeader = protocol(
           ...Object.keys(node.state.keys[path] ?? {}),
           ...Object.keys(keys),
         ])) {
-          const own = find(node.state, key);
+          const own = getKeyState(node.state, key);
           // Whoever knows more answers.
-          if (!isSame(own.seen, Object.hasOwn(keys, key) ? keys[key] : {}))
-            node.send(from, { type: "Held", key, ...copyOf(own) });
+          if (!isSameVector(own.seen, Object.hasOwn(keys, key) ? keys[key] : {}))
+            node.send(from, { type: "Held", key, ...copyKeyState(own) });
         }
       },
     },
@@ -154,11 +161,11 @@ export const multiLeader = protocol(
     expire: {
       compare: (node) => {
         const { state, config } = node;
-        const others = othersOf(node);
+        const others = listPeers(node);
         if (others.length > 0)
           node.send(others[state.compared++ % others.length], {
             ...{ type: "Digests", path: "" },
-            digests: childrenOf(state.digests, ""),
+            digests: getChildDigests(state.digests, ""),
           });
         node.expireIn({ type: "compare" }, config.compare);
       },
@@ -170,18 +177,21 @@ export const multiLeader = protocol(
   },
 );
 
-const nothing: Held = { seen: {}, versions: [] };
-const find = ({ keys }: MultiLeaderState, key: string): Held => keys[leafOf(key)]?.[key] ?? nothing;
-const copyOf = ({ seen, versions }: Held) => ({ seen, versions: [...versions] });
-const othersOf = ({ config, self }: Leader): string[] => config.nodes.filter((one) => one !== self);
-const isSame = (one: Vector, other: Vector): boolean => vectorClock.compare(one, other) === "equal";
+const EMPTY_KEY: KeyState = { seen: {}, versions: [] };
+const getKeyState = ({ keys }: MultiLeaderState, key: string): KeyState =>
+  keys[getLeafPath(key)]?.[key] ?? EMPTY_KEY;
+const copyKeyState = ({ seen, versions }: KeyState) => ({ seen, versions: [...versions] });
+const listPeers = ({ config, self }: MultiLeaderNode): string[] =>
+  config.nodes.filter((one) => one !== self);
+const isSameVector = (one: Vector, other: Vector): boolean =>
+  vectorClock.compare(one, other) === "equal";
 /** Vectors that are merged name the nodes in order. */
-const textOf = (seen: Vector): string => JSON.stringify(vectorClock.merge(seen, {}));
-const includes = (seen: Vector, { node, count }: Version): boolean =>
+const formatVector = (seen: Vector): string => JSON.stringify(vectorClock.merge(seen, {}));
+const hasSeen = (seen: Vector, { node, count }: Version): boolean =>
   Object.hasOwn(seen, node) && seen[node] >= count;
 
-const answer = (node: Leader, key: string, request: RequestId): void => {
-  const { seen, versions } = find(node.state, key);
+const replyWithValues = (node: MultiLeaderNode, key: string, request: RequestId): void => {
+  const { seen, versions } = getKeyState(node.state, key);
   node.reply(request, {
     type: "values",
     values: versions.flatMap(({ value }) => value ?? []),
@@ -190,7 +200,7 @@ const answer = (node: Leader, key: string, request: RequestId): void => {
 };
 
 const write = (
-  node: Leader,
+  node: MultiLeaderNode,
   {
     key,
     seen,
@@ -204,21 +214,21 @@ const write = (
   request: RequestId,
 ): void => {
   const { state, self, config } = node;
-  const before = find(state, key);
+  const before = getKeyState(state, key);
   // By time alone, what the client has read does not matter.
   const known = config.conflicts === "siblings" && seen !== undefined ? seen : before.seen;
   const after = vectorClock.next(vectorClock.merge(before.seen, known), self);
   // A clock that is behind does not undo a write that this node knows of.
   const time = Math.max(now, ...before.versions.map((one) => one.time + 1));
-  const others = before.versions.filter((one) => !includes(known, one));
-  const versions = inOrder([...others, { node: self, count: after[self], time, value }]);
+  const others = before.versions.filter((one) => !hasSeen(known, one));
+  const versions = sortVersions([...others, { node: self, count: after[self], time, value }]);
   node.append({ type: "Held", key, seen: { ...after }, versions });
-  node.sendAll(othersOf(node), { type: "Held", key, seen: { ...after }, versions });
-  answer(node, key, request);
+  node.sendAll(listPeers(node), { type: "Held", key, seen: { ...after }, versions });
+  replyWithValues(node, key, request);
 };
 
-const merged = ({ config }: Leader, one: Held, other: Held) => {
-  const isIn = ({ versions }: Held, { node, count }: Version) =>
+const mergeKeyStates = ({ config }: MultiLeaderNode, one: KeyState, other: KeyState) => {
+  const isIn = ({ versions }: KeyState, { node, count }: Version) =>
     versions.some((each) => each.node === node && each.count === count);
   const added = other.versions.filter((each) => !isIn(one, each));
   const seen = { ...vectorClock.merge(one.seen, other.seen) };
@@ -231,16 +241,16 @@ const merged = ({ config }: Leader, one: Held, other: Held) => {
     };
   }
   // What one of them has seen and does not hold any more was replaced.
-  const kept = one.versions.filter((each) => isIn(other, each) || !includes(other.seen, each));
+  const kept = one.versions.filter((each) => isIn(other, each) || !hasSeen(other.seen, each));
   return {
     seen,
-    versions: inOrder([...kept, ...added.filter((each) => !includes(one.seen, each))]),
+    versions: sortVersions([...kept, ...added.filter((each) => !hasSeen(one.seen, each))]),
   };
 };
 
 const isLater = (one: Version, other: Version): boolean =>
-  one.time > other.time || (one.time === other.time && isAfter(one, other) > 0);
+  one.time > other.time || (one.time === other.time && compareIds(one, other) > 0);
 
-const isAfter = (one: Version, other: Version): number =>
+const compareIds = (one: Version, other: Version): number =>
   one.node === other.node ? one.count - other.count : one.node < other.node ? -1 : 1;
-const inOrder = (versions: readonly Version[]): Version[] => [...versions].sort(isAfter);
+const sortVersions = (versions: readonly Version[]): Version[] => [...versions].sort(compareIds);

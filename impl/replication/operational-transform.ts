@@ -10,7 +10,7 @@
  *         change on its way, as in Wang, Mah and Lassen, "Google Wave Operational Transformation", 2010.
  * Spec:   specs/replication/operational-transform/operational-transform-server.ts
  */
-import { apply, type Change, composed, splice, transformed } from "./text-change.ts";
+import { apply, type Change, compose, splice, transform } from "./text-change.ts";
 
 /** A change on its way to the server. */
 export interface Submission {
@@ -66,7 +66,7 @@ const submit = (server: TextServer, { by, number, revision, change }: Submission
     );
   const now = changes
     .slice(revision)
-    .reduce((now, entry) => transformed(now, entry.change, by < entry.by), change);
+    .reduce((now, entry) => transform(now, entry.change, by < entry.by), change);
   return { text: apply(text, now), changes: [...changes, { by, number, change: now }] };
 };
 
@@ -99,7 +99,7 @@ const join = ({ text, changes }: TextServer, name: string): TextSite => {
 };
 
 /** What waits is sent as soon as nothing else is on its way. */
-const sending = (site: TextSite): TextSite => {
+const sendIfIdle = (site: TextSite): TextSite => {
   const { name, revision, pending, waiting, count } = site;
   if (pending !== null || waiting === null) return site;
   const sent = { by: name, number: count, revision, change: waiting };
@@ -112,8 +112,8 @@ const sending = (site: TextSite): TextSite => {
  */
 const edit = (site: TextSite, at: number, count: number, inserted = ""): TextSite => {
   const change = splice(site.text, at, count, inserted);
-  const waiting = site.waiting === null ? change : composed(site.waiting, change);
-  return sending({ ...site, text: apply(site.text, change), waiting });
+  const waiting = site.waiting === null ? change : compose(site.waiting, change);
+  return sendIfIdle({ ...site, text: apply(site.text, change), waiting });
 };
 
 /** Applies changes of the server. Those that it knows are skipped; where some are missing before them, nothing changes: ask again. */
@@ -125,16 +125,16 @@ const receive = (site: TextSite, { revision, changes }: Update): TextSite =>
 const receiveOne = (site: TextSite, { by, change }: Entry): TextSite => {
   const { name, text, pending, waiting } = site;
   const revision = site.revision + 1;
-  if (by === name) return sending({ ...site, revision, sent: null, pending: null });
+  if (by === name) return sendIfIdle({ ...site, revision, sent: null, pending: null });
   const isFirst = by < name;
-  const afterPending = pending === null ? change : transformed(change, pending, isFirst);
-  const afterAll = waiting === null ? afterPending : transformed(afterPending, waiting, isFirst);
+  const afterPending = pending === null ? change : transform(change, pending, isFirst);
+  const afterAll = waiting === null ? afterPending : transform(afterPending, waiting, isFirst);
   return {
     ...site,
     revision,
     text: apply(text, afterAll),
-    pending: pending && transformed(pending, change, !isFirst),
-    waiting: waiting && transformed(waiting, afterPending, !isFirst),
+    pending: pending && transform(pending, change, !isFirst),
+    waiting: waiting && transform(waiting, afterPending, !isFirst),
   };
 };
 

@@ -14,7 +14,7 @@ const isRequest =
     one.session === other.session && one.seq === other.seq;
 
 /** The specs read in one step, which may come at any time between request and answer. A key without a value is "old". */
-export const clientsView = <P extends Protocol, Op>(
+export const viewClients = <P extends Protocol, Op>(
   cluster: Cluster<P>,
   requestOf: (op: Op) => RequestId,
 ) => {

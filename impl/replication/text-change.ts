@@ -14,9 +14,9 @@ type Part = number | string;
 
 /** Deletes as many characters as `count` says, and inserts a text in their place. */
 export const splice = (text: string, at: number, count: number, inserted: string): Change => {
-  checkWhole("place", at, text.length);
-  checkWhole("number of characters", count, text.length - at);
-  return tidy([at, inserted, -count, text.length - at - count]);
+  assertInRange("place", at, text.length);
+  assertInRange("number of characters", count, text.length - at);
+  return normalize([at, inserted, -count, text.length - at - count]);
 };
 
 /** @throws RangeError where the change was made for a text of another length. */
@@ -38,15 +38,15 @@ export const apply = (text: string, change: Change): string => {
 };
 
 /** One change that does what both do, one after the other. */
-export const composed = (first: Change, second: Change): Change => {
-  const [one, other] = [new Reader(first), new Reader(second)];
+export const compose = (first: Change, second: Change): Change => {
+  const [one, other] = [new ChangeReader(first), new ChangeReader(second)];
   const parts: Part[] = [];
   for (;;) {
     if (typeof one.part === "number" && one.part < 0) parts.push(one.take());
     else if (typeof other.part === "string") parts.push(other.take());
-    else if (one.part === undefined && other.part === undefined) return tidy(parts);
+    else if (one.part === undefined && other.part === undefined) return normalize(parts);
     else {
-      const [a, b] = together(one, other);
+      const [a, b] = takeEqualParts(one, other);
       if (typeof a === "number") parts.push(b);
       else if (typeof b === "number" && b > 0) parts.push(a);
     }
@@ -57,32 +57,33 @@ export const composed = (first: Change, second: Change): Change => {
  * The change, made for the same text as `other`, as it has to be applied after that one. Of two insertions at the same place, that of
  * the change comes first if `isFirst` says so; then it must be false where the two are exchanged.
  */
-export const transformed = (change: Change, other: Change, isFirst: boolean): Change => {
-  const [ours, theirs] = [new Reader(change), new Reader(other)];
+export const transform = (change: Change, other: Change, isFirst: boolean): Change => {
+  const [ours, theirs] = [new ChangeReader(change), new ChangeReader(other)];
   const parts: Part[] = [];
   for (;;) {
     if (typeof ours.part === "string" && (isFirst || typeof theirs.part !== "string"))
       parts.push(ours.take());
     else if (typeof theirs.part === "string") parts.push(theirs.take().toString().length);
-    else if (ours.part === undefined && theirs.part === undefined) return tidy(parts);
+    else if (ours.part === undefined && theirs.part === undefined) return normalize(parts);
     else {
-      const [a, b] = together(ours, theirs);
+      const [a, b] = takeEqualParts(ours, theirs);
       // What the other has deleted neither stays nor can be deleted again.
       if (typeof b === "number" && b > 0) parts.push(a);
     }
   }
 };
 
-const lengthOf = (part: Part): number => (typeof part === "string" ? part.length : Math.abs(part));
+const getPartLength = (part: Part): number =>
+  typeof part === "string" ? part.length : Math.abs(part);
 
 /** Reads a change in pieces. */
-class Reader {
+class ChangeReader {
   part: Part | undefined;
   private next = 1;
   private readonly change: Change;
 
   constructor(change: Change) {
-    this.change = change.filter((part) => lengthOf(part) !== 0);
+    this.change = change.filter((part) => getPartLength(part) !== 0);
     this.part = this.change[0];
   }
 
@@ -90,7 +91,7 @@ class Reader {
   take(length = Number.POSITIVE_INFINITY): Part {
     const { part } = this;
     if (part === undefined) throw new RangeError("the changes are for texts of different lengths.");
-    if (lengthOf(part) <= length) {
+    if (getPartLength(part) <= length) {
       this.part = this.change[this.next++];
       return part;
     }
@@ -100,13 +101,13 @@ class Reader {
 }
 
 /** The next pieces of both, of the same length. */
-const together = (one: Reader, other: Reader): [Part, Part] => {
-  const length = Math.min(lengthOf(one.part ?? ""), lengthOf(other.part ?? ""));
+const takeEqualParts = (one: ChangeReader, other: ChangeReader): [Part, Part] => {
+  const length = Math.min(getPartLength(one.part ?? ""), getPartLength(other.part ?? ""));
   return [one.take(length || undefined), other.take(length || undefined)];
 };
 
 /** Without empty parts, neighbours of a kind as one, and insertions before deletions: changes that do the same are the same. */
-const tidy = (parts: readonly Part[]): Change => {
+const normalize = (parts: readonly Part[]): Change => {
   const tidied: Part[] = [];
   let inserted = "";
   let deleted = 0;
@@ -118,7 +119,7 @@ const tidy = (parts: readonly Part[]): Change => {
   };
   let kept = 0;
   for (const part of parts) {
-    if (lengthOf(part) === 0) continue;
+    if (getPartLength(part) === 0) continue;
     if (typeof part === "number" && part > 0) {
       flush();
       kept += part;
@@ -134,7 +135,7 @@ const tidy = (parts: readonly Part[]): Change => {
   return tidied;
 };
 
-const checkWhole = (what: string, number: number, most: number): void => {
+const assertInRange = (what: string, number: number, most: number): void => {
   if (!Number.isInteger(number) || number < 0 || number > most)
     throw new RangeError(`the ${what} is ${number}. Give a whole number from 0 to ${most}.`);
 };

@@ -1,5 +1,5 @@
 /** Lines with their cells below each other. Those of the columns in `right` end below each other. */
-export const columnsOf = (
+export const formatColumns = (
   lines: readonly (readonly string[])[],
   right: readonly number[],
 ): string => {

@@ -11,7 +11,7 @@ import type { Step } from "../../services/queries/run-plan.ts";
 import type { TablesFile } from "../../services/queries/tables-file.ts";
 import { readJsonFile } from "../../services/queries/text-file.ts";
 import type { LoadModule } from "../command-table.ts";
-import { columnsOf } from "./columns-of.ts";
+import { formatColumns } from "./columns-of.ts";
 import type { QueryFlags } from "./query-options.ts";
 
 export const queryCommand = async (
@@ -20,14 +20,14 @@ export const queryCommand = async (
   loadModule: LoadModule,
 ): Promise<number> => {
   try {
-    process.stdout.write(await answered(sql, flags, loadModule));
+    process.stdout.write(await runQuery(sql, flags, loadModule));
     return 0;
   } catch (error) {
     throw error instanceof QueryError ? new SpecError(error.message, { cause: error }) : error;
   }
 };
 
-const answered = async (
+const runQuery = async (
   sql: string,
   { tables: file, site, strategy, explain, json }: QueryFlags,
   loadModule: LoadModule,
@@ -44,13 +44,15 @@ const answered = async (
   try {
     if (explain && Object.values(declared.tables).some(({ size }) => size !== undefined)) {
       const plan = await tables.plan(sql, options);
-      return json ? `${JSON.stringify(plan)}\n` : `${lines(plan.moves)}\n\n${strategies(plan)}`;
+      return json
+        ? `${JSON.stringify(plan)}\n`
+        : `${formatSteps(plan.moves)}\n\n${formatStrategies(plan)}`;
     }
     const answer = await tables.query(sql, options);
     if (json) return `${JSON.stringify(answer)}\n`;
     return explain
-      ? `${lines(answer.steps)}\n\n${bytes(answer.bytes)} moved\n\n${strategies(answer.plan)}`
-      : table(answer);
+      ? `${formatSteps(answer.steps)}\n\n${formatBytes(answer.bytes)} moved\n\n${formatStrategies(answer.plan)}`
+      : formatRows(answer);
   } finally {
     await tables.close();
   }
@@ -64,7 +66,7 @@ const readTables = async (path: string, loadModule: LoadModule): Promise<TablesF
   return (await readJsonFile(path)) as TablesFile;
 };
 
-const bytes = (count: number): string => {
+const formatBytes = (count: number): string => {
   const [unit, size] =
     count < 10_000 ? ["bytes", 1] : count < 10_000_000 ? ["kB", 1e3] : ["MB", 1e6];
   return `${(count / (size as number)).toLocaleString("en", { maximumFractionDigits: size === 1 ? 0 : 1 })} ${unit}`;
@@ -72,27 +74,27 @@ const bytes = (count: number): string => {
 
 const isMove = (step: Step): step is Move => "from" in step;
 
-const lines = (steps: readonly Step[]): string =>
-  columnsOf(
+const formatSteps = (steps: readonly Step[]): string =>
+  formatColumns(
     steps.map((step) =>
       isMove(step)
-        ? [`${step.from} -> ${step.to}`, bytes(step.bytes), step.what]
+        ? [`${step.from} -> ${step.to}`, formatBytes(step.bytes), step.what]
         : [step.site, `${step.rows} ${step.rows === 1 ? "row" : "rows"}`, step.sql],
     ),
     [1],
   );
 
-const strategies = ({ strategies: all, strategy: chosen }: QueryPlan): string =>
-  `Estimated for each strategy:\n${columnsOf(
+const formatStrategies = ({ strategies: all, strategy: chosen }: QueryPlan): string =>
+  `Estimated for each strategy:\n${formatColumns(
     all.map(({ strategy, bytes: count }) => [
       `  ${strategy}`,
-      bytes(count),
+      formatBytes(count),
       strategy === chosen ? "chosen" : "",
     ]),
     [1],
   )}\n`;
 
-const table = ({ columns, rows }: QueryAnswer): string => {
+const formatRows = ({ columns, rows }: QueryAnswer): string => {
   const text = (value: unknown): string => {
     if (value === null) return "";
     return typeof value === "object"
@@ -102,5 +104,5 @@ const table = ({ columns, rows }: QueryAnswer): string => {
   const numbers = columns.flatMap((_, i) =>
     rows.length > 0 && rows.every((row) => /^-?[\d.]*$/.test(text(row[i]))) ? [i] : [],
   );
-  return `${columnsOf([columns, ...rows.map((row) => row.map(text))], numbers)}\n`;
+  return `${formatColumns([columns, ...rows.map((row) => row.map(text))], numbers)}\n`;
 };

@@ -1,7 +1,7 @@
 // The options of `quorate query`.
 import { InvalidArgumentError } from "commander";
 import { STRATEGIES, type StrategyName } from "../../services/queries/strategy-name.ts";
-import { type CommonFlags, common, type OptionTable } from "../command-table.ts";
+import { type CommonFlags, commonOptions, type OptionTable } from "../command-table.ts";
 
 export interface QueryFlags extends CommonFlags {
   readonly tables?: string;
@@ -11,30 +11,30 @@ export interface QueryFlags extends CommonFlags {
   readonly json?: true;
 }
 
-const strategy = (text: string): StrategyName => {
+const parseStrategy = (text: string): StrategyName => {
   const found = STRATEGIES.find((name) => name === text);
   if (found !== undefined) return found;
   throw new InvalidArgumentError(`Allowed choices are ${STRATEGIES.join(", ")}.`);
 };
 
 export const queryOptions: OptionTable<QueryFlags> = {
-  ...common,
+  ...commonOptions,
   tables: {
     flags: "--tables <file>",
-    says: "the tables, as JSON or as a TypeScript module that exports them",
+    description: "the tables, as JSON or as a TypeScript module that exports them",
   },
   site: {
     flags: "--site <name>",
-    says: "the site that needs the answer (default: that of the first fragment)",
+    description: "the site that needs the answer (default: that of the first fragment)",
   },
   strategy: {
     flags: "--strategy <name>",
-    says: `${STRATEGIES.join(", ")} (default: what moves the fewest bytes)`,
-    parse: strategy,
+    description: `${STRATEGIES.join(", ")} (default: what moves the fewest bytes)`,
+    parse: parseStrategy,
   },
   explain: {
     flags: "--explain",
-    says: "show what runs where, and the bytes that move, instead of the answer",
+    description: "show what runs where, and the bytes that move, instead of the answer",
   },
-  json: { flags: "--json", says: "print the answer, its plan and its steps as JSON" },
+  json: { flags: "--json", description: "print the answer, its plan and its steps as JSON" },
 };

@@ -4,8 +4,8 @@ import { type QueryFlags, queryOptions } from "./query-options.ts";
 /** Declares `quorate query`. */
 export const createQueryRow = (loadModule: LoadModule): CommandRow<QueryFlags> => ({
   usage: "query <sql>",
-  says: "run SQL over tables whose fragments are at several sites",
-  more: `The file declares the tables, their rows and their fragments. The sites are simulated: each is a part of one embedded
+  description: "run SQL over tables whose fragments are at several sites",
+  helpText: `The file declares the tables, their rows and their fragments. The sites are simulated: each is a part of one embedded
 PostgreSQL, and sees only its own fragments. Install it first: npm install @electric-sql/pglite
 
 Examples:

@@ -2,7 +2,7 @@ import { replayLog } from "../../kit/core-of.ts";
 import type { QuorumStoreConfig } from "../../replication/quorum-store/config.ts";
 import type { QuorumStore } from "../../replication/quorum-store/protocol.ts";
 import type { QuorumRules } from "../../replication/quorum-store/rules.ts";
-import { flat, type StoreState } from "../../replication/quorum-store/state.ts";
+import { flattenState, type StoreState } from "../../replication/quorum-store/state.ts";
 import type { Durable, NodeId } from "../../runtime/core.ts";
 import { handlersWith } from "./turn.ts";
 
@@ -13,6 +13,8 @@ export const bootState = (
   self: NodeId,
   { lsn, records }: Durable<QuorumStore>,
 ): StoreState => ({
-  ...flat(replayLog(handlersWith(rules), config, self, { lsn, records: rules.recalled(records) })),
+  ...flattenState(
+    replayLog(handlersWith(rules), config, self, { lsn, records: rules.recalled(records) }),
+  ),
   discarded: lsn - records.length,
 });

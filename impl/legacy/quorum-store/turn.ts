@@ -4,7 +4,7 @@ import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import { EARLY } from "../../kit/protocol.ts";
 import type { Message, Result, StoreRecord } from "../../replication/quorum-store/messages.ts";
 import type { StoreTimer } from "../../replication/quorum-store/node.ts";
-import { pagesOf } from "../../replication/quorum-store/pages.ts";
+import { createCheckpointPages } from "../../replication/quorum-store/pages.ts";
 import type { QuorumStore, Timer } from "../../replication/quorum-store/protocol.ts";
 import type { QuorumRules } from "../../replication/quorum-store/rules.ts";
 import type { Checkpoint, StoreState } from "../../replication/quorum-store/state.ts";
@@ -13,7 +13,7 @@ import type { Lsn, NodeId, Step } from "../../runtime/core.ts";
 import { byRules, FlatTurn, type Writable } from "../flat-turn.ts";
 
 export const handlersWith = byRules((rules: QuorumRules) =>
-  prepareHandlers({ ...store, pages: pagesOf(rules) }),
+  prepareHandlers({ ...store, pages: createCheckpointPages(rules) }),
 );
 
 const TABLES = ["operations", "listings", "loopback"] as const;

@@ -8,19 +8,19 @@
  *         INRIA RR-7506, 2011, section 2.2.2.
  * Spec:   specs/replication/crdts/crdt-operations.ts
  */
-import { at, type ByName, byName, checkReplica } from "./by-name.ts";
+import { assertReplicaName, getOwn, type SortedRecord, toSortedRecord } from "./by-name.ts";
 
 export interface Operation<C> {
   readonly by: string;
   /** How many operations of each replica were executed before it. */
-  readonly after: ByName<number>;
+  readonly after: SortedRecord<number>;
   readonly change: C;
 }
 
 export interface Replica<S, C> {
   readonly name: string;
   readonly state: S;
-  readonly executed: ByName<number>;
+  readonly executed: SortedRecord<number>;
   /** Operations that came before their causes. */
   readonly early: readonly Operation<C>[];
 }
@@ -32,10 +32,11 @@ export type Updated<S, C> = readonly [replica: Replica<S, C>, operation: Operati
 type Effect<S, C> = (state: S, operation: Operation<C>) => S;
 
 /** Its place among the operations of its replica, from 1. */
-export const numberOf = ({ by, after }: Operation<unknown>): number => (at(after, by) ?? 0) + 1;
+export const getSequenceNumber = ({ by, after }: Operation<unknown>): number =>
+  (getOwn(after, by) ?? 0) + 1;
 
-export const replicaOf = <S, C>(name: string, state: S): Replica<S, C> => {
-  checkReplica(name);
+export const createReplica = <S, C>(name: string, state: S): Replica<S, C> => {
+  assertReplicaName(name);
   return { name, state, executed: {}, early: [] };
 };
 
@@ -46,11 +47,13 @@ const execute = <S, C>(
 ): Replica<S, C> => ({
   name,
   state: effect(state, operation),
-  executed: byName(Object.entries({ ...executed, [operation.by]: numberOf(operation) })),
+  executed: toSortedRecord(
+    Object.entries({ ...executed, [operation.by]: getSequenceNumber(operation) }),
+  ),
   early: early.filter((one) => one !== operation),
 });
 
-export const update = <S, C>(
+export const applyLocal = <S, C>(
   replica: Replica<S, C>,
   change: C,
   effect: Effect<S, C>,
@@ -59,12 +62,12 @@ export const update = <S, C>(
   return [execute(replica, operation, effect), operation];
 };
 
-const nextOf = <S, C>({ early, executed }: Replica<S, C>): Operation<C> | undefined =>
+const findDeliverable = <S, C>({ early, executed }: Replica<S, C>): Operation<C> | undefined =>
   early.find(({ after }) =>
-    Object.entries(after).every(([name, count]) => count <= (at(executed, name) ?? 0)),
+    Object.entries(after).every(([name, count]) => count <= (getOwn(executed, name) ?? 0)),
   );
 
-export const receive = <S, C>(
+export const receiveRemote = <S, C>(
   replica: Replica<S, C>,
   operation: Operation<C>,
   effect: Effect<S, C>,
@@ -74,14 +77,14 @@ export const receive = <S, C>(
     throw new TypeError(
       "this is no operation. Give the second of the two values that an update returns.",
     );
-  const number = numberOf(operation);
+  const number = getSequenceNumber(operation);
   if (
-    number <= (at(replica.executed, by) ?? 0) ||
-    replica.early.some((one) => one.by === by && numberOf(one) === number)
+    number <= (getOwn(replica.executed, by) ?? 0) ||
+    replica.early.some((one) => one.by === by && getSequenceNumber(one) === number)
   )
     return replica;
   let current: Replica<S, C> = { ...replica, early: [...replica.early, operation] };
-  for (let next = nextOf(current); next !== undefined; next = nextOf(current))
+  for (let next = findDeliverable(current); next !== undefined; next = findDeliverable(current))
     current = execute(current, next, effect);
   return current;
 };

@@ -8,7 +8,7 @@
  *         INRIA RR-7506, 2011, section 3.2.1.
  * Spec:   specs/replication/crdts/crdt-register.ts
  */
-import { checkReplica } from "./by-name.ts";
+import { assertReplicaName } from "./by-name.ts";
 
 export interface LwwRegister<V> {
   readonly value: V;
@@ -26,7 +26,7 @@ const create = <V>(value: V): LwwRegister<V> => ({ value, time: 0, by: "" });
  * @throws TypeError where the value is undefined, which JSON cannot hold; RangeError where `now` is no number from 0.
  */
 const set = <V>(register: LwwRegister<V>, replica: string, value: V, now = 0): LwwRegister<V> => {
-  checkReplica(replica);
+  assertReplicaName(replica);
   if (value === undefined)
     throw new TypeError("the value is undefined, which JSON cannot hold. Give null for no value.");
   if (!(now >= 0 && now <= Number.MAX_SAFE_INTEGER))

@@ -1,86 +1,97 @@
 // The counter, the register, the set and the sequence, for replicas that send operations: see `by-operations.ts`.
-import { at, type ByName, byName } from "./by-name.ts";
+import { getOwn, type SortedRecord, toSortedRecord } from "./by-name.ts";
 import {
-  numberOf,
+  applyLocal,
+  createReplica,
+  getSequenceNumber,
   type Operation,
   type Replica,
-  receive,
-  replicaOf,
-  update,
+  receiveRemote,
 } from "./by-operations.ts";
 import { type LwwRegister, lwwRegister } from "./lww-register.ts";
 import { type Sequence, sequence } from "./sequence.ts";
 
 /** The sum is in decimal digits: one that was rounded would depend on the order of the operations. */
 export type OpCounter = Replica<string, number>;
-const count = (sum: string, { change }: Operation<number>): string =>
+const applyCounterChange = (sum: string, { change }: Operation<number>): string =>
   String(BigInt(sum) + BigInt(change));
 
 export const opCounter = {
-  create: (name: string): OpCounter => replicaOf(name, "0"),
+  create: (name: string): OpCounter => createReplica(name, "0"),
   /** The amount may be negative. */
   add: (counter: OpCounter, amount = 1) => {
     if (!Number.isSafeInteger(amount))
       throw new RangeError(`the amount is ${amount}. Give a whole number.`);
-    return update(counter, amount, count);
+    return applyLocal(counter, amount, applyCounterChange);
   },
   receive: (counter: OpCounter, operation: Operation<number>): OpCounter =>
-    receive(counter, operation, count),
+    receiveRemote(counter, operation, applyCounterChange),
   value: ({ state }: OpCounter): number => Number(state),
 } as const;
 
 export type OpRegister<V> = Replica<LwwRegister<V>, LwwRegister<V>>;
-const write = <V>(state: LwwRegister<V>, { change }: Operation<LwwRegister<V>>) =>
+const applyRegisterChange = <V>(state: LwwRegister<V>, { change }: Operation<LwwRegister<V>>) =>
   lwwRegister.merge(state, change);
 
 export const opRegister = {
-  create: <V>(name: string, value: V): OpRegister<V> => replicaOf(name, lwwRegister.create(value)),
+  create: <V>(name: string, value: V): OpRegister<V> =>
+    createReplica(name, lwwRegister.create(value)),
   set: <V>(register: OpRegister<V>, value: V, now = 0) =>
-    update(register, lwwRegister.set(register.state, register.name, value, now), write),
+    applyLocal(
+      register,
+      lwwRegister.set(register.state, register.name, value, now),
+      applyRegisterChange,
+    ),
   receive: <V>(register: OpRegister<V>, operation: Operation<LwwRegister<V>>): OpRegister<V> =>
-    receive(register, operation, write),
+    receiveRemote(register, operation, applyRegisterChange),
   value: <V>({ state }: OpRegister<V>): V => state.value,
 } as const;
 
 /** For each element, the last addition of each replica that was not removed. */
-type Additions = ByName<ByName<number>>;
+type Additions = SortedRecord<SortedRecord<number>>;
 type SetChange = readonly [does: "add" | "remove", element: string];
 export type OpSet = Replica<Additions, SetChange>;
 
-const alter = (state: Additions, operation: Operation<SetChange>): Additions => {
+const applySetChange = (state: Additions, operation: Operation<SetChange>): Additions => {
   const [does, element] = operation.change;
   if (typeof element !== "string")
     throw new TypeError(
       `an element is ${JSON.stringify(element)}. Give texts, such as the ids of things.`,
     );
-  const before = at(state, element) ?? {};
+  const before = getOwn(state, element) ?? {};
   // A removal takes away the additions that its replica had seen.
   const additions =
     does === "add"
-      ? Object.entries({ ...before, [operation.by]: numberOf(operation) })
-      : Object.entries(before).filter(([by, number]) => number > (at(operation.after, by) ?? 0));
+      ? Object.entries({ ...before, [operation.by]: getSequenceNumber(operation) })
+      : Object.entries(before).filter(
+          ([by, number]) => number > (getOwn(operation.after, by) ?? 0),
+        );
   const others = Object.entries(state).filter(([other]) => other !== element);
-  return byName(additions.length === 0 ? others : [...others, [element, byName(additions)]]);
+  return toSortedRecord(
+    additions.length === 0 ? others : [...others, [element, toSortedRecord(additions)]],
+  );
 };
 
 export const opSet = {
-  create: (name: string): OpSet => replicaOf(name, {}),
-  add: (set: OpSet, element: string) => update<Additions, SetChange>(set, ["add", element], alter),
+  create: (name: string): OpSet => createReplica(name, {}),
+  add: (set: OpSet, element: string) =>
+    applyLocal<Additions, SetChange>(set, ["add", element], applySetChange),
   remove: (set: OpSet, element: string) =>
-    update<Additions, SetChange>(set, ["remove", element], alter),
-  receive: (set: OpSet, operation: Operation<SetChange>): OpSet => receive(set, operation, alter),
+    applyLocal<Additions, SetChange>(set, ["remove", element], applySetChange),
+  receive: (set: OpSet, operation: Operation<SetChange>): OpSet =>
+    receiveRemote(set, operation, applySetChange),
   has: ({ state }: OpSet, element: string): boolean => Object.hasOwn(state, element),
   value: ({ state }: OpSet): string[] => Object.keys(state),
 } as const;
 
 /** An operation holds the items that were inserted or removed. */
 export type OpSequence<V> = Replica<Sequence<V>, Sequence<V>>;
-const weave = <V>(state: Sequence<V>, { change }: Operation<Sequence<V>>) =>
+const applySequenceChange = <V>(state: Sequence<V>, { change }: Operation<Sequence<V>>) =>
   sequence.merge(state, change);
 
-const edit = <V>(list: OpSequence<V>, edited: Sequence<V>) => {
+const recordEdit = <V>(list: OpSequence<V>, edited: Sequence<V>) => {
   const before = new Set(list.state);
-  return update<Sequence<V>, Sequence<V>>(
+  return applyLocal<Sequence<V>, Sequence<V>>(
     list,
     edited.filter((item) => !before.has(item)),
     () => edited,
@@ -88,12 +99,12 @@ const edit = <V>(list: OpSequence<V>, edited: Sequence<V>) => {
 };
 
 export const opSequence = {
-  create: <V = string>(name: string): OpSequence<V> => replicaOf(name, []),
+  create: <V = string>(name: string): OpSequence<V> => createReplica(name, []),
   insert: <V>(list: OpSequence<V>, index: number, values: Iterable<V>) =>
-    edit(list, sequence.insert(list.state, list.name, index, values)),
+    recordEdit(list, sequence.insert(list.state, list.name, index, values)),
   remove: <V>(list: OpSequence<V>, index: number, count = 1) =>
-    edit(list, sequence.remove(list.state, index, count)),
+    recordEdit(list, sequence.remove(list.state, index, count)),
   receive: <V>(list: OpSequence<V>, operation: Operation<Sequence<V>>): OpSequence<V> =>
-    receive(list, operation, weave),
+    receiveRemote(list, operation, applySequenceChange),
   value: <V>({ state }: OpSequence<V>): V[] => sequence.value(state),
 } as const;

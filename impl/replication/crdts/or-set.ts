@@ -10,18 +10,24 @@
  * Source: Bieniusa et al., "An Optimized Conflict-free Replicated Set", INRIA RR-8083, 2012.
  * Spec:   specs/replication/crdts/crdt-set.ts, which keeps what was removed.
  */
-import { at, type ByName, byName, checkReplica, joined } from "./by-name.ts";
+import {
+  assertReplicaName,
+  getOwn,
+  mergeRecords,
+  type SortedRecord,
+  toSortedRecord,
+} from "./by-name.ts";
 
 export interface OrSet {
   /** The number of the last addition that was seen of each replica. */
-  readonly seen: ByName<number>;
+  readonly seen: SortedRecord<number>;
   /** For each element, the last addition of each replica that was not removed. */
-  readonly elements: ByName<ByName<number>>;
+  readonly elements: SortedRecord<SortedRecord<number>>;
 }
 
 const empty: OrSet = { seen: {}, elements: {} };
 
-const checkElements = (elements: readonly string[]): void => {
+const assertStrings = (elements: readonly string[]): void => {
   const wrong = elements.find((element) => typeof element !== "string");
   if (wrong !== undefined)
     throw new TypeError(
@@ -31,13 +37,13 @@ const checkElements = (elements: readonly string[]): void => {
 
 /** Adds elements. To add many, pass them together: each call copies the set. */
 const add = ({ seen, elements }: OrSet, replica: string, ...added: readonly string[]): OrSet => {
-  checkReplica(replica);
-  checkElements(added);
+  assertReplicaName(replica);
+  assertStrings(added);
   if (added.length === 0) return { seen, elements };
-  const number = (at(seen, replica) ?? 0) + 1;
+  const number = (getOwn(seen, replica) ?? 0) + 1;
   return {
-    seen: byName(Object.entries({ ...seen, [replica]: number })),
-    elements: byName(
+    seen: toSortedRecord(Object.entries({ ...seen, [replica]: number })),
+    elements: toSortedRecord(
       new Map([
         ...Object.entries(elements),
         ...added.map((element) => [element, { [replica]: number }] as const),
@@ -48,11 +54,11 @@ const add = ({ seen, elements }: OrSet, replica: string, ...added: readonly stri
 
 /** Removes elements, as far as they are there. */
 const remove = ({ seen, elements }: OrSet, ...removed: readonly string[]): OrSet => {
-  checkElements(removed);
+  assertStrings(removed);
   const gone = new Set(removed);
   return {
     seen,
-    elements: byName(Object.entries(elements).filter(([element]) => !gone.has(element))),
+    elements: toSortedRecord(Object.entries(elements).filter(([element]) => !gone.has(element))),
   };
 };
 
@@ -69,13 +75,13 @@ const merge = (one: OrSet, other: OrSet): OrSet => {
     replica: string,
   ): number | undefined => {
     if (a === b) return a;
-    if (a !== undefined && a > (at(other.seen, replica) ?? 0)) return a;
-    return b !== undefined && b > (at(one.seen, replica) ?? 0) ? b : undefined;
+    if (a !== undefined && a > (getOwn(other.seen, replica) ?? 0)) return a;
+    return b !== undefined && b > (getOwn(one.seen, replica) ?? 0) ? b : undefined;
   };
   return {
-    seen: joined(one.seen, other.seen, (a = 0, b = 0) => Math.max(a, b)),
-    elements: joined(one.elements, other.elements, (a = {}, b = {}) => {
-      const additions = joined(a, b, kept);
+    seen: mergeRecords(one.seen, other.seen, (a = 0, b = 0) => Math.max(a, b)),
+    elements: mergeRecords(one.elements, other.elements, (a = {}, b = {}) => {
+      const additions = mergeRecords(a, b, kept);
       return Object.keys(additions).length === 0 ? undefined : additions;
     }),
   };

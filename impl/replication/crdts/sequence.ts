@@ -9,7 +9,7 @@
  * Source: Roh, Jeon, Kim and Lee, "Replicated abstract data types: Building blocks for collaborative applications", JPDC 71(3), 2011.
  * Spec:   specs/replication/crdts/crdt-sequence.ts
  */
-import { checkReplica } from "./by-name.ts";
+import { assertReplicaName } from "./by-name.ts";
 
 /** The time and the replica of an insertion. */
 export type ItemId = readonly [time: number, by: string];
@@ -27,16 +27,17 @@ export type Sequence<V> = readonly Item<V>[];
 
 const empty: Sequence<never> = [];
 
-const isThere = <V>(item: Item<V>): item is Item<V> & { readonly value: V } =>
+const isVisible = <V>(item: Item<V>): item is Item<V> & { readonly value: V } =>
   Object.hasOwn(item, "value");
 
-const value = <V>(sequence: Sequence<V>): V[] => sequence.filter(isThere).map((item) => item.value);
+const value = <V>(sequence: Sequence<V>): V[] =>
+  sequence.filter(isVisible).map((item) => item.value);
 
 /** The places of the items that are there. */
-const places = <V>(sequence: Sequence<V>): number[] =>
-  sequence.flatMap((item, place) => (isThere(item) ? [place] : []));
+const findVisiblePositions = <V>(sequence: Sequence<V>): number[] =>
+  sequence.flatMap((item, place) => (isVisible(item) ? [place] : []));
 
-const checkWhole = (what: string, number: number, most: number): void => {
+const assertInRange = (what: string, number: number, most: number): void => {
   if (!Number.isInteger(number) || number < 0 || number > most)
     throw new RangeError(`the ${what} is ${number}. Give a whole number from 0 to ${most}.`);
 };
@@ -51,9 +52,9 @@ const insert = <V>(
   index: number,
   values: Iterable<V>,
 ): Sequence<V> => {
-  checkReplica(replica);
-  const there = places(sequence);
-  checkWhole("index", index, there.length);
+  assertReplicaName(replica);
+  const there = findVisiblePositions(sequence);
+  assertInRange("index", index, there.length);
   const place = index === 0 ? 0 : there[index - 1] + 1;
   let time = sequence.reduce((latest, { id }) => Math.max(latest, id[0]), 0);
   let after = index === 0 ? null : sequence[place - 1].id;
@@ -74,32 +75,32 @@ const insert = <V>(
  * @throws RangeError where there are fewer.
  */
 const remove = <V>(sequence: Sequence<V>, index: number, count = 1): Sequence<V> => {
-  const there = places(sequence);
-  checkWhole("index", index, there.length);
-  checkWhole("count", count, there.length - index);
+  const there = findVisiblePositions(sequence);
+  assertInRange("index", index, there.length);
+  assertInRange("count", count, there.length - index);
   const removed = new Set(there.slice(index, index + count));
   return sequence.map((item, place) =>
     removed.has(place) ? { id: item.id, after: item.after } : item,
   );
 };
 
-const nameOf = (id: ItemId | null): string => (id === null ? "" : `${id[0]} ${id[1]}`);
+const formatId = (id: ItemId | null): string => (id === null ? "" : `${id[0]} ${id[1]}`);
 
 /** @throws RangeError where a state is not whole: it has an item after one that it lacks. */
 const merge = <V>(one: Sequence<V>, other: Sequence<V>): Sequence<V> => {
-  const items = new Map(one.map((item) => [nameOf(item.id), item]));
+  const items = new Map(one.map((item) => [formatId(item.id), item]));
   for (const item of other) {
-    const name = nameOf(item.id);
-    if (!items.has(name) || !isThere(item)) items.set(name, item);
+    const name = formatId(item.id);
+    if (!items.has(name) || !isVisible(item)) items.set(name, item);
   }
-  return inOrder(items);
+  return orderItems(items);
 };
 
 /** After each item come those that were inserted there, the latest first. A long text is a deep tree: no recursion. */
-const inOrder = <V>(items: ReadonlyMap<string, Item<V>>): Sequence<V> => {
+const orderItems = <V>(items: ReadonlyMap<string, Item<V>>): Sequence<V> => {
   const following = new Map<string, Item<V>[]>();
   for (const item of items.values()) {
-    const after = nameOf(item.after);
+    const after = formatId(item.after);
     const same = following.get(after);
     if (same === undefined) following.set(after, [item]);
     else same.push(item);
@@ -111,7 +112,7 @@ const inOrder = <V>(items: ReadonlyMap<string, Item<V>>): Sequence<V> => {
   const left = [...(following.get("") ?? [])];
   for (let item = left.pop(); item !== undefined; item = left.pop()) {
     ordered.push(item);
-    for (const next of following.get(nameOf(item.id)) ?? []) left.push(next);
+    for (const next of following.get(formatId(item.id)) ?? []) left.push(next);
   }
   if (ordered.length < items.size)
     throw new RangeError(

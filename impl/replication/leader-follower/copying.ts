@@ -14,22 +14,22 @@ import { type LongJson, stringifyLong } from "../../kit/long-json.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { hear } from "./failover.ts";
-import type { LeaderFollowerState, Replica } from "./words.ts";
+import { acceptLeader } from "./failover.ts";
+import type { LeaderFollowerNode, LeaderFollowerState } from "./words.ts";
 
-interface Place {
+interface LogPosition {
   readonly index: number;
   readonly epoch: number;
 }
 
 /** Heartbeats after which a state that was not taken is sent again. */
-const PATIENCE = 20;
+const SNAPSHOT_RETRY_HEARTBEATS = 20;
 
 // The leader.
 
 /** Writes an entry. That of a new leader has no command: what earlier leaders wrote is acknowledged with it. */
-export const write = (
-  node: Replica,
+export const appendEntry = (
+  node: LeaderFollowerNode,
   asked?: { readonly request: RequestId; readonly command: Tagged },
 ): void => {
   const { state, self } = node;
@@ -37,36 +37,36 @@ export const write = (
   node.append({ type: "Entries", after, entries: [{ term: state.epoch, ...asked }] });
   // To itself, once it is on disk.
   node.send(self, { type: "Stored", epoch: state.epoch, index: after + 1 });
-  for (const id of Object.keys(state.peers)) if (id !== self) send(node, id);
+  for (const id of Object.keys(state.peers)) if (id !== self) replicateTo(node, id);
 };
 
-const send = (node: Replica, id: string): void => {
+const replicateTo = (node: LeaderFollowerNode, id: string): void => {
   const { state, config } = node;
   const { log, epoch, committed } = state;
   const peer = state.peers[id];
-  if (peer.sent < log.base.index) return sendState(node, id);
+  if (peer.sent < log.base.index) return sendSnapshot(node, id);
   const previous = { index: peer.sent, epoch: termAt(log, peer.sent) };
   const entries = entriesFrom(log, peer.sent + 1, config.batch);
   node.send(id, { type: "Append", epoch, previous, entries, committed });
   peer.sent += entries.length;
 };
 
-const sendState = (node: Replica, id: string): void => {
+const sendSnapshot = (node: LeaderFollowerNode, id: string): void => {
   const { state } = node;
   const peer = state.peers[id];
   if (peer.busy > 0) return;
-  const { at, ...json } = stateOf(state);
+  const { at, ...json } = takeSnapshot(state);
   node.send(id, { type: "Install", epoch: state.epoch, at, ...json });
-  Object.assign(peer, { sent: at.index, busy: PATIENCE });
+  Object.assign(peer, { sent: at.index, busy: SNAPSHOT_RETRY_HEARTBEATS });
 };
 
-export const stateOf = ({ log, committed, machine, answered }: LeaderFollowerState) => ({
+export const takeSnapshot = ({ log, committed, machine, answered }: LeaderFollowerState) => ({
   at: { index: committed, epoch: termAt(log, committed) },
   ...stringifyLong([machine, answered]),
 });
 
 /** A follower that lacks something answers that its log differs. */
-export const beat = (node: Replica): void => {
+export const sendHeartbeats = (node: LeaderFollowerNode): void => {
   const { state, self, config } = node;
   if (state.role !== "leader") return;
   const { log, epoch, committed } = state;
@@ -79,8 +79,8 @@ export const beat = (node: Replica): void => {
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
 };
 
-export const stored = (
-  node: Replica,
+export const onStored = (
+  node: LeaderFollowerNode,
   machine: AnyStateMachine,
   index: number,
   from: string,
@@ -89,50 +89,54 @@ export const stored = (
   const peer = state.peers[from];
   peer.stored = Math.max(peer.stored, index);
   peer.busy = 0;
-  if (from !== self && peer.sent < lastIndex(state.log)) send(node, from);
+  if (from !== self && peer.sent < lastIndex(state.log)) replicateTo(node, from);
   const all = Object.values(state.peers).map((one) => one.stored);
   const enough = all.sort((one, other) => other - one)[state.copies - 1];
   // Copies of an earlier leader's entry do not count: a log without it can be the more advanced one.
   if (enough <= state.committed || termAt(state.log, enough) !== state.epoch) return;
-  apply(node, machine, enough);
-  for (const id of Object.keys(state.peers)) if (id !== self) send(node, id);
+  applyCommitted(node, machine, enough);
+  for (const id of Object.keys(state.peers)) if (id !== self) replicateTo(node, id);
 };
 
-export const differs = (node: Replica, index: number, from: string): void => {
+export const onDiffers = (node: LeaderFollowerNode, index: number, from: string): void => {
   node.state.peers[from].sent = Math.min(index, lastIndex(node.state.log));
-  send(node, from);
+  replicateTo(node, from);
 };
 
 // Followers.
 
-interface Appended {
+interface AppendMessage {
   readonly epoch: number;
-  readonly previous: Place;
+  readonly previous: LogPosition;
   readonly entries: readonly Entry[];
   readonly committed: number;
 }
 
-export const follow = (
-  node: Replica,
+export const onAppend = (
+  node: LeaderFollowerNode,
   machine: AnyStateMachine,
-  message: Appended,
+  message: AppendMessage,
   from: string,
 ): void => {
   const { epoch, previous, entries, committed } = message;
-  if (!hear(node, epoch, from)) return;
+  if (!acceptLeader(node, epoch, from)) return;
   const { state } = node;
   const upTo = previous.index + entries.length;
   if (upTo > state.agreed) {
-    const index = agree(node, previous, entries);
+    const index = mergeEntries(node, previous, entries);
     if (index !== undefined) return node.send(from, { type: "Differs", epoch, index });
     state.agreed = upTo;
   }
-  apply(node, machine, Math.min(committed, state.agreed));
+  applyCommitted(node, machine, Math.min(committed, state.agreed));
   node.send(from, { type: "Stored", epoch, index: state.agreed });
 };
 
 /** Takes the entries, and drops only what differs: the rest may be acknowledged. Otherwise says where the logs may agree. */
-const agree = (node: Replica, previous: Place, entries: readonly Entry[]): number | undefined => {
+const mergeEntries = (
+  node: LeaderFollowerNode,
+  previous: LogPosition,
+  entries: readonly Entry[],
+): number | undefined => {
   const { log, committed } = node.state;
   const { index } = previous;
   if (termAt(log, index) !== previous.epoch)
@@ -145,13 +149,13 @@ const agree = (node: Replica, previous: Place, entries: readonly Entry[]): numbe
   return undefined;
 };
 
-export const install = (
-  node: Replica,
-  message: { epoch: number; at: Place } & LongJson,
+export const onInstall = (
+  node: LeaderFollowerNode,
+  message: { epoch: number; at: LogPosition } & LongJson,
   from: string,
 ): void => {
   const { epoch, at, text, more } = message;
-  if (!hear(node, epoch, from)) return;
+  if (!acceptLeader(node, epoch, from)) return;
   const { state } = node;
   const { base } = state.log;
   // It may come late, when the log is further already.
@@ -166,7 +170,7 @@ export const install = (
 // All.
 
 /** Does what is acknowledged, and answers the clients that have asked this node. */
-const apply = (node: Replica, machine: AnyStateMachine, upTo: number): void => {
+const applyCommitted = (node: LeaderFollowerNode, machine: AnyStateMachine, upTo: number): void => {
   const { state, config } = node;
   while (state.committed < upTo) {
     const { request, command } = entryAt(state.log, ++state.committed) as Entry;

@@ -4,41 +4,41 @@
 import { dictionary } from "../../kit/fields.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import { askAll } from "./requests.ts";
-import { copiesOf, type Replica } from "./words.ts";
+import { resendRequests } from "./requests.ts";
+import { countRequiredCopies, type LeaderFollowerNode } from "./words.ts";
 
 /** Epochs are numbers of which each node has its own, so that no two nodes claim the same. */
-const nextEpoch = ({ state, config, self }: Replica): number => {
+const nextEpoch = ({ state, config, self }: LeaderFollowerNode): number => {
   const nodes = [...config.nodes].sort();
   return (Math.floor(state.epoch / nodes.length) + 1) * nodes.length + nodes.indexOf(self);
 };
 
-const enter = (node: Replica, epoch: number): void => {
+const enterEpoch = (node: LeaderFollowerNode, epoch: number): void => {
   const { state, config } = node;
   node.append({ type: "Epoch", epoch, leads: state.leads });
   // If nobody is appointed after all, it leads again.
   if (state.leads) node.expireIn({ type: "claim" }, config.patience);
 };
 
-export const claim = (node: Replica, waiting: RequestId[]): void => {
+export const startClaim = (node: LeaderFollowerNode, waiting: RequestId[]): void => {
   const { state, config } = node;
   const epoch = nextEpoch(node);
-  enter(node, epoch);
+  enterEpoch(node, epoch);
   state.claim = { epoch, positions: dictionary(), appointed: null, waiting };
   node.sendAll(config.nodes, { type: "Claim", epoch });
   node.expireIn({ type: "claim" }, config.patience);
 };
 
-export const onClaim = (node: Replica, epoch: number, from: string): void => {
+export const onClaim = (node: LeaderFollowerNode, epoch: number, from: string): void => {
   const { state } = node;
   if (epoch < state.epoch) return node.send(from, { type: "Later", epoch: state.epoch });
-  if (epoch > state.epoch) enter(node, epoch);
+  if (epoch > state.epoch) enterEpoch(node, epoch);
   const index = lastIndex(state.log);
   node.send(from, { type: "Claimed", epoch, last: { index, epoch: termAt(state.log, index) } });
 };
 
 export const onClaimed = (
-  node: Replica,
+  node: LeaderFollowerNode,
   epoch: number,
   last: { index: number; epoch: number },
   from: string,
@@ -46,26 +46,26 @@ export const onClaimed = (
   const { claim } = node.state;
   if (claim === null || claim.epoch !== epoch || claim.appointed !== null) return;
   claim.positions[from] = last;
-  if (Object.keys(claim.positions).length === node.config.nodes.length) appoint(node);
+  if (Object.keys(claim.positions).length === node.config.nodes.length) appointLeader(node);
 };
 
 /** Nodes among which there is one that has stored every acknowledged write. An asynchronous leader promises no such thing. */
-const needed = ({ config: { mode, nodes } }: Replica): number =>
-  mode === "async" ? 1 : nodes.length - copiesOf(mode, nodes.length) + 1;
+const countRequiredAnswers = ({ config: { mode, nodes } }: LeaderFollowerNode): number =>
+  mode === "async" ? 1 : nodes.length - countRequiredCopies(mode, nodes.length) + 1;
 
-const appoint = (node: Replica): void => {
+const appointLeader = (node: LeaderFollowerNode): void => {
   const { state, config, self } = node;
   const { claim } = state;
   if (claim === null) return;
   // Its own disk may be the slowest. Of an asynchronous leader it is the one that counts.
   if (claim.positions[self] === undefined) return node.expireIn({ type: "claim" }, config.patience);
   const answered = Object.keys(claim.positions);
-  if (answered.length < needed(node)) {
+  if (answered.length < countRequiredAnswers(node)) {
     for (const request of claim.waiting)
       node.reply(request, {
         type: "too-few",
         answered: answered.length,
-        needed: needed(node),
+        needed: countRequiredAnswers(node),
       } as never);
     state.claim = null;
   } else {
@@ -82,20 +82,20 @@ const appoint = (node: Replica): void => {
 };
 
 /** Some have not answered, or the one that was appointed is not heard. */
-export const onClaimTimer = (node: Replica): void => {
+export const onClaimTimer = (node: LeaderFollowerNode): void => {
   const { claim: own, leads, role, epoch } = node.state;
   if (role === "leader") return;
-  if (own !== null && own.epoch === epoch && own.appointed === null) appoint(node);
-  else if (own !== null || leads) claim(node, own?.waiting ?? []);
+  if (own !== null && own.epoch === epoch && own.appointed === null) appointLeader(node);
+  else if (own !== null || leads) startClaim(node, own?.waiting ?? []);
 };
 
 /** Later epochs are followed, earlier leaders are told of them. */
-export const onLater = (node: Replica, epoch: number): void => {
-  if (epoch > node.state.epoch) enter(node, epoch);
+export const onLater = (node: LeaderFollowerNode, epoch: number): void => {
+  if (epoch > node.state.epoch) enterEpoch(node, epoch);
 };
 
 /** Whether a message comes from the leader of this node's epoch. */
-export const hear = (node: Replica, epoch: number, from: string): boolean => {
+export const acceptLeader = (node: LeaderFollowerNode, epoch: number, from: string): boolean => {
   const { state, config } = node;
   if (epoch < state.epoch) {
     node.send(from, { type: "Later", epoch: state.epoch });
@@ -103,16 +103,16 @@ export const hear = (node: Replica, epoch: number, from: string): boolean => {
   }
   if (epoch > state.epoch || state.leads) node.append({ type: "Epoch", epoch, leads: false });
   node.expireIn({ type: "silence" }, config.patience);
-  if (state.leader !== from) known(node, from);
+  if (state.leader !== from) setLeader(node, from);
   return true;
 };
 
 /** Those who have asked for a leader, or something of it, need not wait any more. */
-export const known = (node: Replica, leader: string): void => {
+export const setLeader = (node: LeaderFollowerNode, leader: string): void => {
   const { state } = node;
   state.leader = leader;
   for (const request of state.claim?.waiting ?? [])
     node.reply(request, { type: "leader", id: leader, epoch: state.epoch } as never);
   state.claim = null;
-  askAll(node);
+  resendRequests(node);
 };

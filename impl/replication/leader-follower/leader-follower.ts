@@ -24,48 +24,56 @@ import { parseLong } from "../../kit/long-json.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, StateMachine } from "../../kit/replicated.ts";
 import type { Schema, Variants } from "../../kit/schema.ts";
-import { beat, differs, follow, install, stateOf, stored, write } from "./copying.ts";
-import { claim, known, onClaim, onClaimed, onClaimTimer, onLater } from "./failover.ts";
-import { read } from "./read-concerns.ts";
-import { ask, askAgain } from "./requests.ts";
 import {
-  type concern,
-  copiesOf,
-  forgotten,
+  appendEntry,
+  onAppend,
+  onDiffers,
+  onInstall,
+  onStored,
+  sendHeartbeats,
+  takeSnapshot,
+} from "./copying.ts";
+import { onClaim, onClaimed, onClaimTimer, onLater, setLeader, startClaim } from "./failover.ts";
+import { serveRead } from "./read-concerns.ts";
+import { retryRequests, submitRequest } from "./requests.ts";
+import {
+  acceptsReadConcern,
+  countRequiredCopies,
+  createEpochState,
+  createLeaderFollowerSchema,
+  type LeaderFollowerNode,
   type LeaderFollowerState,
   type ownCommands,
   type ownResults,
-  type Replica,
-  takesConcern,
-  wordsOf,
+  type readConcernField,
 } from "./words.ts";
 
-const leaderFollowerOf = (machine: AnyStateMachine) =>
+const createLeaderFollower = (machine: AnyStateMachine) =>
   protocol(
     {
       name: `leader-follower-${machine.name}`,
       version: 1,
-      schema: wordsOf(machine),
+      schema: createLeaderFollowerSchema(machine),
       repeatable: true,
     },
     {
       initial: ({ mode, nodes }, self): LeaderFollowerState => ({
-        copies: copiesOf(mode, nodes.length),
+        copies: countRequiredCopies(mode, nodes.length),
         // The first by name leads at first.
         ...{ epoch: 0, leads: [...nodes].sort()[0] === self },
         log: { base: { index: 0, term: 0 }, entries: [], configurations: [] },
         ...{ committed: 0, machine: machine.initial(), answered: dictionary() },
-        ...{ ...forgotten(), claim: null, waiting: dictionary() },
+        ...{ ...createEpochState(), claim: null, waiting: dictionary() },
         asksAgain: false,
       }),
       start: (node) => {
-        if (node.state.leads) claim(node, []);
+        if (node.state.leads) startClaim(node, []);
       },
       // A node that hears no leader serves nevertheless: it can be asked to promote one.
 
       apply: {
         Epoch: (state, { epoch, leads }) => {
-          Object.assign(state, { epoch, leads, ...forgotten() });
+          Object.assign(state, { epoch, leads, ...createEpochState() });
         },
         Entries: ({ log }, { after, entries }) => replaceAfter(log, after, entries),
         Installed: (state, { at, ...json }) => {
@@ -85,7 +93,7 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
       *checkpoint(state) {
         const { epoch, leads, log, committed } = state;
         yield { type: "Epoch", epoch, leads };
-        yield { type: "Installed", ...stateOf(state) };
+        yield { type: "Installed", ...takeSnapshot(state) };
         yield {
           type: "Entries",
           after: committed,
@@ -95,19 +103,20 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
 
       serve: (node, command, request) => {
         if (command.type === "promote")
-          claim(node, [...(node.state.claim?.waiting ?? []), request]);
-        else if (takesConcern(machine, command.type)) read(node, machine, command, request);
-        else ask(node, request, command);
+          startClaim(node, [...(node.state.claim?.waiting ?? []), request]);
+        else if (acceptsReadConcern(machine, command.type))
+          serveRead(node, machine, command, request);
+        else submitRequest(node, request, command);
       },
 
       receive: {
-        Append: (node, message, from) => follow(node, machine, message, from),
-        Install: (node, message, from) => install(node, message, from),
+        Append: (node, message, from) => onAppend(node, machine, message, from),
+        Install: (node, message, from) => onInstall(node, message, from),
         Stored: (node, { epoch, index }, from) => {
-          if (isLeading(node, epoch)) stored(node, machine, index, from);
+          if (isLeading(node, epoch)) onStored(node, machine, index, from);
         },
         Differs: (node, { epoch, index }, from) => {
-          if (isLeading(node, epoch)) differs(node, index, from);
+          if (isLeading(node, epoch)) onDiffers(node, index, from);
         },
 
         Claim: (node, { epoch }, from) => onClaim(node, epoch, from),
@@ -120,9 +129,9 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
           state.role = "leader";
           for (const id of config.nodes)
             state.peers[id] = { stored: 0, sent: lastIndex(state.log), busy: 0 };
-          write(node);
-          known(node, self);
-          beat(node);
+          appendEntry(node);
+          setLeader(node, self);
+          sendHeartbeats(node);
         },
 
         Ask: (node, { request, command }) => {
@@ -130,17 +139,17 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
           const name = requestKey(request);
           if (state.role !== "leader" || name in state.underWay) return;
           state.underWay[name] = true;
-          write(node, { request, command });
+          appendEntry(node, { request, command });
         },
       },
 
       expire: {
-        heartbeat: (node) => beat(node),
+        heartbeat: (node) => sendHeartbeats(node),
         silence: ({ state }) => {
           if (state.role !== "leader") state.leader = null;
         },
         claim: (node) => onClaimTimer(node),
-        askAgain: (node) => askAgain(node),
+        askAgain: (node) => retryRequests(node),
       },
       standing: ({ role, leader, epoch, committed, log, peers }) => ({
         role,
@@ -154,17 +163,17 @@ const leaderFollowerOf = (machine: AnyStateMachine) =>
     },
   );
 
-const isLeading = ({ state }: Replica, epoch: number): boolean =>
+const isLeading = ({ state }: LeaderFollowerNode, epoch: number): boolean =>
   state.role === "leader" && state.epoch === epoch;
 
-type Words<Q extends Variants, A extends Variants> = Omit<
+type LeaderFollowerSchema<Q extends Variants, A extends Variants> = Omit<
   Schema,
   "config" | "commands" | "results"
 > & {
-  readonly config: ReturnType<typeof wordsOf>["config"];
+  readonly config: ReturnType<typeof createLeaderFollowerSchema>["config"];
   /** Only reads take a concern; which commands they are is not in the types. */
   readonly commands: {
-    readonly [T in keyof Q]: Q[T] & Omit<typeof concern, keyof Q[T]>;
+    readonly [T in keyof Q]: Q[T] & Omit<typeof readConcernField, keyof Q[T]>;
   } & typeof ownCommands;
   readonly results: A & typeof ownResults;
 };
@@ -172,5 +181,8 @@ type Words<Q extends Variants, A extends Variants> = Omit<
 /** Leader-follower replication of this state machine. */
 export const leaderFollower = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
-): Protocol<Words<Q, A>, LeaderFollowerState> =>
-  leaderFollowerOf(machine) as unknown as Protocol<Words<Q, A>, LeaderFollowerState>;
+): Protocol<LeaderFollowerSchema<Q, A>, LeaderFollowerState> =>
+  createLeaderFollower(machine) as unknown as Protocol<
+    LeaderFollowerSchema<Q, A>,
+    LeaderFollowerState
+  >;

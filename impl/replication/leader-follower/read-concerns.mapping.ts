@@ -7,7 +7,7 @@ import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";
-import { clientsView } from "../planned-clients.mapping.ts";
+import { viewClients } from "../planned-clients.mapping.ts";
 import { leaderFollower } from "./leader-follower.ts";
 import type { LeaderFollowerState } from "./words.ts";
 
@@ -45,7 +45,7 @@ export const readConcernsMapping = (
             committed: unobserved,
           };
         },
-        ...clientsView(cluster, requestOf),
+        ...viewClients(cluster, requestOf),
       };
     },
     actions: {

@@ -11,29 +11,29 @@ import { entriesFrom } from "../../kit/log/log.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import { type AnyStateMachine, applyCommand } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { ask } from "./requests.ts";
-import type { LeaderFollowerState, Replica } from "./words.ts";
+import { submitRequest } from "./requests.ts";
+import type { LeaderFollowerNode, LeaderFollowerState } from "./words.ts";
 
-export const read = (
-  node: Replica,
+export const serveRead = (
+  node: LeaderFollowerNode,
   machine: AnyStateMachine,
   asked: Tagged & { readonly readConcern?: string },
   request: RequestId,
 ): void => {
   const { readConcern, ...command } = asked;
   const { state, config } = node;
-  if (readConcern === undefined) return ask(node, request, command);
+  if (readConcern === undefined) return submitRequest(node, request, command);
   if (readConcern !== "local" && state.copies <= config.nodes.length / 2) {
     const why = `readConcern: ${readConcern} needs writes on a majority, but the mode ${config.mode} waits for ${state.copies} of ${config.nodes.length} nodes; use local, or the mode majority`;
     return node.reply(request, { type: "refused", why } as never);
   }
-  if (readConcern === "linearizable") return ask(node, request, command);
-  const seen = readConcern === "local" ? latest(state, machine) : state.machine;
+  if (readConcern === "linearizable") return submitRequest(node, request, command);
+  const seen = readConcern === "local" ? previewUncommitted(state, machine) : state.machine;
   node.reply(request, deepCopy(applyCommand(machine, seen, command)) as never);
 };
 
 /** The state after all entries of the log. Those that are not acknowledged may be dropped yet, so they are done on a draft. */
-const latest = (state: LeaderFollowerState, machine: AnyStateMachine): unknown => {
+const previewUncommitted = (state: LeaderFollowerState, machine: AnyStateMachine): unknown => {
   const writes = entriesFrom(state.log, state.committed + 1).flatMap(({ request, command }) =>
     request === undefined || command === undefined || machine.reads.includes(command.type)
       ? []

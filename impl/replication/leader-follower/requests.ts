@@ -2,16 +2,20 @@
 import { createForwarder, type PendingRequest, waitingByName } from "../../kit/log/forwarding.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { Replica } from "./words.ts";
+import type { LeaderFollowerNode } from "./words.ts";
 
-const forwarder = createForwarder<Replica, PendingRequest>({
+const forwarder = createForwarder<LeaderFollowerNode, PendingRequest>({
   ...waitingByName,
   send: (node, leader, { request, command }) =>
     node.send(leader, { type: "Ask", request, command }),
 });
 
 /** Takes a request from one of this node's clients. */
-export const ask = (node: Replica, request: RequestId, command: Tagged): void => {
+export const submitRequest = (
+  node: LeaderFollowerNode,
+  request: RequestId,
+  command: Tagged,
+): void => {
   const { state } = node;
   const before = state.answered[request.session]?.[request.seq];
   if (before !== undefined) return node.reply(request, before as never);
@@ -21,7 +25,7 @@ export const ask = (node: Replica, request: RequestId, command: Tagged): void =>
 };
 
 /** Sends all pending requests to a new leader. */
-export const askAll: (node: Replica) => void = forwarder.resendAll;
+export const resendRequests: (node: LeaderFollowerNode) => void = forwarder.resendAll;
 
 /** Handles the retry timer. */
-export const askAgain: (node: Replica) => void = forwarder.retry;
+export const retryRequests: (node: LeaderFollowerNode) => void = forwarder.retry;

@@ -9,7 +9,7 @@ import { schema, type Tagged, unionOf, type Variants } from "../../kit/schema.ts
 const [epoch, index] = [natural, natural];
 const request = z.object({ session: z.string(), seq: natural });
 /** An entry of a log, by its place and the epoch of the leader that wrote it. */
-const place = z.object({ index, epoch });
+const position = z.object({ index, epoch });
 
 export const ownCommands = {
   /** The most advanced of the nodes that are up leads from now on; of several the one that is asked. */
@@ -21,7 +21,7 @@ export const ownResults = {
   "too-few": { answered: natural, needed: natural },
 };
 
-export const concern = {
+export const readConcernField = {
   readConcern: z
     .enum(["local", "majority", "linearizable"])
     .optional()
@@ -31,10 +31,10 @@ export const concern = {
 };
 
 /** A state machine that has a field of that name keeps it. */
-export const takesConcern = ({ reads, commands }: AnyStateMachine, type: string): boolean =>
+export const acceptsReadConcern = ({ reads, commands }: AnyStateMachine, type: string): boolean =>
   reads.includes(type) && !("readConcern" in commands[type]);
 
-export const wordsOf = (machine: AnyStateMachine) => {
+export const createLeaderFollowerSchema = (machine: AnyStateMachine) => {
   for (const name of [...Object.keys(ownCommands), ...Object.keys(ownResults)])
     if (name in machine.commands || name in machine.results)
       throw new RangeError(
@@ -68,16 +68,16 @@ export const wordsOf = (machine: AnyStateMachine) => {
     messages: {
       // The leader's log.
       /** The entries follow the one at `previous`. Without any, it is a heartbeat. */
-      Append: { epoch, previous: place, entries, committed: index },
+      Append: { epoch, previous: position, entries, committed: index },
       /** The follower's log is the leader's up to here, on disk. */
       Stored: { epoch, index },
       /** It is not. At best it is up to `index`; at -1 the follower has applied what the leader does not have. */
       Differs: { epoch, index: z.int().min(-1) },
       /** The state after all entries up to `at`. */
-      Install: { epoch, at: place, text: z.string(), more: z.array(z.string()).optional() },
+      Install: { epoch, at: position, text: z.string(), more: z.array(z.string()).optional() },
       // Who leads.
       Claim: { epoch },
-      Claimed: { epoch, last: place },
+      Claimed: { epoch, last: position },
       Lead: { epoch },
       /** The sender knows of a later epoch. */
       Later: { epoch },
@@ -89,12 +89,12 @@ export const wordsOf = (machine: AnyStateMachine) => {
       Epoch: { epoch, leads: z.boolean() },
       /** They follow the entry `after`. Whatever did so before is gone. */
       Entries: { after: index, entries },
-      Installed: { at: place, text: z.string(), more: z.array(z.string()).optional() },
+      Installed: { at: position, text: z.string(), more: z.array(z.string()).optional() },
     },
     commands: Object.fromEntries(
       Object.entries(commands).map(([type, fields]) => [
         type,
-        takesConcern(machine, type) ? { ...fields, ...concern } : fields,
+        acceptsReadConcern(machine, type) ? { ...fields, ...readConcernField } : fields,
       ]),
     ) as Variants,
     results,
@@ -103,7 +103,7 @@ export const wordsOf = (machine: AnyStateMachine) => {
 };
 
 /** So many nodes store a write before it is acknowledged. */
-export const copiesOf = (
+export const countRequiredCopies = (
   mode: "sync" | "majority" | "semi-sync" | "async",
   nodes: number,
 ): number =>
@@ -157,10 +157,13 @@ export interface LeaderFollowerState {
   underWay: Record<string, true>;
 }
 
-export type Replica = Node<ReturnType<typeof wordsOf>, LeaderFollowerState>;
+export type LeaderFollowerNode = Node<
+  ReturnType<typeof createLeaderFollowerSchema>,
+  LeaderFollowerState
+>;
 
 /** A new epoch, or another leader: what was known of the last one does not matter any more. */
-export const forgotten = () => ({
+export const createEpochState = () => ({
   ...({ role: "follower", leader: null, agreed: 0, peers: {} } as const),
   underWay: dictionary<true>(),
 });

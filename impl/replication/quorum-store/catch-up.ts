@@ -3,51 +3,55 @@
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { forgetPromises } from "./coordinator.ts";
-import { heldOf, keysAfter } from "./copies.ts";
-import { FENCE, fromStart, heardAll, isFencing, isJoining } from "./joining.ts";
+import { discardRepliesFrom } from "./coordinator.ts";
+import { getStored, listKeysAfter } from "./copies.ts";
+import { createProgress, FENCE, isFencing, isJoining, onCaughtUpWith } from "./joining.ts";
 import { answerRange, onRange } from "./listing.ts";
 import type { KeyCopy, KeyVersion, Message } from "./messages.ts";
-import { rulesOf, type StoreNode } from "./node.ts";
-import { copyOf, keep } from "./replica.ts";
+import { getRules, type StoreNode } from "./node.ts";
+import { getCopy, storeCopy } from "./replica.ts";
 import type { CatchUp } from "./state.ts";
 import { isNewer } from "./version.ts";
 
-type Of<T extends Message["type"]> = Extract<Message, { type: T }>;
+type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
 
 export const beginCatchUp = (node: StoreNode): void => {
-  if (isJoining(node)) askAll(node, FENCE);
-  else if (node.config.catchUp) askAll(node, null);
+  if (isJoining(node)) requestFromAll(node, FENCE);
+  else if (node.config.catchUp) requestFromAll(node, null);
 };
 
-const askAll = (node: StoreNode, after: string | null): void => {
+const requestFromAll = (node: StoreNode, after: string | null): void => {
   node.state.catchUp = node.config.nodes
     .filter((peer) => peer !== node.self)
-    .map((peer) => ({ ...fromStart(peer), after }));
-  askAgain(node);
+    .map((peer) => ({ ...createProgress(peer), after }));
+  retryCatchUp(node);
 };
 
 /** Whoever was suspended, or cut off, has missed what the others gave up to send. */
-export const onMissed = (node: StoreNode, from: NodeId, { node: peer }: Of<"Missed">): void => {
+export const onMissed = (
+  node: StoreNode,
+  from: NodeId,
+  { node: peer }: MessageOf<"Missed">,
+): void => {
   const { config, self } = node;
   const { catchUp } = node.state;
   if (from !== self || isFencing(node.state) || (!config.catchUp && !isJoining(node))) return;
-  const progress = fromStart(peer);
+  const progress = createProgress(peer);
   node.state.catchUp = [...catchUp.filter((one) => one.node !== peer), progress];
-  if (catchUp.length === 0) askAgain(node);
-  else ask(node, progress);
+  if (catchUp.length === 0) retryCatchUp(node);
+  else requestNext(node, progress);
 };
 
 /** For as long as some node has not answered: it may be down, and hold what this one lacks. */
-export const askAgain = (node: StoreNode): void => {
+export const retryCatchUp = (node: StoreNode): void => {
   const { config } = node;
   const { catchUp } = node.state;
   if (catchUp.length === 0) return;
-  for (const progress of catchUp) ask(node, progress);
+  for (const progress of catchUp) requestNext(node, progress);
   node.expireIn({ type: "catchUp" }, config.retry.milliseconds);
 };
 
-const ask = (node: StoreNode, { node: peer, after, wanted }: CatchUp): void => {
+const requestNext = (node: StoreNode, { node: peer, after, wanted }: CatchUp): void => {
   const joining = isJoining(node) && { joining: true as const };
   node.send(
     peer,
@@ -58,17 +62,17 @@ const ask = (node: StoreNode, { node: peer, after, wanted }: CatchUp): void => {
 
 // The node that is asked remembers nothing of it.
 
-export const onList = (node: StoreNode, from: NodeId, list: Of<"List">): void => {
+export const onList = (node: StoreNode, from: NodeId, list: MessageOf<"List">): void => {
   if (list.range) return answerRange(node, from, list.range, list.after ?? "");
-  if (list.joining) forgetPromises(node, from);
+  if (list.joining) discardRepliesFrom(node, from);
   const { after } = list;
   const { config } = node;
   const { copies } = node.state;
   const most = config.limits.chunk.keys;
-  const keys = keysAfter(copies, after, most + 1);
+  const keys = listKeysAfter(copies, after, most + 1);
   const versions = keys
     .slice(0, most)
-    .map((key) => ({ key, version: heldOf(copies, key)!.copy.version }));
+    .map((key) => ({ key, version: getStored(copies, key)!.copy.version }));
   const joining = isJoining(node) ? { joining: true as const } : {};
   node.send(
     from,
@@ -78,67 +82,67 @@ export const onList = (node: StoreNode, from: NodeId, list: Of<"List">): void =>
 };
 
 /** A copy that is not durable may be this node's own write, which no other may see yet. */
-export const onPull = (node: StoreNode, from: NodeId, { keys }: Of<"Pull">): void => {
+export const onPull = (node: StoreNode, from: NodeId, { keys }: MessageOf<"Pull">): void => {
   const { chunk } = node.config.limits;
   const copies: KeyCopy[] = [];
   let units = 0;
   let after = 0;
   for (const key of keys.slice(0, chunk.keys)) {
-    const held = heldOf(node.state.copies, key);
+    const held = getStored(node.state.copies, key);
     units += held?.copy.value.length ?? 0;
     if (copies.length > 0 && units > chunk.units) break;
-    copies.push({ key, copy: copyOf(node, key) });
-    if (held) after = Math.max(after, rulesOf(node).answerAfter(held));
+    copies.push({ key, copy: getCopy(node, key) });
+    if (held) after = Math.max(after, getRules(node).answerAfter(held));
   }
   node.send(from, { type: "Copies", copies }, { after });
 };
 
 // The node that asks. What it did not ask for, or has asked for before, it ignores.
 
-export const onVersions = (node: StoreNode, from: NodeId, message: Of<"Versions">): void => {
+export const onVersions = (node: StoreNode, from: NodeId, message: MessageOf<"Versions">): void => {
   if (message.op) return onRange(node, from, message.op, message);
   const { after, versions, more, joining } = message;
   const progress = node.state.catchUp.find(({ node }) => node === from);
   if (!progress || progress.wanted.length > 0 || progress.after !== after) return;
   if (after === FENCE) return onFenced(node, from);
   const isBehind = ({ key, version }: KeyVersion) =>
-    version.counter > 0 && isNewer({ version, value: "" }, copyOf(node, key));
+    version.counter > 0 && isNewer({ version, value: "" }, getCopy(node, key));
   const next = more ? (versions.at(-1)?.key ?? null) : null;
   const wanted = versions.filter(isBehind).map(({ key }) => key);
-  goOn(node, { ...progress, next, wanted, ...(joining && { joining }) });
+  advanceCatchUp(node, { ...progress, next, wanted, ...(joining && { joining }) });
 };
 
 const onFenced = (node: StoreNode, from: NodeId): void => {
   node.state.catchUp = node.state.catchUp.filter(({ node }) => node !== from);
-  if (node.state.catchUp.length === 0) askAll(node, null);
+  if (node.state.catchUp.length === 0) requestFromAll(node, null);
 };
 
-export const onCopies = (node: StoreNode, from: NodeId, { copies }: Of<"Copies">): void => {
+export const onCopies = (node: StoreNode, from: NodeId, { copies }: MessageOf<"Copies">): void => {
   const progress = node.state.catchUp.find(({ node }) => node === from);
   const pulled = copies.filter(({ key }) => progress?.wanted.includes(key));
   if (!progress || pulled.length === 0) return;
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   for (const { key, copy } of pulled) {
-    const held = heldOf(node.state.copies, key);
+    const held = getStored(node.state.copies, key);
     if (copy === null || rules.bars(held?.promised, copy.version)) continue;
-    if (rules.keepsPulled(held?.copy ?? null, copy, rules.newer)) keep(node, key, copy, held);
+    if (rules.keepsPulled(held?.copy ?? null, copy, rules.newer)) storeCopy(node, key, copy, held);
   }
-  goOn(node, {
+  advanceCatchUp(node, {
     ...progress,
     wanted: progress.wanted.filter((key) => !pulled.some((one) => one.key === key)),
   });
 };
 
-const goOn = (node: StoreNode, progress: CatchUp): void => {
+const advanceCatchUp = (node: StoreNode, progress: CatchUp): void => {
   const { node: peer, wanted, next } = progress;
-  if (wanted.length === 0 && next === null) return end(node, progress);
+  if (wanted.length === 0 && next === null) return finishCatchUp(node, progress);
   const now = wanted.length > 0 ? progress : { ...progress, after: next, next: null };
   node.state.catchUp = node.state.catchUp.map((one) => (one.node === peer ? now : one));
-  ask(node, now);
+  requestNext(node, now);
 };
 
-const end = (node: StoreNode, { node: peer, joining }: CatchUp): void => {
+const finishCatchUp = (node: StoreNode, { node: peer, joining }: CatchUp): void => {
   node.state.catchUp = node.state.catchUp.filter((one) => one.node !== peer);
-  heardAll(node, peer, !joining);
+  onCaughtUpWith(node, peer, !joining);
   if (node.state.catchUp.length === 0) node.cancel({ type: "catchUp" });
 };

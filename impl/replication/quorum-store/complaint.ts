@@ -4,36 +4,39 @@ import type { List } from "./messages.ts";
 import { isCommand, wire } from "./wire.ts";
 
 /** Null where nothing is. */
-export const complaintOf = (command: unknown, config: QuorumStoreConfig): string | null => {
+export const validateCommand = (command: unknown, config: QuorumStoreConfig): string | null => {
   if (!isCommand(command)) return wire.malformed(command) ?? null;
   const { limits, nodes } = config;
-  if (command.type === "list") return ofList(command, limits.key);
+  if (command.type === "list") return validateList(command, limits.key);
   return (
-    ofText("key", command.key, limits.key) ??
+    validateText("key", command.key, limits.key) ??
     (command.key === "" ? "key: it is empty; give one unit at least" : null) ??
     (command.type === "cas" && command.expected !== null
-      ? ofText("expected", command.expected, limits.value)
+      ? validateText("expected", command.expected, limits.value)
       : null) ??
     ("value" in command && command.value !== null
-      ? ofText("value", command.value, limits.value)
+      ? validateText("value", command.value, limits.value)
       : null) ??
-    ofQuorum("r", command.r, nodes.length) ??
-    ofQuorum("w", command.w, nodes.length)
+    validateQuorum("r", command.r, nodes.length) ??
+    validateQuorum("w", command.w, nodes.length)
   );
 };
 
 /** Keys that a client may ask for at a time. */
-const MOST = 10_000;
+const MAX_LIST_KEYS = 10_000;
 
-const ofList = ({ prefix = "", after = "", most = 1 }: List, longest: number): string | null =>
-  ofText("prefix", prefix, longest) ??
-  ofText("after", after, longest) ??
-  (Number.isInteger(most) && most >= 1 && most <= MOST
+const validateList = (
+  { prefix = "", after = "", most = 1 }: List,
+  longest: number,
+): string | null =>
+  validateText("prefix", prefix, longest) ??
+  validateText("after", after, longest) ??
+  (Number.isInteger(most) && most >= 1 && most <= MAX_LIST_KEYS
     ? null
-    : `most: ${most} is no number of keys; 1 to ${MOST} is allowed`);
+    : `most: ${most} is no number of keys; 1 to ${MAX_LIST_KEYS} is allowed`);
 
 /** A surrogate without its partner has no UTF-8: on its way it would become another text. */
-const ofText = (name: string, text: string, most: number): string | null => {
+const validateText = (name: string, text: string, most: number): string | null => {
   if (text.length > most)
     return `${name}: ${text.length} UTF-16 units are too many; at most ${most} are allowed`;
   return /\p{Surrogate}/u.test(text)
@@ -41,7 +44,11 @@ const ofText = (name: string, text: string, most: number): string | null => {
     : null;
 };
 
-const ofQuorum = (name: "r" | "w", given: number | undefined, most: number): string | null => {
+const validateQuorum = (
+  name: "r" | "w",
+  given: number | undefined,
+  most: number,
+): string | null => {
   if (given === undefined || (Number.isInteger(given) && given >= 1 && given <= most)) return null;
   return `${name}: ${given} is no number of replicas; there are ${most}, so 1 to ${most} is allowed`;
 };

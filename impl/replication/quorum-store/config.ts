@@ -1,9 +1,9 @@
 // How a quorum store is set up, and what is wrong with a set-up.
 import type { Frozen, Shape } from "../../kit/schema.ts";
 import { parseSettings, wholeNumber } from "../../kit/settings.ts";
-import { words } from "./words.ts";
+import { quorumStoreSchema } from "./words.ts";
 
-export interface QuorumStoreConfig extends Frozen<Shape<typeof words.config>> {
+export interface QuorumStoreConfig extends Frozen<Shape<typeof quorumStoreSchema.config>> {
   /** R: how many must answer, unless a request says otherwise. */
   readonly read: number;
   /** W: how many must have stored a copy, unless a request says otherwise. A read sees the latest write where R + W > N. */
@@ -19,7 +19,7 @@ export type QuorumStoreOptions = Pick<QuorumStoreConfig, "nodes"> &
 
 /** @throws RangeError that says what is wrong, and what was allowed. */
 export const quorumStoreConfig = (options: QuorumStoreOptions): QuorumStoreConfig => {
-  const config = parseSettings(words.config, options);
+  const config = parseSettings(quorumStoreSchema.config, options);
   const { length } = config.nodes;
   const quorum = wholeNumber(1, length).default(Math.floor(length / 2) + 1);
   return { ...config, ...parseSettings({ read: quorum, write: quorum }, options) };

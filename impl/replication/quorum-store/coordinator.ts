@@ -2,47 +2,47 @@
 import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { heldOf } from "./copies.ts";
-import { digestOf } from "./digest.ts";
-import type { Delete, Keyed, Message, Put, Result } from "./messages.ts";
-import { rulesOf, type StoreNode } from "./node.ts";
+import { getStored } from "./copies.ts";
+import { hashCommand } from "./digest.ts";
+import type { Delete, KeyRequest, Message, Put, Result } from "./messages.ts";
+import { getRules, type StoreNode } from "./node.ts";
 import {
-  edited,
-  finish,
-  forget,
-  keep,
-  operationOf,
+  copyOperation,
+  createOperation,
+  finishOperation,
+  operationTimer,
+  removeOperation,
+  saveOperation,
+  sendPhase,
   startPhase,
-  store,
-  timerOf,
-  tryPhase,
+  startStoring,
 } from "./operations.ts";
 import type { Answer, Operation } from "./state.ts";
 import {
   type Copy,
   compareVersions,
-  copyWith,
+  createCopy,
+  getCopyValue,
   isNewer,
-  latestOf,
+  maxVersion,
   type Version,
-  valueIn,
 } from "./version.ts";
-import { recall, type Write, withWrite, writeOf } from "./writes.ts";
+import { createWrite, findWrite, type Write, withWrite } from "./writes.ts";
 
-export { begin } from "./operations.ts";
+export { beginOperation as begin } from "./operations.ts";
 
 type Reply = Extract<Message, { type: "Answer" | "Stored" }>;
 
 /** A write that was begun before, and is not known to be stored: it goes on with the version that it has. */
-export const goOnWith = (
+export const resumeWrite = (
   node: StoreNode,
-  request: Keyed,
+  request: KeyRequest,
   command: Put | Delete,
   { version, lsn }: Write,
 ): void => {
-  const copy = copyWith(version, writtenBy(command));
-  if (ownBar(node, command.key, copy)) node.reply(request, OUTBID, EARLY);
-  else store(node, operationOf(node, request), copy, [], rulesOf(node).storeAfter(lsn));
+  const copy = createCopy(version, getWrittenValue(command));
+  if (findBlockingPromise(node, command.key, copy)) node.reply(request, OUTBID, EARLY);
+  else startStoring(node, createOperation(node, request), copy, [], getRules(node).storeAfter(lsn));
 };
 
 const OUTBID: Result = {
@@ -54,32 +54,32 @@ const OUTBID: Result = {
  * The promise that keeps this node from holding the copy. Then it sends the copy to nobody: a replica that lost its disk learns from
  * the coordinators what was done with its answers.
  */
-const ownBar = (node: StoreNode, key: string, copy: Copy): Version | undefined => {
-  const held = heldOf(node.state.copies, key);
-  return held && rulesOf(node).bars(held.promised, copy.version) && isNewer(copy, held.copy)
+const findBlockingPromise = (node: StoreNode, key: string, copy: Copy): Version | undefined => {
+  const held = getStored(node.state.copies, key);
+  return held && getRules(node).bars(held.promised, copy.version) && isNewer(copy, held.copy)
     ? held.promised
     : undefined;
 };
 
-const storeUnlessBarred = (
+const storeUnlessBlocked = (
   node: StoreNode,
   operation: Operation,
   copy: Copy,
   holders: readonly NodeId[],
 ): void => {
-  const bar = ownBar(node, operation.command.key, copy);
-  if (bar === undefined) store(node, operation, copy, holders, 0);
+  const bar = findBlockingPromise(node, operation.command.key, copy);
+  if (bar === undefined) startStoring(node, operation, copy, holders, 0);
   else backOff(node, { ...operation, outbid: { by: [node.self], counter: bar.counter } });
 };
 
-const writtenBy = (command: Put | Delete): string | null =>
+const getWrittenValue = (command: Put | Delete): string | null =>
   command.type === "put" ? command.value : null;
 
 /** Replies that nobody waits for any more are ignored: of a phase that has ended, of an earlier life, or heard before. */
 export const onReply = (node: StoreNode, from: NodeId, message: Reply): void => {
   const { state } = node;
   const { operations } = node.state;
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   const operation = operations[message.op.number];
   if (!operation || operation.beginsAnew || !rules.isToThisStart(message.op, state.start)) return;
   if (message.type === "Answer" && message.outbid) return onOutbid(node, operation, from, message);
@@ -92,59 +92,68 @@ export const onReply = (node: StoreNode, from: NodeId, message: Reply): void => 
 };
 
 const onAnswer = (node: StoreNode, before: Operation, answer: Answer): void => {
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   const heard = before.answers.map(({ from }) => from);
   if (!rules.isNew(answer.from, heard)) return;
-  const operation = edited(before);
+  const operation = copyOperation(before);
   operation.answers = [...before.answers, answer];
-  if (!rules.readQuorum(operation.answers, operation.r)) return keep(node, operation);
+  if (!rules.readQuorum(operation.answers, operation.r)) return saveOperation(node, operation);
   const newest = rules.newest(operation.answers, rules.newer);
   const { command, claim } = operation;
-  if (claim) change(node, operation, newest, claim);
+  if (claim) continueClaim(node, operation, newest, claim);
   else if (command.type === "put" || command.type === "delete")
-    write(node, operation, newest, command);
-  else read(node, operation, newest);
+    continueWrite(node, operation, newest, command);
+  else continueRead(node, operation, newest);
 };
 
 /** The version is chosen once: whoever asks for the same write again, be it after a restart, gets the same one. */
-const write = (
+const continueWrite = (
   node: StoreNode,
   operation: Operation,
   newest: Copy | null,
   command: Put | Delete,
 ): void => {
   const { state, self } = node;
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   const { session, seq, number } = operation;
-  const known = latestOf(newest?.version, heldOf(node.state.copies, command.key)?.promised);
-  const promised = operation.answers.reduce((latest, one) => latestOf(latest, one.promised), known);
+  const known = maxVersion(newest?.version, getStored(node.state.copies, command.key)?.promised);
+  const promised = operation.answers.reduce(
+    (latest, one) => maxVersion(latest, one.promised),
+    known,
+  );
   const latest = promised === undefined ? null : { version: promised, value: "" };
   const version = rules.nextVersion(latest, { node: self, start: state.start, operation: number });
-  const lsn = node.append({ type: "Write", session, seq, version, digest: digestOf(command) });
-  store(node, operation, copyWith(version, writtenBy(command)), [], rules.storeAfter(lsn));
+  const lsn = node.append({ type: "Write", session, seq, version, digest: hashCommand(command) });
+  startStoring(
+    node,
+    operation,
+    createCopy(version, getWrittenValue(command)),
+    [],
+    rules.storeAfter(lsn),
+  );
 };
 
 /** A value that stays is written too: a minority may hold it alone, and nobody may be told what could still be lost. */
-const change = (
+const continueClaim = (
   node: StoreNode,
   operation: Operation,
   newest: Copy | null,
   claim: Version,
 ): void => {
   const { command } = operation;
-  const current = valueIn(newest);
+  const current = getCopyValue(newest);
   const changes = command.type === "cas" && current === command.expected;
-  storeUnlessBarred(
+  storeUnlessBlocked(
     node,
     { ...operation, changes },
-    copyWith(claim, changes ? command.value : current),
+    createCopy(claim, changes ? command.value : current),
     [],
   );
 };
 
-const read = (node: StoreNode, operation: Operation, newest: Copy | null): void => {
+const continueRead = (node: StoreNode, operation: Operation, newest: Copy | null): void => {
   const { config } = node;
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   const { command } = operation;
   if (command.type !== "get") return;
   const holders = operation.answers
@@ -155,53 +164,53 @@ const read = (node: StoreNode, operation: Operation, newest: Copy | null): void 
     .map(({ from }) => from);
   const writesBack = command.writeBack ?? config.writeBack;
   if (newest !== null && writesBack && rules.writeBackNeeded(holders, operation.w)) {
-    return storeUnlessBarred(node, operation, newest, holders);
+    return storeUnlessBlocked(node, operation, newest, holders);
   }
-  finish(node, operation, valueOf(newest));
+  finishOperation(node, operation, toValueResult(newest));
   if (newest === null || !(command.readRepair ?? config.readRepair)) return;
   const others = config.nodes.filter((node) => !holders.includes(node));
   for (const peer of others)
     node.send(peer, { type: "Repair", key: command.key, copy: newest }, EARLY);
 };
 
-const valueOf = (copy: Copy | null): Result =>
+const toValueResult = (copy: Copy | null): Result =>
   copy === null || copy.deleted
     ? { type: "value", value: null, version: null }
     : { type: "value", value: copy.value, version: copy.version };
 
 const onStored = (node: StoreNode, before: Operation, from: NodeId): void => {
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   if (!rules.isNew(from, before.stored)) return;
-  const operation = edited(before);
+  const operation = copyOperation(before);
   operation.stored = [...before.stored, from];
-  if (!rules.writeQuorum(operation.stored, operation.w)) return keep(node, operation);
+  if (!rules.writeQuorum(operation.stored, operation.w)) return saveOperation(node, operation);
   const { copy } = operation;
   if (operation.command.type === "get" || copy === null)
-    return finish(node, operation, valueOf(copy));
+    return finishOperation(node, operation, toValueResult(copy));
   if (operation.changes === false)
-    return finish(node, operation, { type: "different", value: valueIn(copy) });
-  const known = recall(node.state.writes, operation);
+    return finishOperation(node, operation, { type: "different", value: getCopyValue(copy) });
+  const known = findWrite(node.state.writes, operation);
   if (known)
     node.state.writes = withWrite(
       node.state.writes,
-      writeOf(known, known.lsn, true),
+      createWrite(known, known.lsn, true),
       node.config.limits.writes,
       setValueCopyOnWrite,
     );
-  finish(node, operation, { type: "written", version: copy.version });
+  finishOperation(node, operation, { type: "written", version: copy.version });
 };
 
 /** The operation's time is up: it is tried again, or given up. */
 export const onTimeout = (node: StoreNode, number: number): void => {
   const operation = node.state.operations[number];
   if (!operation) return;
-  if (operation.beginsAnew) return beginAnew(node, operation);
-  if (operation.tries > 0) return tryPhase(node, { ...operation, tries: operation.tries - 1 });
+  if (operation.beginsAnew) return restartOperation(node, operation);
+  if (operation.tries > 0) return sendPhase(node, { ...operation, tries: operation.tries - 1 });
   const { phase, answers, stored, command, r, w } = operation;
   const [had, needed, did] =
     phase === "asking" ? [answers.length, r, "answered"] : [stored.length, w, "stored the copy"];
   const why = `${had} of the ${needed} replicas that are needed ${did} in time`;
-  finish(node, operation, { type: rulesOf(node).givenUp(command.type, phase), why });
+  finishOperation(node, operation, { type: getRules(node).givenUp(command.type, phase), why });
 };
 
 /** Replicas have promised another coordinator to take nothing older than what it is about to write. */
@@ -220,50 +229,54 @@ const onOutbid = (
     outbid: { by, counter: Math.max(before.outbid?.counter ?? 0, promised?.counter ?? 0) },
   };
   if (config.nodes.length - by.length >= (isAsking ? operation.r : operation.w))
-    return keep(node, operation);
+    return saveOperation(node, operation);
   // The value may have been read where it was stored, and changed again since. To write it once more could undo that.
   if (!isAsking && operation.command.type !== "get" && operation.changes !== false)
-    return finish(node, operation, OUTBID);
+    return finishOperation(node, operation, OUTBID);
   backOff(node, operation);
 };
 
 const backOff = (node: StoreNode, operation: Operation): void => {
   const { attempts = 0 } = operation;
-  if (attempts === ATTEMPTS)
-    return finish(node, operation, {
+  if (attempts === MAX_ATTEMPTS)
+    return finishOperation(node, operation, {
       type: "unavailable",
       why: "the key is being changed through other nodes all the time",
     });
-  keep(node, { ...operation, beginsAnew: true });
+  saveOperation(node, { ...operation, beginsAnew: true });
   const least = 5 * 2 ** attempts;
-  node.expireIn(timerOf(operation), [least, 4 * least]);
+  node.expireIn(operationTimer(operation), [least, 4 * least]);
 };
 
 /**
  * Coordinators that began again at once could keep each other from ever finishing; so each waits twice as long as the time before,
  * and gives up after some seconds.
  */
-const ATTEMPTS = 9;
+const MAX_ATTEMPTS = 9;
 
 /** A read finds the outcome of a change that is under way. One that was never finished is in its way for longer, and then it claims. */
-const PATIENT = 3;
+const READ_ATTEMPTS_BEFORE_CLAIM = 3;
 
 /** Under a number of its own, so that answers to the last attempt do not count. */
-const beginAnew = (node: StoreNode, operation: Operation): void => {
+const restartOperation = (node: StoreNode, operation: Operation): void => {
   const { attempts = 0, command, outbid } = operation;
-  forget(node, operation);
-  const isPatient = command.type === "get" && attempts < PATIENT;
+  removeOperation(node, operation);
+  const isPatient = command.type === "get" && attempts < READ_ATTEMPTS_BEFORE_CLAIM;
   startPhase(
     node,
-    { ...operationOf(node, operation), attempts: attempts + 1 },
+    { ...createOperation(node, operation), attempts: attempts + 1 },
     isPatient ? 0 : outbid?.counter,
   );
 };
 
 /** A replica that lost its disk has forgotten what it held and promised: its answers and acknowledgments count no more. */
-export const forgetPromises = (node: StoreNode, from: NodeId): void => {
+export const discardRepliesFrom = (node: StoreNode, from: NodeId): void => {
   for (const operation of Object.values(node.state.operations)) {
     const answers = operation.answers.filter((answer) => answer.from !== from);
-    keep(node, { ...operation, answers, stored: operation.stored.filter((node) => node !== from) });
+    saveOperation(node, {
+      ...operation,
+      answers,
+      stored: operation.stored.filter((node) => node !== from),
+    });
   }
 };

@@ -10,7 +10,7 @@ import {
 import type { Lsn } from "../../runtime/core.ts";
 import type { Copy, Version } from "./version.ts";
 
-export interface Held {
+export interface StoredCopy {
   readonly copy: Copy;
   /** Where the log says so: it outlives a crash once the log is durable up to here. */
   readonly lsn: Lsn;
@@ -18,22 +18,25 @@ export interface Held {
   readonly promised?: Version;
 }
 
-export type Copies = Buckets<Held>;
+export type Copies = Buckets<StoredCopy>;
 
-export const heldOf = (copies: Copies, key: string): Held | undefined => getValue(copies, key);
+export const getStored = (copies: Copies, key: string): StoredCopy | undefined =>
+  getValue(copies, key);
 
-export const copiesOf = (held: Iterable<readonly [key: string, held: Held]>): Copies =>
+export const createCopies = (held: Iterable<readonly [key: string, held: StoredCopy]>): Copies =>
   createBuckets(held);
 
 /** Those, and this one. */
-export const withHeld = (copies: Copies, key: string, held: Held): Copies =>
+export const withStored = (copies: Copies, key: string, held: StoredCopy): Copies =>
   copyWithValue(copies, key, held);
 
-export const keysAfter = (copies: Copies, after: string | null, most: number): string[] =>
+export const listKeysAfter = (copies: Copies, after: string | null, most: number): string[] =>
   namesAfter(copies, after, most);
 
 /** All that is held. */
-export const entriesOf = (copies: Copies): ({ readonly key: string } & Omit<Held, "lsn">)[] =>
+export const listCopies = (
+  copies: Copies,
+): ({ readonly key: string } & Omit<StoredCopy, "lsn">)[] =>
   bucketEntries(copies).map(([key, { copy, promised }]) => ({
     key,
     copy,

@@ -7,24 +7,24 @@ import { type Limits, limitsForText } from "../../runtime/tcp/limits.ts";
 import type { QuorumStoreConfig, QuorumStoreOptions } from "./config.ts";
 import type { Command, Result } from "./messages.ts";
 import type { QuorumStore } from "./protocol.ts";
-import { flat } from "./state.ts";
+import { flattenState } from "./state.ts";
 import { store } from "./store.ts";
 import { wire } from "./wire.ts";
 
-type Asked<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
+type CommandFields<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
 type Answer<T extends Result["type"]> = Promise<
   Extract<Result, { type: T | "unavailable" | "refused" }>
 >;
 
 /** Each rejects with `RequestFailed` when there is no answer; its `outcome` says whether the change may have happened. */
 export interface Store {
-  readonly get: (asked: Asked<"get">) => Answer<"value">;
-  readonly put: (asked: Asked<"put">) => Answer<"written" | "unknown">;
-  readonly delete: (asked: Asked<"delete">) => Answer<"written" | "unknown">;
+  readonly get: (asked: CommandFields<"get">) => Answer<"value">;
+  readonly put: (asked: CommandFields<"put">) => Answer<"written" | "unknown">;
+  readonly delete: (asked: CommandFields<"delete">) => Answer<"written" | "unknown">;
   /** Changes the value only if it is `expected`; null stands for no value. */
-  readonly cas: (asked: Asked<"cas">) => Answer<"written" | "different" | "unknown">;
+  readonly cas: (asked: CommandFields<"cas">) => Answer<"written" | "different" | "unknown">;
   /** Keys in order, 100 unless `most` says how many. */
-  readonly list: (asked?: Asked<"list">) => Answer<"keys">;
+  readonly list: (asked?: CommandFields<"list">) => Answer<"keys">;
   readonly close: () => Promise<void>;
 }
 
@@ -42,22 +42,22 @@ export interface StartedStore extends Store {
 export const startStore = async (options: StoreOptions): Promise<StartedStore> => {
   const { node } = await start(store, options as CommonStartOptions);
   return {
-    ...storeOf((command) => node.request(command, options.timeoutMs), node.stop),
-    node: withStateView(node, flat),
+    ...createStoreClient((command) => node.request(command, options.timeoutMs), node.stop),
+    node: withStateView(node, flattenState),
   };
 };
 
 /** A client of a running store. */
 export const connectStore = (options: ClientOptions): Store => {
   const client = connect(store, options);
-  return storeOf((command) => client[command.type](command as never), client.close);
+  return createStoreClient((command) => client[command.type](command as never), client.close);
 };
 
-const storeOf = (
+const createStoreClient = (
   request: (command: Command) => Promise<Result>,
   close: () => Promise<void>,
 ): Store => ({ ...wire.calls(request), close }) as Store;
 
 /** So that the longest values fit into a request: a change that depends on the value names two. */
-export const limitsFor = ({ limits }: QuorumStoreConfig): Partial<Limits> =>
+export const getRequestLimits = ({ limits }: QuorumStoreConfig): Partial<Limits> =>
   limitsForText(2 * limits.value);

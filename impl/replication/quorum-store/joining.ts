@@ -7,7 +7,12 @@ import type { CatchUp, Replica } from "./state.ts";
 
 export const isJoining = ({ state }: StoreNode): boolean => state.joining !== null;
 
-export const fromStart = (node: NodeId): CatchUp => ({ node, after: null, next: null, wanted: [] });
+export const createProgress = (node: NodeId): CatchUp => ({
+  node,
+  after: null,
+  next: null,
+  wanted: [],
+});
 
 /** The first round asks for the keys after this, which is no key. Answers repeat it, so none passes for one of the second round. */
 export const FENCE = "";
@@ -16,7 +21,7 @@ export const isFencing = ({ catchUp }: Pick<Replica, "catchUp">): boolean =>
   catchUp.some(({ after }) => after === FENCE);
 
 /** All that the peer holds is here. `isWhole` is whether it is not joining itself. */
-export const heardAll = (node: StoreNode, peer: NodeId, isWhole: boolean): void => {
+export const onCaughtUpWith = (node: StoreNode, peer: NodeId, isWhole: boolean): void => {
   const before = node.state.joining;
   if (before === null) return;
   const heard = [...before.filter((one) => one !== peer), ...(isWhole ? [peer] : [])];
@@ -29,6 +34,6 @@ export const heardAll = (node: StoreNode, peer: NodeId, isWhole: boolean): void 
     // When it is time to ask again, the others may have joined.
     node.state.catchUp = nodes
       .filter((one) => one !== node.self && !heard.includes(one))
-      .map(fromStart);
+      .map(createProgress);
   }
 };

@@ -3,24 +3,24 @@
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId, Request } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
-import { entriesOf } from "./copies.ts";
+import { listCopies } from "./copies.ts";
 import type { KeyVersion, List, Message, OperationId, Result } from "./messages.ts";
 import type { StoreNode } from "./node.ts";
-import { nextNumber, timerOf } from "./operations.ts";
+import { operationTimer, takeOperationNumber } from "./operations.ts";
 import type { QuorumStore } from "./protocol.ts";
 import type { Listing, RangeAnswer } from "./state.ts";
 import { compareVersions } from "./version.ts";
 
-type Asked = Pick<Request<QuorumStore>, "session" | "seq"> & { readonly command: List };
+type ListRequest = Pick<Request<QuorumStore>, "session" | "seq"> & { readonly command: List };
 
 /** Keys that a client is told at a time, unless it says how many. */
-const MOST = 100;
+const DEFAULT_LIST_KEYS = 100;
 
 export const isListing = ({ state }: StoreNode, number: number): boolean =>
   state.listings[number] !== undefined;
 
 /** One that is asked for again while it is under way is not begun again. */
-export const beginListing = (node: StoreNode, { session, seq, command }: Asked): void => {
+export const beginListing = (node: StoreNode, { session, seq, command }: ListRequest): void => {
   const { config, state } = node;
   const underWay = Object.values(state.listings);
   if (underWay.some((one) => one.session === session && one.seq === seq)) return;
@@ -28,10 +28,10 @@ export const beginListing = (node: StoreNode, { session, seq, command }: Asked):
     const why = `this node has ${underWay.length} lists under way, and takes no more`;
     return node.reply({ session, seq }, { type: "unavailable", why }, EARLY);
   }
-  const { prefix = "", after = "", most = MOST } = command;
+  const { prefix = "", after = "", most = DEFAULT_LIST_KEYS } = command;
   const tries = config.retry.times;
-  ask(node, {
-    number: nextNumber(node),
+  requestRange(node, {
+    number: takeOperationNumber(node),
     session,
     seq,
     prefix,
@@ -44,14 +44,14 @@ export const beginListing = (node: StoreNode, { session, seq, command }: Asked):
 };
 
 /** Of those that have not answered. */
-const ask = (node: StoreNode, listing: Listing): void => {
+const requestRange = (node: StoreNode, listing: Listing): void => {
   const { config, state } = node;
   const { number, prefix, after, answers } = listing;
   state.listings[number] = listing;
   const range = { op: { start: state.start, number }, prefix };
   for (const peer of config.nodes.filter((one) => answers.every(({ from }) => from !== one)))
     node.send(peer, { type: "List", after, range }, { after: state.startedAt ?? 0 });
-  node.expireIn(timerOf(listing), config.retry.milliseconds);
+  node.expireIn(operationTimer(listing), config.retry.milliseconds);
 };
 
 type Range = NonNullable<Extract<Message, { type: "List" }>["range"]>;
@@ -64,7 +64,7 @@ export const answerRange = (
 ): void => {
   if (node.state.joining !== null) return;
   const most = node.config.limits.chunk.keys;
-  const held = entriesOf(node.state.copies).filter(
+  const held = listCopies(node.state.copies).filter(
     ({ key, copy }) => key > after && key.startsWith(prefix) && copy.version.counter > 0,
   );
   const first = held.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, most);
@@ -91,25 +91,26 @@ export const onRange = (
   const { versions, more } = answer;
   const listing = { ...before, answers: [...before.answers, { from, versions, more }] };
   state.listings[op.number] = listing;
-  if (listing.answers.length < quorumOf(config)) return;
-  const upTo = horizonOf(listing.answers);
-  const found = [...listing.found, ...keysIn(listing.answers, upTo)];
+  if (listing.answers.length < getListQuorum(config)) return;
+  const upTo = findHorizon(listing.answers);
+  const found = [...listing.found, ...collectLiveKeys(listing.answers, upTo)];
   if (upTo === undefined || found.length >= listing.most)
-    finish(node, listing, { type: "keys", keys: found.slice(0, listing.most) });
-  else ask(node, { ...listing, found, after: upTo, answers: [], tries: config.retry.times });
+    finishListing(node, listing, { type: "keys", keys: found.slice(0, listing.most) });
+  else
+    requestRange(node, { ...listing, found, after: upTo, answers: [], tries: config.retry.times });
 };
 
 /** Meets the replicas of every write. */
-const quorumOf = ({ nodes, read, write }: QuorumStoreConfig): number =>
+const getListQuorum = ({ nodes, read, write }: QuorumStoreConfig): number =>
   Math.max(read, nodes.length - write + 1);
 
 /** Up to where all of them have said what they hold; undefined where that is all. */
-const horizonOf = (answers: readonly RangeAnswer[]): string | undefined =>
+const findHorizon = (answers: readonly RangeAnswer[]): string | undefined =>
   answers
     .flatMap(({ versions, more }) => (more ? versions.slice(-1).map(({ key }) => key) : []))
     .sort()[0];
 
-const keysIn = (answers: readonly RangeAnswer[], upTo: string | undefined): string[] => {
+const collectLiveKeys = (answers: readonly RangeAnswer[], upTo: string | undefined): string[] => {
   const newest = new Map<string, KeyVersion>();
   for (const one of answers.flatMap(({ versions }) => versions)) {
     const known = newest.get(one.key);
@@ -122,13 +123,17 @@ const keysIn = (answers: readonly RangeAnswer[], upTo: string | undefined): stri
 
 export const onListingTimeout = (node: StoreNode, number: number): void => {
   const listing = node.state.listings[number];
-  if (listing.tries > 0) return ask(node, { ...listing, tries: listing.tries - 1 });
-  const why = `${listing.answers.length} of the ${quorumOf(node.config)} replicas that are needed answered in time`;
-  finish(node, listing, { type: "unavailable", why });
+  if (listing.tries > 0) return requestRange(node, { ...listing, tries: listing.tries - 1 });
+  const why = `${listing.answers.length} of the ${getListQuorum(node.config)} replicas that are needed answered in time`;
+  finishListing(node, listing, { type: "unavailable", why });
 };
 
-const finish = (node: StoreNode, { number, session, seq }: Listing, result: Result): void => {
-  node.cancel(timerOf({ number }));
+const finishListing = (
+  node: StoreNode,
+  { number, session, seq }: Listing,
+  result: Result,
+): void => {
+  node.cancel(operationTimer({ number }));
   delete node.state.listings[number];
   node.reply({ session, seq }, result, EARLY);
 };

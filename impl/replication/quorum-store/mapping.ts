@@ -21,19 +21,19 @@ import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Result } from "./messages.ts";
 import {
-  coordinated,
-  durableCopy,
-  isSame,
+  createSpecNames,
+  findDurableCopy,
+  findSuccess,
+  getSpecPhase,
+  isSameRequest,
+  listCoordinated,
   type Plan,
-  type Planned,
-  phaseOf,
-  planned,
   type Register,
+  type SpecNames,
   type Store,
-  success,
 } from "./planned.mapping.ts";
 import type { QuorumStore } from "./protocol.ts";
-import { type Hearing, waysOf } from "./ways.mapping.ts";
+import { buildHints, type DeliveryOracle } from "./ways.mapping.ts";
 
 export { type Plan, type Register, registerConstants, type Store } from "./planned.mapping.ts";
 
@@ -43,36 +43,36 @@ export { type Plan, type Register, registerConstants, type Store } from "./plann
  *   over; then less must be kept in mind of operations that never end
  */
 export const quorumStoreMapping =
-  (nodes: readonly NodeId[], plan: Plan, isHeard: Hearing = () => true) =>
+  (nodes: readonly NodeId[], plan: Plan, isHeard: DeliveryOracle = () => true) =>
   (instance: Instance<Register>): Mapping<Register, Store, ClusterEvent<QuorumStore>> => {
-    const names = planned(instance, nodes, plan);
+    const names = createSpecNames(instance, nodes, plan);
     const { key } = plan[0].command;
     const at = (node: NodeId, before: Store, after: Store, step: ClusterEvent<QuorumStore>) =>
-      waysOf({ planned: names, key, isHeard, node, before, after, step });
+      buildHints({ planned: names, key, isHeard, node, before, after, step });
     return {
-      view: (store) => viewOf(names, key, store),
+      view: (store) => viewStore(names, key, store),
       actions: actionsByNode(at),
     };
   };
 
 /** What coordinators have heard from `lost` they may forget, so the spec need not have counted it. */
-export const viewOf = (
-  names: Planned,
+export const viewStore = (
+  names: SpecNames,
   key: string,
   store: Store,
   lost?: NodeId,
 ): View<Register["state"]> => ({
   replica: (r) => ({
     up: true,
-    copy: { ...names.copy(durableCopy(store, names.node(r), key)), writer: unobserved },
+    copy: { ...names.copy(findDurableCopy(store, names.node(r), key)), writer: unobserved },
   }),
-  operation: (op) => operationOf(names, store, names.requestOf(op), lost),
+  operation: (op) => viewOperation(names, store, names.requestOf(op), lost),
   messages: unobserved,
   history: {
     observed: (op) => ({
       client: unobserved,
       call: unobserved,
-      result: resultOf(names, success(store, names.requestOf(op))),
+      result: viewResult(names, findSuccess(store, names.requestOf(op))),
       after: unobserved,
     }),
     written: unobserved,
@@ -88,22 +88,22 @@ export type OperationView = ReturnType<
  * What a coordinator has forgotten, because it stopped or gave up, is where it was when last seen, and goes nowhere. A write that
  * is said to have written nothing must not have begun to store.
  */
-const operationOf = (
-  names: Planned,
+const viewOperation = (
+  names: SpecNames,
   store: Store,
   request: Plan[number],
   lost?: NodeId,
 ): OperationView => {
   const settled = { answered: [], copy: { ...names.copy(null), writer: null } };
-  if (success(store, request)) return { phase: "done" as const, ...settled };
+  if (findSuccess(store, request)) return { phase: "done" as const, ...settled };
   const coordinator = Object.keys(store.nodes).find((node) =>
-    coordinated(store, node).some((one) => isSame(one, request)),
+    listCoordinated(store, node).some((one) => isSameRequest(one, request)),
   );
   const operation =
-    coordinator && coordinated(store, coordinator).find((one) => isSame(one, request));
+    coordinator && listCoordinated(store, coordinator).find((one) => isSameRequest(one, request));
   if (operation) {
     const { answers, stored, copy } = operation;
-    const phase = phaseOf(store, coordinator, operation);
+    const phase = getSpecPhase(store, coordinator, operation);
     const heard = phase === "asking" ? answers.map(({ from }) => from) : stored;
     return {
       phase,
@@ -113,15 +113,15 @@ const operationOf = (
       copy: phase === "asking" ? unobserved : { ...names.copy(copy), writer: unobserved },
     };
   }
-  const told = store.replies.find((one) => isSame(one, request))?.result;
+  const told = store.replies.find((one) => isSameRequest(one, request))?.result;
   if (told?.type === "unavailable" && request.command.type === "put") {
     return { phase: "asking" as const, answered: unobserved, copy: unobserved };
   }
-  const isKnown = told !== undefined || store.requests.some((one) => isSame(one, request));
+  const isKnown = told !== undefined || store.requests.some((one) => isSameRequest(one, request));
   return isKnown ? unobserved : { phase: "waiting" as const, ...settled };
 };
 
-const resultOf = (names: Planned, result: Result | undefined) => {
+const viewResult = (names: SpecNames, result: Result | undefined) => {
   if (result?.type === "written") return { type: "Written" as const };
   if (result?.type !== "value") return { type: "None" as const };
   return {

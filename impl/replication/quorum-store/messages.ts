@@ -1,13 +1,15 @@
 // Names for the types that follow from the declaration.
 import type { Frozen, Union } from "../../kit/schema.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import type { words } from "./words.ts";
+import type { quorumStoreSchema } from "./words.ts";
 
 /** A node tells itself that messages of another may have been `Missed`. That never comes from outside. */
-export type Message = Frozen<Union<typeof words.messages> | { type: "Missed"; node: NodeId }>;
-export type StoreRecord = Frozen<Union<typeof words.records>>;
-export type Command = Frozen<Union<typeof words.commands>>;
-export type Result = Frozen<Union<typeof words.results>>;
+export type Message = Frozen<
+  Union<typeof quorumStoreSchema.messages> | { type: "Missed"; node: NodeId }
+>;
+export type StoreRecord = Frozen<Union<typeof quorumStoreSchema.records>>;
+export type Command = Frozen<Union<typeof quorumStoreSchema.commands>>;
+export type Result = Frozen<Union<typeof quorumStoreSchema.results>>;
 
 export type OperationId = Extract<Message, { type: "Ask" }>["op"];
 export type KeyVersion = Extract<Message, { type: "Versions" }>["versions"][number];
@@ -20,4 +22,4 @@ export type Cas = Extract<Command, { type: "cas" }>;
 export type List = Extract<Command, { type: "list" }>;
 export type KeyCommand = Exclude<Command, List>;
 /** What asks for one key. */
-export type Keyed = Readonly<{ session: string; seq: number; command: KeyCommand }>;
+export type KeyRequest = Readonly<{ session: string; seq: number; command: KeyCommand }>;

@@ -4,9 +4,9 @@ import type { Union } from "../../kit/schema.ts";
 import type { QuorumStore } from "./protocol.ts";
 import { type QuorumRules, quorumRules } from "./rules.ts";
 import type { Replica } from "./state.ts";
-import type { words } from "./words.ts";
+import type { quorumStoreSchema } from "./words.ts";
 
-export type StoreTimer = Union<typeof words.timers>;
+export type StoreTimer = Union<typeof quorumStoreSchema.timers>;
 
 export interface StoreNode
   extends NodeOf<Omit<QuorumStore, "timer"> & { readonly timer: StoreTimer }, Replica> {
@@ -14,4 +14,4 @@ export interface StoreNode
   readonly rules?: QuorumRules;
 }
 
-export const rulesOf = ({ rules = quorumRules }: StoreNode): QuorumRules => rules;
+export const getRules = ({ rules = quorumRules }: StoreNode): QuorumRules => rules;

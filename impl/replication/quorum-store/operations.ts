@@ -3,24 +3,24 @@
 import { EARLY } from "../../kit/protocol.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
-import { heldOf } from "./copies.ts";
-import type { Keyed, Message, Result } from "./messages.ts";
-import { rulesOf, type StoreNode, type StoreTimer } from "./node.ts";
+import { getStored } from "./copies.ts";
+import type { KeyRequest, Message, Result } from "./messages.ts";
+import { getRules, type StoreNode, type StoreTimer } from "./node.ts";
 import { onRepair } from "./replica.ts";
 import type { Operation } from "./state.ts";
-import { underWayIn } from "./under-way.ts";
+import { getOperationIndex } from "./under-way.ts";
 import type { Copy, Version } from "./version.ts";
 
-export const timerOf = ({ number }: Pick<Operation, "number">): StoreTimer => ({
+export const operationTimer = ({ number }: Pick<Operation, "number">): StoreTimer => ({
   type: "operation",
   number,
 });
 
 /** A request that makes sense and is not known. */
-export const begin = (node: StoreNode, request: Keyed): void => {
-  const operation = operationOf(node, request);
+export const beginOperation = (node: StoreNode, request: KeyRequest): void => {
+  const operation = createOperation(node, request);
   if (request.command.type === "cas") node.state.changing += 1;
-  if (isKept(node, operation)) keep(node, { ...operation, waits: true });
+  if (mustWait(node, operation)) saveOperation(node, { ...operation, waits: true });
   else startPhase(node, operation);
 };
 
@@ -30,32 +30,37 @@ export const begin = (node: StoreNode, request: Keyed): void => {
  * never made, keeps what it found from being stored by enough replicas: others are known to have reached `counter`.
  */
 export const startPhase = (node: StoreNode, operation: Operation, counter = 0): void => {
-  if (operation.command.type !== "cas" && counter === 0) return tryPhase(node, operation);
-  const quorum = meetingAll(node.config, operation);
-  tryPhase(node, { ...operation, claim: claimOf(node, operation, counter), r: quorum, w: quorum });
+  if (operation.command.type !== "cas" && counter === 0) return sendPhase(node, operation);
+  const quorum = getClaimQuorum(node.config, operation);
+  sendPhase(node, {
+    ...operation,
+    claim: createClaim(node, operation, counter),
+    r: quorum,
+    w: quorum,
+  });
 };
 
 /** What one change has seen no other may miss, nor a later read. */
-const meetingAll = ({ nodes, read, write }: QuorumStoreConfig, { r, w }: Operation): number => {
+const getClaimQuorum = ({ nodes, read, write }: QuorumStoreConfig, { r, w }: Operation): number => {
   const all = nodes.length;
   return Math.max(Math.floor(all / 2) + 1, all - read + 1, all - write + 1, r, w);
 };
 
-const claimOf = (
+const createClaim = (
   { state, self }: StoreNode,
   { command, number }: Operation,
   counter: number,
 ): Version => {
-  const held = heldOf(state.copies, command.key);
+  const held = getStored(state.copies, command.key);
   const known = Math.max(counter, held?.copy.version.counter ?? 0, held?.promised?.counter ?? 0);
   return { counter: known + 1, node: self, start: state.start, operation: number };
 };
 
 /** Whether another operation of this node is in the way: a change that depends on the value, and any other change of it. */
-const isKept = (node: StoreNode, { number, command }: Operation): boolean =>
+const mustWait = (node: StoreNode, { number, command }: Operation): boolean =>
   command.type !== "get" &&
   (node.state.changing > 0 || command.type === "cas") &&
-  operationsOn(node, command.key).some(
+  listOperationsOn(node, command.key).some(
     (other) =>
       other.number !== number &&
       (!other.waits || other.number < number) &&
@@ -63,13 +68,16 @@ const isKept = (node: StoreNode, { number, command }: Operation): boolean =>
       (command.type === "cas" || other.command.type === "cas"),
   );
 
-const operationsOn = ({ state }: StoreNode, key: string): readonly Operation[] =>
-  underWayIn(state).on(key);
+const listOperationsOn = ({ state }: StoreNode, key: string): readonly Operation[] =>
+  getOperationIndex(state).on(key);
 
-export const operationOf = (node: StoreNode, { session, seq, command }: Keyed): Operation => {
+export const createOperation = (
+  node: StoreNode,
+  { session, seq, command }: KeyRequest,
+): Operation => {
   const { config } = node;
   return {
-    number: nextNumber(node),
+    number: takeOperationNumber(node),
     session,
     seq,
     command,
@@ -85,7 +93,7 @@ export const operationOf = (node: StoreNode, { session, seq, command }: Keyed): 
 };
 
 /** A copy, to be changed and kept. Spreads of spreads have ever new hidden classes, so a plain operation is copied field by field. */
-export const edited = (
+export const copyOperation = (
   operation: Operation,
 ): { -readonly [K in keyof Operation]: Operation[K] } => {
   if (operation.claim || operation.outbid || operation.attempts || operation.waits)
@@ -95,24 +103,27 @@ export const edited = (
   return { number, session, seq, command, r, w, phase, answers, copy, after, stored, tries };
 };
 
-export const nextNumber = (node: StoreNode): number => {
-  claimStart(node);
+export const takeOperationNumber = (node: StoreNode): number => {
+  logStart(node);
   node.state.begun += 1;
   return node.state.begun;
 };
 
 /** Nothing leaves under the name of this start before the log has it, so that no later start can take the same name. */
-const claimStart = (node: StoreNode): void => {
+const logStart = (node: StoreNode): void => {
   const { state } = node;
-  state.startedAt ??= node.append({ type: "Started", start: rulesOf(node).nextStart(state.start) });
+  state.startedAt ??= node.append({
+    type: "Started",
+    start: getRules(node).nextStart(state.start),
+  });
 };
 
-export const keep = ({ state }: StoreNode, operation: Operation): void =>
-  underWayIn(state).keep(operation);
+export const saveOperation = ({ state }: StoreNode, operation: Operation): void =>
+  getOperationIndex(state).keep(operation);
 
 /** Asks those that have not answered, or has those store that have not said that they did. Each may be asked any number of times. */
-export const tryPhase = (node: StoreNode, operation: Operation): void => {
-  keep(node, operation);
+export const sendPhase = (node: StoreNode, operation: Operation): void => {
+  saveOperation(node, operation);
   const { state, config, self } = node;
   const { start, startedAt } = state;
   const { number, command, copy, answers, stored, claim } = operation;
@@ -130,36 +141,36 @@ export const tryPhase = (node: StoreNode, operation: Operation): void => {
   for (const peer of config.nodes.filter((name) => !heard.includes(name))) {
     node.send(peer, copy === null ? question : { type: "Store", op, key, copy }, { after });
   }
-  node.expireIn(timerOf(operation), config.retry.milliseconds);
+  node.expireIn(operationTimer(operation), config.retry.milliseconds);
 };
 
-export const store = (
+export const startStoring = (
   node: StoreNode,
   operation: Operation,
   copy: Copy,
   holders: readonly NodeId[],
   after: Lsn,
 ): void => {
-  const storing = edited(operation);
+  const storing = copyOperation(operation);
   if (storing.outbid) delete storing.outbid;
   storing.phase = "storing";
   storing.copy = copy;
   storing.after = after;
   storing.stored = [...holders];
   storing.tries = node.config.retry.times;
-  tryPhase(node, storing);
+  sendPhase(node, storing);
 };
 
-export const finish = (node: StoreNode, operation: Operation, result: Result): void => {
+export const finishOperation = (node: StoreNode, operation: Operation, result: Result): void => {
   const { session, seq, command } = operation;
-  node.cancel(timerOf(operation));
-  forget(node, operation);
+  node.cancel(operationTimer(operation));
+  removeOperation(node, operation);
   node.reply({ session, seq }, result, EARLY);
   if (command.type === "get" || node.state.changing === 0) return;
   if (command.type === "cas") node.state.changing -= 1;
-  const waiting = operationsOn(node, command.key).filter((one) => one.waits);
-  for (const { waits: _, ...next } of waiting) if (!isKept(node, next)) startPhase(node, next);
+  const waiting = listOperationsOn(node, command.key).filter((one) => one.waits);
+  for (const { waits: _, ...next } of waiting) if (!mustWait(node, next)) startPhase(node, next);
 };
 
-export const forget = ({ state }: StoreNode, operation: Operation): void =>
-  underWayIn(state).forget(operation);
+export const removeOperation = ({ state }: StoreNode, operation: Operation): void =>
+  getOperationIndex(state).forget(operation);

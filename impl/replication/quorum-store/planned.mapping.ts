@@ -4,8 +4,8 @@ import type { quorumRegister } from "../../../specs/replication/quorum-register.
 import type { Cluster } from "../../runtime/cluster.ts";
 import type { NodeId, Request } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
-import { heldOf } from "./copies.ts";
-import type { Keyed, OperationId, Result } from "./messages.ts";
+import { getStored } from "./copies.ts";
+import type { KeyRequest, OperationId, Result } from "./messages.ts";
 import type { QuorumStore } from "./protocol.ts";
 import type { Operation, Phase } from "./state.ts";
 import { type Copy, isNewer } from "./version.ts";
@@ -13,10 +13,10 @@ import { type Copy, isNewer } from "./version.ts";
 export type Register = ReturnType<typeof quorumRegister>;
 export type Store = Cluster<QuorumStore>;
 type Constants = Parameters<typeof quorumRegister>[0];
-type Asked = Pick<Request<QuorumStore>, "session" | "seq">;
+type RequestKey = Pick<Request<QuorumStore>, "session" | "seq">;
 
 /** All that is asked of one key, in the order of the spec's operations; each `put` has a value of its own. */
-export type Plan = readonly Keyed[];
+export type Plan = readonly KeyRequest[];
 
 /**
  * The spec that a cluster with this plan must conform to. Each request is a client of its own: one that is never answered stops
@@ -50,10 +50,10 @@ export const registerConstants = (config: QuorumStoreConfig, plan: Plan): Consta
   };
 };
 
-export type Planned = ReturnType<typeof planned>;
+export type SpecNames = ReturnType<typeof createSpecNames>;
 
 /** The spec's names. */
-export const planned = (
+export const createSpecNames = (
   { spec, constants }: Instance<Register>,
   nodes: readonly NodeId[],
   plan: Plan,
@@ -72,8 +72,8 @@ export const planned = (
     node: (replica: (typeof replicas)[number]) => nodes[replicas.indexOf(replica)],
     requestOf: (op: (typeof operations)[number]) => plan[operations.indexOf(op)],
     /** None for what is asked of another key. */
-    operation: (asked: Asked): (typeof operations)[number] | undefined =>
-      operations[plan.findIndex((one) => isSame(one, asked))],
+    operation: (asked: RequestKey): (typeof operations)[number] | undefined =>
+      operations[plan.findIndex((one) => isSameRequest(one, asked))],
     copy: (copy: Copy | null) => ({
       type: "Copy" as const,
       counter: copy?.version.counter ?? 0,
@@ -82,17 +82,17 @@ export const planned = (
   };
 };
 
-export const isSame = (one: Asked, other: Asked): boolean =>
+export const isSameRequest = (one: RequestKey, other: RequestKey): boolean =>
   one.session === other.session && one.seq === other.seq;
 
 /** The operations that a node coordinates; none when it is down. */
-export const coordinated = ({ nodes }: Store, node: NodeId): readonly Operation[] => {
+export const listCoordinated = ({ nodes }: Store, node: NodeId): readonly Operation[] => {
   const { core } = nodes[node];
   return core === undefined ? [] : Object.values(core.operations);
 };
 
 /** The operation that a reply is to, if its coordinator still waits for replies to it. */
-export const awaited = (
+export const findAwaitingOperation = (
   { nodes }: Store,
   node: NodeId,
   { start, number }: OperationId,
@@ -102,26 +102,29 @@ export const awaited = (
 };
 
 /** Whether the log of a node says, durably, that it has chosen a version for this request. */
-export const isChosen = ({ nodes }: Store, node: NodeId, asked: Asked): boolean =>
-  nodes[node].disk.records.some((record) => record.type === "Write" && isSame(record, asked));
+export const isVersionChosen = ({ nodes }: Store, node: NodeId, asked: RequestKey): boolean =>
+  nodes[node].disk.records.some(
+    (record) => record.type === "Write" && isSameRequest(record, asked),
+  );
 
 /** To the spec a writer goes on asking until its version is chosen for good. */
-export const phaseOf = (store: Store, node: NodeId, operation: Operation): Phase =>
-  operation.command.type === "put" && !isChosen(store, node, operation)
+export const getSpecPhase = (store: Store, node: NodeId, operation: Operation): Phase =>
+  operation.command.type === "put" && !isVersionChosen(store, node, operation)
     ? "asking"
     : operation.phase;
 
 /** What the client was told of a request that succeeded. */
-export const success = ({ replies }: Store, asked: Asked): Result | undefined =>
+export const findSuccess = ({ replies }: Store, asked: RequestKey): Result | undefined =>
   replies.find(
     (reply) =>
-      isSame(reply, asked) && (reply.result.type === "written" || reply.result.type === "value"),
+      isSameRequest(reply, asked) &&
+      (reply.result.type === "written" || reply.result.type === "value"),
   )?.result;
 
 /** The copy of the key that the node holds, if it is durable; otherwise, and of a node that is down, the newest that is. */
-export const durableCopy = ({ nodes }: Store, node: NodeId, key: string): Copy | null => {
+export const findDurableCopy = ({ nodes }: Store, node: NodeId, key: string): Copy | null => {
   const { core, disk } = nodes[node];
-  const held = core && heldOf(core.copies, key);
+  const held = core && getStored(core.copies, key);
   if (core && (held?.lsn ?? 0) <= disk.lsn) return held?.copy ?? null;
   let newest: Copy | null = null;
   for (const record of disk.records) {

@@ -5,10 +5,10 @@ import { actionsByNode } from "../../runtime/by-node.ts";
 import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { isFencing } from "./joining.ts";
-import { viewOf } from "./mapping.ts";
-import { type Plan, planned, type Register, type Store } from "./planned.mapping.ts";
+import { viewStore } from "./mapping.ts";
+import { createSpecNames, type Plan, type Register, type Store } from "./planned.mapping.ts";
 import type { QuorumStore } from "./protocol.ts";
-import { waysOf } from "./ways.mapping.ts";
+import { buildHints } from "./ways.mapping.ts";
 
 type Replacement = Mapping<ReturnType<typeof quorumReplacement>, Store, ClusterEvent<QuorumStore>>;
 
@@ -19,14 +19,14 @@ export const replacementMapping = (
   plan: Plan,
   lost: NodeId,
 ): Replacement => {
-  const names = planned(register, nodes, plan);
+  const names = createSpecNames(register, nodes, plan);
   const { key } = plan[0].command;
   const has = (store: Store, type: "Joining" | "Joined") =>
     store.nodes[lost].disk.records.some((one) => one.type === type);
   const fences = ({ nodes: { [lost]: host } }: Store) => host.up && isFencing(host.core);
   return {
     view: (store) => ({
-      ...viewOf(names, key, store, lost),
+      ...viewStore(names, key, store, lost),
       lost: {
         replica: has(store, "Joining") ? names.replica(lost) : null,
         phase: has(store, "Joined") ? "joined" : unobserved,
@@ -45,7 +45,7 @@ export const replacementMapping = (
           step.args.message.after === null
         )
           return [{ action: "replicaTells", args: { r: names.replica(node) } }, "stutter"];
-        return waysOf({ planned: names, key, isHeard: () => true, node, before, after, step });
+        return buildHints({ planned: names, key, isHeard: () => true, node, before, after, step });
       },
     ),
     // The node answers once its copies are on disk, which may be before the record that it has joined.

@@ -2,23 +2,28 @@
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { type Held, heldOf } from "./copies.ts";
+import { getStored, type StoredCopy } from "./copies.ts";
 import { isJoining } from "./joining.ts";
 import type { Message } from "./messages.ts";
-import { rulesOf, type StoreNode } from "./node.ts";
+import { getRules, type StoreNode } from "./node.ts";
 import { ABSENT, type Copy, compareVersions, type Version } from "./version.ts";
 
-type Of<T extends Message["type"]> = Extract<Message, { type: T }>;
+type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
 
 /** Null too where the key has nothing but a promise. */
-export const copyOf = ({ state: { copies } }: StoreNode, key: string): Copy | null =>
-  written(heldOf(copies, key)?.copy);
+export const getCopy = ({ state: { copies } }: StoreNode, key: string): Copy | null =>
+  toWrittenCopy(getStored(copies, key)?.copy);
 
-const written = (copy: Copy | undefined): Copy | null =>
+const toWrittenCopy = (copy: Copy | undefined): Copy | null =>
   copy === undefined || copy.version.counter === 0 ? null : copy;
 
 /** What is held now, in place of what was before. */
-export const keep = (node: StoreNode, key: string, copy: Copy, before: Held | undefined): Held => {
+export const storeCopy = (
+  node: StoreNode,
+  key: string,
+  copy: Copy,
+  before: StoredCopy | undefined,
+): StoredCopy => {
   // It may have promised this version before its disk was lost, and must not acknowledge an older one.
   if (isJoining(node))
     return {
@@ -31,16 +36,20 @@ export const keep = (node: StoreNode, key: string, copy: Copy, before: Held | un
 };
 
 /** Everything held of the key is on disk where the promise is. */
-export const promise = (node: StoreNode, key: string, version: Version): Held => {
-  if (heldOf(node.state.copies, key) === undefined) keep(node, key, ABSENT, undefined);
+export const storePromise = (node: StoreNode, key: string, version: Version): StoredCopy => {
+  if (getStored(node.state.copies, key) === undefined) storeCopy(node, key, ABSENT, undefined);
   node.append({ type: "Promised", key, version });
-  return heldOf(node.state.copies, key)!;
+  return getStored(node.state.copies, key)!;
 };
 
-export const onAsk = (node: StoreNode, from: NodeId, { op, key, claim }: Of<"Ask">): void => {
+export const onAsk = (
+  node: StoreNode,
+  from: NodeId,
+  { op, key, claim }: MessageOf<"Ask">,
+): void => {
   if (isJoining(node)) return;
-  const held = heldOf(node.state.copies, key);
-  const later = claim && laterThan(node, held, claim);
+  const held = getStored(node.state.copies, key);
+  const later = claim && findLaterVersion(node, held, claim);
   if (later)
     return node.send(
       from,
@@ -49,38 +58,42 @@ export const onAsk = (node: StoreNode, from: NodeId, { op, key, claim }: Of<"Ask
     );
   const isNews =
     claim && (held?.promised === undefined || compareVersions(held.promised, claim) !== 0);
-  answer(node, from, op, isNews ? promise(node, key, claim) : held);
+  sendAnswer(node, from, op, isNews ? storePromise(node, key, claim) : held);
 };
 
 /** What keeps the replica from promising to take nothing older than this version. */
-const laterThan = (
+const findLaterVersion = (
   node: StoreNode,
-  held: Held | undefined,
+  held: StoredCopy | undefined,
   version: Version,
 ): Version | undefined => {
   if (held !== undefined && compareVersions(held.copy.version, version) >= 0)
     return held.copy.version;
-  return rulesOf(node).bars(held?.promised, version) ? held?.promised : undefined;
+  return getRules(node).bars(held?.promised, version) ? held?.promised : undefined;
 };
 
-const answer = (
+const sendAnswer = (
   node: StoreNode,
   to: NodeId,
-  op: Of<"Answer">["op"],
-  held: Held | undefined,
+  op: MessageOf<"Answer">["op"],
+  held: StoredCopy | undefined,
 ): void => {
-  const copy = written(held?.copy);
+  const copy = toWrittenCopy(held?.copy);
   const message: Message = held?.promised
     ? { type: "Answer", op, copy, promised: held.promised }
     : { type: "Answer", op, copy };
-  node.send(to, message, { after: held ? rulesOf(node).answerAfter(held) : 0 });
+  node.send(to, message, { after: held ? getRules(node).answerAfter(held) : 0 });
 };
 
 /** Acknowledged is what the replica holds now, whether it is this copy, was before, or is newer. */
-export const onStore = (node: StoreNode, from: NodeId, { op, key, copy }: Of<"Store">): void => {
+export const onStore = (
+  node: StoreNode,
+  from: NodeId,
+  { op, key, copy }: MessageOf<"Store">,
+): void => {
   const held = onRepair(node, { key, copy });
   if (isJoining(node)) return;
-  if (held?.promised !== undefined && rulesOf(node).bars(held.promised, copy.version))
+  if (held?.promised !== undefined && getRules(node).bars(held.promised, copy.version))
     return node.send(
       from,
       { type: "Answer", op, copy: null, promised: held.promised, outbid: "store" },
@@ -89,7 +102,7 @@ export const onStore = (node: StoreNode, from: NodeId, { op, key, copy }: Of<"St
   node.send(
     from,
     { type: "Stored", op },
-    { after: held ? rulesOf(node).acknowledgeAfter(held) : 0 },
+    { after: held ? getRules(node).acknowledgeAfter(held) : 0 },
   );
 };
 
@@ -97,10 +110,10 @@ export const onStore = (node: StoreNode, from: NodeId, { op, key, copy }: Of<"St
 export const onRepair = (
   node: StoreNode,
   { key, copy }: { readonly key: string; readonly copy: Copy },
-): Held | undefined => {
-  const rules = rulesOf(node);
-  const held = heldOf(node.state.copies, key);
+): StoredCopy | undefined => {
+  const rules = getRules(node);
+  const held = getStored(node.state.copies, key);
   const isTaken =
     !rules.bars(held?.promised, copy.version) && rules.keeps(held?.copy ?? null, copy, rules.newer);
-  return isTaken ? keep(node, key, copy, held) : held;
+  return isTaken ? storeCopy(node, key, copy, held) : held;
 };

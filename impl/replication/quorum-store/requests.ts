@@ -2,16 +2,16 @@
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { Request } from "../../runtime/core.ts";
-import { complaintOf } from "./complaint.ts";
-import { goOnWith } from "./coordinator.ts";
-import { digestOf } from "./digest.ts";
+import { validateCommand } from "./complaint.ts";
+import { resumeWrite } from "./coordinator.ts";
+import { hashCommand } from "./digest.ts";
 import { beginListing } from "./listing.ts";
-import type { Keyed, Result } from "./messages.ts";
-import { rulesOf, type StoreNode } from "./node.ts";
-import { begin } from "./operations.ts";
+import type { KeyRequest, Result } from "./messages.ts";
+import { getRules, type StoreNode } from "./node.ts";
+import { beginOperation } from "./operations.ts";
 import type { QuorumStore } from "./protocol.ts";
-import { underWayIn } from "./under-way.ts";
-import { recall, type Write } from "./writes.ts";
+import { getOperationIndex } from "./under-way.ts";
+import { findWrite, type Write } from "./writes.ts";
 
 /**
  * A write that is asked for again, of the same node, is the same write, though the node has restarted since: it has one version
@@ -26,21 +26,25 @@ export const onRequest = (node: StoreNode, request: Request<QuorumStore>): void 
   const { config } = node;
   const { session, seq, command } = request;
   const answer = (result: Result) => node.reply({ session, seq }, result, EARLY);
-  const complaint = complaintOf(command, config);
+  const complaint = validateCommand(command, config);
   if (complaint !== null) return answer({ type: "refused", why: complaint });
   if (command.type === "list") return beginListing(node, { session, seq, command });
-  onAsked(node, { session, seq, command }, answer);
+  onKeyRequest(node, { session, seq, command }, answer);
 };
 
-const onAsked = (node: StoreNode, request: Keyed, answer: (result: Result) => void): void => {
+const onKeyRequest = (
+  node: StoreNode,
+  request: KeyRequest,
+  answer: (result: Result) => void,
+): void => {
   const { config } = node;
-  const rules = rulesOf(node);
+  const rules = getRules(node);
   const { session, seq, command } = request;
-  const all = underWayIn(node.state);
+  const all = getOperationIndex(node.state);
   const known = all.of(request);
   const underWay = known && rules.isSameRequest(known, request) ? known : undefined;
-  const write = knownWrite(node, request);
-  if (isAnother(request, underWay?.command ?? command, write)) {
+  const write = findKnownWrite(node, request);
+  if (isDifferentCommand(request, underWay?.command ?? command, write)) {
     const why = `request ${seq} of session ${JSON.stringify(session)} was another command; number a new request anew`;
     return answer({ type: "refused", why });
   }
@@ -53,16 +57,20 @@ const onAsked = (node: StoreNode, request: Keyed, answer: (result: Result) => vo
     return answer({ type: write ? "unknown" : "unavailable", why });
   }
   if (write && (command.type === "put" || command.type === "delete"))
-    goOnWith(node, request, command, write);
-  else begin(node, request);
+    resumeWrite(node, request, command, write);
+  else beginOperation(node, request);
 };
 
-const knownWrite = (node: StoreNode, request: Keyed): Write | undefined => {
-  const write = recall(node.state.writes, request);
-  return write && rulesOf(node).isSameRequest(write, request) ? write : undefined;
+const findKnownWrite = (node: StoreNode, request: KeyRequest): Write | undefined => {
+  const write = findWrite(node.state.writes, request);
+  return write && getRules(node).isSameRequest(write, request) ? write : undefined;
 };
 
 /** Whether what was asked for under this number was another command. */
-const isAnother = ({ command }: Keyed, underWay: Keyed["command"], write?: Write): boolean =>
-  (underWay !== command && digestOf(underWay) !== digestOf(command)) ||
-  (write !== undefined && write.digest !== digestOf(command));
+const isDifferentCommand = (
+  { command }: KeyRequest,
+  underWay: KeyRequest["command"],
+  write?: Write,
+): boolean =>
+  (underWay !== command && hashCommand(underWay) !== hashCommand(command)) ||
+  (write !== undefined && write.digest !== hashCommand(command));

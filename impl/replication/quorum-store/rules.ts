@@ -1,6 +1,6 @@
 // What the protocol decides, each decision by its name, so that a test can put a wrong one in its place.
 import type { Lsn, NodeId } from "../../runtime/core.ts";
-import type { Held } from "./copies.ts";
+import type { StoredCopy } from "./copies.ts";
 import type { Command, OperationId, Result, StoreRecord } from "./messages.ts";
 import type { Answer, Phase } from "./state.ts";
 import { type Copy, compareVersions, isNewer, type Version } from "./version.ts";
@@ -53,9 +53,9 @@ export interface QuorumRules {
   /** Whether it keeps what it has asked for when catching up. */
   keepsPulled(held: Copy | null, pulled: Copy | null, newer: Newer): boolean;
   /** Where the log must be durable before a reader is told of a copy. */
-  answerAfter(held: Held): Lsn;
+  answerAfter(held: StoredCopy): Lsn;
   /** Where it must be before a copy is acknowledged, when this is held. */
-  acknowledgeAfter(held: Held): Lsn;
+  acknowledgeAfter(held: StoredCopy): Lsn;
   /** What a node that boots takes from its disk. */
   recalled(records: readonly StoreRecord[]): readonly StoreRecord[];
   /** What a checkpoint says again of the writes that are known. */

@@ -135,7 +135,7 @@ export interface StoreState extends Readonly<Replica> {
   readonly loopback: readonly { readonly message: Message; readonly after: Lsn }[];
 }
 
-export const flat = ({
+export const flattenState = ({
   state,
   self,
   lsn,

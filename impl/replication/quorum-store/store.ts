@@ -16,41 +16,41 @@ import { inPages, protocol } from "../../kit/protocol.ts";
 import { frozenSchema } from "../../kit/schema.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import {
-  askAgain,
   beginCatchUp,
   onCopies,
   onList,
   onMissed,
   onPull,
   onVersions,
+  retryCatchUp,
 } from "./catch-up.ts";
 import { quorumStoreConfig } from "./config.ts";
 import { onReply, onTimeout } from "./coordinator.ts";
-import { heldOf } from "./copies.ts";
+import { getStored } from "./copies.ts";
 import { isListing, onListingTimeout } from "./listing.ts";
-import { isLong, pagesOf } from "./pages.ts";
+import { createCheckpointPages, needsCheckpoint } from "./pages.ts";
 import { onAsk, onRepair, onStore } from "./replica.ts";
 import { onRequest } from "./requests.ts";
 import { quorumRules } from "./rules.ts";
 import type { Replica } from "./state.ts";
-import { ABSENT, type Copy, isNewer, latestOf, type Version } from "./version.ts";
+import { ABSENT, type Copy, isNewer, maxVersion, type Version } from "./version.ts";
 import { isBound, isCommand, isMessage, isOnce, isResult } from "./wire.ts";
-import { words } from "./words.ts";
-import { withWrite, writeOf, writesOf } from "./writes.ts";
+import { quorumStoreSchema } from "./words.ts";
+import { createWrite, replayWrites, withWrite } from "./writes.ts";
 
 /** Its default is a majority, which `quorumStoreConfig` fills in. */
 const quorum = natural.optional() as z.ZodType<number, number | undefined>;
-const { nodes: _, ...settings } = words.config;
+const { nodes: _, ...settings } = quorumStoreSchema.config;
 
 export const store = protocol(
   {
     name: "quorum-store",
     version: 2,
     schema: frozenSchema({
-      ...words,
+      ...quorumStoreSchema,
       config: { ...settings, read: quorum, write: quorum },
       // Only a node itself says this, so the checks do not know it.
-      messages: { ...words.messages, Missed: { node } },
+      messages: { ...quorumStoreSchema.messages, Missed: { node } },
     }),
     configure: quorumStoreConfig,
     checks: { isMessage, isCommand, isResult },
@@ -76,7 +76,7 @@ export const store = protocol(
         operations: {},
         changing: 0,
         listings: {},
-        writes: writesOf([], config.limits.writes),
+        writes: replayWrites([], config.limits.writes),
       };
     },
     start: beginCatchUp,
@@ -85,12 +85,12 @@ export const store = protocol(
       Started: (state, { start }) => {
         state.start = Math.max(state.start, start);
       },
-      Copy: (state, { key, copy, promised }, at = 0) => hold(state, key, copy, promised, at),
-      Promised: (state, { key, version }, at = 0) => hold(state, key, null, version, at),
+      Copy: (state, { key, copy, promised }, at = 0) => applyCopy(state, key, copy, promised, at),
+      Promised: (state, { key, version }, at = 0) => applyCopy(state, key, null, version, at),
       Write: (state, record, at = 0) => {
         state.writes = withWrite(
           state.writes,
-          writeOf(record, at),
+          createWrite(record, at),
           state.config.limits.writes,
           setValueCopyOnWrite,
         );
@@ -103,8 +103,8 @@ export const store = protocol(
         state.joining = null;
       },
     },
-    ...inPages(pagesOf(quorumRules)),
-    isLong,
+    ...inPages(createCheckpointPages(quorumRules)),
+    isLong: needsCheckpoint,
 
     serve: (node, command, { session, seq }) => onRequest(node, { session, seq, command }),
 
@@ -129,7 +129,7 @@ export const store = protocol(
     expire: {
       operation: (node, { number }) =>
         isListing(node, number) ? onListingTimeout(node, number) : onTimeout(node, number),
-      catchUp: askAgain,
+      catchUp: retryCatchUp,
     },
 
     missed: (node) => ({ type: "Missed", node }),
@@ -149,18 +149,18 @@ export const store = protocol(
 );
 
 /** Of the copies on disk the newest counts. One that is being appended the replica has compared already. */
-const hold = (
+const applyCopy = (
   state: Replica,
   key: string,
   given: Copy | null,
   promise: Version | undefined,
   lsn: Lsn,
 ): void => {
-  const before = heldOf(state.copies, key);
+  const before = getStored(state.copies, key);
   if (before === undefined) state.keys++;
   const held = before?.copy ?? ABSENT;
   const copy = given !== null && (lsn > 0 || isNewer(given, held)) ? given : held;
-  const promised = latestOf(before?.promised, promise);
+  const promised = maxVersion(before?.promised, promise);
   state.copies = setValueCopyOnWrite(
     state.copies,
     key,

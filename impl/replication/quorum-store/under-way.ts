@@ -1,11 +1,11 @@
 // Operations by request and by key, so that no step of a server looks at all of them.
 import type { Operation, Replica } from "./state.ts";
 
-type Asked = Pick<Operation, "session" | "seq">;
+type RequestKey = Pick<Operation, "session" | "seq">;
 type Operations = Replica["operations"];
 
 /** Edits the table, and keeps indices of it. */
-export class UnderWay {
+export class OperationIndex {
   readonly #all: Operations;
   readonly #bySession = new Map<string, Map<number, number>>();
   /** Made when it is first needed: only `cas` does. */
@@ -17,7 +17,7 @@ export class UnderWay {
     for (const operation of Object.values(all)) this.#add(operation);
   }
 
-  of({ session, seq }: Asked): Operation | undefined {
+  of({ session, seq }: RequestKey): Operation | undefined {
     const number = this.#bySession.get(session)?.get(seq);
     return number === undefined ? undefined : this.#all[number];
   }
@@ -40,8 +40,8 @@ export class UnderWay {
     if (this.#all[number] === undefined) return;
     delete this.#all[number];
     this.size--;
-    remove(this.#bySession, session, seq);
-    if (this.#byKey) remove(this.#byKey, key, number);
+    removeFromIndex(this.#bySession, session, seq);
+    if (this.#byKey) removeFromIndex(this.#byKey, key, number);
   }
 
   #add(operation: Operation): void {
@@ -56,7 +56,7 @@ export class UnderWay {
   }
 }
 
-const remove = (
+const removeFromIndex = (
   index: Map<string, Map<number, number> | Set<number>>,
   name: string,
   number: number,
@@ -65,13 +65,13 @@ const remove = (
   if (numbers?.delete(number) && numbers.size === 0) index.delete(name);
 };
 
-const indices = new WeakMap<Operations, UnderWay>();
+const indices = new WeakMap<Operations, OperationIndex>();
 
 /** A state is plain data, so the indices stand beside it. In a search each step has a table of its own, and makes them anew. */
-export const underWayIn = ({ operations }: Replica): UnderWay => {
+export const getOperationIndex = ({ operations }: Replica): OperationIndex => {
   const known = indices.get(operations);
   if (known) return known;
-  const made = new UnderWay(operations);
+  const made = new OperationIndex(operations);
   indices.set(operations, made);
   return made;
 };

@@ -7,10 +7,10 @@ export type Version = Frozen<z.infer<typeof version>>;
 export type Copy = Frozen<z.infer<typeof copy>>;
 
 /** Null stands for no value. */
-export const copyWith = (version: Version, value: string | null): Copy =>
+export const createCopy = (version: Version, value: string | null): Copy =>
   value === null ? { version, value: "", deleted: true } : { version, value };
 
-export const valueIn = (copy: Copy | null): string | null =>
+export const getCopyValue = (copy: Copy | null): string | null =>
   copy === null || copy.deleted ? null : copy.value;
 
 /** Negative when the one comes first. By the counters, and where these are equal by the writers. */
@@ -31,7 +31,7 @@ export const ABSENT: Copy = {
 export const isNewer = (one: Copy | null, other: Copy | null): boolean =>
   one !== null && (other === null || compareVersions(one.version, other.version) > 0);
 
-export const latestOf = (
+export const maxVersion = (
   one: Version | undefined,
   other: Version | undefined,
 ): Version | undefined =>

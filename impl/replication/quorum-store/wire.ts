@@ -1,9 +1,9 @@
 // Whether what came over the wire is a message, a command or a result at all. What it asks for is judged by the core.
 import { createLenientChecks } from "../../kit/wire.ts";
 import type { Command, Message, Result } from "./messages.ts";
-import { words } from "./words.ts";
+import { quorumStoreSchema } from "./words.ts";
 
-export const wire = createLenientChecks(words);
+export const wire = createLenientChecks(quorumStoreSchema);
 
 export const isCommand = (value: unknown): value is Command => wire.malformed(value) === undefined;
 export const isResult = (value: unknown): value is Result => wire.isResult(value);

@@ -5,7 +5,7 @@ import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/settings.
 
 const text = z.string();
 const key = text.describe("the key");
-const mark = z.literal(true).optional();
+const flag = z.literal(true).optional();
 
 /** An operation of a coordinator. `start` tells it from those with the same number before the coordinator restarted. */
 const op = z.object({ start: natural, number: natural });
@@ -17,13 +17,13 @@ export const version = z.object({
   operation: natural,
 });
 /** The value of a deleted key is empty. Earlier releases take it for an empty text. */
-export const copy = z.object({ version, value: text, deleted: mark });
+export const copy = z.object({ version, value: text, deleted: flag });
 /** The replica takes no copy older than this. */
 const promised = version.optional();
 /** The key before the first one that is meant. */
 const after = text.nullable();
 /** The sender lost its disk, with what it had promised, and has not caught up yet. */
-const joining = mark;
+const joining = flag;
 
 const quorum = natural.min(1).optional();
 const r = quorum.describe("number of replicas to read from (default: as configured at the node)");
@@ -61,7 +61,7 @@ const limits = z.object({
   log: wholeNumber(1).default(10_000),
 });
 
-export const words = {
+export const quorumStoreSchema = {
   config: {
     /** All replicas, this one among them. Every one coordinates, too. */
     nodes: distinctNodes("a quorum store needs one replica at least"),
@@ -96,7 +96,7 @@ export const words = {
     List: { after, range: z.object({ op, prefix: text }).optional(), joining },
     Versions: {
       after,
-      versions: z.object({ key, version, deleted: mark }).array(),
+      versions: z.object({ key, version, deleted: flag }).array(),
       more: z.boolean(),
       joining,
       op: op.optional(),

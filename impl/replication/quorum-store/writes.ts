@@ -33,18 +33,19 @@ export interface Writes {
   readonly sizes: { readonly young: number; readonly old: number };
 }
 
-type Asked = Pick<Write, "session" | "seq">;
+type RequestKey = Pick<Write, "session" | "seq">;
 export type WriteRecord = Extract<StoreRecord, { type: "Write" }>;
 
-const STRETCH = 16;
-const nameOf = ({ session, seq }: Asked): string => `${Math.floor(seq / STRETCH)} ${session}`;
+const REQUESTS_PER_BUCKET = 16;
+const getBucketName = ({ session, seq }: RequestKey): string =>
+  `${Math.floor(seq / REQUESTS_PER_BUCKET)} ${session}`;
 
-const isSame = (one: Asked, other: Asked): boolean =>
+const isSameRequest = (one: RequestKey, other: RequestKey): boolean =>
   one.seq === other.seq && one.session === other.session;
 
-export const recall = ({ young, old }: Writes, asked: Asked): Write | undefined => {
-  const name = nameOf(asked);
-  const isIt = (write: Write) => isSame(write, asked);
+export const findWrite = ({ young, old }: Writes, asked: RequestKey): Write | undefined => {
+  const name = getBucketName(asked);
+  const isIt = (write: Write) => isSameRequest(write, asked);
   return getValue(young, name)?.find(isIt) ?? getValue(old, name)?.find(isIt);
 };
 
@@ -55,9 +56,9 @@ export const withWrite = (
   most: number,
   set = copyWithValue,
 ): Writes => {
-  const name = nameOf(write);
+  const name = getBucketName(write);
   const stretch = getValue(young, name) ?? [];
-  const at = stretch.findIndex((one) => isSame(one, write));
+  const at = stretch.findIndex((one) => isSameRequest(one, write));
   if (at >= 0) return { young: set(young, name, stretch.with(at, write)), old, sizes };
   if (sizes.young >= most)
     return {
@@ -73,14 +74,14 @@ export const withWrite = (
 };
 
 /** What a log says of them. */
-export const writesOf = (records: Iterable<WriteRecord>, most: number): Writes => {
+export const replayWrites = (records: Iterable<WriteRecord>, most: number): Writes => {
   let writes: Writes = { young: {}, old: {}, sizes: { young: 0, old: 0 } };
   for (const record of records)
-    writes = withWrite(writes, writeOf(record, 0), most, setValueInPlace);
+    writes = withWrite(writes, createWrite(record, 0), most, setValueInPlace);
   return writes;
 };
 
-export const writeOf = (
+export const createWrite = (
   { session, seq, version, digest }: Omit<WriteRecord, "type">,
   lsn: Lsn,
   isStored = false,
@@ -94,10 +95,10 @@ export const writeOf = (
 });
 
 /** The older generation first. */
-export const allWrites = ({ young, old }: Writes): readonly Write[] =>
+export const listWrites = ({ young, old }: Writes): readonly Write[] =>
   [...bucketEntries(old), ...bucketEntries(young)].flatMap(([, stretch]) => stretch);
 
-export const recordOf = ({
+export const toWriteRecord = ({
   session,
   seq,
   version,

@@ -5,12 +5,12 @@ import type { RuntimeTypes } from "../../kit/core-of.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
-import { clientsView } from "../planned-clients.mapping.ts";
+import { viewClients } from "../planned-clients.mapping.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";
-import type { SloppyQuorumState, words } from "./words.ts";
+import type { SloppyQuorumState, sloppyQuorumSchema } from "./words.ts";
 
 type Spec = ReturnType<typeof consistencyLevels>;
-type Types = RuntimeTypes<typeof words, SloppyQuorumState>;
+type Types = RuntimeTypes<typeof sloppyQuorumSchema, SloppyQuorumState>;
 
 export const consistencyLevelsMapping = (
   { spec }: Instance<Spec>,
@@ -29,7 +29,7 @@ export const consistencyLevelsMapping = (
       );
       return {
         replica: (id) => ({ value: values[ids.indexOf(id)] }),
-        ...clientsView(cluster, requestOf),
+        ...viewClients(cluster, requestOf),
       };
     },
     actions: {

@@ -15,7 +15,7 @@ interface Config {
   readonly centres: string;
 }
 
-const placed = ({ nodes, copies, centres }: Config): Placement => {
+const buildPlacement = ({ nodes, copies, centres }: Config): Placement => {
   const named = new Map(centres.split(",").map((one) => one.split("=") as [string, string]));
   const centreOf = (node: string): string => named.get(node) ?? "";
   const rings = new Map<string, HashRing>(
@@ -33,10 +33,11 @@ const placed = ({ nodes, copies, centres }: Config): Placement => {
 };
 
 /** Rings take time to make, and a process has hardly more than one configuration. */
-let latest: { readonly of: string; readonly placement: Placement } | undefined;
+let cached: { readonly of: string; readonly placement: Placement } | undefined;
 
-export const placementOf = ({ nodes, copies, centres }: Config): Placement => {
+export const getPlacement = ({ nodes, copies, centres }: Config): Placement => {
   const of = JSON.stringify([nodes, copies, centres]);
-  if (latest?.of !== of) latest = { of, placement: placed({ nodes: [...nodes], copies, centres }) };
-  return latest.placement;
+  if (cached?.of !== of)
+    cached = { of, placement: buildPlacement({ nodes: [...nodes], copies, centres }) };
+  return cached.placement;
 };

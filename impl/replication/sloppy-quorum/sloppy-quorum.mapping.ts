@@ -7,10 +7,10 @@ import type { RuntimeTypes } from "../../kit/core-of.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";
-import type { SloppyQuorumState, words } from "./words.ts";
+import type { SloppyQuorumState, sloppyQuorumSchema } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
-type Types = RuntimeTypes<typeof words, SloppyQuorumState>;
+type Types = RuntimeTypes<typeof sloppyQuorumSchema, SloppyQuorumState>;
 
 export const sloppyQuorumMapping = (
   { spec }: Instance<Spec>,

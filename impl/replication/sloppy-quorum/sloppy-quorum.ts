@@ -14,14 +14,21 @@
  */
 import { dictionary } from "../../kit/fields.ts";
 import { protocol } from "../../kit/protocol.ts";
-import { begin, hint, onFound, onPatience, onStored } from "./operations.ts";
-import { type Copy, isLater, nothing, type SloppyQuorumState, type Store, words } from "./words.ts";
+import { beginOperation, onFound, onStored, onTimeout, storeHint } from "./operations.ts";
+import {
+  type Copy,
+  isLater,
+  NO_COPY,
+  type SloppyQuorumNode,
+  type SloppyQuorumState,
+  sloppyQuorumSchema,
+} from "./words.ts";
 
 /** Copies that are handed off to a node at a time. */
-const MOST = 100;
+const MAX_HANDOFF_BATCH = 100;
 
 export const sloppyQuorum = protocol(
-  { name: "sloppy-quorum", version: 1, schema: words },
+  { name: "sloppy-quorum", version: 1, schema: sloppyQuorumSchema },
   {
     initial: (): SloppyQuorumState => ({
       copies: dictionary(),
@@ -50,29 +57,30 @@ export const sloppyQuorum = protocol(
     },
 
     serve: {
-      get: (node, { key, level }, request) => begin(node, { key, level, write: null }, request),
+      get: (node, { key, level }, request) =>
+        beginOperation(node, { key, level, write: null }, request),
       put: (node, { key, level, value, now = 0 }, request) =>
-        begin(node, { key, level, write: { value, now } }, request),
+        beginOperation(node, { key, level, write: { value, now } }, request),
       delete: (node, { key, level, now = 0 }, request) =>
-        begin(node, { key, level, write: { value: null, now } }, request),
+        beginOperation(node, { key, level, write: { value: null, now } }, request),
     },
 
     receive: {
       // A replica.
       Read: (node, { id, key }, from) =>
-        node.send(from, { type: "Found", id, copy: node.state.copies[key] ?? nothing }),
+        node.send(from, { type: "Found", id, copy: node.state.copies[key] ?? NO_COPY }),
       Store: (node, { id, key, copy }, from) => {
-        keep(node, key, copy);
+        storeIfLater(node, key, copy);
         node.send(from, { type: "Stored", id, replica: node.self });
       },
       HandOff: (node, { key, copy }, from) => {
-        keep(node, key, copy);
+        storeIfLater(node, key, copy);
         node.send(from, { type: "HandedOff", key, by: copy.by });
       },
 
       // A node that stands in.
       StandIn: (node, { id, key, copy, replica }, from) => {
-        hint(node, replica, key, copy);
+        storeHint(node, replica, key, copy);
         node.send(from, { type: "Stored", id, replica });
       },
       HandedOff: (node, { key, by }, from) => {
@@ -86,10 +94,10 @@ export const sloppyQuorum = protocol(
     },
 
     expire: {
-      patience: (node, { id }) => onPatience(node, id),
+      patience: (node, { id }) => onTimeout(node, id),
       handoff: (node) => {
         for (const [replica, some] of Object.entries(node.state.hints))
-          for (const [key, copy] of Object.entries(some).slice(0, MOST))
+          for (const [key, copy] of Object.entries(some).slice(0, MAX_HANDOFF_BATCH))
             node.send(replica, { type: "HandOff", key, copy });
         node.expireIn({ type: "handoff" }, node.config.handoff);
       },
@@ -104,6 +112,6 @@ export const sloppyQuorum = protocol(
   },
 );
 
-const keep = (node: Store, key: string, copy: Copy): void => {
-  if (isLater(copy, node.state.copies[key] ?? nothing)) node.append({ type: "Stored", key, copy });
+const storeIfLater = (node: SloppyQuorumNode, key: string, copy: Copy): void => {
+  if (isLater(copy, node.state.copies[key] ?? NO_COPY)) node.append({ type: "Stored", key, copy });
 };

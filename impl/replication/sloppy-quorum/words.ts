@@ -16,7 +16,7 @@ const level = z
     "replicas that must answer: one, quorum (a majority), all, or local-quorum (a majority in the node's data centre)",
   );
 
-export const words = schema({
+export const sloppyQuorumSchema = schema({
   config: {
     copies: natural.min(1).default(3).describe("nodes that keep a key, in each data centre"),
     centres: z
@@ -93,7 +93,7 @@ export interface SloppyQuorumState {
   operations: Record<string, Operation>;
 }
 
-export type Store = Node<typeof words, SloppyQuorumState>;
-export const nothing: Copy = { value: null, time: 0, by: "" };
+export type SloppyQuorumNode = Node<typeof sloppyQuorumSchema, SloppyQuorumState>;
+export const NO_COPY: Copy = { value: null, time: 0, by: "" };
 export const isLater = (one: Copy, other: Copy): boolean =>
   one.time > other.time || (one.time === other.time && one.by > other.by);

@@ -1,5 +1,5 @@
 import { type ClientOptions, connect } from "../../kit/client.ts";
-import { askingOf } from "./client/asking.ts";
+import { createGroupClient } from "./client/asking.ts";
 import { type Database, openDatabase } from "./client/open.ts";
 import { database } from "./database.ts";
 import type { Isolation } from "./directory.ts";
@@ -12,6 +12,6 @@ export interface ConnectOptions extends ClientOptions {
 /** Asks the nodes of a database that run elsewhere. */
 export const connectDatabase = ({ isolation, ...options }: ConnectOptions): Database => {
   const { close, ...calls } = connect(database, options);
-  const ask = askingOf(({ type, ...fields }) => calls[type](fields as never));
+  const ask = createGroupClient(({ type, ...fields }) => calls[type](fields as never));
   return openDatabase(ask, { close, isolation });
 };

@@ -55,7 +55,7 @@ const config = {
 };
 
 /** The database made of these state machines: tests give it others. */
-export const databaseOf = (machines: Machines) =>
+export const createDatabaseProtocol = (machines: Machines) =>
   combineGroups<keyof Machines, typeof config, RaftState>({
     ...{ name: "database", version: 1, config },
     kinds: { directory: raft(machines.directory), shard: raft(machines.shard) },
@@ -69,4 +69,4 @@ export const databaseOf = (machines: Machines) =>
     ],
   });
 
-export const database = databaseOf({ directory, shard });
+export const database = createDatabaseProtocol({ directory, shard });

@@ -31,13 +31,13 @@ const isolationField = z.enum(["serializable", "snapshot"]);
 const range = z.object({ from: key, owner: natural, epoch, source: natural.nullable() });
 
 /** The first table: each shard has a part of the alphabet. */
-const firstRanges = (shards: number): ShardRange[] =>
+const createInitialRanges = (shards: number): ShardRange[] =>
   Array.from({ length: shards }, (_, owner) => ({
     from: owner === 0 ? "" : String.fromCharCode(97 + Math.floor((26 * owner) / shards)),
     ...{ owner, epoch: 1, source: owner },
   }));
 
-const tableOf = ({ isolation, shards, ranges }: Directory) => ({
+const toTableResult = ({ isolation, shards, ranges }: Directory) => ({
   ...({ type: "table", isolation, shards } as const),
   ranges: ranges.map((one) => ({ ...one })),
 });
@@ -70,30 +70,30 @@ export const directory = replicated({
   apply: {
     found: (directory, { isolation, shards }) => {
       if (directory.ranges.length === 0)
-        Object.assign(directory, { isolation, shards, ranges: firstRanges(shards) });
-      return tableOf(directory);
+        Object.assign(directory, { isolation, shards, ranges: createInitialRanges(shards) });
+      return toTableResult(directory);
     },
-    table: tableOf,
+    table: toTableResult,
     now: ({ time }) => ({ type: "time", time }),
     tick: (directory) => ({ type: "time", time: ++directory.time }),
     split: (directory, { key }) => {
       // Before the database is founded there is no range.
-      if (rangeTable.rangeOf(directory.ranges, key)?.source !== null) return underWay(key);
+      if (rangeTable.rangeOf(directory.ranges, key)?.source !== null) return rejectMoving(key);
       directory.ranges = rangeTable.split(directory.ranges, key);
-      return tableOf(directory);
+      return toTableResult(directory);
     },
     merge: (directory, { key }) => {
       const { ranges } = directory;
       const place = ranges.findIndex(({ from }) => from === key);
       if (place < 1) return impossible(`no two ranges meet at ${JSON.stringify(key)}`);
       const [left, right] = [ranges[place - 1], ranges[place]];
-      if (left.source !== null || right.source !== null) return underWay(key);
+      if (left.source !== null || right.source !== null) return rejectMoving(key);
       if (left.owner !== right.owner)
         return impossible(
           `the ranges before and after ${JSON.stringify(key)} are in different shards`,
         );
       directory.ranges = rangeTable.merge(ranges, key);
-      return tableOf(directory);
+      return toTableResult(directory);
     },
     move: (directory, { key, to }) => {
       const { ranges, shards } = directory;
@@ -101,18 +101,18 @@ export const directory = replicated({
       if (found === undefined)
         return impossible(`no range starts at ${JSON.stringify(key)}; split there first`);
       if (to >= shards) return impossible(`there is no shard ${to}; the last one is ${shards - 1}`);
-      if (found.owner === to) return tableOf(directory);
-      if (found.source !== null) return underWay(key);
+      if (found.owner === to) return toTableResult(directory);
+      if (found.source !== null) return rejectMoving(key);
       directory.ranges = rangeTable
         .move(ranges, key, to)
         .map((one) => (one.from === key ? { ...one, source: found.owner } : one));
-      return tableOf(directory);
+      return toTableResult(directory);
     },
     settled: (directory, { key, epoch }) => {
       directory.ranges = directory.ranges.map((one) =>
         one.from === key && one.epoch === epoch ? { ...one, source: null } : one,
       );
-      return tableOf(directory);
+      return toTableResult(directory);
     },
   },
 });
@@ -121,4 +121,5 @@ const impossible = (why: string): { type: "impossible"; why: string } => ({
   type: "impossible",
   why,
 });
-const underWay = (key: string) => impossible(`the range of ${JSON.stringify(key)} is being moved`);
+const rejectMoving = (key: string) =>
+  impossible(`the range of ${JSON.stringify(key)} is being moved`);

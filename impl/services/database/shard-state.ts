@@ -12,7 +12,7 @@ interface Commit {
 }
 
 /** A transaction whose home is this shard. Whoever is not listed has aborted, or has ended everywhere. */
-interface Begun {
+interface HomeTransaction {
   /** Its client says now and then that it is alive. If this stays as it is for long, anybody may abort the transaction. */
   beat: number;
   committed: Commit | null;
@@ -24,25 +24,28 @@ export interface Shard {
   locks: LockTable;
   /** What they will write if they commit. */
   prepared: Record<string, readonly KeyValue[]>;
-  begun: Record<string, Begun>;
+  begun: Record<string, HomeTransaction>;
   /** Older snapshots may lack versions. */
   oldest: number;
 }
 
 /** Commits back to which snapshots can be read. */
-const KEPT = 10_000;
+const RETAINED_COMMITS = 10_000;
 
 export const elsewhere = { type: "elsewhere" } as const;
 export const aborted = { type: "aborted" } as const;
 const moving = { type: "moving" } as const;
 
-export const waits = (locks: LockTable, name: string): { type: "waits"; for: string[] } => ({
+export const toWaitsResult = (
+  locks: LockTable,
+  name: string,
+): { type: "waits"; for: string[] } => ({
   type: "waits",
   for: lockManager.waits(locks).flatMap(({ from, to }) => (from === name ? [to] : [])),
 });
 
 /** Whether the transaction can lock this here: where a range is about to leave, only those who have a lock there go on. */
-export const refusal = (
+export const checkOwnership = (
   { ranges, locks }: Shard,
   name: string,
   wanted: Span,
@@ -55,7 +58,7 @@ export const refusal = (
 };
 
 /** What rows the span has, as far as the answer may be long. */
-export const found = (
+export const readRows = (
   { rows }: Shard,
   wanted: Span,
   most: { readonly rows: number; readonly length: number },
@@ -78,23 +81,27 @@ export const begin = ({ begun }: Shard, name: string): void => {
   begun[name] ??= { beat: 0, committed: null };
 };
 
-interface Wanted {
+interface PrepareRequest {
   readonly begins: boolean;
   readonly writes: readonly KeyValue[];
   readonly snapshot: number | null;
 }
 
-export const prepare = (shard: Shard, name: string, { begins, writes, snapshot }: Wanted) => {
+export const prepare = (
+  shard: Shard,
+  name: string,
+  { begins, writes, snapshot }: PrepareRequest,
+) => {
   const { locks, rows } = shard;
   for (const { key } of writes) {
-    const refused = refusal(shard, name, onKey(key));
+    const refused = checkOwnership(shard, name, onKey(key));
     if (refused !== undefined) return refused;
   }
   if (snapshot !== null && snapshot < shard.oldest) return { type: "old" } as const;
   const granted = writes.filter(({ key }) => lockManager.acquire(locks, name, onKey(key), true));
   const isLate =
     snapshot !== null && writes.some(({ key }) => versionedStore.isChanged(rows, key, snapshot));
-  const answer = granted.length < writes.length ? waits(locks, name) : undefined;
+  const answer = granted.length < writes.length ? toWaitsResult(locks, name) : undefined;
   // Nobody stands in line with a snapshot: it could be out of date by then.
   if (isLate || (snapshot !== null && answer !== undefined)) lockManager.release(locks, name);
   if (isLate) return { type: "conflict" } as const;
@@ -116,12 +123,12 @@ export const finish = (shard: Shard, name: string, at: number | null): void => {
   lockManager.release(shard.locks, name);
   if (at === null) return;
   // Without snapshots nobody needs old versions.
-  if (at > 0) shard.oldest = Math.max(shard.oldest, at - KEPT);
+  if (at > 0) shard.oldest = Math.max(shard.oldest, at - RETAINED_COMMITS);
   const oldest = at > 0 ? shard.oldest : Number.POSITIVE_INFINITY;
   for (const { key, value } of writes) versionedStore.write(shard.rows, key, { at, value }, oldest);
 };
 
-export const fateOf = ({ begun }: Shard, name: string) => {
+export const getOutcome = ({ begun }: Shard, name: string) => {
   const one = begun[name];
   if (one === undefined) return aborted;
   if (one.committed === null) return { type: "open", beat: one.beat } as const;
@@ -135,7 +142,7 @@ export const decide = (shard: Shard, name: string, { at, shards }: Commit) => {
     one.committed = { at, shards };
     finish(shard, name, at);
   }
-  const fate = fateOf(shard, name);
+  const fate = getOutcome(shard, name);
   if (shards.length === 0) delete shard.begun[name];
   return fate;
 };

@@ -14,15 +14,15 @@ import { versionedStore } from "../../transactions/versioned-store.ts";
 import {
   aborted,
   begin,
+  checkOwnership,
   decide,
   elsewhere,
-  fateOf,
   finish,
-  found,
+  getOutcome,
   prepare,
-  refusal,
+  readRows,
   type Shard,
-  waits,
+  toWaitsResult,
 } from "./shard-state.ts";
 import { epoch, row, span, transaction } from "./words.ts";
 
@@ -38,8 +38,8 @@ const commit = { at: natural, shards: z.array(natural) };
 const done = { type: "done" } as const;
 
 /** Characters in an answer. Those to commands that are in the log are remembered there. */
-const LONG = 262_144;
-const SHORT = 1_024;
+const MAX_READ_LENGTH = 262_144;
+const MAX_LOGGED_READ_LENGTH = 1_024;
 
 export const shard = replicated({
   name: "shard",
@@ -112,14 +112,20 @@ export const shard = replicated({
       );
       if (writers.length > 0)
         return { type: "waits", for: [...new Set(writers.map((lock) => lock.transaction))] };
-      return found(state, wanted, { rows: most, length: LONG }, snapshot ?? undefined);
+      return readRows(
+        state,
+        wanted,
+        { rows: most, length: MAX_READ_LENGTH },
+        snapshot ?? undefined,
+      );
     },
     lock: (state, { transaction: name, begins, most, ...wanted }) => {
-      const refused = refusal(state, name, wanted);
+      const refused = checkOwnership(state, name, wanted);
       if (refused !== undefined) return refused;
       if (begins) begin(state, name);
-      if (!lockManager.acquire(state.locks, name, wanted, false)) return waits(state.locks, name);
-      return found(state, wanted, { rows: most, length: SHORT });
+      if (!lockManager.acquire(state.locks, name, wanted, false))
+        return toWaitsResult(state.locks, name);
+      return readRows(state, wanted, { rows: most, length: MAX_LOGGED_READ_LENGTH });
     },
     prepare: (state, { transaction: name, commits, ...wanted }) => {
       if (commits !== null && !wanted.begins && !(name in state.begun)) return aborted;
@@ -135,14 +141,14 @@ export const shard = replicated({
     abort: (state, { transaction: name }) => {
       if (state.begun[name]?.committed === null) delete state.begun[name];
       if (!(name in state.begun)) finish(state, name, null);
-      return fateOf(state, name);
+      return getOutcome(state, name);
     },
     renew: (state, { transaction: name }) => {
       const one = state.begun[name];
       if (one !== undefined) one.beat++;
-      return fateOf(state, name);
+      return getOutcome(state, name);
     },
-    fate: (state, { transaction: name }) => fateOf(state, name),
+    fate: (state, { transaction: name }) => getOutcome(state, name),
     forget: ({ begun }, { transactions }) => {
       for (const name of transactions) delete begun[name];
       return done;
@@ -161,7 +167,8 @@ export const shard = replicated({
       const all = versionedStore.rowsIn(rows, wanted);
       let [count, length] = [0, 0];
       // At least one row, however long it is.
-      while (count < all.length && length < LONG) length += JSON.stringify(all[count++]).length;
+      while (count < all.length && length < MAX_READ_LENGTH)
+        length += JSON.stringify(all[count++]).length;
       return {
         type: "page",
         rows: all.slice(0, count),

@@ -1,6 +1,6 @@
 import type { Given } from "../../kit/calls.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
-import { askingOf } from "./client/asking.ts";
+import { createGroupClient } from "./client/asking.ts";
 import { type Database, openDatabase } from "./client/open.ts";
 import { database } from "./database.ts";
 
@@ -19,7 +19,7 @@ export const startDatabase = async (options: DatabaseOptions): Promise<RunningDa
     fields.flatMap((field) => (options[field] === undefined ? [] : [[field, options[field]]])),
   );
   const { node, close } = await start(database, { ...options, config });
-  const ask = askingOf((command) => node.request(command as never, options.timeoutMs));
+  const ask = createGroupClient((command) => node.request(command as never, options.timeoutMs));
   const { host, port } = node.address;
   return { ...openDatabase(ask, { close, isolation: options.isolation }), at: `${host}:${port}` };
 };

@@ -17,10 +17,10 @@ export const transaction: z.ZodString = z
   .max(128)
   .regex(/^\d{16}\.[\w-]+@\d+$/);
 
-export const transactionName = (since: number, unique: string, home: number): string =>
+export const formatTransactionName = (since: number, unique: string, home: number): string =>
   `${String(Math.max(0, Math.floor(since))).padStart(16, "0")}.${unique}@${home}`;
 
-export const homeOf = (name: string): number => Number(name.slice(name.lastIndexOf("@") + 1));
+export const getHomeShard = (name: string): number => Number(name.slice(name.lastIndexOf("@") + 1));
 
 export const row = z.object({ key, value });
 export type KeyValue = z.infer<typeof row>;

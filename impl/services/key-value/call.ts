@@ -4,14 +4,14 @@ import type { Reply } from "./reply.ts";
 import type { Store } from "./store.ts";
 
 /** `args` are those after the name. Throws a `CallError` before it changes anything. */
-export type Run = (
+export type CommandHandler = (
   store: Store,
   args: readonly string[],
   now: number,
   parseTime?: TimeParser,
 ) => Reply;
 
-export interface Call {
+export interface StoreCommand {
   /** How many words it has, its name included; at least so many if negative. */
   readonly arity: number;
   readonly isRead?: true;
@@ -20,19 +20,22 @@ export interface Call {
    * concerns all keys of the store.
    */
   readonly keys?: readonly [first: number, last: number, step: number];
-  readonly run: Run;
+  readonly run: CommandHandler;
 }
 
-export type Calls = Readonly<Record<string, Call>>;
+export type StoreCommands = Readonly<Record<string, StoreCommand>>;
 
 /** Places of keys that many calls have. */
-export const ONE = [1, 1, 1] as const;
-export const BOTH = [1, 2, 1] as const;
-export const ALL = [1, -1, 1] as const;
-export const PAIRS = [1, -1, 2] as const;
+export const ONE_KEY = [1, 1, 1] as const;
+export const TWO_KEYS = [1, 2, 1] as const;
+export const ALL_KEYS = [1, -1, 1] as const;
+export const KEY_VALUE_PAIRS = [1, -1, 2] as const;
 
 /** The keys that a call names, or nothing if it concerns all. */
-export const keysOf = ({ keys }: Call, words: readonly string[]): string[] | undefined => {
+export const getCommandKeys = (
+  { keys }: StoreCommand,
+  words: readonly string[],
+): string[] | undefined => {
   if (keys === undefined) return undefined;
   const [first, last, step] = keys;
   const end = last < 0 ? words.length + last : last;

@@ -1,5 +1,5 @@
 // The time at which a key expires. Redis allows any 64-bit number of milliseconds since 1970.
-import { integerOf, timeFrom } from "./integers.ts";
+import { parseInteger, parseSafeTime } from "./integers.ts";
 import { CallError } from "./reply.ts";
 
 /** A number, or its decimal digits if a number cannot hold it exactly. No clock reaches such a time. */
@@ -17,10 +17,10 @@ export type TimeParser = (
  * Rejects times beyond 2^53 ms. It applies to log entries without `wideTimes`: earlier releases rejected such times, and a
  * command that a client saw fail must fail again when the log is replayed.
  */
-export const parseNarrowTime: TimeParser = timeFrom;
+export const parseNarrowTime: TimeParser = parseSafeTime;
 
 export const parseWideTime: TimeParser = (text, unit, sinceMs, command) => {
-  const offsetMs = integerOf(text) * BigInt(unit);
+  const offsetMs = parseInteger(text) * BigInt(unit);
   const time = offsetMs + BigInt(sinceMs);
   if ([offsetMs, time].some((value) => BigInt.asIntN(64, value) !== value))
     throw new CallError(`ERR invalid expire time in '${command}' command`);

@@ -1,8 +1,8 @@
 // Patterns for keys, as Redis has them: `*`, `?`, `[a-z]`, `[^a-z]`, and `\` before a character that is meant as it is.
-import { bytesOf } from "./texts.ts";
+import { textToBytes } from "./texts.ts";
 
 /** Whether one byte fits, and where the pattern goes on. */
-interface Part {
+interface Token {
   readonly fits: (byte: number) => boolean;
   readonly next: number;
 }
@@ -10,7 +10,7 @@ interface Part {
 const ESCAPE = "\\";
 
 /** What is between brackets. One that is not closed ends with the pattern. */
-const classAt = (pattern: string, start: number): Part => {
+const parseClass = (pattern: string, start: number): Token => {
   const isNot = pattern[start + 1] === "^";
   const ranges: (readonly [number, number])[] = [];
   let at = start + (isNot ? 2 : 1);
@@ -28,24 +28,24 @@ const classAt = (pattern: string, start: number): Part => {
   };
 };
 
-const partAt = (pattern: string, at: number): Part => {
+const parseToken = (pattern: string, at: number): Token => {
   if (pattern[at] === "?") return { fits: () => true, next: at + 1 };
-  if (pattern[at] === "[") return classAt(pattern, at);
+  if (pattern[at] === "[") return parseClass(pattern, at);
   const start = pattern[at] === ESCAPE && at + 1 < pattern.length ? at + 1 : at;
   const code = pattern.charCodeAt(start);
   return { fits: (byte) => byte === code, next: start + 1 };
 };
 
-type Parts = readonly (Part["fits"] | "*")[];
+type Pattern = readonly (Token["fits"] | "*")[];
 
-const partsOf = (pattern: string): Parts => {
-  const parts: (Part["fits"] | "*")[] = [];
+const parsePattern = (pattern: string): Pattern => {
+  const parts: (Token["fits"] | "*")[] = [];
   for (let at = 0; at < pattern.length; ) {
     if (pattern[at] === "*") {
       parts.push("*");
       at++;
     } else {
-      const { fits, next } = partAt(pattern, at);
+      const { fits, next } = parseToken(pattern, at);
       parts.push(fits);
       at = next;
     }
@@ -53,13 +53,13 @@ const partsOf = (pattern: string): Parts => {
   return parts;
 };
 
-const latin = (text: string): string => bytesOf(text).toString("latin1");
+const toLatin1 = (text: string): string => textToBytes(text).toString("latin1");
 
 /** Only the last star is tried again, so that no pattern takes long. */
-export const globOf = (pattern: string): ((name: string) => boolean) => {
-  const parts = partsOf(latin(pattern));
+export const compileGlob = (pattern: string): ((name: string) => boolean) => {
+  const parts = parsePattern(toLatin1(pattern));
   return (name) => {
-    const bytes = latin(name);
+    const bytes = toLatin1(name);
     let [at, byte, star, tried] = [0, 0, -1, 0];
     while (byte < bytes.length) {
       const part = parts[at];

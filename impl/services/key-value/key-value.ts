@@ -3,26 +3,26 @@ import { clock } from "../../kit/clock.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/replicated.ts";
 import { parseNarrowTime, parseWideTime } from "./expiry-time.ts";
-import { inOrder } from "./orders.ts";
-import { keysIn, perform } from "./perform.ts";
+import { iterateKeys } from "./orders.ts";
+import { collectKeys, executeCommands } from "./perform.ts";
 import { reply } from "./reply.ts";
 import {
-  advance,
+  advanceTime,
   emptyStore,
-  find,
+  findKey,
+  getTime,
+  getVersion,
   hasExpired,
-  remove,
+  removeKey,
   type Store,
-  timeOf,
-  versionOf,
-  watch,
-  write,
+  setKey,
+  watchKey,
 } from "./store.ts";
-import { nameOf } from "./texts.ts";
-import { LONGEST } from "./values.ts";
+import { toStoredKey } from "./texts.ts";
+import { MAX_VALUE_BYTES } from "./values.ts";
 
 const key = name(1_024);
-const value = text(LONGEST).describe(`text of up to ${LONGEST} UTF-16 units`);
+const value = text(MAX_VALUE_BYTES).describe(`text of up to ${MAX_VALUE_BYTES} UTF-16 units`);
 const version = natural;
 const ttl = natural.min(1).optional().describe("milliseconds after which it expires");
 const now = clock;
@@ -34,7 +34,7 @@ const whole = z.boolean().default(false);
 
 /** Keys that get a version first, even if they do not exist. */
 const watching = z
-  .array(z.string().refine((name) => name === nameOf(name), "this key is reserved"))
+  .array(z.string().refine((name) => name === toStoredKey(name), "this key is reserved"))
   .optional();
 
 /** Allows expiry times beyond 2^53 ms. Without it they are rejected, as they were when earlier releases wrote their logs. */
@@ -45,19 +45,22 @@ type Answer = { type: "value"; value: string | null; version: number; expires?: 
 /** Results hold times as numbers, so a later time is reported as the largest one that a number holds exactly. */
 const capExpiry = (timeMs: number): number => Math.min(timeMs, Number.MAX_SAFE_INTEGER);
 
-const current = (store: Store, key: string, now?: number): Answer => {
-  const { value, version, expires } = find(store, nameOf(key)) ?? { value: null, version: 0 };
+const readKey = (store: Store, key: string, now?: number): Answer => {
+  const { value, version, expires } = findKey(store, toStoredKey(key)) ?? {
+    value: null,
+    version: 0,
+  };
   if (expires === undefined) return { type: "value", value, version };
-  return Number(expires) <= timeOf(store, now)
+  return Number(expires) <= getTime(store, now)
     ? { type: "value", value: null, version: 0 }
     : { type: "value", value, version, expires: capExpiry(Number(expires)) };
 };
 
-const change = (store: Store, key: string, value: string | null, ttl?: number): Answer => {
-  const name = nameOf(key);
-  const expires = ttl === undefined ? undefined : capExpiry(timeOf(store) + ttl);
-  if (value !== null) write(store, name, value, expires);
-  else if (!remove(store, name)) store.version++;
+const writeKey = (store: Store, key: string, value: string | null, ttl?: number): Answer => {
+  const name = toStoredKey(key);
+  const expires = ttl === undefined ? undefined : capExpiry(getTime(store) + ttl);
+  if (value !== null) setKey(store, name, value, expires);
+  else if (!removeKey(store, name)) store.version++;
   const { version } = store;
   return value === null || expires === undefined
     ? { type: "value", value, version }
@@ -106,47 +109,47 @@ export const keyValue = replicated({
   reads: ["get", "list", "read"],
   initial: emptyStore,
   apply: {
-    get: (store, { key, now }) => current(store, key, now),
+    get: (store, { key, now }) => readKey(store, key, now),
     put: (store, { key, value, ttl, now }) => {
-      advance(store, now);
-      return change(store, key, value, ttl);
+      advanceTime(store, now);
+      return writeKey(store, key, value, ttl);
     },
     delete: (store, { key, now }) => {
-      advance(store, now);
-      return change(store, key, null);
+      advanceTime(store, now);
+      return writeKey(store, key, null);
     },
     cas: (store, { key, expected, value, ttl, now }) => {
-      advance(store, now);
-      const before = current(store, key);
+      advanceTime(store, now);
+      const before = readKey(store, key);
       return before.value === expected
-        ? change(store, key, value, ttl)
+        ? writeKey(store, key, value, ttl)
         : { ...before, type: "different" };
     },
     list: (store, { prefix, after, most, now }) => {
       const keys: string[] = [];
-      for (const [name] of inOrder(store.held, "name", after > prefix ? after : prefix)) {
+      for (const [name] of iterateKeys(store.held, "name", after > prefix ? after : prefix)) {
         if (keys.length === most || !name.startsWith(prefix)) break;
-        if (name !== after && current(store, name, now).value !== null) keys.push(name);
+        if (name !== after && readKey(store, name, now).value !== null) keys.push(name);
       }
       return { type: "keys", keys };
     },
     run: (store, { calls, whole, watched, watching = [], wideTimes, now }) => {
-      advance(store, now);
-      for (const name of watching) watch(store, name);
-      if (watched.some(([name, version]) => versionOf(store, name) !== version))
+      advanceTime(store, now);
+      for (const name of watching) watchKey(store, name);
+      if (watched.some(([name, version]) => getVersion(store, name) !== version))
         return { type: "changed" };
       const parseTime = wideTimes ? parseWideTime : parseNarrowTime;
       return {
         type: "replies",
-        replies: perform(store, calls, timeOf(store), { isWhole: whole, parseTime }),
+        replies: executeCommands(store, calls, getTime(store), { isWhole: whole, parseTime }),
       };
     },
     read: (store, { calls, whole, now }) => {
-      const time = timeOf(store, now);
-      if (hasExpired(store, time, keysIn(calls))) return { type: "expired" };
+      const time = getTime(store, now);
+      if (hasExpired(store, time, collectKeys(calls))) return { type: "expired" };
       return {
         type: "replies",
-        replies: perform(store, calls, time, { isWhole: whole, isRead: true }),
+        replies: executeCommands(store, calls, time, { isWhole: whole, isRead: true }),
       };
     },
   },

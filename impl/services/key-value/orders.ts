@@ -5,76 +5,77 @@ import { EmptyBTree } from "sorted-btree";
 import { checksum } from "../../runtime/wal/checksum.ts";
 import type { ExpiryTime } from "./expiry-time.ts";
 
-interface Sorted {
+interface SortedIndex {
   readonly size: number;
   set(key: string, name: string): boolean;
   delete(key: string): boolean;
   entries(first?: string): IterableIterator<[key: string, name: string]>;
 }
 
-interface Keyed {
+interface Expiring {
   readonly expires?: ExpiryTime;
 }
-type Held = Readonly<Record<string, Keyed>>;
+type KeyTable = Readonly<Record<string, Expiring>>;
 
 const DIGITS = 16;
-export const timeText = (time: number): string => String(time).padStart(DIGITS, "0");
+export const formatSortableTime = (time: number): string => String(time).padStart(DIGITS, "0");
 
 /** Up to 2^32. */
-export const hashOf = (name: string): number => checksum(Buffer.from(name));
-export const hashText = (hash: number): string => String(hash).padStart(DIGITS, "0");
+export const hashKey = (name: string): number => checksum(Buffer.from(name));
+export const formatSortableHash = (hash: number): string => String(hash).padStart(DIGITS, "0");
 
 /** What a key is sorted by. Without it, the key is not in the order. */
-const sortedBy = {
+const sortKeys = {
   name: (name: string): string | undefined => name,
-  expires: (name: string, { expires }: Keyed): string | undefined =>
-    typeof expires === "number" ? timeText(expires) + name : undefined,
-  hash: (name: string): string | undefined => hashText(hashOf(name)) + name,
+  expires: (name: string, { expires }: Expiring): string | undefined =>
+    typeof expires === "number" ? formatSortableTime(expires) + name : undefined,
+  hash: (name: string): string | undefined => formatSortableHash(hashKey(name)) + name,
 } as const;
 
-export type Order = keyof typeof sortedBy;
+export type Order = keyof typeof sortKeys;
 
-const known = new WeakMap<Held, Partial<Record<Order, Sorted>>>();
+const indexCache = new WeakMap<KeyTable, Partial<Record<Order, SortedIndex>>>();
 
 /** By what the keys are sorted, with their names, from `first` on. */
-export const inOrder = (
-  held: Held,
+export const iterateKeys = (
+  held: KeyTable,
   order: Order,
   first?: string,
-): IterableIterator<[key: string, name: string]> => sortedIn(held, order).entries(first);
+): IterableIterator<[key: string, name: string]> => getIndex(held, order).entries(first);
 
-export const countOf = (held: Held, order: Order = "name"): number => sortedIn(held, order).size;
+export const countKeys = (held: KeyTable, order: Order = "name"): number =>
+  getIndex(held, order).size;
 
-const sortedIn = (held: Held, order: Order): Sorted => {
-  let orders = known.get(held);
-  if (orders === undefined) known.set(held, (orders = {}));
+const getIndex = (held: KeyTable, order: Order): SortedIndex => {
+  let orders = indexCache.get(held);
+  if (orders === undefined) indexCache.set(held, (orders = {}));
   let sorted = orders[order];
   if (sorted === undefined) {
     // A copy of the empty tree is a new one: the class is a default export, which loaders hand over in different ways.
-    orders[order] = sorted = EmptyBTree.clone() as Sorted;
-    for (const name of Object.keys(held)) add(sorted, order, name, held[name]);
+    orders[order] = sorted = EmptyBTree.clone() as SortedIndex;
+    for (const name of Object.keys(held)) addToIndex(sorted, order, name, held[name]);
   }
   return sorted;
 };
 
-const add = (sorted: Sorted, order: Order, name: string, keyed: Keyed): void => {
-  const key = sortedBy[order](name, keyed);
+const addToIndex = (sorted: SortedIndex, order: Order, name: string, keyed: Expiring): void => {
+  const key = sortKeys[order](name, keyed);
   if (key !== undefined) sorted.set(key, name);
 };
 
 /** To be told of each change to the keys: what the key was before, and what it is now. */
-export const reordered = (
-  held: Held,
+export const updateIndexes = (
+  held: KeyTable,
   name: string,
-  before: Keyed | undefined,
-  now: Keyed | undefined,
+  before: Expiring | undefined,
+  now: Expiring | undefined,
 ): void => {
   if (before !== undefined && now !== undefined && before.expires === now.expires) return;
-  const orders = known.get(held);
+  const orders = indexCache.get(held);
   if (orders === undefined) return;
-  for (const [order, sorted] of Object.entries(orders) as [Order, Sorted][]) {
+  for (const [order, sorted] of Object.entries(orders) as [Order, SortedIndex][]) {
     if (order !== "expires" && before !== undefined && now !== undefined) continue;
-    const [old, fresh] = [before, now].map((keyed) => keyed && sortedBy[order](name, keyed));
+    const [old, fresh] = [before, now].map((keyed) => keyed && sortKeys[order](name, keyed));
     if (old === fresh) continue;
     if (old !== undefined) sorted.delete(old);
     if (fresh !== undefined) sorted.set(fresh, name);

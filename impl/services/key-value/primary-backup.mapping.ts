@@ -16,14 +16,14 @@ const store = primaryBackup(keyValue);
 type Spec = ReturnType<typeof primaryBackupSpec>;
 export type Types = RuntimeTypes<typeof store.schema, ServerState>;
 
-interface Scene {
+interface Scenario {
   readonly nodes: readonly string[];
   /** Of one key. Each `put` has a value of its own. */
   readonly requests: readonly (RequestId & { readonly command: Types["command"] })[];
 }
 
 /** The view server, as the member of its group that has come furthest knows it. */
-export const viewServerOf = ({ nodes }: Cluster<Types>): ViewServerState => {
+export const getViewServer = ({ nodes }: Cluster<Types>): ViewServerState => {
   const states = Object.values(nodes).flatMap((host) => (host.up ? [host.core.state] : []));
   return getViewServerState(
     states.reduce((one, other) => (other.views.commitIndex > one.views.commitIndex ? other : one)),
@@ -32,7 +32,7 @@ export const viewServerOf = ({ nodes }: Cluster<Types>): ViewServerState => {
 
 export const primaryBackupMapping = (
   { spec }: Instance<Spec>,
-  { nodes, requests }: Scene,
+  { nodes, requests }: Scenario,
 ): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.server.keys.values;
   const ops = spec.state.operation.keys.values;
@@ -57,7 +57,7 @@ export const primaryBackupMapping = (
   return {
     view: (cluster) => {
       const states = statesOf(cluster);
-      const { view: latest, isAcknowledged } = viewServerOf(cluster);
+      const { view: latest, isAcknowledged } = getViewServer(cluster);
       const results = new Map(cluster.replies.map((reply) => [opOf(reply), resultOf(reply)]));
       return {
         viewServer: {

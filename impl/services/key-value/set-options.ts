@@ -13,16 +13,17 @@ export interface SetOptions {
 }
 
 /** Whether the time is given in seconds, and since when it counts. */
-const times = {
+const TIME_OPTIONS = {
   EX: [1000, "now"],
   PX: [1, "now"],
   EXAT: [1000, "1970"],
   PXAT: [1, "1970"],
 } as const;
 
-const isTime = (word: string): word is keyof typeof times => Object.hasOwn(times, word);
+const isTimeOption = (word: string): word is keyof typeof TIME_OPTIONS =>
+  Object.hasOwn(TIME_OPTIONS, word);
 
-export const setOptionsOf = (
+export const parseSetOptions = (
   words: readonly string[],
   now: number,
   command: string,
@@ -38,11 +39,11 @@ export const setOptionsOf = (
   for (let at = 0; at < words.length; at++) {
     const word = words[at].toUpperCase();
     const isTiming =
-      word === "KEEPTTL" || (word === "PERSIST" && command === "getex") || isTime(word);
+      word === "KEEPTTL" || (word === "PERSIST" && command === "getex") || isTimeOption(word);
     if (isTiming && (timing ?? word) !== word) throw syntaxError();
     if (isTiming) timing = word;
-    if (isTime(word) && at + 1 < words.length) given = words[++at];
-    else if (isTiming && !isTime(word))
+    if (isTimeOption(word) && at + 1 < words.length) given = words[++at];
+    else if (isTiming && !isTimeOption(word))
       more(word === "KEEPTTL" ? { keepsTime: true } : { isPersistent: true });
     else if (word === "GET") more({ isGet: true });
     else if (word === "IFEQ" && options.only === undefined && at + 1 < words.length)
@@ -51,8 +52,8 @@ export const setOptionsOf = (
       more({ only: word });
     else throw syntaxError();
   }
-  if (timing === undefined || !isTime(timing)) return options;
-  const [unit, since] = times[timing];
+  if (timing === undefined || !isTimeOption(timing)) return options;
+  const [unit, since] = TIME_OPTIONS[timing];
   const expires = parseTime(given, unit, since === "now" ? now : 0, command);
   if (Number(given) <= 0) throw new CallError(`ERR invalid expire time in '${command}' command`);
   return { ...options, expires };

@@ -2,9 +2,9 @@
 // later one, and never goes back.
 import { dictionary } from "../../kit/fields.ts";
 import type { ExpiryTime } from "./expiry-time.ts";
-import { countOf, inOrder, reordered, timeText } from "./orders.ts";
+import { countKeys, formatSortableTime, iterateKeys, updateIndexes } from "./orders.ts";
 
-export interface Held {
+export interface StoredValue {
   readonly value: string;
   /** Of the last change to this key. */
   readonly version: number;
@@ -13,7 +13,7 @@ export interface Held {
 }
 
 export interface Store {
-  held: Record<string, Held>;
+  held: Record<string, StoredValue>;
   /** Of the last change to any key. */
   version: number;
   /** The latest time that a command has brought. */
@@ -25,36 +25,36 @@ export interface Store {
 export const emptyStore = (): Store => ({ held: dictionary(), version: 0 });
 
 /** The time now, for a command that was asked at this time by the clock of some node. */
-export const timeOf = (store: Store, asked = 0): number => Math.max(store.now ?? 0, asked);
+export const getTime = (store: Store, asked = 0): number => Math.max(store.now ?? 0, asked);
 
-export const find = ({ held }: Store, name: string): Held | undefined =>
+export const findKey = ({ held }: Store, name: string): StoredValue | undefined =>
   Object.hasOwn(held, name) ? held[name] : undefined;
 
 /** 0 for a key that neither exists nor is watched. */
-export const versionOf = (store: Store, name: string): number => {
+export const getVersion = (store: Store, name: string): number => {
   const { newer = {}, older = {} } = store.absent ?? {};
   return (
-    find(store, name)?.version ??
+    findKey(store, name)?.version ??
     [newer, older].find((some) => Object.hasOwn(some, name))?.[name] ??
     0
   );
 };
 
 /** Nobody tells when a watch ends, so at least this many are kept. A transaction whose key is forgotten fails as if it had changed. */
-const WATCHED = 10_000;
+const MIN_WATCHED_KEYS = 10_000;
 
 /** Gives the key a version, if it has none. */
-export const watch = (store: Store, name: string): void => {
-  if (versionOf(store, name) !== 0) return;
-  if (store.absent === undefined || store.absent.count >= WATCHED)
+export const watchKey = (store: Store, name: string): void => {
+  if (getVersion(store, name) !== 0) return;
+  if (store.absent === undefined || store.absent.count >= MIN_WATCHED_KEYS)
     store.absent = { newer: {}, older: store.absent?.newer ?? {}, count: 0 };
   store.absent.newer[name] = ++store.version;
   store.absent.count++;
 };
 
 /** Each change has a version of its own. A key that is overwritten keeps its time only if it is given again. */
-export const write = (store: Store, name: string, value: string, expires?: ExpiryTime): void => {
-  const before = find(store, name);
+export const setKey = (store: Store, name: string, value: string, expires?: ExpiryTime): void => {
+  const before = findKey(store, name);
   const version = ++store.version;
   const held = expires === undefined ? { value, version } : { value, version, expires };
   store.held[name] = held;
@@ -62,42 +62,44 @@ export const write = (store: Store, name: string, value: string, expires?: Expir
     delete store.absent.newer[name];
     delete store.absent.older[name];
   }
-  reordered(store.held, name, before, held);
+  updateIndexes(store.held, name, before, held);
 };
 
 /** Whether there was such a key. */
-export const remove = (store: Store, name: string): boolean => {
-  const before = find(store, name);
+export const removeKey = (store: Store, name: string): boolean => {
+  const before = findKey(store, name);
   if (before === undefined) return false;
   store.version++;
-  drop(store, name, before);
+  dropKey(store, name, before);
   return true;
 };
 
-const drop = ({ held }: Store, name: string, before: Held): void => {
+const dropKey = ({ held }: Store, name: string, before: StoredValue): void => {
   delete held[name];
-  reordered(held, name, before, undefined);
+  updateIndexes(held, name, before, undefined);
 };
 
 /** Keys whose time is up by then, the earliest first. */
-function* due({ held }: Store, now: number): Generator<string> {
-  const end = timeText(now + 1);
-  for (const [key, name] of inOrder(held, "expires")) {
+function* listExpired({ held }: Store, now: number): Generator<string> {
+  const end = formatSortableTime(now + 1);
+  for (const [key, name] of iterateKeys(held, "expires")) {
     if (key >= end) return;
     yield name;
   }
 }
 
 /** Time moves on, and what has expired is removed. */
-export const advance = (store: Store, asked: number | undefined): void => {
+export const advanceTime = (store: Store, asked: number | undefined): void => {
   if (asked === undefined || asked <= (store.now ?? 0)) return;
   store.now = asked;
-  if (countOf(store.held, "expires") === 0) return;
-  for (const name of [...due(store, asked)]) drop(store, name, store.held[name]);
+  if (countKeys(store.held, "expires") === 0) return;
+  for (const name of [...listExpired(store, asked)]) dropKey(store, name, store.held[name]);
 };
 
 /** Whether one of these keys, or any at all, has expired by now and was not removed yet. */
 export const hasExpired = (store: Store, now: number, names?: readonly string[]): boolean =>
   names === undefined
-    ? due(store, now).next().done !== true
-    : names.some((name) => Number(find(store, name)?.expires ?? Number.POSITIVE_INFINITY) <= now);
+    ? listExpired(store, now).next().done !== true
+    : names.some(
+        (name) => Number(findKey(store, name)?.expires ?? Number.POSITIVE_INFINITY) <= now,
+      );

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { formatCopyRow, parseCsv } from "./csv.ts";
 import { QueryError } from "./query-error.ts";
-import { list, quoted, type Sql, WHOLE } from "./sites.ts";
+import { GLOBAL_SCHEMA, quoteName, quoteNames, type Sql } from "./sites.ts";
 import type { Table } from "./table.ts";
 import { readJsonFile, readTextFile } from "./text-file.ts";
 import { createValueReader, type ValueReader } from "./values.ts";
@@ -72,9 +72,13 @@ const loadCsv = async (
   try {
     const blob = new Blob([rows.join("")]);
     if (blob.size > 0)
-      await sql.query(`copy ${quoted(table.name)} (${list(columns)}) from '/dev/blob'`, [], {
-        blob,
-      });
+      await sql.query(
+        `copy ${quoteName(table.name)} (${quoteNames(columns)}) from '/dev/blob'`,
+        [],
+        {
+          blob,
+        },
+      );
   } catch (cause) {
     const { message, where = "" } = cause as Error & { readonly where?: string };
     const [, row, column = ""] = /, line (\d+)(, column \w+)?/.exec(where) ?? [];
@@ -105,10 +109,10 @@ const loadObjects = async (
     }
     return Object.fromEntries(row);
   });
-  const name = quoted(table.name);
+  const name = quoteName(table.name);
   // The schema is needed for a table that has the name of a built-in type.
   await sql.query(
-    `insert into ${name} select * from json_populate_recordset(null::"${WHOLE}".${name}, $1::text::json)`,
+    `insert into ${name} select * from json_populate_recordset(null::"${GLOBAL_SCHEMA}".${name}, $1::text::json)`,
     [JSON.stringify(rows)],
   );
 };

@@ -1,8 +1,8 @@
 // How much of a relation each site would send. The sites count it, or it follows from the sizes that are declared.
 import type { Node } from "libpg-query";
 import type { Selection } from "./read-query.ts";
-import { type Relation, selectionText, sourceAt } from "./relation.ts";
-import { enter, quoted, type Sql, schemaOf } from "./sites.ts";
+import { formatSelections, formatSiteSource, type Relation } from "./relation.ts";
+import { getSiteSchema, quoteName, type Sql, useSchema } from "./sites.ts";
 
 export interface Portion {
   readonly site: string;
@@ -11,38 +11,38 @@ export interface Portion {
 }
 
 /** The different values of some columns: in all rows, and in the selected ones, with their average size. */
-export interface Distinct {
+export interface DistinctValues {
   readonly all: number;
   readonly selected: number;
   readonly bytes: number;
 }
 
-export interface Measured {
+export interface MeasuredRelation {
   readonly relation: Relation;
   /** The selected rows, at the sites that have any. */
   readonly portions: readonly Portion[];
-  readonly distinct: ReadonlyMap<string, Distinct>;
+  readonly distinct: ReadonlyMap<string, DistinctValues>;
 }
 
-const sitesOf = ({ fragments }: Relation): readonly string[] => [
+const listSites = ({ fragments }: Relation): readonly string[] => [
   ...new Set(fragments.map(({ site }) => site)),
 ];
 
 /** `asked` are the columns of which the different values matter. */
-export const measure = async (
+export const measureRelation = async (
   sql: Sql,
   relation: Relation,
   asked: readonly (readonly string[])[],
-): Promise<Measured> => {
+): Promise<MeasuredRelation> => {
   const { reference, columns, selections } = relation;
-  if (reference.table.size !== undefined) return estimated(relation, asked);
-  const column = (name: string) => `${quoted(reference.alias)}.${quoted(name)}`;
+  if (reference.table.size !== undefined) return estimateRelation(relation, asked);
+  const column = (name: string) => `${quoteName(reference.alias)}.${quoteName(name)}`;
   const size = (name: string) => `coalesce(octet_length(${column(name)}::text), 2) + 1`;
   const portions: Portion[] = [];
   const found = asked.map(() => ({ all: 0, selected: 0, bytes: 0 }));
-  for (const site of sitesOf(relation)) {
-    await enter(sql, schemaOf(site));
-    const selected = `filter (where ${selectionText(selections)})`;
+  for (const site of listSites(relation)) {
+    await useSchema(sql, getSiteSchema(site));
+    const selected = `filter (where ${formatSelections(selections)})`;
     const counts = asked.flatMap((names, i) => {
       const values = names.length === 1 ? column(names[0]) : `(${names.map(column).join(", ")})`;
       return [
@@ -56,7 +56,7 @@ export const measure = async (
       `coalesce(sum(${columns.map(size).join(" + ")}) ${selected}, 0)::float8 as bytes`,
     ];
     const { rows } = await sql.query<Record<string, number>>(
-      `select ${[...sums, ...counts].join(", ")} from ${sourceAt(relation, site)}`,
+      `select ${[...sums, ...counts].join(", ")} from ${formatSiteSource(relation, site)}`,
     );
     if (rows[0].rows > 0) portions.push({ site, rows: rows[0].rows, bytes: rows[0].bytes });
     found.forEach((distinct, i) => {
@@ -72,13 +72,16 @@ export const measure = async (
   };
 };
 
-const BYTES = 8;
+const DEFAULT_VALUE_BYTES = 8;
 
-const estimated = (relation: Relation, asked: readonly (readonly string[])[]): Measured => {
+const estimateRelation = (
+  relation: Relation,
+  asked: readonly (readonly string[])[],
+): MeasuredRelation => {
   const { table } = relation.reference;
   const { rows, bytes = {}, distinct = {} } = table.size!;
   const width = (names: readonly string[]) =>
-    names.reduce((sum, name) => sum + (bytes[name] ?? BYTES), 0);
+    names.reduce((sum, name) => sum + (bytes[name] ?? DEFAULT_VALUE_BYTES), 0);
   const valuesOf = (names: readonly string[]) =>
     Math.min(
       rows,
@@ -87,10 +90,10 @@ const estimated = (relation: Relation, asked: readonly (readonly string[])[]): M
         : names.reduce((product, name) => product * (distinct[name] ?? rows), 1),
     );
   const fraction = relation.selections.reduce(
-    (product, each) => product * fractionOf(each, (name) => valuesOf([name])),
+    (product, each) => product * estimateSelectivity(each, (name) => valuesOf([name])),
     1,
   );
-  const portions = sitesOf(relation).map((site) => {
+  const portions = listSites(relation).map((site) => {
     const share = relation.fragments
       .filter((each) => each.site === site)
       .reduce((sum, each) => sum + each.share, 0);
@@ -111,7 +114,7 @@ const estimated = (relation: Relation, asked: readonly (readonly string[])[]): M
 };
 
 /** The textbook's guess: a value of a column selects its share of the rows, and any other condition a third. */
-const fractionOf = (
+const estimateSelectivity = (
   { condition, columns }: Selection,
   valuesOf: (column: string) => number,
 ): number => {

@@ -1,20 +1,27 @@
 // Tables whose fragments are at several sites, and queries over them.
 import type { PGlite } from "@electric-sql/pglite";
 import type { SelectStmt } from "libpg-query";
-import { type Measured, measure } from "./measure.ts";
-import { gather, joinAtSites, type Plan } from "./plan.ts";
+import { type MeasuredRelation, measureRelation } from "./measure.ts";
+import { type Plan, planGather, planJoinAtSites } from "./plan.ts";
 import { QueryError } from "./query-error.ts";
-import { type Functions, parseQuery, type Query, readQuery } from "./read-query.ts";
-import { edgesOf, type Relation, relationsOf } from "./relation.ts";
-import { type Planned, runPlan, type Step } from "./run-plan.ts";
+import { analyzeQuery, type Functions, parseQuery, type Query } from "./read-query.ts";
+import { buildJoinEdges, buildRelations, type Relation } from "./relation.ts";
+import { type PlannedQuery, runPlan, type Step } from "./run-plan.ts";
 import type { Column } from "./scope.ts";
-import { enter, openDatabase, quoted, type Sql, schemaOf, WHOLE } from "./sites.ts";
+import {
+  GLOBAL_SCHEMA,
+  getSiteSchema,
+  openDatabase,
+  quoteName,
+  type Sql,
+  useSchema,
+} from "./sites.ts";
 import { type Describe, splitQuery } from "./split-query.ts";
 import { storeTables } from "./store-tables.ts";
 import { STRATEGIES, type StrategyName } from "./strategy-name.ts";
-import { nodesOf, textOf } from "./syntax.ts";
-import { type Table, tablesOf } from "./table.ts";
-import { readTablesFile, type TablesFile } from "./tables-file.ts";
+import { findNodes, formatSql } from "./syntax.ts";
+import { resolveTables, type Table } from "./table.ts";
+import { parseTablesFile, type TablesFile } from "./tables-file.ts";
 
 export interface QueryOptions {
   /** The site that needs the answer. The default is that of the first fragment. */
@@ -62,14 +69,14 @@ export const openTables = async (
   declared: TablesFile,
   options: OpenOptions = {},
 ): Promise<OpenTables> => {
-  const tables = tablesOf(readTablesFile(declared));
+  const tables = resolveTables(parseTablesFile(declared));
   const database = options.database ?? (await openDatabase());
   const sites = [
     ...new Set([...tables.values()].flatMap(({ fragments }) => fragments.map(({ site }) => site))),
   ];
   const close = async () => {
     if (options.database === undefined) return database.close();
-    for (const schema of [WHOLE, ...sites.map(schemaOf)])
+    for (const schema of [GLOBAL_SCHEMA, ...sites.map(getSiteSchema)])
       await database.exec(`drop schema if exists "${schema}" cascade`);
   };
   try {
@@ -78,7 +85,7 @@ export const openTables = async (
     await close();
     throw error;
   }
-  const functions = await functionsOf(database);
+  const functions = await loadFunctions(database);
 
   /** Nothing that a query creates is left. */
   const inside = async <T>(run: (sql: Sql) => Promise<T>): Promise<T> =>
@@ -96,22 +103,22 @@ export const openTables = async (
   const planned = async (sql: Sql, text: string, { at = sites[0], strategy }: QueryOptions) => {
     if (!sites.includes(at))
       throw new QueryError(`there is no site ${at}; sites: ${sites.join(", ")}`);
-    const parsed = await parsedOf(text);
-    const describe = describeWith(sql);
+    const parsed = await parseOrExplain(text);
+    const describe = createDescriber(sql);
     const fields = await describe(parsed);
-    const plans = await plansOf(sql, parsed, { tables, functions, describe, at });
+    const plans = await enumeratePlans(sql, parsed, { tables, functions, describe, at });
     const possible = plans.filter(
       ({ plan }) => strategy === undefined || plan.strategy === strategy,
     );
-    const chosen = cheapest(possible);
+    const chosen = findCheapest(possible);
     if (chosen === undefined)
       throw new QueryError(
-        `the query cannot run as ${strategy}; possible: ${namesOf(plans).join(", ")}`,
+        `the query cannot run as ${strategy}; possible: ${listStrategies(plans).join(", ")}`,
       );
     const { moves, bytes } = chosen.plan;
-    const strategies = namesOf(plans).map((name) => ({
+    const strategies = listStrategies(plans).map((name) => ({
       strategy: name,
-      bytes: cheapest(plans.filter(({ plan }) => plan.strategy === name))!.plan.bytes,
+      bytes: findCheapest(plans.filter(({ plan }) => plan.strategy === name))!.plan.bytes,
     }));
     const plan: QueryPlan = { at, strategy: chosen.plan.strategy, moves, bytes, strategies };
     return { chosen, plan, columns: fields.map(({ name }) => name) };
@@ -137,17 +144,17 @@ export const openTables = async (
   };
 };
 
-const namesOf = (plans: readonly Planned[]): readonly StrategyName[] =>
+const listStrategies = (plans: readonly PlannedQuery[]): readonly StrategyName[] =>
   STRATEGIES.filter((name) => plans.some(({ plan }) => plan.strategy === name));
 
 /** Of equal ones, the last: it leaves the most work to the sites. */
-const cheapest = (plans: readonly Planned[]): Planned | undefined =>
-  plans.reduce<Planned | undefined>(
+const findCheapest = (plans: readonly PlannedQuery[]): PlannedQuery | undefined =>
+  plans.reduce<PlannedQuery | undefined>(
     (best, each) => (best === undefined || each.plan.bytes <= best.plan.bytes ? each : best),
     undefined,
   );
 
-const parsedOf = async (text: string): Promise<SelectStmt> => {
+const parseOrExplain = async (text: string): Promise<SelectStmt> => {
   try {
     return await parseQuery(text);
   } catch (cause) {
@@ -158,16 +165,16 @@ const parsedOf = async (text: string): Promise<SelectStmt> => {
 };
 
 /** The tables with all columns are empty, so this costs nothing and finds every mistake that the database knows. */
-const describeWith =
+const createDescriber =
   (sql: Sql): Describe =>
   async (select) => {
-    await enter(sql, WHOLE);
-    const names = nodesOf(select, "RangeVar").map(({ relname = "" }) => relname);
-    const text = textOf({ SelectStmt: select });
+    await useSchema(sql, GLOBAL_SCHEMA);
+    const names = findNodes(select, "RangeVar").map(({ relname = "" }) => relname);
+    const text = formatSql({ SelectStmt: select });
     try {
       for (const name of names.filter((each) => each.includes("#")))
         await sql.exec(
-          `create table if not exists ${quoted(name)} (like ${quoted(name.split("#")[0])} including all)`,
+          `create table if not exists ${quoteName(name)} (like ${quoteName(name.split("#")[0])} including all)`,
         );
       return (await sql.query(`select * from (${text}) as answer limit 0`)).fields;
     } catch (cause) {
@@ -175,60 +182,62 @@ const describeWith =
     }
   };
 
-interface Context {
+interface PlanningContext {
   readonly tables: ReadonlyMap<string, Table>;
   readonly functions: Functions;
   readonly describe: Describe;
   readonly at: string;
 }
 
-const plansOf = async (
+const enumeratePlans = async (
   sql: Sql,
   parsed: SelectStmt,
-  { tables, functions, describe, at }: Context,
-): Promise<readonly Planned[]> => {
-  const whole = readQuery(parsed, tables, functions, false);
-  const query = readQuery(parsed, tables, functions, true);
+  { tables, functions, describe, at }: PlanningContext,
+): Promise<readonly PlannedQuery[]> => {
+  const whole = analyzeQuery(parsed, tables, functions, false);
+  const query = analyzeQuery(parsed, tables, functions, true);
   const split = await splitQuery(query, functions, describe);
   const needsKeys =
     split === undefined &&
-    nodesOf(parsed, "SelectStmt")
+    findNodes(parsed, "SelectStmt")
       .concat(parsed)
       .some(({ groupClause }) => groupClause);
   const relations = query.references.flatMap((reference) =>
-    relationsOf(query, reference, needsKeys),
+    buildRelations(query, reference, needsKeys),
   );
-  const edges = edgesOf(query, relations);
+  const edges = buildJoinEdges(query, relations);
   const groups = split?.groups?.map((node) =>
     "ColumnRef" in node ? query.resolve(node.ColumnRef) : undefined,
   );
-  const measured: Measured[] = [];
+  const measured: MeasuredRelation[] = [];
   for (const relation of relations) {
     const asked = [
       ...edges.flatMap(({ between, columns }) => columns.filter((_, i) => between[i] === relation)),
       ...(groups ?? []).flatMap((column) =>
-        column !== undefined && isIn(relation, column) ? [[column.name]] : [],
+        column !== undefined && hasColumn(relation, column) ? [[column.name]] : [],
       ),
     ];
     measured.push(
-      await measure(sql, relation, [...new Map(asked.map((each) => [each.join(), each])).values()]),
+      await measureRelation(sql, relation, [
+        ...new Map(asked.map((each) => [each.join(), each])).values(),
+      ]),
     );
   }
   const common = { query, split, relations: measured, needsKeys };
-  const plans: Planned[] = [
-    await shipWhole(sql, whole, at, needsKeys),
-    { ...common, plan: gather("push-down", measured, edges, at) },
+  const plans: PlannedQuery[] = [
+    await planShipWhole(sql, whole, at, needsKeys),
+    { ...common, plan: planGather("push-down", measured, edges, at) },
   ];
   for (const [strategy, by] of [
     ["semi-join", "ids"],
     ["bloom", "filter"],
   ] as const) {
-    const plan = gather(strategy, measured, edges, at, by);
+    const plan = planGather(strategy, measured, edges, at, by);
     if (plan.reducers.length > 0) plans.push({ ...common, plan });
   }
   if (split === undefined) return plans;
   const valuesOf = (column: Column | undefined): number => {
-    const found = column && measured.find(({ relation }) => isIn(relation, column));
+    const found = column && measured.find(({ relation }) => hasColumn(relation, column));
     return found?.distinct.get(column!.name)?.selected ?? Number.POSITIVE_INFINITY;
   };
   const returned = {
@@ -236,34 +245,34 @@ const plansOf = async (
     columns: split.atSites.targetList?.length ?? 1,
   };
   for (const driving of measured)
-    plans.push({ ...common, plan: joinAtSites(driving, measured, edges, at, returned) });
+    plans.push({ ...common, plan: planJoinAtSites(driving, measured, edges, at, returned) });
   return plans;
 };
 
-const isIn = ({ reference, columns }: Relation, column: Column): boolean =>
+const hasColumn = ({ reference, columns }: Relation, column: Column): boolean =>
   reference === column.reference && columns.includes(column.name);
 
 /** All columns of all rows, for comparison. */
-const shipWhole = async (
+const planShipWhole = async (
   sql: Sql,
   query: Query,
   at: string,
   needsKeys: boolean,
-): Promise<Planned> => {
-  const relations: Measured[] = [];
+): Promise<PlannedQuery> => {
+  const relations: MeasuredRelation[] = [];
   for (const reference of query.references)
-    for (const relation of relationsOf(query, reference, true, true))
-      relations.push(await measure(sql, relation, []));
+    for (const relation of buildRelations(query, reference, true, true))
+      relations.push(await measureRelation(sql, relation, []));
   return {
     query,
     split: undefined,
     relations,
     needsKeys,
-    plan: gather("ship-whole", relations, [], at),
+    plan: planGather("ship-whole", relations, [], at),
   };
 };
 
-const functionsOf = async (database: PGlite): Promise<Functions> => {
+const loadFunctions = async (database: PGlite): Promise<Functions> => {
   const named = async (condition: string) => {
     const { rows } = await database.query<{ proname: string }>(
       `select distinct proname from pg_proc where ${condition}`,

@@ -1,7 +1,7 @@
 // Chooses how a query runs: the way that moves the fewest bytes between sites.
-import { filterBytes, isHashable, PASSES } from "./bloom-filter.ts";
-import type { Measured, Portion } from "./measure.ts";
-import type { Edge, Relation } from "./relation.ts";
+import { countFilterBytes, FALSE_POSITIVE_RATE, isHashable } from "./bloom-filter.ts";
+import type { MeasuredRelation, Portion } from "./measure.ts";
+import type { JoinEdge, Relation } from "./relation.ts";
 import type { StrategyName } from "./strategy-name.ts";
 
 export interface Move {
@@ -15,7 +15,7 @@ export interface Move {
 export interface Reducer {
   readonly from: Relation;
   readonly to: Relation;
-  readonly columns: Edge["columns"];
+  readonly columns: JoinEdge["columns"];
   readonly by: "ids" | "filter";
   /** How many values there are. */
   readonly values: number;
@@ -31,17 +31,22 @@ export interface Plan {
   readonly bytes: number;
 }
 
-const planOf = (plan: Omit<Plan, "bytes">): Plan => ({
+const withTotalBytes = (plan: Omit<Plan, "bytes">): Plan => ({
   ...plan,
   bytes: plan.moves.reduce((sum, { bytes }) => sum + bytes, 0),
 });
-const sizeOf = ({ portions }: Measured): number =>
+const sumBytes = ({ portions }: MeasuredRelation): number =>
   portions.reduce((sum, { bytes }) => sum + bytes, 0);
-const rowsOf = ({ portions }: Measured): number =>
+const sumRows = ({ portions }: MeasuredRelation): number =>
   portions.reduce((sum, { rows }) => sum + rows, 0);
 
 /** What is left of relation `b`, if only rows that match the selected ones of `a` are kept. */
-const matching = (a: Measured, b: Measured, [left, right]: Edge["columns"], kept = 1) => {
+const estimateSemiJoin = (
+  a: MeasuredRelation,
+  b: MeasuredRelation,
+  [left, right]: JoinEdge["columns"],
+  kept = 1,
+) => {
   const [values, others] = [a.distinct.get(left.join())!, b.distinct.get(right.join())!];
   const selected = values.selected * kept;
   return {
@@ -51,43 +56,46 @@ const matching = (a: Measured, b: Measured, [left, right]: Edge["columns"], kept
   };
 };
 
-const edgeFrom = (
-  edges: readonly Edge[],
+const findJoinColumns = (
+  edges: readonly JoinEdge[],
   a: Relation,
   b: Relation,
-): Edge["columns"] | undefined => {
+): JoinEdge["columns"] | undefined => {
   const edge = edges.find(({ between }) => a !== b && between.includes(a) && between.includes(b));
   return edge === undefined || edge.between[0] === a
     ? edge?.columns
     : [edge.columns[1], edge.columns[0]];
 };
 
-const typesOf = ({ reference }: Relation, columns: readonly string[]) =>
+const getColumnTypes = ({ reference }: Relation, columns: readonly string[]) =>
   columns.map((name) => reference.table.typeOf[name]);
 
 /** All rows that may matter go to the site that needs the answer. Small relations first tell larger ones what they have. */
-export const gather = (
+export const planGather = (
   strategy: StrategyName,
-  all: readonly Measured[],
-  edges: readonly Edge[],
+  all: readonly MeasuredRelation[],
+  edges: readonly JoinEdge[],
   at: string,
   by?: Reducer["by"],
 ): Plan => {
   const moves: Move[] = [];
   const reducers: Reducer[] = [];
   const kept = new Map<Relation, number>();
-  const done: Measured[] = [];
-  for (const b of [...all].sort((x, y) => sizeOf(x) - sizeOf(y))) {
+  const done: MeasuredRelation[] = [];
+  for (const b of [...all].sort((x, y) => sumBytes(x) - sumBytes(y))) {
     const away = b.portions.filter(({ site }) => site !== at);
     const choices = done.flatMap((a) => {
-      const columns = edgeFrom(edges, a.relation, b.relation);
+      const columns = findJoinColumns(edges, a.relation, b.relation);
       if (
         columns === undefined ||
         (by === "filter" &&
-          !isHashable(typesOf(a.relation, columns[0]), typesOf(b.relation, columns[1])))
+          !isHashable(
+            getColumnTypes(a.relation, columns[0]),
+            getColumnTypes(b.relation, columns[1]),
+          ))
       )
         return [];
-      return [{ a, columns, ...matching(a, b, columns, kept.get(a.relation)) }];
+      return [{ a, columns, ...estimateSemiJoin(a, b, columns, kept.get(a.relation)) }];
     });
     const [best] = choices.sort((x, y) => x.fraction - y.fraction);
     if (by !== undefined && best !== undefined && away.length > 0) {
@@ -95,12 +103,15 @@ export const gather = (
       reducers.push({ from: a.relation, to: b.relation, columns, by, values });
       for (const from of a.portions)
         for (const to of away.filter(({ site }) => site !== from.site)) {
-          const ids = (values * from.rows) / rowsOf(a);
+          const ids = (values * from.rows) / sumRows(a);
           const what = `${by === "ids" ? "values" : "filter"} of ${a.relation.name}.${columns[0]}`;
-          const bytes = by === "ids" ? ids * best.bytes : filterBytes(values);
+          const bytes = by === "ids" ? ids * best.bytes : countFilterBytes(values);
           moves.push({ from: from.site, to: to.site, what, bytes });
         }
-      kept.set(b.relation, by === "ids" ? fraction : fraction + (1 - fraction) * PASSES);
+      kept.set(
+        b.relation,
+        by === "ids" ? fraction : fraction + (1 - fraction) * FALSE_POSITIVE_RATE,
+      );
     }
     for (const { site, bytes } of away)
       moves.push({
@@ -111,29 +122,29 @@ export const gather = (
       });
     done.push(b);
   }
-  return planOf({ strategy, reducers, moves });
+  return withTotalBytes({ strategy, reducers, moves });
 };
 
 /** What the sites would return: numbers for some groups, or joined rows. */
-export interface Returned {
+export interface SiteOutput {
   readonly groups?: number | undefined;
   readonly columns: number;
 }
 
 /** The sites of one relation join their own rows. What is not stored with these is sent to all of them. */
-export const joinAtSites = (
-  driving: Measured,
-  all: readonly Measured[],
-  edges: readonly Edge[],
+export const planJoinAtSites = (
+  driving: MeasuredRelation,
+  all: readonly MeasuredRelation[],
+  edges: readonly JoinEdge[],
   at: string,
-  returned: Returned,
+  returned: SiteOutput,
 ): Plan => {
   const sites = driving.portions.length === 0 ? [at] : driving.portions.map(({ site }) => site);
   const near = new Set([driving.relation]);
   for (let size = 0; size < near.size; ) {
     size = near.size;
     for (const { between, columns } of edges)
-      if (between.some((each) => near.has(each)) && isTogether(between, columns))
+      if (between.some((each) => near.has(each)) && isCollocated(between, columns))
         for (const each of between) near.add(each);
   }
   const sent = all.filter(({ relation }) => !near.has(relation));
@@ -143,10 +154,10 @@ export const joinAtSites = (
     ),
   );
   const fractions = all.map((each) => {
-    const columns = edgeFrom(edges, each.relation, driving.relation);
-    return columns === undefined ? 1 : matching(each, driving, columns).fraction;
+    const columns = findJoinColumns(edges, each.relation, driving.relation);
+    return columns === undefined ? 1 : estimateSemiJoin(each, driving, columns).fraction;
   });
-  const width = all.reduce((sum, each) => sum + sizeOf(each) / Math.max(1, rowsOf(each)), 0);
+  const width = all.reduce((sum, each) => sum + sumBytes(each) / Math.max(1, sumRows(each)), 0);
   const answer = ({ rows }: Portion) => {
     const joined = rows * fractions.reduce((product, fraction) => product * fraction, 1);
     return returned.groups === undefined
@@ -156,7 +167,7 @@ export const joinAtSites = (
   for (const portion of driving.portions)
     if (portion.site !== at)
       moves.push({ from: portion.site, to: at, what: "answers", bytes: answer(portion) });
-  return planOf({
+  return withTotalBytes({
     strategy: moves.some(({ what }) => what !== "answers") ? "broadcast" : "collocated",
     reducers: [],
     local: { sites, sent: sent.map(({ relation }) => relation) },
@@ -165,7 +176,7 @@ export const joinAtSites = (
 };
 
 /** Rows that match in these columns are stored at the same site. */
-const isTogether = (between: Edge["between"], columns: Edge["columns"]): boolean => {
+const isCollocated = (between: JoinEdge["between"], columns: JoinEdge["columns"]): boolean => {
   const [a, b] = between.map(({ reference: { table }, fragments }, i): readonly string[] => {
     const isWhole = fragments.length === table.fragments.length;
     if (!isWhole || columns[i].length > 1) return [];

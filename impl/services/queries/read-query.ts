@@ -1,19 +1,24 @@
 // Takes a query apart: its tables, the conditions on one table alone, and the columns by which tables are joined.
 import { loadModule, type Node, parseSync, type SelectStmt } from "libpg-query";
 import { QueryError } from "./query-error.ts";
-import { type Column, type Reference, type Resolve, scopeOf } from "./scope.ts";
 import {
-  allOf,
-  conditionsOf,
-  functionName,
-  isSame,
-  namesIn,
-  nodesOf,
-  replaced,
+  type Column,
+  type ColumnResolver,
+  createColumnResolver,
+  type TableReference,
+} from "./scope.ts";
+import {
+  createConjunction,
+  findNodes,
+  getFunctionName,
+  getNameParts,
+  isSameTree,
+  replaceNodes,
+  splitConjunction,
+  stripPositions,
   TRUE,
-  withoutPlaces,
 } from "./syntax.ts";
-import { fragmentsWith, type Table } from "./table.ts";
+import { findFragmentsWith, type Table } from "./table.ts";
 
 /** Names of functions that need care. The database knows them. */
 export interface Functions {
@@ -23,7 +28,7 @@ export interface Functions {
 
 /** A condition on one table, which its sites apply before rows are sent. */
 export interface Selection {
-  readonly reference: Reference;
+  readonly reference: TableReference;
   readonly columns: readonly string[];
   readonly condition: Node;
 }
@@ -31,8 +36,8 @@ export interface Selection {
 export interface Query {
   /** Without the selections. Each table has the name of its reference. */
   readonly select: SelectStmt;
-  readonly references: readonly Reference[];
-  readonly resolve: Resolve;
+  readonly references: readonly TableReference[];
+  readonly resolve: ColumnResolver;
   readonly selections: readonly Selection[];
   /** Pairs of columns that are equal in every row of the answer. */
   readonly equal: readonly (readonly [Column, Column])[];
@@ -46,8 +51,8 @@ export const parseQuery = async (sql: string): Promise<SelectStmt> => {
   const statement = stmts[0]?.stmt;
   if (stmts.length !== 1 || statement === undefined || !("SelectStmt" in statement))
     throw new QueryError("expected one SELECT statement");
-  const select = withoutPlaces(statement.SelectStmt);
-  if (nodesOf(select, "SelectStmt").some(({ intoClause }) => intoClause) || select.intoClause)
+  const select = stripPositions(statement.SelectStmt);
+  if (findNodes(select, "SelectStmt").some(({ intoClause }) => intoClause) || select.intoClause)
     throw new QueryError("SELECT INTO is not supported: a query changes nothing");
   if (select.lockingClause !== undefined)
     throw new QueryError("FOR UPDATE is not supported: a query changes nothing");
@@ -55,17 +60,19 @@ export const parseQuery = async (sql: string): Promise<SelectStmt> => {
 };
 
 /** With `pushes`, the selections leave the query, to be applied at the sites. */
-export const readQuery = (
+export const analyzeQuery = (
   parsed: SelectStmt,
   tables: ReadonlyMap<string, Table>,
   functions: Functions,
   pushes: boolean,
 ): Query => {
-  const hidden = nodesOf(parsed, "CommonTableExpr").find(({ ctename = "" }) => tables.has(ctename));
+  const hidden = findNodes(parsed, "CommonTableExpr").find(({ ctename = "" }) =>
+    tables.has(ctename),
+  );
   if (hidden !== undefined)
     throw new QueryError(`WITH ${hidden.ctename} has the name of a table: choose another one`);
-  const references: Reference[] = [];
-  const select = replaced(parsed, (node) => {
+  const references: TableReference[] = [];
+  const select = replaceNodes(parsed, (node) => {
     if (!("RangeVar" in node)) return undefined;
     const { relname = "", alias } = node.RangeVar;
     const table = tables.get(relname);
@@ -83,15 +90,15 @@ export const readQuery = (
       RangeVar: isNamed ? { ...renamed, alias: { ...alias, aliasname: reference.alias } } : renamed,
     };
   });
-  const { top, certain, conditions, isFlat } = fromOf(select.fromClause ?? []);
+  const { top, certain, conditions, isFlat } = analyzeFrom(select.fromClause ?? []);
   const named = (names: readonly string[]) => references.filter(({ name }) => names.includes(name));
-  const resolve = scopeOf(named(top));
-  const all = [...conditions, ...conditionsOf(select.whereClause)];
+  const resolve = createColumnResolver(named(top));
+  const all = [...conditions, ...splitConjunction(select.whereClause)];
   const isVolatile = (tree: unknown) =>
-    nodesOf(tree, "FuncCall").some((call) => functions.volatile.has(functionName(call)));
+    findNodes(tree, "FuncCall").some((call) => functions.volatile.has(getFunctionName(call)));
   const selections = pushes
     ? all.flatMap((condition) => {
-        const selection = isVolatile(condition) ? undefined : selectionOf(condition, resolve);
+        const selection = isVolatile(condition) ? undefined : toSelection(condition, resolve);
         return selection !== undefined && certain.includes(selection.reference.name)
           ? [selection]
           : [];
@@ -99,12 +106,12 @@ export const readQuery = (
     : [];
   const pushed = new Set(selections.map(({ condition }) => condition));
   return {
-    select: without(select, pushed),
+    select: removeConditions(select, pushed),
     references,
     resolve,
     selections,
     equal: all.flatMap((condition) => {
-      const pair = equalIn(condition, resolve);
+      const pair = toEqualColumns(condition, resolve);
       return pair?.every(({ reference }) => certain.includes(reference.name)) ? [pair] : [];
     }),
     isFlat:
@@ -112,13 +119,13 @@ export const readQuery = (
       top.length === references.length &&
       select.op === "SETOP_NONE" &&
       select.withClause === undefined &&
-      nodesOf(select, "SubLink").length === 0 &&
+      findNodes(select, "SubLink").length === 0 &&
       !isVolatile(select),
   };
 };
 
 /** The tables in FROM, those of them that no outer join fills with nulls, and the conditions of inner joins. */
-const fromOf = (from: readonly Node[]) => {
+const analyzeFrom = (from: readonly Node[]) => {
   const [top, certain, conditions]: [string[], string[], Node[]] = [[], [], []];
   let isFlat = true;
   const visit = (node: Node, isCertain: boolean): void => {
@@ -136,7 +143,7 @@ const fromOf = (from: readonly Node[]) => {
       if (!isInner || isNatural || usingClause) isFlat = false;
       visit(larg!, isCertain && (isInner || jointype === "JOIN_LEFT"));
       visit(rarg!, isCertain && (isInner || jointype === "JOIN_RIGHT"));
-      if (isInner && isCertain) conditions.push(...conditionsOf(quals));
+      if (isInner && isCertain) conditions.push(...splitConjunction(quals));
     } else isFlat = false;
   };
   for (const node of from) visit(node, true);
@@ -144,32 +151,38 @@ const fromOf = (from: readonly Node[]) => {
 };
 
 /** A condition can go to the sites if each of them has all of its columns. */
-const selectionOf = (condition: Node, resolve: Resolve): Selection | undefined => {
-  if (nodesOf(condition, "SubLink").length > 0) return undefined;
-  const columns = nodesOf(condition, "ColumnRef").map(resolve);
+const toSelection = (condition: Node, resolve: ColumnResolver): Selection | undefined => {
+  if (findNodes(condition, "SubLink").length > 0) return undefined;
+  const columns = findNodes(condition, "ColumnRef").map(resolve);
   const reference = columns[0]?.reference;
   if (reference === undefined || columns.some((column) => column?.reference !== reference))
     return undefined;
   const names = [...new Set(columns.map((column) => column!.name))];
   const others = names.filter((name) => !reference.table.key.includes(name));
   const isTogether = others.every((name) =>
-    isSame(fragmentsWith(reference.table, name), fragmentsWith(reference.table, others[0])),
+    isSameTree(
+      findFragmentsWith(reference.table, name),
+      findFragmentsWith(reference.table, others[0]),
+    ),
   );
   return isTogether ? { reference, columns: names, condition } : undefined;
 };
 
-const equalIn = (condition: Node, resolve: Resolve): readonly [Column, Column] | undefined => {
+const toEqualColumns = (
+  condition: Node,
+  resolve: ColumnResolver,
+): readonly [Column, Column] | undefined => {
   if (!("A_Expr" in condition) || condition.A_Expr.kind !== "AEXPR_OP") return undefined;
   const { name = [], lexpr, rexpr } = condition.A_Expr;
-  if (!isSame(name, [{ String: { sval: "=" } }]) || !lexpr || !rexpr) return undefined;
+  if (!isSameTree(name, [{ String: { sval: "=" } }]) || !lexpr || !rexpr) return undefined;
   if (!("ColumnRef" in lexpr) || !("ColumnRef" in rexpr)) return undefined;
   const [left, right] = [resolve(lexpr.ColumnRef), resolve(rexpr.ColumnRef)];
   return left && right && left.reference !== right.reference ? [left, right] : undefined;
 };
 
-const without = (select: SelectStmt, pushed: ReadonlySet<Node>): SelectStmt => {
+const removeConditions = (select: SelectStmt, pushed: ReadonlySet<Node>): SelectStmt => {
   const rest = (node: Node) =>
-    allOf(conditionsOf(node).filter((condition) => !pushed.has(condition)));
+    createConjunction(splitConjunction(node).filter((condition) => !pushed.has(condition)));
   const { whereClause, fromClause, ...others } = select;
   const where = whereClause === undefined ? TRUE : rest(whereClause);
   const joins = (node: Node): Node => {
@@ -187,25 +200,28 @@ const without = (select: SelectStmt, pushed: ReadonlySet<Node>): SelectStmt => {
   return {
     ...others,
     ...(fromClause === undefined ? {} : { fromClause: fromClause.map(joins) }),
-    ...(isSame(where, TRUE) ? {} : { whereClause: where }),
+    ...(isSameTree(where, TRUE) ? {} : { whereClause: where }),
   };
 };
 
 /** The columns of a table that the query, without its selections, may look at. */
-export const neededOf = ({ select }: Query, { alias, table }: Reference): readonly string[] => {
-  const names = nodesOf(select, "ColumnRef").map(namesIn);
-  const joins = nodesOf(select, "JoinExpr");
+export const listNeededColumns = (
+  { select }: Query,
+  { alias, table }: TableReference,
+): readonly string[] => {
+  const names = findNodes(select, "ColumnRef").map(getNameParts);
+  const joins = findNodes(select, "JoinExpr");
   const isWhole =
     names.some((each) => each.at(-1) === "*" && (each.length === 1 || each.includes(alias))) ||
     // The whole row as one value, and columns with names of their own.
     names.some((each) => each.length === 1 && each[0] === alias) ||
     joins.some(({ isNatural }) => isNatural) ||
-    nodesOf(select, "RangeVar").some((each) => each.alias?.colnames !== undefined);
+    findNodes(select, "RangeVar").some((each) => each.alias?.colnames !== undefined);
   const used = new Set([
     ...names.flatMap((each) => (each.length === 2 && each[0] !== alias ? [] : each)),
-    ...joins.flatMap(({ usingClause = [] }) => usingClause.map(stringOf)),
+    ...joins.flatMap(({ usingClause = [] }) => usingClause.map(getString)),
   ]);
   return table.columns.filter((column) => isWhole || used.has(column));
 };
 
-const stringOf = (node: Node): string => ("String" in node ? (node.String.sval ?? "") : "");
+const getString = (node: Node): string => ("String" in node ? (node.String.sval ?? "") : "");

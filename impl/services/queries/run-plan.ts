@@ -1,14 +1,27 @@
 // Runs a plan at the sites, and counts the bytes that it moves.
 import type { SelectStmt } from "libpg-query";
-import { bitsFor, bitsOf, either, filterWith } from "./bloom-filter.ts";
-import type { Measured } from "./measure.ts";
+import {
+  countFilterBits,
+  createFilter,
+  formatBitExpressions,
+  unionFilters,
+} from "./bloom-filter.ts";
+import type { MeasuredRelation } from "./measure.ts";
 import type { Move, Plan, Reducer } from "./plan.ts";
 import type { Query } from "./read-query.ts";
-import { type Relation, rowsAt } from "./relation.ts";
-import type { Reference } from "./scope.ts";
-import { copyIn, copyOut, enter, list, quoted, type Sql, schemaOf } from "./sites.ts";
+import { formatSiteSelect, type Relation } from "./relation.ts";
+import type { TableReference } from "./scope.ts";
+import {
+  copyIn,
+  copyOut,
+  getSiteSchema,
+  quoteName,
+  quoteNames,
+  type Sql,
+  useSchema,
+} from "./sites.ts";
 import { ANSWERS, type SplitQuery } from "./split-query.ts";
-import { textOf } from "./syntax.ts";
+import { formatSql } from "./syntax.ts";
 
 /** A statement at a site, and how many rows it had. */
 export interface Ran {
@@ -18,32 +31,32 @@ export interface Ran {
 }
 export type Step = Ran | Move;
 
-export interface Run {
+export interface RunResult {
   readonly rows: readonly (readonly unknown[])[];
   readonly steps: readonly Step[];
 }
 
-export interface Planned {
+export interface PlannedQuery {
   readonly plan: Plan;
   readonly query: Query;
   readonly split: SplitQuery | undefined;
-  readonly relations: readonly Measured[];
+  readonly relations: readonly MeasuredRelation[];
   /** The query groups by the keys of tables and returns other columns, so the database must know the keys. */
   readonly needsKeys: boolean;
 }
 
 export const runPlan = async (
   sql: Sql,
-  { plan, query, split, relations, needsKeys }: Planned,
+  { plan, query, split, relations, needsKeys }: PlannedQuery,
   at: string,
-): Promise<Run> => {
+): Promise<RunResult> => {
   const steps: Step[] = [];
   const ran = async (site: string, text: string, run: () => Promise<number>) => {
-    await enter(sql, schemaOf(site));
+    await useSchema(sql, getSiteSchema(site));
     steps.push({ site, sql: text, rows: await run() });
   };
   const count = async (table: string): Promise<number> =>
-    (await sql.query<{ rows: number }>(`select count(*)::int as rows from ${quoted(table)}`))
+    (await sql.query<{ rows: number }>(`select count(*)::int as rows from ${quoteName(table)}`))
       .rows[0].rows;
   const send = async (
     what: string,
@@ -54,12 +67,12 @@ export const runPlan = async (
   ) => {
     const parts: { readonly site: string; readonly blob: Blob }[] = [];
     for (const site of from) {
-      await enter(sql, schemaOf(site));
+      await useSchema(sql, getSiteSchema(site));
       parts.push({ site, blob: await copyOut(sql, select) });
     }
     for (const site of to)
       for (const part of parts.filter((each) => each.site !== site)) {
-        await enter(sql, schemaOf(site));
+        await useSchema(sql, getSiteSchema(site));
         await copyIn(sql, table, part.blob);
         steps.push({ from: part.site, to: site, what, bytes: part.blob.size });
       }
@@ -71,16 +84,16 @@ export const runPlan = async (
   for (const { relation } of relations) {
     const sources = sitesWith(relation);
     for (const site of sources) {
-      const select = rowsAt(relation, site);
+      const select = formatSiteSelect(relation, site);
       await ran(site, select, async () => {
-        await sql.exec(`create table ${quoted(relation.name)} as ${select}`);
+        await sql.exec(`create table ${quoteName(relation.name)} as ${select}`);
         return count(relation.name);
       });
     }
     for (const site of targets.filter((each) => !sources.includes(each))) {
-      await enter(sql, schemaOf(site));
+      await useSchema(sql, getSiteSchema(site));
       await sql.exec(
-        `create table ${quoted(relation.name)} (${typed(relation, relation.columns)})`,
+        `create table ${quoteName(relation.name)} (${formatColumnTypes(relation, relation.columns)})`,
       );
     }
   }
@@ -91,8 +104,8 @@ export const runPlan = async (
   ) => {
     const known = `values${number}`;
     const away = sitesWith(to).filter((site) => site !== at);
-    const isKnown = left.map((column) => `${quoted(column)} is not null`).join(" and ");
-    const select = `select distinct ${list(left)} from ${quoted(from.name)} where ${isKnown}`;
+    const isKnown = left.map((column) => `${quoteName(column)} is not null`).join(" and ");
+    const select = `select distinct ${quoteNames(left)} from ${quoteName(from.name)} where ${isKnown}`;
     const what = `${by === "ids" ? "values" : "filter"} of ${from.name}.${left}`;
     const keep = (site: string, condition: string, parameters: unknown[]) =>
       ran(
@@ -100,7 +113,7 @@ export const runPlan = async (
         `keep the rows of ${to.name} whose ${right} ${by === "ids" ? "is among the values" : "passes the filter"}`,
         async () => {
           await sql.query(
-            `delete from ${quoted(to.name)} where (${condition}) is not true`,
+            `delete from ${quoteName(to.name)} where (${condition}) is not true`,
             parameters,
           );
           return count(to.name);
@@ -108,37 +121,43 @@ export const runPlan = async (
       );
     if (by === "ids") {
       for (const site of away) {
-        await enter(sql, schemaOf(site));
-        await sql.exec(`create table ${known} (${typed(from, left)})`);
+        await useSchema(sql, getSiteSchema(site));
+        await sql.exec(`create table ${known} (${formatColumnTypes(from, left)})`);
         if (sitesWith(from).includes(site)) await sql.exec(`insert into ${known} ${select}`);
       }
       await send(what, select, sitesWith(from), away, known);
       for (const site of away)
-        await keep(site, `(${list(right)}) in (select ${list(left)} from ${known})`, []);
+        await keep(
+          site,
+          `(${quoteNames(right)}) in (select ${quoteNames(left)} from ${known})`,
+          [],
+        );
       return;
     }
-    const bits = bitsFor(values);
+    const bits = countFilterBits(values);
     const filters: { readonly site: string; readonly filter: Uint8Array }[] = [];
     for (const site of sitesWith(from)) {
-      await enter(sql, schemaOf(site));
-      const positions = `unnest(array[${bitsOf(quoted(left[0]), bits).join(", ")}])`;
+      await useSchema(sql, getSiteSchema(site));
+      const positions = `unnest(array[${formatBitExpressions(quoteName(left[0]), bits).join(", ")}])`;
       const { rows } = await sql.query<{ bit: number }>(
-        `select distinct ${positions}::int as bit from ${quoted(from.name)} where ${isKnown}`,
+        `select distinct ${positions}::int as bit from ${quoteName(from.name)} where ${isKnown}`,
       );
       filters.push({
         site,
-        filter: filterWith(
+        filter: createFilter(
           rows.map(({ bit }) => bit),
           bits,
         ),
       });
     }
-    const passes = bitsOf(quoted(right[0]), bits).map((bit) => `get_bit($1::bytea, ${bit}) = 1`);
+    const passes = formatBitExpressions(quoteName(right[0]), bits).map(
+      (bit) => `get_bit($1::bytea, ${bit}) = 1`,
+    );
     for (const site of away) {
       for (const { site: from, filter } of filters)
         if (from !== site) steps.push({ from, to: site, what, bytes: filter.length });
       await keep(site, passes.join(" and "), [
-        either(
+        unionFilters(
           filters.map(({ filter }) => filter),
           bits,
         ),
@@ -148,25 +167,27 @@ export const runPlan = async (
   for (const [i, reducer] of plan.reducers.entries()) await reduce(reducer, i + 1);
 
   const assemble = async (site: string) => {
-    await enter(sql, schemaOf(site));
+    await useSchema(sql, getSiteSchema(site));
     for (const reference of query.references) {
       const parts = relations.flatMap(({ relation }) =>
         relation.reference === reference ? [relation] : [],
       );
       if (parts.length > 1)
-        await sql.exec(`create table ${quoted(reference.name)} as ${joined(reference, parts)}`);
+        await sql.exec(
+          `create table ${quoteName(reference.name)} as ${formatReassembly(reference, parts)}`,
+        );
       if (needsKeys)
         await sql.exec(
-          `alter table ${quoted(reference.name)} add primary key (${list(reference.table.key)})`,
+          `alter table ${quoteName(reference.name)} add primary key (${quoteNames(reference.table.key)})`,
         );
     }
   };
-  const answer = async (select: SelectStmt): Promise<Run> => {
-    await enter(sql, schemaOf(at));
-    const text = textOf({ SelectStmt: select });
+  const answer = async (select: SelectStmt): Promise<RunResult> => {
+    await useSchema(sql, getSiteSchema(at));
+    const text = formatSql({ SelectStmt: select });
     const { rows } = await sql.query<unknown[]>(text, [], {
       rowMode: "array",
-      parsers: AS_WRITTEN,
+      parsers: LOSSLESS_PARSERS,
     });
     return { rows, steps: [...steps, { site: at, sql: text, rows: rows.length }] };
   };
@@ -176,7 +197,7 @@ export const runPlan = async (
       const away = sitesWith(relation).filter((site) => site !== at);
       await send(
         relation.name,
-        `select * from ${quoted(relation.name)}`,
+        `select * from ${quoteName(relation.name)}`,
         away,
         [at],
         relation.name,
@@ -189,12 +210,12 @@ export const runPlan = async (
   for (const relation of sent)
     await send(
       relation.name,
-      `select * from ${quoted(relation.name)}`,
+      `select * from ${quoteName(relation.name)}`,
       sitesWith(relation),
       sites,
       relation.name,
     );
-  const text = textOf({ SelectStmt: split.atSites });
+  const text = formatSql({ SelectStmt: split.atSites });
   for (const site of targets) {
     await assemble(site);
     if (!sites.includes(site)) await sql.exec(`create table ${ANSWERS} as ${text} with no data`);
@@ -214,21 +235,21 @@ export const runPlan = async (
   return answer(split.afterwards);
 };
 
-const typed = ({ reference }: Relation, columns: readonly string[]): string =>
-  columns.map((column) => `${quoted(column)} ${reference.table.typeOf[column]}`).join(", ");
+const formatColumnTypes = ({ reference }: Relation, columns: readonly string[]): string =>
+  columns.map((column) => `${quoteName(column)} ${reference.table.typeOf[column]}`).join(", ");
 
 /** The rows of a table that is divided by columns. */
-const joined = ({ table }: Reference, parts: readonly Relation[]): string => {
+const formatReassembly = ({ table }: TableReference, parts: readonly Relation[]): string => {
   const columns = table.columns.filter((column) =>
     parts.some((part) => part.columns.includes(column)),
   );
-  const [first, ...others] = parts.map(({ name }) => quoted(name));
-  return `select ${list(columns)} from ${[first, ...others.map((other) => `${other} using (${list(table.key)})`)].join(" join ")}`;
+  const [first, ...others] = parts.map(({ name }) => quoteName(name));
+  return `select ${quoteNames(columns)} from ${[first, ...others.map((other) => `${other} using (${quoteNames(table.key)})`)].join(" join ")}`;
 };
 
 /** Dates stay text, and a number that JavaScript cannot hold as well. */
 const asText = (text: string): string => text;
-const AS_WRITTEN = {
+const LOSSLESS_PARSERS = {
   20: (text: string) => (Number.isSafeInteger(Number(text)) ? Number(text) : text),
   1082: asText,
   1083: asText,

@@ -1,9 +1,9 @@
 // Which table a column of a query belongs to.
-import { type NodeOf, namesIn } from "./syntax.ts";
+import { getNameParts, type NodeOf } from "./syntax.ts";
 import type { Table } from "./table.ts";
 
 /** A table of the query. One that is named twice is referred to twice. */
-export interface Reference {
+export interface TableReference {
   /** Its own name within the query. */
   readonly name: string;
   /** What columns are qualified with. */
@@ -12,17 +12,17 @@ export interface Reference {
 }
 
 export interface Column {
-  readonly reference: Reference;
+  readonly reference: TableReference;
   readonly name: string;
 }
 
 /** Finds a column, or nothing where it is not certain which one is meant. */
-export type Resolve = (column: NodeOf<"ColumnRef">) => Column | undefined;
+export type ColumnResolver = (column: NodeOf<"ColumnRef">) => Column | undefined;
 
-export const scopeOf =
-  (references: readonly Reference[]): Resolve =>
+export const createColumnResolver =
+  (references: readonly TableReference[]): ColumnResolver =>
   (column) => {
-    const names = namesIn(column);
+    const names = getNameParts(column);
     const name = names.at(-1) ?? "";
     if (names.length > 2) return undefined;
     const found = references.filter(

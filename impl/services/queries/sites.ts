@@ -20,15 +20,15 @@ export const openDatabase = async (): Promise<PGlite> => {
 };
 
 /** Quotes a name if it needs it, as keywords such as `user` and `order` do. */
-export const quoted = (name: string): string => QuoteUtils.quoteIdentifier(name);
-export const list = (names: readonly string[]): string => names.map(quoted).join(", ");
+export const quoteName = (name: string): string => QuoteUtils.quoteIdentifier(name);
+export const quoteNames = (names: readonly string[]): string => names.map(quoteName).join(", ");
 
 /** The schema with all tables, which are empty once their rows are in the fragments. Queries are checked against it. */
-export const WHOLE = "quorate:tables";
-export const schemaOf = (site: string): string => `quorate:site:${site}`;
+export const GLOBAL_SCHEMA = "quorate:tables";
+export const getSiteSchema = (site: string): string => `quorate:site:${site}`;
 
 /** Statements that follow see the tables of one schema. */
-export const enter = async (sql: Sql, schema: string): Promise<void> => {
+export const useSchema = async (sql: Sql, schema: string): Promise<void> => {
   await sql.exec(`set search_path to "${schema}"`);
 };
 
@@ -39,5 +39,5 @@ export const copyOut = async (sql: Sql, select: string): Promise<Blob> => {
 };
 
 export const copyIn = async (sql: Sql, table: string, blob: Blob): Promise<void> => {
-  if (blob.size > 0) await sql.query(`copy ${quoted(table)} from '/dev/blob'`, [], { blob });
+  if (blob.size > 0) await sql.query(`copy ${quoteName(table)} from '/dev/blob'`, [], { blob });
 };

@@ -2,14 +2,14 @@
 import { type Node, parseSync, type SelectStmt } from "libpg-query";
 import type { Functions, Query } from "./read-query.ts";
 import {
-  columnNamed,
-  functionName,
-  isSame,
+  createColumnRef,
+  findNodes,
+  getFunctionName,
+  getNameParts,
+  isSameTree,
   type NodeOf,
-  namesIn,
-  nodesOf,
-  replaced,
-  withoutPlaces,
+  replaceNodes,
+  stripPositions,
 } from "./syntax.ts";
 
 export interface SplitQuery {
@@ -44,16 +44,16 @@ export const splitQuery = async (
   if (!query.isFlat || query.references.length === 0) return undefined;
   const { fromClause, whereClause, groupClause = [], ...others } = query.select;
   const fields = await describe(query.select);
-  const targets = targetsOf(query);
+  const targets = expandTargets(query);
   if (targets.length !== fields.length) return undefined;
   const names = fields.map(({ name }) => name);
-  const groups = groupClause.map((node) => groupOf(node, targets, query));
+  const groups = groupClause.map((node) => resolveGroupItem(node, targets, query));
   // As an item of GROUP BY, ORDER BY or LIMIT, a constant means something else than in the list of columns.
   if (groups.some((group) => "A_Const" in group)) return undefined;
   const isAggregate = (node: Node) =>
     "FuncCall" in node &&
     !node.FuncCall.over &&
-    functions.aggregates.has(functionName(node.FuncCall));
+    functions.aggregates.has(getFunctionName(node.FuncCall));
   const rest: SelectStmt = {
     ...others,
     targetList: targets.map((val, i) => ({ ResTarget: { name: names[i], val } })),
@@ -65,8 +65,8 @@ export const splitQuery = async (
   };
   const isOutput = (node: Node) =>
     "ColumnRef" in node &&
-    namesIn(node.ColumnRef).length === 1 &&
-    names.includes(namesIn(node.ColumnRef)[0]);
+    getNameParts(node.ColumnRef).length === 1 &&
+    names.includes(getNameParts(node.ColumnRef)[0]);
   // A bare name in the query's own ORDER BY or DISTINCT ON means a column of the answer first. In the ORDER BY of a window or
   // an aggregate, it always means a column of a table.
   const sortKeys = (rest.sortClause ?? []).map((item) =>
@@ -74,14 +74,14 @@ export const splitQuery = async (
   );
   const outputNames = new Set([...sortKeys, ...(rest.distinctClause ?? [])].filter(isOutput));
   const rewrite = (replace: (node: Node) => Node | undefined): SelectStmt =>
-    replaced(rest, (node) => (outputNames.has(node) ? node : replace(node)));
+    replaceNodes(rest, (node) => (outputNames.has(node) ? node : replace(node)));
 
   const aggregates: Node[] = [];
   let isCovered = true;
   rewrite((node) => {
-    if (groups.some((group) => isSame(group, node))) return node;
+    if (groups.some((group) => isSameTree(group, node))) return node;
     if (isAggregate(node)) {
-      if (!aggregates.some((known) => isSame(known, node))) aggregates.push(node);
+      if (!aggregates.some((known) => isSameTree(known, node))) aggregates.push(node);
       return node;
     }
     if ("ColumnRef" in node) isCovered = false;
@@ -91,8 +91,8 @@ export const splitQuery = async (
   if (isGrouped && (!isCovered || groups.length + aggregates.length === 0)) return undefined;
 
   const partials =
-    isGrouped && nodesOf(groups, "GroupingSet").length === 0
-      ? aggregates.map(partialsOf)
+    isGrouped && findNodes(groups, "GroupingSet").length === 0
+      ? aggregates.map(toPartialAggregates)
       : [undefined];
   if (partials.every((parts) => parts !== undefined)) {
     const sums = partials.flat();
@@ -109,18 +109,18 @@ export const splitQuery = async (
     const types = allTypes.slice(groups.length);
     const totals = aggregates.map((aggregate, i) => {
       const first = partials.slice(0, i).flat().length;
-      return totalOf(aggregate, `part${first + 1}`, `part${first + 2}`, types[first]);
+      return toFinalAggregate(aggregate, `part${first + 1}`, `part${first + 2}`, types[first]);
     });
     if (
       totals.every((total) => total !== undefined) &&
       !allTypes.some((type) => RECORDS.includes(type))
     ) {
       const afterwards = rewrite((node) => {
-        const group = groups.findIndex((each) => isSame(each, node));
-        if (group >= 0) return columnNamed(ANSWERS, `group${group + 1}`);
-        return totals[aggregates.findIndex((each) => isSame(each, node))];
+        const group = groups.findIndex((each) => isSameTree(each, node));
+        if (group >= 0) return createColumnRef(ANSWERS, `group${group + 1}`);
+        return totals[aggregates.findIndex((each) => isSameTree(each, node))];
       });
-      const groupClause = groups.map((_, i) => columnNamed(`group${i + 1}`));
+      const groupClause = groups.map((_, i) => createColumnRef(`group${i + 1}`));
       return {
         atSites,
         afterwards: { ...afterwards, ...answers, ...(groups.length === 0 ? {} : { groupClause }) },
@@ -143,23 +143,23 @@ export const splitQuery = async (
       return undefined;
     }
     if (!columns.some((known) => nameOf(known) === name)) columns.push(node);
-    return columnNamed(name);
+    return createColumnRef(name);
   };
   const afterwards = {
     ...rewrite(rename),
     ...answers,
-    ...(groups.length === 0 ? {} : { groupClause: replaced(groups, rename) }),
+    ...(groups.length === 0 ? {} : { groupClause: replaceNodes(groups, rename) }),
   };
   if (!isClear) return undefined;
   const targetList = columns.map((val) => ({ ResTarget: { name: nameOf(val)!, val } }));
-  const one: Node = { ResTarget: { name: "one", val: expression("1") } };
+  const one: Node = { ResTarget: { name: "one", val: parseExpression("1") } };
   return {
     atSites: { ...base, targetList: targetList.length === 0 ? [one] : targetList, ...from },
     afterwards,
   };
 };
 
-const expression = (text: string): Node => {
+const parseExpression = (text: string): Node => {
   const statement = parseSync(`select ${text}`).stmts?.[0]?.stmt;
   const [target] =
     statement !== undefined && "SelectStmt" in statement
@@ -167,26 +167,30 @@ const expression = (text: string): Node => {
       : [];
   if (target === undefined || !("ResTarget" in target))
     throw new Error(`not an expression: ${text}`);
-  return withoutPlaces(target.ResTarget.val!);
+  return stripPositions(target.ResTarget.val!);
 };
 
 /** What the query returns, with a column for each `*`. */
-const targetsOf = ({ select, references }: Query): readonly Node[] =>
+const expandTargets = ({ select, references }: Query): readonly Node[] =>
   (select.targetList ?? []).flatMap((node) => {
     const value = "ResTarget" in node ? node.ResTarget.val! : node;
-    const names = "ColumnRef" in value ? namesIn(value.ColumnRef) : [];
+    const names = "ColumnRef" in value ? getNameParts(value.ColumnRef) : [];
     if (names.at(-1) !== "*") return [value];
     return references
       .filter(({ alias }) => names.length === 1 || alias === names[0])
-      .flatMap(({ alias, table }) => table.columns.map((column) => columnNamed(alias, column)));
+      .flatMap(({ alias, table }) => table.columns.map((column) => createColumnRef(alias, column)));
   });
 
 /** GROUP BY also takes the number of a column of the answer, or its name if no table has such a column. */
-const groupOf = (node: Node, targets: readonly Node[], { select, resolve }: Query): Node => {
+const resolveGroupItem = (
+  node: Node,
+  targets: readonly Node[],
+  { select, resolve }: Query,
+): Node => {
   if ("A_Const" in node && node.A_Const.ival !== undefined)
     return targets[(node.A_Const.ival.ival ?? 0) - 1] ?? node;
   if (!("ColumnRef" in node) || resolve(node.ColumnRef) !== undefined) return node;
-  const [name] = namesIn(node.ColumnRef);
+  const [name] = getNameParts(node.ColumnRef);
   const named = select.targetList?.find(
     (target) => "ResTarget" in target && target.ResTarget.name === name,
   );
@@ -194,28 +198,33 @@ const groupOf = (node: Node, targets: readonly Node[], { select, resolve }: Quer
 };
 
 /** What each site computes for an aggregate, if the results can be combined. */
-const partialsOf = (node: Node): readonly Node[] | undefined => {
+const toPartialAggregates = (node: Node): readonly Node[] | undefined => {
   if (!("FuncCall" in node)) return undefined;
   const call: NodeOf<"FuncCall"> = node.FuncCall;
   if (call.agg_distinct || call.agg_order || call.agg_within_group) return undefined;
   const as = (name: string): Node => ({
     FuncCall: { ...call, funcname: [{ String: { sval: name } }] },
   });
-  if (functionName(call) === "avg") return [as("sum"), as("count")];
-  return /^(count|sum|min|max|bool_and|bool_or|every)$/.test(functionName(call))
+  if (getFunctionName(call) === "avg") return [as("sum"), as("count")];
+  return /^(count|sum|min|max|bool_and|bool_or|every)$/.test(getFunctionName(call))
     ? [node]
     : undefined;
 };
 
 /** Sums of floating-point numbers depend on their order, so the sites do not add them up. */
-const totalOf = (node: Node, first: string, second: string, type: number): Node | undefined => {
-  const name = "FuncCall" in node ? functionName(node.FuncCall) : "";
-  if (name === "count") return expression(`sum(${first})::bigint`);
-  if (!/^(sum|avg)$/.test(name)) return expression(`${name}(${first})`);
+const toFinalAggregate = (
+  node: Node,
+  first: string,
+  second: string,
+  type: number,
+): Node | undefined => {
+  const name = "FuncCall" in node ? getFunctionName(node.FuncCall) : "";
+  if (name === "count") return parseExpression(`sum(${first})::bigint`);
+  if (!/^(sum|avg)$/.test(name)) return parseExpression(`${name}(${first})`);
   if (FLOATS.includes(type)) return undefined;
   if (name === "sum")
-    return expression(type === BIGINT ? `sum(${first})::bigint` : `sum(${first})`);
+    return parseExpression(type === BIGINT ? `sum(${first})::bigint` : `sum(${first})`);
   return type === BIGINT || type === NUMERIC
-    ? expression(`(sum(${first}) / nullif(sum(${second}), 0))`)
+    ? parseExpression(`(sum(${first}) / nullif(sum(${second}), 0))`)
     : undefined;
 };

@@ -9,60 +9,61 @@ export type NodeOf<K extends Kind> =
 const isObject = (tree: unknown): tree is object => typeof tree === "object" && tree !== null;
 
 /** All nodes of a kind, in the order of the text. */
-export const nodesOf = <K extends Kind>(tree: unknown, kind: K): readonly NodeOf<K>[] => {
+export const findNodes = <K extends Kind>(tree: unknown, kind: K): readonly NodeOf<K>[] => {
   if (!isObject(tree)) return [];
   return Object.entries(tree).flatMap(([name, value]) => [
     ...(name === kind ? [value as NodeOf<K>] : []),
-    ...nodesOf(value, kind),
+    ...findNodes(value, kind),
   ]);
 };
 
 /** Replaces nodes. Where `replace` returns nothing, the node stays, and its parts are looked at. */
-export const replaced = <T>(tree: T, replace: (node: Node) => Node | undefined): T => {
-  if (Array.isArray(tree)) return tree.map((each) => replaced(each, replace)) as T;
+export const replaceNodes = <T>(tree: T, replace: (node: Node) => Node | undefined): T => {
+  if (Array.isArray(tree)) return tree.map((each) => replaceNodes(each, replace)) as T;
   if (!isObject(tree)) return tree;
   const parts = () =>
     Object.fromEntries(
-      Object.entries(tree).map(([name, value]) => [name, replaced(value, replace)]),
+      Object.entries(tree).map(([name, value]) => [name, replaceNodes(value, replace)]),
     );
   return (replace(tree as unknown as Node) ?? parts()) as T;
 };
 
 /** Without the places in the text, equal expressions are equal trees. */
-export const withoutPlaces = <T>(tree: T): T =>
+export const stripPositions = <T>(tree: T): T =>
   JSON.parse(
     JSON.stringify(tree, (name, value) => (POSITION_FIELD.test(name) ? undefined : value)),
   );
 
-export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+export const isSameTree = (a: unknown, b: unknown): boolean =>
+  JSON.stringify(a) === JSON.stringify(b);
 
-export const textOf: (node: Node) => string = printSql;
+export const formatSql: (node: Node) => string = printSql;
 
-export const columnNamed = (...names: readonly string[]): Node => ({
+export const createColumnRef = (...names: readonly string[]): Node => ({
   ColumnRef: { fields: names.map((sval) => ({ String: { sval } })) },
 });
 
 /** The parts of a name, with `*` for all columns. */
-export const namesIn = ({ fields = [] }: NodeOf<"ColumnRef">): readonly string[] =>
+export const getNameParts = ({ fields = [] }: NodeOf<"ColumnRef">): readonly string[] =>
   fields.map((field) => ("String" in field ? (field.String.sval ?? "") : "*"));
 
-export const functionName = ({ funcname = [] }: NodeOf<"FuncCall">): string => {
+export const getFunctionName = ({ funcname = [] }: NodeOf<"FuncCall">): string => {
   const last = funcname.at(-1);
   return last !== undefined && "String" in last ? (last.String.sval ?? "") : "";
 };
 
 /** The conditions that all have to hold. */
-export const conditionsOf = (node: Node | undefined): readonly Node[] => {
+export const splitConjunction = (node: Node | undefined): readonly Node[] => {
   if (node === undefined) return [];
   if ("BoolExpr" in node && node.BoolExpr.boolop === "AND_EXPR")
-    return (node.BoolExpr.args ?? []).flatMap(conditionsOf);
+    return (node.BoolExpr.args ?? []).flatMap(splitConjunction);
   return [node];
 };
 
 export const TRUE: Node = { A_Const: { boolval: { boolval: true } } };
 
 /** All conditions in one. */
-export const allOf = (conditions: readonly Node[]): Node => {
+export const createConjunction = (conditions: readonly Node[]): Node => {
   if (conditions.length === 0) return TRUE;
   return conditions.length === 1
     ? conditions[0]

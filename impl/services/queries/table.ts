@@ -32,7 +32,7 @@ export interface Table {
 }
 
 /** The declared tables. A table comes after the one that its rows are stored with. */
-export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => {
+export const resolveTables = ({ tables }: TablesFile): ReadonlyMap<string, Table> => {
   const done = new Map<string, Table>();
   const add = (name: string, path: readonly string[]): Table => {
     const known = done.get(name);
@@ -44,7 +44,7 @@ export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => 
     const declared = tables[name];
     const { fragments } = declared;
     if (fragments === undefined || Array.isArray(fragments)) {
-      const made = ownTable(name, declared);
+      const made = resolvePrimaryTable(name, declared);
       done.set(name, made);
       return made;
     }
@@ -52,7 +52,12 @@ export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => 
       throw new QueryError(
         `${name} is stored like ${fragments.like}, which is not declared; tables: ${Object.keys(tables)}`,
       );
-    const made = derivedTable(name, declared, add(fragments.like, [...path, name]), fragments.by);
+    const made = resolveDerivedTable(
+      name,
+      declared,
+      add(fragments.like, [...path, name]),
+      fragments.by,
+    );
     done.set(name, made);
     return made;
   };
@@ -60,7 +65,7 @@ export const tablesOf = ({ tables }: TablesFile): ReadonlyMap<string, Table> => 
   return done;
 };
 
-const common = (
+const resolveCommonFields = (
   name: string,
   { columns, key, rows, size, dateOrder, decimalSeparator }: DeclaredTable,
 ) => {
@@ -82,8 +87,8 @@ const common = (
   };
 };
 
-const ownTable = (name: string, declared: DeclaredTable): Table => {
-  const table = common(name, declared);
+const resolvePrimaryTable = (name: string, declared: DeclaredTable): Table => {
+  const table = resolveCommonFields(name, declared);
   const { site, fragments } = declared;
   if ((site === undefined) === (fragments === undefined))
     throw new QueryError(`${name} needs either a site or fragments`);
@@ -108,8 +113,13 @@ const ownTable = (name: string, declared: DeclaredTable): Table => {
   };
 };
 
-const derivedTable = (name: string, declared: DeclaredTable, owner: Table, by: string): Table => {
-  const table = common(name, declared);
+const resolveDerivedTable = (
+  name: string,
+  declared: DeclaredTable,
+  owner: Table,
+  by: string,
+): Table => {
+  const table = resolveCommonFields(name, declared);
   const problem =
     (declared.site !== undefined && "it has a site of its own") ||
     (!table.columns.includes(by) && `it has no column ${by}`) ||
@@ -131,13 +141,13 @@ const derivedTable = (name: string, declared: DeclaredTable, owner: Table, by: s
 };
 
 /** The fragments that have a column. Each row is in exactly one of them. */
-export const fragmentsWith = (table: Table, column: string): readonly Fragment[] =>
+export const findFragmentsWith = (table: Table, column: string): readonly Fragment[] =>
   table.key.includes(column)
-    ? fragmentsWithRows(table)
+    ? findCoveringFragments(table)
     : table.fragments.filter(({ columns }) => columns.includes(column));
 
 /** Fragments that have every row once, for queries that need no column, or only the key. */
-export const fragmentsWithRows = (table: Table): readonly Fragment[] => {
+export const findCoveringFragments = (table: Table): readonly Fragment[] => {
   const column = table.columns.find((each) => !table.key.includes(each));
-  return column === undefined ? table.fragments : fragmentsWith(table, column);
+  return column === undefined ? table.fragments : findFragmentsWith(table, column);
 };

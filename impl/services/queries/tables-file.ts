@@ -3,39 +3,39 @@ import { z } from "zod";
 import { formatIssues } from "../../kit/schema.ts";
 import { QueryError } from "./query-error.ts";
 
-const name = z
+const nameSchema = z
   .string()
   .regex(
     /^[a-z_][a-z0-9_]{0,39}$/,
     "a name has up to 40 lower-case letters, digits and _, and starts with no digit",
   );
-const site = z
+const siteSchema = z
   .string()
   .regex(/^[\w-]{1,40}$/, "the name of a site has up to 40 letters, digits, - and _");
-const type = z
+const typeSchema = z
   .string()
   .regex(/^[a-zA-Z][\w ]*(\(\d+(, *\d+)?\))?[\w ]*(\[\])?$/, "expected a type of PostgreSQL");
 
-const fragment = z.strictObject({
-  site,
+const fragmentSchema = z.strictObject({
+  site: siteSchema,
   /** The rows of a horizontal fragment, as a condition in SQL. The default is all rows. */
   where: z.string().optional(),
   /** The columns of a vertical fragment. Each fragment has the key as well. The default is all columns. */
-  columns: z.array(name).min(1).optional(),
+  columns: z.array(nameSchema).min(1).optional(),
   /** The fraction of the rows, for tables of which only the size is known. */
   share: z.number().min(0).max(1).optional(),
 });
 
-const table = z.strictObject({
-  columns: z.record(name, type),
-  key: z.union([name, z.array(name).min(1)]),
+const tableSchema = z.strictObject({
+  columns: z.record(nameSchema, typeSchema),
+  key: z.union([nameSchema, z.array(nameSchema).min(1)]),
   /** Where the table is stored, if it is not divided. */
-  site: site.optional(),
+  site: siteSchema.optional(),
   fragments: z
     .union([
-      z.array(fragment).min(1),
+      z.array(fragmentSchema).min(1),
       /** Each row is stored with the row of another table that its column refers to. */
-      z.strictObject({ like: name, by: name }),
+      z.strictObject({ like: nameSchema, by: nameSchema }),
     ])
     .optional(),
   /** The rows, or a file with them: CSV with a header, or a JSON array of objects. */
@@ -49,21 +49,21 @@ const table = z.strictObject({
     .strictObject({
       rows: z.number().int().min(0),
       /** The average size of a value in bytes. */
-      bytes: z.record(name, z.number().min(0)).optional(),
+      bytes: z.record(nameSchema, z.number().min(0)).optional(),
       /** The number of different values. */
-      distinct: z.record(name, z.number().int().min(1)).optional(),
+      distinct: z.record(nameSchema, z.number().int().min(1)).optional(),
     })
     .optional(),
 });
 
-const file = z.strictObject({ tables: z.record(name, table) });
+const fileSchema = z.strictObject({ tables: z.record(nameSchema, tableSchema) });
 
 /** Tables and their fragments, as they are declared in a file or a program. */
-export type TablesFile = z.input<typeof file>;
+export type TablesFile = z.input<typeof fileSchema>;
 export type DeclaredTable = TablesFile["tables"][string];
 
-export const readTablesFile = (value: unknown): TablesFile => {
-  const read = file.safeParse(value);
+export const parseTablesFile = (value: unknown): TablesFile => {
+  const read = fileSchema.safeParse(value);
   if (read.success) return read.data;
   throw new QueryError(`the tables are not declared correctly: ${formatIssues(read.error)}`);
 };

@@ -1,6 +1,6 @@
 // Checks the values that PostgreSQL would silently misread: dates such as 04.03.2024, and numbers in a local spelling.
 import { QueryError } from "./query-error.ts";
-import { quoted, type Sql } from "./sites.ts";
+import { quoteName, type Sql } from "./sites.ts";
 import type { Table } from "./table.ts";
 
 /** Returns a value as the database should read it. `place` names its file and line, for messages. */
@@ -10,7 +10,7 @@ export type ValueReader = <T>(value: T, column: string, place: string) => T;
 export const createValueReader = async (sql: Sql, table: Table): Promise<ValueReader> => {
   const { rows } = await sql.query<{ name: string; type: string }>(
     "select attname as name, format_type(atttypid, null) as type from pg_attribute where attrelid = $1::text::regclass",
-    [quoted(table.name)],
+    [quoteName(table.name)],
   );
   const types = new Map(rows.map(({ name, type }) => [name, type]));
   const read = (value: unknown, column: string, place: string): unknown => {

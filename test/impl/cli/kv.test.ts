@@ -8,7 +8,7 @@ import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { type Started, start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { textOf } from "../../../impl/services/key-value/texts.ts";
+import { bytesToText } from "../../../impl/services/key-value/texts.ts";
 
 const config = { election: [5, 10] as [number, number] };
 const store = raft(keyValue);
@@ -83,7 +83,7 @@ test("all keys are listed, however many there are", async () => {
 });
 
 test("what is no text is printed as base64, as JSON alone", async () => {
-  await node.run({ calls: [["SET", "photo", textOf(Buffer.from([0xff, 0xd8]))]] });
+  await node.run({ calls: [["SET", "photo", bytesToText(Buffer.from([0xff, 0xd8]))]] });
   expect(await kv("get", "photo")).toEqual([
     1,
     "quorate: the value is not text; --json prints it as base64\n",

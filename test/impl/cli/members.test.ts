@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { membersOf } from "../../../impl/cli/members.ts";
+import { parseMembers } from "../../../impl/cli/members.ts";
 
 const at = (port: number, host = "127.0.0.1") => ({ host, port });
 
 describe("who belongs to a cluster", () => {
   test("all that are named, in that order; a node listens at its own address", () => {
-    expect(membersOf({ id: "b", peers: "c=:7003, a=7001,b=10.0.0.2:7002" })).toEqual({
+    expect(parseMembers({ id: "b", peers: "c=:7003, a=7001,b=10.0.0.2:7002" })).toEqual({
       self: "b",
       nodes: ["c", "a", "b"],
       peers: { c: at(7003), a: at(7001), b: at(7002, "10.0.0.2") },
@@ -14,7 +14,7 @@ describe("who belongs to a cluster", () => {
   });
 
   test("or elsewhere, where it is reached by another address", () => {
-    const { peers, listen } = membersOf({
+    const { peers, listen } = parseMembers({
       id: "a",
       peers: "a=a.example:7001",
       listen: "0.0.0.0:0",
@@ -23,11 +23,11 @@ describe("who belongs to a cluster", () => {
   });
 
   test("a node alone needs only to listen", () => {
-    const { nodes, listen } = membersOf({ id: "a", listen: ":0" });
+    const { nodes, listen } = parseMembers({ id: "a", listen: ":0" });
     expect([nodes, listen]).toEqual([["a"], at(0)]);
   });
 
-  const wrong: [flags: Parameters<typeof membersOf>[0], error: string][] = [
+  const wrong: [flags: Parameters<typeof parseMembers>[0], error: string][] = [
     [{ peers: "a=7001" }, "--id is missing; expected --id a"],
     [{ id: "a" }, "--peers is missing; expected --peers a=127.0.0.1:7001,b=127.0.0.1:7002"],
     [{ id: "a b", peers: "a=7001" }, '--id: "a b" is not a node name'],
@@ -55,5 +55,5 @@ describe("who belongs to a cluster", () => {
     [{ id: "a", listen: "nowhere" }, '--listen: "nowhere" is no address'],
   ];
   for (const [flags, error] of wrong)
-    test(error, () => expect(() => membersOf(flags)).toThrow(error));
+    test(error, () => expect(() => parseMembers(flags)).toThrow(error));
 });

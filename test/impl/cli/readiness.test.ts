@@ -1,11 +1,14 @@
 import { expect, test } from "vitest";
-import { readiness } from "../../../impl/cli/readiness.ts";
+import { createReadinessTracker } from "../../../impl/cli/readiness.ts";
 
 const told = (peers: readonly string[]) => {
   const lines: string[] = [];
   return {
     lines,
-    node: readiness(peers, { ready: () => lines.push("ready"), refused: (why) => lines.push(why) }),
+    node: createReadinessTracker(peers, {
+      ready: () => lines.push("ready"),
+      refused: (why) => lines.push(why),
+    }),
   };
 };
 const unreachable = (peer: string, code?: "incarnation" | "busy") =>

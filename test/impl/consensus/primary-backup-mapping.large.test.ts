@@ -5,9 +5,9 @@ import type { ServerNode } from "../../../impl/consensus/primary-backup/words.ts
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import {
+  getViewServer,
   primaryBackupMapping,
   type Types,
-  viewServerOf,
 } from "../../../impl/services/key-value/primary-backup.mapping.ts";
 import { primaryBackup as spec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";
@@ -19,8 +19,8 @@ const get = { type: "get", key: "k" } as const;
 
 /** The runs that the spec has: the first view is of a and b, and only a view that is acknowledged is replaced. */
 const isSpecified = (step: ClusterEvent<Types>, before: Cluster<Types>): boolean => {
-  const { view, isAcknowledged } = viewServerOf(before);
-  const next = viewServerOf((step as ClusterEvent<Types> & { state: Cluster<Types> }).state).view;
+  const { view, isAcknowledged } = getViewServer(before);
+  const next = getViewServer((step as ClusterEvent<Types> & { state: Cluster<Types> }).state).view;
   if (next.number === view.number) return true;
   return next.number === 1
     ? next.primary === "a" && next.backup === "b"
@@ -43,7 +43,7 @@ const without = (lost: string) => ({
   timers: 200,
   walks: 30,
   allows: (step: ClusterEvent<Types>, before: Cluster<Types>): boolean => {
-    const { view } = viewServerOf(before);
+    const { view } = getViewServer(before);
     if (step.action === "crash" && (step.args.node !== lost || before.replies.length === 0))
       return false;
     // A primary that comes back in its view renews it, which the spec does not have.

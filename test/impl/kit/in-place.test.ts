@@ -11,7 +11,7 @@ import { createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
 import { liveQuorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import { liveTwoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { quorumRules } from "../../../impl/replication/quorum-store/rules.ts";
-import { flat as flatStore } from "../../../impl/replication/quorum-store/state.ts";
+import { flattenState as flatStore } from "../../../impl/replication/quorum-store/state.ts";
 import { store as storeProtocol } from "../../../impl/replication/quorum-store/store.ts";
 import type { Core, Effect, Protocol, Step } from "../../../impl/runtime/core.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";

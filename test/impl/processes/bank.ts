@@ -1,7 +1,7 @@
 // A bank of two stores whose processes are killed, and what its clients know of it.
 
 import { expect, onTestFinished } from "vitest";
-import { CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
 import type { Outcome, Result } from "../../../impl/commit/two-phase-commit/messages.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/protocol.ts";
 import { isResult } from "../../../impl/commit/two-phase-commit/wire.ts";
@@ -20,7 +20,7 @@ const bob = { store: "west", account: "bob" };
 export const bankClient = (address: Address): Client<TwoPhaseCommit> => {
   const { name, version } = twoPhaseCommit();
   const client = connect<TwoPhaseCommit>({
-    ...{ addresses: [address], cluster: CLUSTER, protocol: name, version, isResult },
+    ...{ addresses: [address], cluster: DEFAULT_CLUSTER, protocol: name, version, isResult },
     limits: { backoffMs: [5, 50] },
     timeoutMs: 60_000,
   });

@@ -1,5 +1,5 @@
 // A node as a process that kills itself where it is told to: `crashing-node.ts SETUP`, in JSON.
-import { CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import type { Presumed } from "../../../impl/commit/two-phase-commit/variants.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/wire.ts";
@@ -38,7 +38,7 @@ const run = <P extends Protocol>(
   });
   const limits = { backoffMs: [5, 50] } as const;
   return runNode<P>(
-    { ...protocol, cluster: CLUSTER, self, peers, data, initialise, limits, onEvent },
+    { ...protocol, cluster: DEFAULT_CLUSTER, self, peers, data, initialise, limits, onEvent },
     () => tell({ ready: true }),
     ground,
   );

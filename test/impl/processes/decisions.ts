@@ -1,5 +1,5 @@
 // What the logs of a bank's sites say was decided.
-import { CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/protocol.ts";
 import { toKey } from "../../../impl/commit/two-phase-commit/transaction-id.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
@@ -15,7 +15,7 @@ export const decisionsIn = async (folderOf: (site: Site) => string): Promise<Dec
   for (const node of SITES) {
     const { name, version } = twoPhaseCommit();
     const { log, durable } = await openLog<TwoPhaseCommit>(folderOf(node), {
-      cluster: CLUSTER,
+      cluster: DEFAULT_CLUSTER,
       node,
       protocol: name,
       version,

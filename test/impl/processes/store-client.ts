@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
 import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import type { QuorumStore } from "../../../impl/replication/quorum-store/protocol.ts";
 import { isBound, isResult } from "../../../impl/replication/quorum-store/wire.ts";
@@ -10,7 +10,14 @@ import { type Client, connect } from "../../../impl/runtime/tcp/client.ts";
 export const storeClient = (address: Address): Client<QuorumStore> => {
   const { name, version } = quorumStore();
   const client = connect<QuorumStore>({
-    ...{ addresses: [address], cluster: CLUSTER, protocol: name, version, isResult, isBound },
+    ...{
+      addresses: [address],
+      cluster: DEFAULT_CLUSTER,
+      protocol: name,
+      version,
+      isResult,
+      isBound,
+    },
     limits: { backoffMs: [5, 50] },
     timeoutMs: 60_000,
   });

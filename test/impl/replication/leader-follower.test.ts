@@ -9,15 +9,15 @@ import type { Protocol } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import type {
+  createLeaderFollowerSchema,
   LeaderFollowerState,
-  wordsOf,
 } from "../../../impl/replication/leader-follower/words.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { anyCommand } from "../consensus/any-command.ts";
 import { conformance } from "../kit/conformance.ts";
 
-type Words = ReturnType<typeof wordsOf>;
+type Words = ReturnType<typeof createLeaderFollowerSchema>;
 const protocol = leaderFollower(keyValue) as unknown as Protocol<Words, LeaderFollowerState>;
 const { initial, receive } = protocol;
 

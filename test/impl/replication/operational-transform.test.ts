@@ -7,7 +7,7 @@ import {
   textServer,
   textSite,
 } from "../../../impl/replication/operational-transform.ts";
-import { apply, composed, splice, transformed } from "../../../impl/replication/text-change.ts";
+import { apply, compose, splice, transform } from "../../../impl/replication/text-change.ts";
 import { instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { Letter } from "../../../specs/replication/operational-transform/edit.ts";
 import { operationalTransformServer } from "../../../specs/replication/operational-transform/operational-transform-server.ts";
@@ -28,7 +28,7 @@ const changeOf = (text: string, edits: readonly Edit[]) => {
   const nothing = splice(text, 0, 0, "");
   return edits.reduce((change, edit) => {
     const now = apply(text, change);
-    return composed(change, splice(now, ...fitting(now, edit)));
+    return compose(change, splice(now, ...fitting(now, edit)));
   }, nothing);
 };
 
@@ -49,8 +49,8 @@ test("two changes come to the same text in both orders", () => {
   fc.assert(
     fc.property(fc.string({ maxLength: 6 }), some, some, (text, ones, others) => {
       const [one, other] = [changeOf(text, ones), changeOf(text, others)];
-      const oneFirst = apply(apply(text, one), transformed(other, one, false));
-      expect(apply(apply(text, other), transformed(one, other, true))).toBe(oneFirst);
+      const oneFirst = apply(apply(text, one), transform(other, one, false));
+      expect(apply(apply(text, other), transform(one, other, true))).toBe(oneFirst);
     }),
   );
 });
@@ -212,7 +212,7 @@ test.each([
     "the name a has been used",
   ],
   ["a change of another text", () => apply("ab", [3]), "the change is for a text of 3 characters"],
-  ["changes of different texts", () => transformed([3], [2], true), "different lengths"],
+  ["changes of different texts", () => transform([3], [2], true), "different lengths"],
   [
     "a revision that is yet to come",
     () => textServer.submit(textServer.start(), { by: "a", number: 0, revision: 1, change: [] }),

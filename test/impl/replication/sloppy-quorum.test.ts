@@ -2,11 +2,14 @@ import { describe } from "vitest";
 import type { Model } from "../../../checker/testing/protocol/histories.ts";
 import { hashRing } from "../../../impl/partitioning/consistent-hashing.ts";
 import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
-import type { SloppyQuorumState, words } from "../../../impl/replication/sloppy-quorum/words.ts";
+import type {
+  SloppyQuorumState,
+  sloppyQuorumSchema,
+} from "../../../impl/replication/sloppy-quorum/words.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { conformance } from "../kit/conformance.ts";
 
-type Words = typeof words;
+type Words = typeof sloppyQuorumSchema;
 const { serve } = sloppyQuorum;
 type Serve = Exclude<typeof serve, (...args: never) => unknown>;
 

@@ -3,36 +3,36 @@
  *
  * Spec: specs/commit/two-phase-commit-recovery/, where a participant takes over from the coordinator.
  */
-import { homeOf } from "../words.ts";
-import type { Asking } from "./asking.ts";
+import { getHomeShard } from "../words.ts";
+import type { GroupClient } from "./asking.ts";
 import type { Timing } from "./timing.ts";
 
 /** Milliseconds between two signs of life, and without one until a client counts as gone. */
-export const BEAT = 1_000;
-const GONE = 5_000;
+export const HEARTBEAT_MS = 1_000;
+const ABANDONED_AFTER_MS = 5_000;
 
-interface Around {
-  readonly ask: Asking;
+interface RecoveryContext {
+  readonly ask: GroupClient;
   readonly time: Timing;
 }
 
-interface Seen {
+interface HeartbeatSample {
   readonly beat: number;
   readonly at: number;
 }
 
-export class Abandoned {
-  readonly #surroundings: Around;
-  readonly #seen = new Map<string, Seen>();
+export class AbandonedTransactions {
+  readonly #surroundings: RecoveryContext;
+  readonly #seen = new Map<string, HeartbeatSample>();
 
-  constructor(surroundings: Around) {
+  constructor(surroundings: RecoveryContext) {
     this.#surroundings = surroundings;
   }
 
   /** Looks after a transaction that stands in the way at a shard, and ends it there if nobody else will. */
   async look(name: string, shard: number): Promise<void> {
     const { ask } = this.#surroundings;
-    const home = homeOf(name);
+    const home = getHomeShard(name);
     let fate = await ask.shard(home, { type: "fate", transaction: name });
     if (fate.type === "open") {
       if (!this.#isSilent(name, fate.beat)) return;
@@ -49,10 +49,11 @@ export class Abandoned {
   #isSilent(name: string, beat: number): boolean {
     const now = this.#surroundings.time.now();
     const seen = this.#seen.get(name);
-    if (seen?.beat === beat) return now - seen.at >= GONE;
+    if (seen?.beat === beat) return now - seen.at >= ABANDONED_AFTER_MS;
     this.#seen.set(name, { beat, at: now });
     // Those that ended by themselves.
-    for (const [other, { at }] of this.#seen) if (now - at > 10 * GONE) this.#seen.delete(other);
+    for (const [other, { at }] of this.#seen)
+      if (now - at > 10 * ABANDONED_AFTER_MS) this.#seen.delete(other);
     return false;
   }
 }

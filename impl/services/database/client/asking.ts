@@ -8,13 +8,17 @@ export type ShardAnswer = Union<(typeof shard)["results"]>;
 export type DirectoryAnswer = Union<(typeof directory)["results"]>;
 
 /** The groups, by kind: there is one directory. */
-type Kind = "directory" | "shard";
+type GroupKind = "directory" | "shard";
 
-export interface Asking {
+export interface GroupClient {
   readonly directory: (command: Union<(typeof directory)["commands"]>) => Promise<DirectoryAnswer>;
   readonly shard: (of: number, command: Union<(typeof shard)["commands"]>) => Promise<ShardAnswer>;
   /** What can be asked of any group of Raft. */
-  readonly cluster: (kind: Kind, of: number, command: ClusterCommand) => Promise<ClusterResult>;
+  readonly cluster: (
+    kind: GroupKind,
+    of: number,
+    command: ClusterCommand,
+  ) => Promise<ClusterResult>;
 }
 
 interface Answer {
@@ -23,10 +27,10 @@ interface Answer {
   readonly why?: string;
 }
 
-export const askingOf = (
+export const createGroupClient = (
   request: (command: { readonly type: string }) => Promise<unknown>,
-): Asking => {
-  const ask = async (type: Kind, of: number, command: object): Promise<never> => {
+): GroupClient => {
+  const ask = async (type: GroupKind, of: number, command: object): Promise<never> => {
     const { result, why } = (await request({ type, of, command } as { type: string })) as Answer;
     if (result === undefined) throw new RangeError(`refused: ${why}`);
     return result as never;

@@ -1,15 +1,15 @@
 // What both isolation levels have in common: a transaction has a name and a home, takes part in shards, and ends in all of them.
-import { homeOf, type KeyValue, transactionName } from "../words.ts";
-import { BEAT } from "./abandoned.ts";
+import { formatTransactionName, getHomeShard, type KeyValue } from "../words.ts";
+import { HEARTBEAT_MS } from "./abandoned.ts";
 import { Again } from "./again.ts";
 import type { ShardAnswer } from "./asking.ts";
-import { attendMoves } from "./moving.ts";
-import type { Surroundings } from "./surroundings.ts";
+import { resumeStalledMoves } from "./moving.ts";
+import type { ClientContext } from "./surroundings.ts";
 import { backoff } from "./timing.ts";
-import { failureOf } from "./transaction-failed.ts";
+import { toTransactionFailure } from "./transaction-failed.ts";
 
 /** One try of a transaction, as an isolation level runs it. */
-export interface Isolated {
+export interface IsolatedAttempt {
   /** The rows before `until`, which is where an answer ended because it was long enough. */
   read(
     from: string,
@@ -23,7 +23,7 @@ export interface Isolated {
 }
 
 export class Attempt {
-  readonly surroundings: Surroundings;
+  readonly surroundings: ClientContext;
   readonly #since: number;
   #name = "";
   /** Its home knows of it. */
@@ -32,7 +32,7 @@ export class Attempt {
   readonly involved = new Set<number>();
   #stop: () => void = () => undefined;
 
-  constructor(surroundings: Surroundings, since: number) {
+  constructor(surroundings: ClientContext, since: number) {
     this.surroundings = surroundings;
     this.#since = since;
   }
@@ -41,14 +41,14 @@ export class Attempt {
     return this.#name;
   }
   get home(): number {
-    return homeOf(this.#name);
+    return getHomeShard(this.#name);
   }
 
   /** The name with which to ask a shard: until the transaction has begun, that shard would be its home. */
   nameAt(shard: number): string {
     const { random } = this.surroundings.time;
     const digits = () => random().toString(36).slice(2);
-    if (!this.hasBegun) this.#name = transactionName(this.#since, digits() + digits(), shard);
+    if (!this.hasBegun) this.#name = formatTransactionName(this.#since, digits() + digits(), shard);
     return this.#name;
   }
 
@@ -57,14 +57,14 @@ export class Attempt {
     if (this.hasBegun) return;
     this.hasBegun = true;
     const { ask, time } = this.surroundings;
-    this.#stop = time.every(BEAT, () => {
+    this.#stop = time.every(HEARTBEAT_MS, () => {
       ask.shard(this.home, { type: "renew", transaction: this.name }).catch(() => undefined);
     });
   }
 
   /** A shard does not have the range, or not for long. */
   async misrouted(turn: number): Promise<void> {
-    if (this.involved.size === 0) await attendMoves(this.surroundings);
+    if (this.involved.size === 0) await resumeStalledMoves(this.surroundings);
     else {
       // Those who hold locks must not wait for a range that moves: it may wait for them.
       const { ranges } = await this.surroundings.routes.table(true);
@@ -94,11 +94,11 @@ export class Attempt {
   }
 
   /** Asks the home for what decides the transaction. */
-  async decided(command: Parameters<Surroundings["ask"]["shard"]>[1]): Promise<ShardAnswer> {
+  async decided(command: Parameters<ClientContext["ask"]["shard"]>[1]): Promise<ShardAnswer> {
     try {
       return await this.surroundings.ask.shard(this.home, command);
     } catch (error) {
-      throw failureOf(error, true);
+      throw toTransactionFailure(error, true);
     }
   }
 }

@@ -1,25 +1,25 @@
 // What is left to be done for a transaction whose outcome is known. Its client need not wait for that.
-import { homeOf } from "../words.ts";
-import type { Asking } from "./asking.ts";
+import { getHomeShard } from "../words.ts";
+import type { GroupClient } from "./asking.ts";
 import type { Timing } from "./timing.ts";
 
-interface Ended {
+interface DecidedTransaction {
   readonly name: string;
   /** The number of the commit; null if it has aborted. */
   readonly at: number | null;
 }
 
 /** Milliseconds in which those are collected that their homes can forget. */
-const COLLECTED = 200;
+const FORGET_BATCH_MS = 200;
 
-export class Endings {
-  readonly #ask: Asking;
+export class BackgroundCleanup {
+  readonly #ask: GroupClient;
   readonly #time: Timing;
   readonly #running = new Set<Promise<void>>();
   /** By home. */
   readonly #forgotten = new Map<number, string[]>();
 
-  constructor(ask: Asking, time: Timing) {
+  constructor(ask: GroupClient, time: Timing) {
     this.#ask = ask;
     this.#time = time;
   }
@@ -33,7 +33,7 @@ export class Endings {
   }
 
   /** Tells the shards. If it has committed, its home then need not remember it any more. */
-  async finish({ name, at }: Ended, shards: readonly number[]): Promise<void> {
+  async finish({ name, at }: DecidedTransaction, shards: readonly number[]): Promise<void> {
     await Promise.all(
       shards.map((shard) => this.#ask.shard(shard, { type: "finish", transaction: name, at })),
     );
@@ -47,13 +47,13 @@ export class Endings {
   }
 
   #forget(name: string): void {
-    const home = homeOf(name);
+    const home = getHomeShard(name);
     const names = this.#forgotten.get(home);
     if (names !== undefined) return void names.push(name);
     const transactions = [name];
     this.#forgotten.set(home, transactions);
     this.later(async () => {
-      await this.#time.sleep(COLLECTED);
+      await this.#time.sleep(FORGET_BATCH_MS);
       this.#forgotten.delete(home);
       await this.#ask.shard(home, { type: "forget", transactions });
     });

@@ -6,15 +6,15 @@
  */
 import type { KeyValue } from "../words.ts";
 import { Again } from "./again.ts";
-import { all } from "./all.ts";
-import type { Attempt, Isolated } from "./attempt.ts";
+import { awaitAll } from "./all.ts";
+import type { Attempt, IsolatedAttempt } from "./attempt.ts";
 import { earlierEnd } from "./earlier-end.ts";
-import { standInLine } from "./line.ts";
-import { partsOf } from "./parts-of.ts";
+import { waitForLock } from "./line.ts";
+import { splitWrites } from "./parts-of.ts";
 
-type Commits = { readonly at: number; readonly shards: number[] } | null;
+type CommitDecision = { readonly at: number; readonly shards: number[] } | null;
 
-export const locking = (attempt: Attempt): Isolated => {
+export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
   const { surroundings } = attempt;
   const { ask, routes } = surroundings;
   /** Where the last answer ended before the span did: the rest is locked already. */
@@ -22,7 +22,7 @@ export const locking = (attempt: Attempt): Isolated => {
     | { readonly from: string; readonly shard: number; readonly until: string | null }
     | undefined;
 
-  const lock: Isolated["read"] = async (from, until, most) => {
+  const lock: IsolatedAttempt["read"] = async (from, until, most) => {
     for (let turn = 1; ; turn++) {
       const { shard, span } = await routes.firstOf({ from, until });
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
@@ -46,11 +46,11 @@ export const locking = (attempt: Attempt): Isolated => {
             : { from: answer.until ?? "", shard, until: span.until };
         return answer;
       }
-      await standInLine(surroundings, { name, shard });
+      await waitForLock(surroundings, { name, shard });
     }
   };
 
-  const readRows: Isolated["read"] = async (from, until, most) => {
+  const readRows: IsolatedAttempt["read"] = async (from, until, most) => {
     if (locked?.from !== from) return lock(from, until, most);
     // The lock may be left from an earlier call that asked for a wider span.
     const end = earlierEnd(until, locked.until);
@@ -77,7 +77,7 @@ export const locking = (attempt: Attempt): Isolated => {
     if (fate.type !== "open") throw new Again("abandoned");
   };
 
-  const read: Isolated["read"] = async (from, until, most) => {
+  const read: IsolatedAttempt["read"] = async (from, until, most) => {
     // The first read has no earlier rows to contradict.
     const isFirst = !attempt.hasBegun;
     const answer = await readRows(from, until, most);
@@ -86,8 +86,12 @@ export const locking = (attempt: Attempt): Isolated => {
   };
 
   /** At its home a transaction that is prepared everywhere else commits with this. */
-  const prepare = async (shard: number, writes: KeyValue[], commits: Commits): Promise<void> => {
-    const parts = partsOf(writes);
+  const prepare = async (
+    shard: number,
+    writes: KeyValue[],
+    commits: CommitDecision,
+  ): Promise<void> => {
+    const parts = splitWrites(writes);
     for (const part of parts)
       await preparePart(shard, part, part === parts[parts.length - 1] ? commits : null);
   };
@@ -95,7 +99,7 @@ export const locking = (attempt: Attempt): Isolated => {
   const preparePart = async (
     shard: number,
     writes: KeyValue[],
-    commits: Commits,
+    commits: CommitDecision,
   ): Promise<void> => {
     for (;;) {
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
@@ -113,7 +117,7 @@ export const locking = (attempt: Attempt): Isolated => {
       if (answer.type === "aborted") throw new Again("abandoned");
       if (answer.type !== "waits") throw new Again("moved");
       attempt.begun();
-      await standInLine(surroundings, { name, shard });
+      await waitForLock(surroundings, { name, shard });
     }
   };
 
@@ -126,7 +130,7 @@ export const locking = (attempt: Attempt): Isolated => {
     // Its home has to know of it before anybody else does, or others would take it for aborted.
     const isNew = !attempt.hasBegun && others.length > 0;
     if (isNew) await prepare(home, own, null);
-    await all(others.map(([shard, part]) => prepare(shard, part, null)));
+    await awaitAll(others.map(([shard, part]) => prepare(shard, part, null)));
     const shards = [...attempt.involved].filter((shard) => shard !== home);
     await prepare(home, own, { at: 0, shards });
     attempt.committed(0, shards);

@@ -1,7 +1,7 @@
 // How nodes join and leave: one group after the other. Where a group has the change already there is nothing to do, so that whoever was
 // interrupted can ask again.
 import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-words.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { ClientContext } from "./surroundings.ts";
 
 export interface Member {
   readonly id: string;
@@ -11,7 +11,7 @@ export interface Member {
 
 type Group = (command: ClusterCommand) => Promise<ClusterResult>;
 
-const groupsOf = async ({ ask, routes }: Surroundings): Promise<readonly Group[]> => {
+const listGroups = async ({ ask, routes }: ClientContext): Promise<readonly Group[]> => {
   const { shards } = await routes.table();
   return [
     (command) => ask.cluster("directory", 0, command),
@@ -24,25 +24,25 @@ const groupsOf = async ({ ask, routes }: Surroundings): Promise<readonly Group[]
   ];
 };
 
-const membersOf = async (group: Group) => {
+const fetchMembers = async (group: Group) => {
   const answer = await group({ type: "members" });
   if (answer.type !== "members") throw new Error(`a group answered with ${answer.type}`);
   return answer.members;
 };
 
 /** Those of any group. */
-export const membersIn = async (surroundings: Surroundings): Promise<Member[]> => {
-  const all = await Promise.all((await groupsOf(surroundings)).map(membersOf));
+export const listMembers = async (surroundings: ClientContext): Promise<Member[]> => {
+  const all = await Promise.all((await listGroups(surroundings)).map(fetchMembers));
   return [...new Map(all.flat().map(({ id, address }) => [id, { id, address }])).values()];
 };
 
-const change = async (
-  surroundings: Surroundings,
+const changeMembership = async (
+  surroundings: ClientContext,
   command: ClusterCommand,
   isDone: (member?: Member) => boolean,
 ): Promise<void> => {
-  for (const group of await groupsOf(surroundings)) {
-    const members = await membersOf(group);
+  for (const group of await listGroups(surroundings)) {
+    const members = await fetchMembers(group);
     if (isDone(members.find((one) => one.votes && "id" in command && one.id === command.id)))
       continue;
     const answer = await group(command);
@@ -50,12 +50,16 @@ const change = async (
   }
 };
 
-export const addMember = (surroundings: Surroundings, id: string, address: string): Promise<void> =>
-  change(
+export const addMember = (
+  surroundings: ClientContext,
+  id: string,
+  address: string,
+): Promise<void> =>
+  changeMembership(
     surroundings,
     { type: "add-member", id, address },
     (member) => member?.address === address,
   );
 
-export const removeMember = (surroundings: Surroundings, id: string): Promise<void> =>
-  change(surroundings, { type: "remove-member", id }, (member) => member === undefined);
+export const removeMember = (surroundings: ClientContext, id: string): Promise<void> =>
+  changeMembership(surroundings, { type: "remove-member", id }, (member) => member === undefined);

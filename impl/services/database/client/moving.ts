@@ -7,28 +7,31 @@
 import { rangeTable } from "../../../partitioning/range-table.ts";
 import type { Span } from "../../../transactions/lock-manager.ts";
 import type { ShardRange } from "../directory.ts";
-import { all } from "./all.ts";
-import type { Surroundings } from "./surroundings.ts";
+import { awaitAll } from "./all.ts";
+import type { ClientContext } from "./surroundings.ts";
 import { backoff } from "./timing.ts";
 
 /** Milliseconds that a range has been on its way before others believe that its client is gone. */
-const PATIENCE = 3_000;
+const STALLED_MOVE_MS = 3_000;
 
 /** Looks after the ranges that are being moved, and goes on where nobody does. */
-export const attendMoves = async (surroundings: Surroundings): Promise<void> => {
+export const resumeStalledMoves = async (surroundings: ClientContext): Promise<void> => {
   const { routes, time } = surroundings;
   const { ranges } = await routes.table(true);
   const moving = ranges.filter(({ source }) => source !== null);
   const late = moving.filter(
     (range) =>
-      range.source === range.owner || time.now() - routes.movesSince(range, time.now()) > PATIENCE,
+      range.source === range.owner ||
+      time.now() - routes.movesSince(range, time.now()) > STALLED_MOVE_MS,
   );
-  await all(late.map((range) => moveRange(surroundings, range, rangeTable.untilOf(ranges, range))));
+  await awaitAll(
+    late.map((range) => moveRange(surroundings, range, rangeTable.untilOf(ranges, range))),
+  );
   if (late.length > 0) await routes.table(true);
 };
 
 export const moveRange = async (
-  surroundings: Surroundings,
+  surroundings: ClientContext,
   range: ShardRange,
   until: string | null,
 ): Promise<void> => {
@@ -44,7 +47,7 @@ export const moveRange = async (
 };
 
 const handOver = async (
-  surroundings: Surroundings,
+  surroundings: ClientContext,
   { owner, source, epoch }: ShardRange,
   span: Span,
 ): Promise<number> => {
@@ -55,7 +58,7 @@ const handOver = async (
     const answer = await ask.shard(old, { type: "close", ...span, epoch });
     if (answer.type !== "waits") break;
     await backoff(surroundings, turn);
-    if (turn > 3) await all(answer.for.map((name) => abandoned.look(name, old)));
+    if (turn > 3) await awaitAll(answer.for.map((name) => abandoned.look(name, old)));
   }
   for (let from = span.from; ; ) {
     const page = await ask.shard(old, { type: "leaving", from, until: span.until });

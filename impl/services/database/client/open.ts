@@ -1,20 +1,20 @@
 // The database as a program uses it, whichever way its nodes are asked.
 import { rangeTable } from "../../../partitioning/range-table.ts";
 import type { Isolation } from "../directory.ts";
-import { Abandoned } from "./abandoned.ts";
+import { AbandonedTransactions } from "./abandoned.ts";
 import { Again, type Reason } from "./again.ts";
-import type { Asking, DirectoryAnswer } from "./asking.ts";
+import type { DirectoryAnswer, GroupClient } from "./asking.ts";
 import { Attempt } from "./attempt.ts";
-import { Endings } from "./endings.ts";
-import { locking } from "./locking.ts";
-import { addMember, type Member, membersIn, removeMember } from "./members.ts";
-import { attendMoves, moveRange } from "./moving.ts";
-import { Routes, type Table } from "./routes.ts";
-import { snapshots } from "./snapshots.ts";
-import type { Surroundings } from "./surroundings.ts";
+import { BackgroundCleanup } from "./endings.ts";
+import { createLockingAttempt } from "./locking.ts";
+import { addMember, listMembers, type Member, removeMember } from "./members.ts";
+import { moveRange, resumeStalledMoves } from "./moving.ts";
+import { Routes, type RoutingTable } from "./routes.ts";
+import { createSnapshotAttempt } from "./snapshots.ts";
+import type { ClientContext } from "./surroundings.ts";
 import { backoff, realTime, type Timing } from "./timing.ts";
-import { begun, type Transaction } from "./transaction.ts";
-import { failureOf, TransactionFailed } from "./transaction-failed.ts";
+import { beginTransaction, type Transaction } from "./transaction.ts";
+import { TransactionFailed, toTransactionFailure } from "./transaction-failed.ts";
 
 export interface TransactionOptions {
   /** Milliseconds after which it no longer waits for others, and is not tried again: 30,000. */
@@ -55,7 +55,7 @@ export interface Database {
 }
 
 /** Milliseconds to wait for that at most: others can go on with it. */
-const LAST = 2_000;
+const CLOSE_TIMEOUT_MS = 2_000;
 
 export interface OpenOptions {
   /** How to let go of the nodes. */
@@ -66,21 +66,21 @@ export interface OpenOptions {
 }
 
 export const openDatabase = (
-  ask: Asking,
+  ask: GroupClient,
   { close, isolation: expected, time = realTime }: OpenOptions,
 ): Database => {
   const routes = new Routes(ask);
-  const endings = new Endings(ask, time);
-  const surroundings: Surroundings = {
+  const endings = new BackgroundCleanup(ask, time);
+  const surroundings: ClientContext = {
     ask,
     time,
     routes,
     endings,
-    abandoned: new Abandoned({ ask, time }),
+    abandoned: new AbandonedTransactions({ ask, time }),
   };
 
   /** Once the database is founded, and its first ranges are taken. */
-  const founded = async (): Promise<Table> => {
+  const founded = async (): Promise<RoutingTable> => {
     for (let turn = 4; ; turn++) {
       const table = await routes.table();
       if (table.ranges.length > 0 && table.isolation !== (expected ?? table.isolation))
@@ -88,7 +88,7 @@ export const openDatabase = (
           `isolation: the database was founded as ${table.isolation}, not as ${expected}`,
         );
       if (table.ranges.some(({ owner, source }) => owner === source))
-        await attendMoves(surroundings);
+        await resumeStalledMoves(surroundings);
       else if (table.ranges.length > 0) return table;
       await backoff(surroundings, turn);
       await routes.table(true);
@@ -96,7 +96,7 @@ export const openDatabase = (
   };
 
   /** Every wait for a lock or a range sleeps between its questions, and none comes after the commit. */
-  const patientUntil = (deadline: number): Surroundings => {
+  const patientUntil = (deadline: number): ClientContext => {
     const sleep: Timing["sleep"] = async (milliseconds) => {
       if (time.now() >= deadline)
         throw new TransactionFailed(
@@ -109,15 +109,17 @@ export const openDatabase = (
   };
 
   const attempt = async <T>(
-    own: Surroundings,
+    own: ClientContext,
     since: number,
     run: (tx: Transaction) => Promise<T>,
     before?: Reason,
   ): Promise<T> => {
     const { isolation } = await founded();
-    if (before === "moved") await attendMoves(own);
-    return attempted(
-      (isolation === "serializable" ? locking : snapshots)(new Attempt(own, since)),
+    if (before === "moved") await resumeStalledMoves(own);
+    return runAttempt(
+      (isolation === "serializable" ? createLockingAttempt : createSnapshotAttempt)(
+        new Attempt(own, since),
+      ),
       run,
     );
   };
@@ -132,7 +134,7 @@ export const openDatabase = (
       try {
         return await attempt(patientUntil(since + patienceMs), since, run, reason);
       } catch (error) {
-        if (!(error instanceof Again)) throw failureOf(error);
+        if (!(error instanceof Again)) throw toTransactionFailure(error);
         reason = error.reason;
         if (time.now() - since >= patienceMs)
           throw new TransactionFailed("aborted", `${reason}, at the end of ${turn} tries`);
@@ -142,7 +144,9 @@ export const openDatabase = (
     }
   };
 
-  const change = async (command: Parameters<Asking["directory"]>[0]): Promise<Table> => {
+  const change = async (
+    command: Parameters<GroupClient["directory"]>[0],
+  ): Promise<RoutingTable> => {
     await founded();
     const answer: DirectoryAnswer = await ask.directory(command);
     if (answer.type === "impossible") throw new RangeError(answer.why);
@@ -169,18 +173,18 @@ export const openDatabase = (
       await moveRange(surroundings, range, rangeTable.untilOf(ranges, range));
       await routes.table(true);
     },
-    members: async () => (await founded()) && membersIn(surroundings),
+    members: async () => (await founded()) && listMembers(surroundings),
     addMember: async (id, address) => (await founded()) && addMember(surroundings, id, address),
     removeMember: async (id) => (await founded()) && removeMember(surroundings, id),
     close: async () => {
-      await endings.settled(LAST);
+      await endings.settled(CLOSE_TIMEOUT_MS);
       await close();
     },
   };
 };
 
-const attempted = async <T>(
-  isolated: ReturnType<typeof locking>,
+const runAttempt = async <T>(
+  isolated: ReturnType<typeof createLockingAttempt>,
   run: (tx: Transaction) => Promise<T>,
 ): Promise<T> => {
   let failure: unknown;
@@ -193,7 +197,7 @@ const attempted = async <T>(
         throw error;
       }),
   };
-  const { transaction, writes, end } = begun(kept);
+  const { transaction, writes, end } = beginTransaction(kept);
   let result: T;
   try {
     result = await run(transaction);

@@ -3,26 +3,26 @@ import { rangeTable } from "../../../partitioning/range-table.ts";
 import type { Span } from "../../../transactions/lock-manager.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
 import type { KeyValue } from "../words.ts";
-import type { Asking } from "./asking.ts";
+import type { GroupClient } from "./asking.ts";
 import { earlierEnd } from "./earlier-end.ts";
 
-export interface Table {
+export interface RoutingTable {
   readonly isolation: Isolation;
   readonly shards: number;
   readonly ranges: readonly ShardRange[];
 }
 
 export class Routes {
-  readonly #ask: Asking;
-  #table: Promise<Table> | undefined;
+  readonly #ask: GroupClient;
+  #table: Promise<RoutingTable> | undefined;
   readonly #moving = new Map<string, number>();
 
-  constructor(ask: Asking) {
+  constructor(ask: GroupClient) {
     this.#ask = ask;
   }
 
   /** The table as it is known; `isOutdated`: as the directory has it now. */
-  table(isOutdated = false): Promise<Table> {
+  table(isOutdated = false): Promise<RoutingTable> {
     if (this.#table !== undefined && !isOutdated) return this.#table;
     const asked = this.#ask.directory({ type: "table" }).then((answer) => {
       if (answer.type !== "table") throw new Error(`the directory answered with ${answer.type}`);

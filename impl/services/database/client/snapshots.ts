@@ -5,12 +5,12 @@
  */
 import type { KeyValue } from "../words.ts";
 import { Again } from "./again.ts";
-import { all } from "./all.ts";
-import type { Attempt, Isolated } from "./attempt.ts";
-import { partsOf } from "./parts-of.ts";
+import { awaitAll } from "./all.ts";
+import type { Attempt, IsolatedAttempt } from "./attempt.ts";
+import { splitWrites } from "./parts-of.ts";
 import { backoff } from "./timing.ts";
 
-export const snapshots = (attempt: Attempt): Isolated => {
+export const createSnapshotAttempt = (attempt: Attempt): IsolatedAttempt => {
   const { surroundings } = attempt;
   const { ask, routes, abandoned } = surroundings;
   let snapshot: number | undefined;
@@ -21,9 +21,9 @@ export const snapshots = (attempt: Attempt): Isolated => {
     return answer.time;
   };
   const lookAfter = (names: readonly string[], shard: number) =>
-    all(names.map((name) => abandoned.look(name, shard)));
+    awaitAll(names.map((name) => abandoned.look(name, shard)));
 
-  const read: Isolated["read"] = async (from, until, most) => {
+  const read: IsolatedAttempt["read"] = async (from, until, most) => {
     snapshot ??= await timeOf("now");
     for (let turn = 1; ; turn++) {
       const { shard, span } = await routes.firstOf({ from, until });
@@ -39,7 +39,7 @@ export const snapshots = (attempt: Attempt): Isolated => {
   };
 
   const prepare = async (shard: number, writes: KeyValue[], began: number): Promise<void> => {
-    const [first, ...others] = partsOf(writes);
+    const [first, ...others] = splitWrites(writes);
     await preparePart(shard, first, began, false);
     for (const part of others) await preparePart(shard, part, began, true);
   };
@@ -80,7 +80,7 @@ export const snapshots = (attempt: Attempt): Isolated => {
     const [[home, own], ...others] = await routes.byShard(writes);
     // Its home has to know of it before anybody else does, or others would take it for aborted.
     await prepare(home, own, began);
-    await all(others.map(([shard, part]) => prepare(shard, part, began)));
+    await awaitAll(others.map(([shard, part]) => prepare(shard, part, began)));
     // Only now, so that whoever reads a later snapshot finds its locks.
     const at = await timeOf("tick");
     const shards = others.map(([shard]) => shard);

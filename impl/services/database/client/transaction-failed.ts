@@ -1,6 +1,6 @@
 import { RequestFailed } from "../../../runtime/tcp/request-failed.ts";
 
-const MEANS = {
+const OUTCOME_TEXT = {
   aborted: "nothing of the transaction was done",
   unknown: "whether the transaction has committed is unknown",
 } as const;
@@ -8,16 +8,16 @@ const MEANS = {
 /** A transaction did not commit: `aborted`. `unknown`: it may have, but no node answered in time. */
 export class TransactionFailed extends Error {
   override readonly name = "TransactionFailed";
-  readonly outcome: keyof typeof MEANS;
+  readonly outcome: keyof typeof OUTCOME_TEXT;
 
-  constructor(outcome: keyof typeof MEANS, why: string) {
-    super(`${why}: ${MEANS[outcome]}`);
+  constructor(outcome: keyof typeof OUTCOME_TEXT, why: string) {
+    super(`${why}: ${OUTCOME_TEXT[outcome]}`);
     this.outcome = outcome;
   }
 }
 
 /** A request that had no answer, as a failure of its transaction. `decides`: once it is done, the transaction has committed. */
-export const failureOf = (error: unknown, decides = false): unknown => {
+export const toTransactionFailure = (error: unknown, decides = false): unknown => {
   if (!(error instanceof RequestFailed)) return error;
   return new TransactionFailed(
     decides && error.outcome === "unknown" ? "unknown" : "aborted",

@@ -1,8 +1,8 @@
 // What a program sees of a transaction. Writes stay here until it commits; reads find them.
 import { onKey, type Span } from "../../../transactions/lock-manager.ts";
 import { type KeyValue, row } from "../words.ts";
-import { after } from "./after.ts";
-import type { Isolated } from "./attempt.ts";
+import { getPrefixEnd } from "./after.ts";
+import type { IsolatedAttempt } from "./attempt.ts";
 import { earlierEnd } from "./earlier-end.ts";
 
 /** The keys that begin with `prefix`, are at least `from`, and are less than `until`. Each condition is optional. */
@@ -23,7 +23,7 @@ export interface Transaction {
   list(wanted?: Wanted): Promise<{ key: string; value: string }[]>;
 }
 
-export interface Begun {
+export interface TransactionHandle {
   readonly transaction: Transaction;
   readonly writes: () => KeyValue[];
   /** Done when nothing is asked any more; no call has an effect afterwards. */
@@ -31,9 +31,9 @@ export interface Begun {
 }
 
 /** Rows in an answer at most. */
-const PAGE = 1_000;
+const PAGE_SIZE = 1_000;
 
-export const begun = (isolated: Isolated): Begun => {
+export const beginTransaction = (isolated: IsolatedAttempt): TransactionHandle => {
   const seen = new Map<string, string | null>();
   const written = new Map<string, string | null>();
   let last: Promise<unknown> = Promise.resolve();
@@ -53,7 +53,7 @@ export const begun = (isolated: Isolated): Begun => {
   const rowsIn = async ({ from, until }: Span, most: number): Promise<KeyValue[]> => {
     const rows: KeyValue[] = [];
     for (let at = from; ; ) {
-      const found = await isolated.read(at, until, Math.min(PAGE, most - rows.length));
+      const found = await isolated.read(at, until, Math.min(PAGE_SIZE, most - rows.length));
       rows.push(...found.rows);
       if (found.until === until || found.until === null || rows.length >= most) return rows;
       at = found.until;
@@ -62,14 +62,14 @@ export const begun = (isolated: Isolated): Begun => {
 
   const put = (key: string, value: string | null): Promise<void> =>
     inTurn(async () => {
-      const { key: name } = check({ key, value });
+      const { key: name } = validateRow({ key, value });
       written.set(name, value);
     });
 
   const transaction: Transaction = {
     get: (key) =>
       inTurn(async () => {
-        check({ key, value: null });
+        validateRow({ key, value: null });
         const known = written.has(key) ? written.get(key) : seen.get(key);
         if (known !== undefined) return known;
         const [found] = await rowsIn(onKey(key), 1);
@@ -84,7 +84,7 @@ export const begun = (isolated: Isolated): Begun => {
         const { most = Number.POSITIVE_INFINITY, ...given } = wanted;
         if (most !== Number.POSITIVE_INFINITY && !(Number.isInteger(most) && most >= 0))
           throw new RangeError(`most must be a whole number of at least 0, but it is ${most}`);
-        const span = spanOf(given);
+        const span = toSpan(given);
         if (span.until !== null && span.until <= span.from) return [];
         const own = [...written].filter(
           ([key]) => span.from <= key && (span.until === null || key < span.until),
@@ -104,7 +104,7 @@ export const begun = (isolated: Isolated): Begun => {
   return { transaction, writes: () => [...written].map(([key, value]) => ({ key, value })), end };
 };
 
-const check = (given: KeyValue): KeyValue => {
+const validateRow = (given: KeyValue): KeyValue => {
   const { data, error } = row.safeParse(given);
   if (data === undefined)
     throw new RangeError(
@@ -113,7 +113,7 @@ const check = (given: KeyValue): KeyValue => {
   return data;
 };
 
-const spanOf = ({ prefix = "", from = "", until }: Wanted): Span => ({
+const toSpan = ({ prefix = "", from = "", until }: Wanted): Span => ({
   from: from > prefix ? from : prefix,
-  until: earlierEnd(until ?? null, after(prefix)),
+  until: earlierEnd(until ?? null, getPrefixEnd(prefix)),
 });

@@ -1,19 +1,19 @@
 import { CallError, OK } from "../reply.ts";
 import type { Answer } from "./answer.ts";
-import type { Words } from "./command-reader.ts";
-import type { ServerFacts } from "./server-facts.ts";
+import type { CommandArgs } from "./command-reader.ts";
+import type { ServerInfo } from "./server-facts.ts";
 import type { Session } from "./session.ts";
 
-const described = ({ id, address, since, name, version }: Session): string =>
+const describeClient = ({ id, address, since, name, version }: Session): string =>
   `id=${id} addr=${address} name=${name} age=${Math.floor((Date.now() - since) / 1000)} db=0 resp=${version}`;
 
-const parts: Readonly<
-  Record<string, (session: Session, args: Words, server: ServerFacts) => Answer>
+const clientSubcommands: Readonly<
+  Record<string, (session: Session, args: CommandArgs, server: ServerInfo) => Answer>
 > = {
   ID: ({ id }) => id,
-  INFO: (session) => ({ report: `${described(session)}\n` }),
+  INFO: (session) => ({ report: `${describeClient(session)}\n` }),
   LIST: (_, __, { sessions }) => ({
-    report: [...sessions].map((one) => `${described(one)}\n`).join(""),
+    report: [...sessions].map((one) => `${describeClient(one)}\n`).join(""),
   }),
   GETNAME: ({ name }) => (name === "" ? null : name),
   SETNAME: (session, [name = ""]) => {
@@ -29,13 +29,13 @@ const parts: Readonly<
 };
 
 /** CLIENT …: what clients ask and tell of themselves. */
-export const clientCall = (
+export const runClientCommand = (
   session: Session,
-  [part, ...args]: Words,
-  server: ServerFacts,
+  [part, ...args]: CommandArgs,
+  server: ServerInfo,
 ): Answer => {
   const known = part.toUpperCase();
-  if (!Object.hasOwn(parts, known))
+  if (!Object.hasOwn(clientSubcommands, known))
     throw new CallError(`ERR unknown subcommand '${part}'. Try CLIENT HELP.`);
-  return parts[known](session, args, server);
+  return clientSubcommands[known](session, args, server);
 };

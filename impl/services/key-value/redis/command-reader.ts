@@ -1,20 +1,20 @@
 // Finds commands in the bytes that a client sends: lists of words, or lines as a person types them.
-import { isText, textOf } from "../texts.ts";
-import { ANNOUNCED, WORD_BYTES } from "./limits.ts";
-import { wordsIn } from "./line.ts";
+import { bytesToText, isText } from "../texts.ts";
+import { ARGUMENT_OVERHEAD_BYTES, PROTOCOL_LIMITS } from "./limits.ts";
+import { splitInlineCommand } from "./line.ts";
 import { NoCommand } from "./no-command.ts";
 
 /** The words of a command, as `texts.ts` writes bytes. */
-export type Words = readonly string[];
+export type CommandArgs = readonly string[];
 
 export interface Command {
-  readonly words: Words;
+  readonly words: CommandArgs;
   /** What it adds to the length of a request. */
   readonly cost: number;
 }
 
 /** One that was read past, since it is too long. */
-export interface Refused {
+export interface OversizedCommand {
   readonly refused: string;
 }
 
@@ -38,7 +38,7 @@ export class CommandReader {
   }
 
   /** The commands that these bytes complete. Throws `NoCommand` after those before the mistake. */
-  *read(bytes: Buffer): Generator<Command | Refused> {
+  *read(bytes: Buffer): Generator<Command | OversizedCommand> {
     this.#bytes =
       this.#at === this.#bytes.length
         ? bytes
@@ -60,15 +60,15 @@ export class CommandReader {
     const [start, end] = [this.#at, this.#line()];
     if (end === undefined) return false;
     if (this.#bytes[start] !== STAR) {
-      this.#words = wordsIn(this.#bytes.toString("latin1", start, end)).map((word) =>
-        textOf(Buffer.from(word, "latin1")),
+      this.#words = splitInlineCommand(this.#bytes.toString("latin1", start, end)).map((word) =>
+        bytesToText(Buffer.from(word, "latin1")),
       );
-      this.#cost = this.#words.reduce((sum, word) => sum + costOf(word), 0);
+      this.#cost = this.#words.reduce((sum, word) => sum + measureArgument(word), 0);
       return true;
     }
     this.#left = Math.max(
       0,
-      numberIn(this.#bytes, start + 1, end, ANNOUNCED.words, "invalid multibulk length"),
+      parseLength(this.#bytes, start + 1, end, PROTOCOL_LIMITS.words, "invalid multibulk length"),
     );
     return true;
   }
@@ -89,11 +89,11 @@ export class CommandReader {
         throw new NoCommand(
           `expected '$', got '${this.#bytes.toString("latin1", start, start + 1)}'`,
         );
-      const length = numberIn(
+      const length = parseLength(
         this.#bytes,
         start + 1,
         end,
-        ANNOUNCED.wordBytes,
+        PROTOCOL_LIMITS.wordBytes,
         "invalid bulk length",
       );
       if (length < 0) throw new NoCommand("invalid bulk length");
@@ -106,8 +106,8 @@ export class CommandReader {
     }
     const end = this.#at + this.#wanted;
     if (end + 2 > this.#bytes.length) return false;
-    const word = textOf(this.#bytes, this.#at, end);
-    this.#cost += WORD_BYTES + (isText(word) ? this.#wanted : word.length);
+    const word = bytesToText(this.#bytes, this.#at, end);
+    this.#cost += ARGUMENT_OVERHEAD_BYTES + (isText(word) ? this.#wanted : word.length);
     this.#at = end + 2;
     this.#wanted = undefined;
     this.#words.push(word);
@@ -118,7 +118,7 @@ export class CommandReader {
   /** Goes on to the next line, and gives the end of this one. */
   #line(): number | undefined {
     const end = this.#bytes.indexOf(NEWLINE, this.#at);
-    if ((end === -1 ? this.#bytes.length : end) - this.#at > ANNOUNCED.lineBytes)
+    if ((end === -1 ? this.#bytes.length : end) - this.#at > PROTOCOL_LIMITS.lineBytes)
       throw new NoCommand("too big inline request");
     if (end === -1) return undefined;
     const hasReturn = end > this.#at && this.#bytes[end - 1] === RETURN;
@@ -127,10 +127,16 @@ export class CommandReader {
   }
 }
 
-const costOf = (word: string): number => WORD_BYTES + Buffer.byteLength(word);
+const measureArgument = (word: string): number => ARGUMENT_OVERHEAD_BYTES + Buffer.byteLength(word);
 
 /** The number that is written there. */
-const numberIn = (bytes: Buffer, start: number, end: number, most: number, why: string): number => {
+const parseLength = (
+  bytes: Buffer,
+  start: number,
+  end: number,
+  most: number,
+  why: string,
+): number => {
   const isNegative = bytes[start] === MINUS;
   let number = 0;
   let at = isNegative ? start + 1 : start;

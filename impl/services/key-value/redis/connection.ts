@@ -1,21 +1,21 @@
 // A client's connection, from its first command to its last answer.
 import type { Socket } from "node:net";
-import { type Answer, encoded } from "./answer.ts";
+import { type Answer, encodeAnswers } from "./answer.ts";
 import { type Command, CommandReader } from "./command-reader.ts";
-import { dispatch, type Service } from "./dispatch.ts";
+import { dispatch, type ServerContext } from "./dispatch.ts";
 import { NoCommand } from "./no-command.ts";
 import type { Session } from "./session.ts";
 import { rejectCommand } from "./transactions.ts";
 
 /** Commands of one client that are under way together. Their answers wait for each other in memory, so that long ones have to be few. */
-const TOGETHER = { first: 16, most: 128 } as const;
-const LONG = 2 ** 20;
+const PIPELINE_DEPTH = { first: 16, most: 128 } as const;
+const LARGE_OUTPUT_LENGTH = 2 ** 20;
 
 /** Done when the connection has ended, for whatever reason. */
 export const serveConnection = async (
   socket: Socket,
   session: Session,
-  service: Service,
+  service: ServerContext,
 ): Promise<void> => {
   const { store, server, limits } = service;
   const reader = new CommandReader(limits.commandBytes);
@@ -23,7 +23,7 @@ export const serveConnection = async (
   let answers: (Answer | undefined)[] = [];
   let asked: Command[] = [];
   let by: "read" | "write" = "read";
-  let together: number = TOGETHER.first;
+  let together: number = PIPELINE_DEPTH.first;
 
   const settle = async (): Promise<void> => {
     const replies = asked.length === 0 ? [] : await store[by](asked);
@@ -31,9 +31,12 @@ export const serveConnection = async (
     const all = answers.map((answer) => (answer === undefined ? replies[at++] : answer));
     [answers, asked] = [[], []];
     if (all.length === 0) return;
-    const parts = encoded(all, session.version);
+    const parts = encodeAnswers(all, session.version);
     const length = parts.reduce((sum, part) => sum + part.length, 0);
-    together = length > LONG ? Math.ceil(together / 4) : Math.min(2 * together, TOGETHER.most);
+    together =
+      length > LARGE_OUTPUT_LENGTH
+        ? Math.ceil(together / 4)
+        : Math.min(2 * together, PIPELINE_DEPTH.most);
     await send(socket, parts);
   };
 
@@ -81,7 +84,7 @@ export const serveConnection = async (
     for await (const bytes of socket) {
       if (session.isOver) continue;
       await answer(bytes as Buffer);
-      if (session.isOver) leave(socket);
+      if (session.isOver) closeGracefully(socket);
     }
   } catch {
     // The connection was lost: there is nobody to tell.
@@ -90,10 +93,10 @@ export const serveConnection = async (
 };
 
 /** Milliseconds that a client has to read the last answer, and to leave as well. */
-const LINGER = 1_000;
+const LINGER_MS = 1_000;
 
-const leave = (socket: Socket): void => {
-  const timer = setTimeout(() => socket.destroy(), LINGER);
+const closeGracefully = (socket: Socket): void => {
+  const timer = setTimeout(() => socket.destroy(), LINGER_MS);
   socket.on("close", () => clearTimeout(timer));
   socket.end();
 };
@@ -104,10 +107,10 @@ const send = async (socket: Socket, parts: readonly (string | Buffer)[]): Promis
   let isFull = false;
   for (const part of parts) isFull = !socket.write(part) || isFull;
   socket.uncork();
-  if (isFull) await drained(socket);
+  if (isFull) await waitForDrain(socket);
 };
 
-const drained = (socket: Socket): Promise<void> =>
+const waitForDrain = (socket: Socket): Promise<void> =>
   new Promise((resolve) => {
     const done = (): void => {
       socket.off("drain", done).off("close", done);

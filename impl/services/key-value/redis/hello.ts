@@ -1,14 +1,14 @@
 import { CallError, syntaxError } from "../reply.ts";
 import type { Answer } from "./answer.ts";
-import type { Words } from "./command-reader.ts";
-import type { ServerFacts } from "./server-facts.ts";
+import type { CommandArgs } from "./command-reader.ts";
+import type { ServerInfo } from "./server-facts.ts";
 import type { Session } from "./session.ts";
 
 /** HELLO [2|3 [AUTH user password] [SETNAME name]]: chooses the version of the protocol. */
-export const hello = (
+export const runHello = (
   session: Session,
-  [version, ...options]: Words,
-  { versions }: ServerFacts,
+  [version, ...options]: CommandArgs,
+  { versions }: ServerInfo,
 ): Answer => {
   if (version !== undefined && !/^-?\d+$/.test(version))
     throw new CallError("ERR Protocol version is not an integer or out of range");

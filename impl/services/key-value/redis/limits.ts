@@ -17,7 +17,7 @@ export const REDIS_LIMITS: RedisLimits = {
 };
 
 /** What a client may announce at all, as with Redis: more is no command, and the connection ends. */
-export const ANNOUNCED = { words: MiB, wordBytes: 512 * MiB, lineBytes: 64 * 1024 } as const;
+export const PROTOCOL_LIMITS = { words: MiB, wordBytes: 512 * MiB, lineBytes: 64 * 1024 } as const;
 
 /** What a word costs in a request, beside its text. */
-export const WORD_BYTES = 5;
+export const ARGUMENT_OVERHEAD_BYTES = 5;

@@ -2,14 +2,14 @@
 // ASCII white space may separate words: JavaScript's `\s` and `trim` also match the byte A0, which is part of many UTF-8 letters.
 import { NoCommand } from "./no-command.ts";
 
-const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", a: "\x07" };
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", a: "\x07" };
 
 const SPACE = /[ \t\n\v\f\r]*/y;
 const UNQUOTED = /[^ \t\n\r"']*/y;
 /** A quote may open in the middle of a word, but the word must end where it closes. */
 const QUOTED = /(?:"((?:\\.|[^"\\])*)"|'((?:\\'|\\(?!')|[^'\\])*)')(?=[ \t\n\v\f\r]|$)/sy;
 
-export const wordsIn = (line: string): string[] => {
+export const splitInlineCommand = (line: string): string[] => {
   const words: string[] = [];
   const matchAt = (pattern: RegExp, index: number): RegExpExecArray | null => {
     pattern.lastIndex = index;
@@ -23,7 +23,7 @@ export const wordsIn = (line: string): string[] => {
       const quoted = matchAt(QUOTED, index);
       if (quoted === null) throw new NoCommand("unbalanced quotes in request");
       const [whole, double, single] = quoted;
-      word += single?.replaceAll("\\'", "'") ?? unescaped(double);
+      word += single?.replaceAll("\\'", "'") ?? decodeEscapes(double);
       index += whole.length;
     }
     words.push(word);
@@ -31,9 +31,9 @@ export const wordsIn = (line: string): string[] => {
   return words;
 };
 
-const unescaped = (text: string): string =>
+const decodeEscapes = (text: string): string =>
   text.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/gs, (_, code: string | undefined, letter: string) =>
     code === undefined
-      ? (escapes[letter] ?? letter)
+      ? (ESCAPES[letter] ?? letter)
       : String.fromCharCode(Number.parseInt(code, 16)),
   );

@@ -1,27 +1,27 @@
 // Commands that the server answers by itself, without the store.
-import { type Call, keysOf } from "../call.ts";
-import { globOf } from "../glob.ts";
-import { callNames, callOf } from "../perform.ts";
+import { getCommandKeys, type StoreCommand } from "../call.ts";
+import { compileGlob } from "../glob.ts";
+import { findStoreCommand, storeCommandNames } from "../perform.ts";
 import { CallError, OK } from "../reply.ts";
 import type { Answer } from "./answer.ts";
-import { clientCall } from "./client-call.ts";
-import type { Words } from "./command-reader.ts";
-import { hello } from "./hello.ts";
-import type { ServerFacts } from "./server-facts.ts";
-import { newSession, type Session } from "./session.ts";
+import { runClientCommand } from "./client-call.ts";
+import type { CommandArgs } from "./command-reader.ts";
+import { runHello } from "./hello.ts";
+import type { ServerInfo } from "./server-facts.ts";
+import { createSession, type Session } from "./session.ts";
 
-interface ServerCall {
+interface ServerCommand {
   readonly arity: number;
-  readonly run: (session: Session, args: Words, server: ServerFacts) => Answer;
+  readonly run: (session: Session, args: CommandArgs, server: ServerInfo) => Answer;
 }
 
-const unknownPart = (command: string, part: string): CallError =>
+const unknownSubcommand = (command: string, part: string): CallError =>
   new CallError(`ERR unknown subcommand '${part}'. Try ${command} HELP.`);
 
 /** As Redis describes commands: name, number of words, flags, where keys stand, and four lists that are empty here. */
-const described = (name: string): Answer => {
-  const call = callOf(name);
-  const known = serverCalls[name.toUpperCase()];
+const describeCommand = (name: string): Answer => {
+  const call = findStoreCommand(name);
+  const known = serverCommands[name.toUpperCase()];
   if (call === undefined && known === undefined) return null;
   const [first, last, step] = call?.keys ?? [0, 0, 0];
   const flags = call === undefined ? "fast" : call.isRead ? "readonly" : "write";
@@ -39,46 +39,52 @@ const described = (name: string): Answer => {
   ];
 };
 
-const allNames = (): string[] => [...callNames, ...Object.keys(serverCalls)];
+const listCommandNames = (): string[] => [...storeCommandNames, ...Object.keys(serverCommands)];
 
-const command: ServerCall["run"] = (_, [part = "", ...rest]) => {
+const runCommandCommand: ServerCommand["run"] = (_, [part = "", ...rest]) => {
   const parts: Readonly<Record<string, () => Answer>> = {
-    "": () => allNames().map(described),
-    INFO: () => (rest.length === 0 ? allNames() : rest).map(described),
-    COUNT: () => allNames().length,
-    LIST: () => allNames().map((name) => name.toLowerCase()),
+    "": () => listCommandNames().map(describeCommand),
+    INFO: () => (rest.length === 0 ? listCommandNames() : rest).map(describeCommand),
+    COUNT: () => listCommandNames().length,
+    LIST: () => listCommandNames().map((name) => name.toLowerCase()),
     DOCS: () => ({ map: [] }),
     GETKEYS: () => {
-      const keys = rest.length === 0 ? [] : keysOf(callOf(rest[0]) ?? ({} as Call), rest);
+      const keys =
+        rest.length === 0
+          ? []
+          : getCommandKeys(findStoreCommand(rest[0]) ?? ({} as StoreCommand), rest);
       if (keys === undefined || keys.length === 0)
         throw new CallError("ERR The command has no key arguments");
       return keys;
     },
   };
   const known = part.toUpperCase();
-  if (!Object.hasOwn(parts, known)) throw unknownPart("COMMAND", part);
+  if (!Object.hasOwn(parts, known)) throw unknownSubcommand("COMMAND", part);
   return parts[known]();
 };
 
-const config: ServerCall["run"] = (_, [part, ...patterns], { settings }) => {
+const runConfig: ServerCommand["run"] = (_, [part, ...patterns], { settings }) => {
   if (part.toUpperCase() !== "GET")
     throw new CallError(`ERR CONFIG ${part.toUpperCase()} is not supported: only CONFIG GET is`);
-  const isWanted = patterns.map((pattern) => globOf(pattern.toLowerCase()));
+  const isWanted = patterns.map((pattern) => compileGlob(pattern.toLowerCase()));
   return {
     map: Object.entries(settings).filter(([name]) => isWanted.some((wants) => wants(name))),
   };
 };
 
-const select: ServerCall["run"] = (_, [index]) => {
+const runSelect: ServerCommand["run"] = (_, [index]) => {
   if (!/^-?\d+$/.test(index)) throw new CallError("ERR value is not an integer or out of range");
   if (Number(index) !== 0) throw new CallError("ERR DB index is out of range");
   return OK;
 };
 
-export const serverCalls: Readonly<Record<string, ServerCall>> = {
-  PING: { arity: -1, run: (_, args) => (args.length === 0 ? { status: "PONG" } : only(args)) },
+export const serverCommands: Readonly<Record<string, ServerCommand>> = {
+  PING: {
+    arity: -1,
+    run: (_, args) => (args.length === 0 ? { status: "PONG" } : getPingMessage(args)),
+  },
   ECHO: { arity: 2, run: (_, [text]) => text },
-  HELLO: { arity: -1, run: hello },
+  HELLO: { arity: -1, run: runHello },
   AUTH: {
     arity: -2,
     run: () => {
@@ -95,10 +101,10 @@ export const serverCalls: Readonly<Record<string, ServerCall>> = {
       return [String(Math.floor(now / 1000)), String((now % 1000) * 1000)];
     },
   },
-  COMMAND: { arity: -1, run: command },
-  CLIENT: { arity: -2, run: clientCall },
-  CONFIG: { arity: -2, run: config },
-  SELECT: { arity: 2, run: select },
+  COMMAND: { arity: -1, run: runCommandCommand },
+  CLIENT: { arity: -2, run: runClientCommand },
+  CONFIG: { arity: -2, run: runConfig },
+  SELECT: { arity: 2, run: runSelect },
   UNWATCH: {
     arity: 1,
     run: (session) => {
@@ -109,7 +115,7 @@ export const serverCalls: Readonly<Record<string, ServerCall>> = {
   RESET: {
     arity: 1,
     run: (session) => {
-      Object.assign(session, newSession(session.id, session.address), { since: session.since });
+      Object.assign(session, createSession(session.id, session.address), { since: session.since });
       return { status: "RESET" };
     },
   },
@@ -122,7 +128,7 @@ export const serverCalls: Readonly<Record<string, ServerCall>> = {
   },
 };
 
-const only = (args: Words): string => {
+const getPingMessage = (args: CommandArgs): string => {
   if (args.length !== 1) throw new CallError("ERR wrong number of arguments for 'ping' command");
   return args[0];
 };

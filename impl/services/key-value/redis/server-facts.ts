@@ -5,7 +5,7 @@ import type { Session } from "./session.ts";
 /** Whose answers are given: libraries decide by it what they may ask for. */
 const REDIS_VERSION = "7.4.0";
 
-export interface ServerFacts {
+export interface ServerInfo {
   readonly versions: { readonly redis: string };
   /** For CONFIG GET. */
   readonly settings: Readonly<Record<string, string>>;
@@ -16,12 +16,12 @@ export interface ServerFacts {
   count(): void;
 }
 
-const ALL = ["all", "default", "everything"];
+const ALL_SECTIONS = ["all", "default", "everything"];
 
-export const serverFacts = (
+export const createServerInfo = (
   port: () => number,
   limits: RedisLimits = REDIS_LIMITS,
-): ServerFacts => {
+): ServerInfo => {
   const sessions = new Set<Session>();
   const since = Date.now();
   let commands = 0;
@@ -56,7 +56,7 @@ export const serverFacts = (
     sessions,
     report: (asked) => {
       const names = asked.map((name) => name.toLowerCase());
-      const isAll = names.length === 0 || names.some((name) => ALL.includes(name));
+      const isAll = names.length === 0 || names.some((name) => ALL_SECTIONS.includes(name));
       return Object.entries(sections())
         .filter(([name]) => isAll || names.includes(name.toLowerCase()))
         .map(

@@ -1,10 +1,10 @@
 // What the server knows of a connection.
-import type { Version } from "./answer.ts";
-import type { Words } from "./command-reader.ts";
-import type { Watched } from "./store.ts";
+import type { RespVersion } from "./answer.ts";
+import type { CommandArgs } from "./command-reader.ts";
+import type { WatchedKey } from "./store.ts";
 
 export interface Transaction {
-  readonly commands: Words[];
+  readonly commands: CommandArgs[];
   cost: number;
   /** A command was refused, so that none will be done. */
   isBroken: boolean;
@@ -14,16 +14,16 @@ export interface Session {
   readonly id: number;
   readonly address: string;
   readonly since: number;
-  version: Version;
+  version: RespVersion;
   name: string;
   /** After MULTI: commands that wait for EXEC. */
   transaction: Transaction | undefined;
-  watched: Watched[];
+  watched: WatchedKey[];
   /** The client has said goodbye. */
   isOver: boolean;
 }
 
-export const newSession = (id: number, address: string): Session => ({
+export const createSession = (id: number, address: string): Session => ({
   ...{ id, address, since: Date.now(), version: 2, name: "" },
   ...{ transaction: undefined, watched: [], isOver: false },
 });

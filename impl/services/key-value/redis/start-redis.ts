@@ -4,9 +4,9 @@ import { createServer, type Socket } from "node:net";
 import { type Address, type AddressLike, toAddress } from "../../../runtime/tcp/address.ts";
 import { serveConnection } from "./connection.ts";
 import { REDIS_LIMITS, type RedisLimits } from "./limits.ts";
-import { serverFacts } from "./server-facts.ts";
-import { newSession } from "./session.ts";
-import { type KeyValueNode, redisStore } from "./store.ts";
+import { createServerInfo } from "./server-facts.ts";
+import { createSession } from "./session.ts";
+import { createRedisStore, type KeyValueNode } from "./store.ts";
 
 export interface RedisOptions {
   /** Where clients connect: a port of this machine alone, or `host:port`. Port 0, the default, lets the system choose. */
@@ -32,15 +32,15 @@ export const startRedis = async (
   const place =
     typeof listen === "number" ? { host: "127.0.0.1", port: listen } : toAddress(listen);
   let address = place;
-  const server = serverFacts(() => address.port, limits);
-  const service = { store: redisStore(node), server, limits };
+  const server = createServerInfo(() => address.port, limits);
+  const service = { store: createRedisStore(node), server, limits };
   const sockets = new Set<Socket>();
   let last = 0;
 
   const take = async (socket: Socket): Promise<void> => {
     socket.on("error", () => undefined);
-    if (sockets.size >= limits.clients) return refuse(socket);
-    const session = newSession(++last, `${socket.remoteAddress}:${socket.remotePort}`);
+    if (sockets.size >= limits.clients) return rejectClient(socket);
+    const session = createSession(++last, `${socket.remoteAddress}:${socket.remotePort}`);
     sockets.add(socket);
     server.sessions.add(session);
     socket.on("close", () => {
@@ -74,7 +74,7 @@ export const startRedis = async (
 /** Time that a refused client has to read the error and close its side. */
 const REFUSAL_LINGER_MS = 500;
 
-const refuse = (socket: Socket): void => {
+const rejectClient = (socket: Socket): void => {
   const timer = setTimeout(() => socket.destroy(), REFUSAL_LINGER_MS);
   socket.on("close", () => clearTimeout(timer));
   // Unread input would keep the client's close from being seen.

@@ -1,6 +1,6 @@
 // Redis checks the name and the number of arguments of a subcommand before it queues it, so a mistake aborts a transaction.
-import { arityFault } from "../perform.ts";
-import type { Words } from "./command-reader.ts";
+import { checkArity } from "../perform.ts";
+import type { CommandArgs } from "./command-reader.ts";
 
 /** The number of words of each subcommand, including both names. A negative number is a minimum. */
 const ARITIES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -10,11 +10,11 @@ const ARITIES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
 };
 
 /** Returns the error for an unknown subcommand or a wrong number of arguments. `name` is the command's name in capitals. */
-export const checkSubcommand = (name: string, words: Words): string | undefined => {
+export const checkSubcommand = (name: string, words: CommandArgs): string | undefined => {
   if (!Object.hasOwn(ARITIES, name) || words.length < 2) return undefined;
   const subcommand = words[1].toUpperCase();
   if (Object.hasOwn(ARITIES[name], subcommand))
-    return arityFault([`${name}|${subcommand}`, ...words.slice(1)], ARITIES[name][subcommand]);
+    return checkArity([`${name}|${subcommand}`, ...words.slice(1)], ARITIES[name][subcommand]);
   if (name === "CONFIG") return `ERR CONFIG ${subcommand} is not supported: only CONFIG GET is`;
   return `ERR unknown subcommand '${words[1]}'. Try ${name} HELP.`;
 };

@@ -1,7 +1,7 @@
 // MULTI, EXEC, DISCARD and WATCH: commands that are done together, or not at all.
-import { callOf, isTooLong } from "../perform.ts";
+import { findStoreCommand, isTooLong } from "../perform.ts";
 import { CallError, OK } from "../reply.ts";
-import { tooLong } from "../values.ts";
+import { VALUE_TOO_LONG } from "../values.ts";
 import type { Answer } from "./answer.ts";
 import type { Command } from "./command-reader.ts";
 import type { Session } from "./session.ts";
@@ -20,14 +20,14 @@ export const rejectExec = (session: Session, error: string): Answer => {
 };
 
 /** Keeps a command for EXEC. */
-export const queue = (session: Session, { words, cost }: Command, most: number): Answer => {
+export const queueCommand = (session: Session, { words, cost }: Command, most: number): Answer => {
   const { transaction } = session;
   if (transaction === undefined) return OK;
   if (transaction.cost + cost > most)
     return rejectCommand(session, `ERR the transaction has more than ${most} bytes`);
   // The store would reject only this command, and run the others.
-  if (callOf(words[0]) !== undefined && words.some(isTooLong))
-    return rejectCommand(session, tooLong);
+  if (findStoreCommand(words[0]) !== undefined && words.some(isTooLong))
+    return rejectCommand(session, VALUE_TOO_LONG);
   transaction.commands.push(words);
   transaction.cost += cost;
   return { status: "QUEUED" };
@@ -58,12 +58,14 @@ const exec = async (
   if (transaction.isBroken)
     throw new CallError("EXECABORT Transaction discarded because of previous errors.");
   const { commands } = transaction;
-  const stored = commands.filter(([name]) => callOf(name) !== undefined);
+  const stored = commands.filter(([name]) => findStoreCommand(name) !== undefined);
   const replies =
     stored.length + watched.length === 0 ? [] : await store.transaction(stored, watched);
   if (replies === undefined) return { none: "transaction" };
   let at = 0;
-  return commands.map((words) => (callOf(words[0]) === undefined ? own(words) : replies[at++]));
+  return commands.map((words) =>
+    findStoreCommand(words[0]) === undefined ? own(words) : replies[at++],
+  );
 };
 
 /** The versions that these keys have now. A key that is watched already keeps the one that it had then. */
@@ -86,16 +88,16 @@ const watch = async (
   return OK;
 };
 
-type Own = (words: readonly string[]) => Answer;
-type Transacted = (
+type RunOnServer = (words: readonly string[]) => Answer;
+type TransactionHandler = (
   session: Session,
   command: Command,
   store: RedisStore,
-  own: Own,
+  own: RunOnServer,
 ) => Answer | Promise<Answer>;
 
-export const transactionCalls: Readonly<
-  Record<string, { readonly arity: number; readonly run: Transacted }>
+export const transactionCommands: Readonly<
+  Record<string, { readonly arity: number; readonly run: TransactionHandler }>
 > = {
   MULTI: { arity: 1, run: multi },
   DISCARD: { arity: 1, run: discard },

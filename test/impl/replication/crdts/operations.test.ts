@@ -11,7 +11,7 @@ import {
   type Replica,
   type Updated,
 } from "../../../../impl/entries/crdt.ts";
-import { numberOf } from "../../../../impl/replication/crdts/by-operations.ts";
+import { getSequenceNumber } from "../../../../impl/replication/crdts/by-operations.ts";
 import { type Chooser, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { crdtOperations } from "../../../../specs/replication/crdts/crdt-operations.ts";
@@ -69,11 +69,13 @@ const followed = async <S, C>(
           const those = (isIt: (one: Operation<C>) => boolean) =>
             sent.flatMap((one, i) => (isIt(one) ? [i + 1] : []));
           // The library keeps only the last addition of each replica.
-          const has = those((one) => (state as OpSet["state"]).x?.[one.by] === numberOf(one));
+          const has = those(
+            (one) => (state as OpSet["state"]).x?.[one.by] === getSequenceNumber(one),
+          );
           return {
             count: type === "counter" ? Number(state) : 0,
             additions: has.length === 0 ? [] : { has },
-            executed: those((one) => numberOf(one) <= executed[one.by]),
+            executed: those((one) => getSequenceNumber(one) <= executed[one.by]),
           };
         },
         messages: unobserved,

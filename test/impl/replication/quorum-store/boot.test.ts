@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import { digestOf } from "../../../../impl/replication/quorum-store/digest.ts";
+import { hashCommand } from "../../../../impl/replication/quorum-store/digest.ts";
 import type { StoreRecord } from "../../../../impl/replication/quorum-store/messages.ts";
 import { copy, get, Node, op, put, versionOf } from "./transcript.ts";
 
@@ -41,7 +41,7 @@ test("a write of which the version is known goes on with it, whatever was writte
     session: "s",
     seq: 1,
     version: versionOf("1:a.1.1"),
-    digest: digestOf(put("x")),
+    digest: hashCommand(put("x")),
   };
   const node = new Node(
     {},

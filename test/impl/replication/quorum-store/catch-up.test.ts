@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { keysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
+import { listKeysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
 import { copy, Node, op, put, versionOf } from "./transcript.ts";
 
 const two = { nodes: ["a", "b"], catchUp: true };
@@ -151,7 +151,7 @@ describe("the node that is asked", () => {
 
   test("lists its versions in chunks", () => {
     const node = full({ limits: { chunk: { keys: 2, units: 100 } } });
-    const [first, second, third] = keysAfter(node.state.copies, null, 3);
+    const [first, second, third] = listKeysAfter(node.state.copies, null, 3);
     const told = (key: string) => `${key}=${key.slice(1)}:b.1.1`;
     expect(node.hears("b", { type: "List", after: null })).toEqual([
       `b after 0: Versions null: ${told(first)} ${told(second)} ...`,

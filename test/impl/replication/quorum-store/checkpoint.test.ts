@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { keysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
+import { listKeysAfter } from "../../../../impl/replication/quorum-store/copies.ts";
 import { copy, Node, put } from "./transcript.ts";
 
 const repair = (counter: number, key = "k") =>
@@ -37,7 +37,7 @@ test("no step writes more than a chunk again, and what is written meanwhile is k
   const node = new Node({ limits: { log: 5, chunk: { keys: 2, units: 100 } } });
   const keys = ["k1", "k2", "k3"];
   for (const counter of [1, 2, 3]) for (const key of keys) node.hears("b", repair(counter, key));
-  const [first, second, third] = keysAfter(node.state.copies, null, 3);
+  const [first, second, third] = listKeysAfter(node.state.copies, null, 3);
   expect(node.state.checkpoint).toEqual({ upTo: 9, after: second });
   // The first has been written again; this is its later copy.
   expect(node.hears("b", repair(4, first))).toEqual([

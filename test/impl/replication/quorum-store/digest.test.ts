@@ -1,13 +1,15 @@
 import { expect, test } from "vitest";
-import { digestOf } from "../../../../impl/replication/quorum-store/digest.ts";
+import { hashCommand } from "../../../../impl/replication/quorum-store/digest.ts";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/messages.ts";
 import { get, put } from "./transcript.ts";
 
 test("equal commands have the same digest, in whatever order their fields stand", () => {
-  expect(digestOf({ value: "x", r: 2, key: "k", type: "put" })).toBe(
-    digestOf({ type: "put", key: "k", value: "x", r: 2 }),
+  expect(hashCommand({ value: "x", r: 2, key: "k", type: "put" })).toBe(
+    hashCommand({ type: "put", key: "k", value: "x", r: 2 }),
   );
-  expect(digestOf({ ...put("x"), w: undefined } as unknown as KeyCommand)).toBe(digestOf(put("x")));
+  expect(hashCommand({ ...put("x"), w: undefined } as unknown as KeyCommand)).toBe(
+    hashCommand(put("x")),
+  );
 });
 
 test("different ones do not", () => {
@@ -19,5 +21,5 @@ test("different ones do not", () => {
     ...[{}, { key: "kx" }, { r: 1 }, { w: 1 }].map((more) => get(more)),
     ...Array.from({ length: 10_000 }, (_, i) => put(`value ${i}`)),
   ];
-  expect(new Set(commands.map(digestOf)).size).toBe(commands.length);
+  expect(new Set(commands.map(hashCommand)).size).toBe(commands.length);
 });

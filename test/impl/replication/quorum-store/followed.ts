@@ -7,13 +7,13 @@ import {
   quorumStoreMapping,
   registerConstants,
 } from "../../../../impl/replication/quorum-store/mapping.ts";
-import type { Keyed } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { KeyRequest } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import {
   compareVersions,
   type Version,
 } from "../../../../impl/replication/quorum-store/version.ts";
-import { keyedIn } from "../../../../impl/replication/quorum-store/ways.mapping.ts";
+import { toKeyRequests } from "../../../../impl/replication/quorum-store/ways.mapping.ts";
 import type { NodeId, Request } from "../../../../impl/runtime/core.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
@@ -23,7 +23,7 @@ import type { Run, Step } from "./simulated.ts";
 export const followed = (run: Run): Outcome => {
   const keys = new Set(
     run.steps.flatMap((step) =>
-      (step.action === "request" ? keyedIn(step.args) : []).map(({ command }) => command.key),
+      (step.action === "request" ? toKeyRequests(step.args) : []).map(({ command }) => command.key),
     ),
   );
   let outcome: Outcome = { verdict: "conforms" };
@@ -51,7 +51,7 @@ const followedKey = (run: Run, key: string): Outcome => {
 const concerns = (step: Step, key: string): boolean => {
   if (step.action === "lose" || step.action === "duplicate") return false;
   if (step.action === "request")
-    return keyedIn(step.args).some(({ command }) => command.key === key);
+    return toKeyRequests(step.args).some(({ command }) => command.key === key);
   if (step.action !== "deliver") return true;
   const { to, message } = step.args;
   if ("key" in message) return message.key === key;
@@ -67,10 +67,10 @@ const idOf = ({ session, seq }: Id) => `${session} ${seq}`;
  * a version that was chosen: the last one counts.
  */
 const planOf = ({ steps }: Run, key: string): Plan => {
-  const requests = new Map<string, Keyed>();
+  const requests = new Map<string, KeyRequest>();
   const chosen = new Map<string, Version>();
   for (const { action, args, effects } of steps) {
-    for (const one of action === "request" ? keyedIn(args) : [])
+    for (const one of action === "request" ? toKeyRequests(args) : [])
       if (one.command.key === key) requests.set(idOf(one), one);
     for (const record of effects.flatMap((effect) =>
       effect.kind === "append" ? effect.records : [],

@@ -7,7 +7,7 @@ import {
   registerConstants,
 } from "../../../../impl/replication/quorum-store/mapping.ts";
 import type { Command, KeyCommand } from "../../../../impl/replication/quorum-store/messages.ts";
-import { flat } from "../../../../impl/replication/quorum-store/state.ts";
+import { flattenState } from "../../../../impl/replication/quorum-store/state.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
 import { register, registerCommand } from "../../kit/register.ts";
 import { mutants, store } from "./kit.mutants.ts";
@@ -44,7 +44,7 @@ conformance({
   protocol: store,
   spec: quorumRegister,
   mapping: (target, { nodes }) =>
-    mappingWithStateView(quorumStoreMapping(nodes, plan)(target), flat),
+    mappingWithStateView(quorumStoreMapping(nodes, plan)(target), flattenState),
   config: { limits: { log: 6, writes: 2, chunk: { keys: 1, units: 1 } } },
   model,
   explored: {

@@ -5,7 +5,7 @@ import type {
   Result,
   StoreRecord,
 } from "../../../../impl/replication/quorum-store/messages.ts";
-import { durableCopy } from "../../../../impl/replication/quorum-store/planned.mapping.ts";
+import { findDurableCopy } from "../../../../impl/replication/quorum-store/planned.mapping.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type Copy, compareVersions } from "../../../../impl/replication/quorum-store/version.ts";
 import type { Envelope } from "../../../../impl/runtime/cluster.ts";
@@ -42,7 +42,7 @@ export class LedCluster {
   }
 
   durable(node: NodeId): Copy | null {
-    return durableCopy(
+    return findDurableCopy(
       { nodes: this.hosts, network: [], requests: [], replies: [] },
       node,
       this.key,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import { heldOf } from "../../../../impl/replication/quorum-store/copies.ts";
+import { getStored } from "../../../../impl/replication/quorum-store/copies.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { isCommand, isMessage, isResult } from "../../../../impl/replication/quorum-store/wire.ts";
 import { type RunningNode, startNode } from "../../../../impl/runtime/server/start-node.ts";
@@ -95,7 +95,7 @@ test("with one node down it goes on; with two it is unavailable; who comes back 
   await nodes.b.stop();
   expect(await a.request(put("k0", "lost"))).toMatchObject({ type: "unavailable" });
   await started(data, "c", nodes, false);
-  const isThere = (i: number) => heldOf(nodes.c.state.copies, `k${i}`)?.copy.value === "new";
+  const isThere = (i: number) => getStored(nodes.c.state.copies, `k${i}`)?.copy.value === "new";
   await until("c to hold what it missed", () =>
     Array.from({ length: 10 }, (_, i) => i).every(isThere),
   );
@@ -110,7 +110,7 @@ test("a node that was cut off catches up when it is back, though messages for it
   for (let i = 0; i < 5; i++)
     expect(await a.request(put(`k${i}`, "new"))).toMatchObject({ type: "written" });
   nodes.a.moved("c", nodes.c.address);
-  const isThere = (i: number) => heldOf(nodes.c.state.copies, `k${i}`)?.copy.value === "new";
+  const isThere = (i: number) => getStored(nodes.c.state.copies, `k${i}`)?.copy.value === "new";
   await until("c to hold what it missed", () => [0, 1, 2, 3, 4].every(isThere));
 });
 

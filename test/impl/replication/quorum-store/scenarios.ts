@@ -9,7 +9,7 @@ import {
   quorumStoreMapping,
   registerConstants,
 } from "../../../../impl/replication/quorum-store/mapping.ts";
-import type { Keyed } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { KeyRequest } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
 import { createSystem } from "../../../../impl/runtime/system.ts";
@@ -17,7 +17,7 @@ import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/syst
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
 
-type Asked = ClientRequest<QuorumStore> & Keyed;
+type Asked = ClientRequest<QuorumStore> & KeyRequest;
 type Bounds = Pick<
   SystemOptions<QuorumStore>,
   "crashes" | "losses" | "duplicates" | "timers" | "within"

@@ -12,8 +12,8 @@ import type {
   Register,
 } from "../../../../impl/replication/quorum-store/mapping.ts";
 import {
-  type Planned,
-  planned,
+  createSpecNames,
+  type SpecNames,
 } from "../../../../impl/replication/quorum-store/planned.mapping.ts";
 import type { QuorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
 import { createDirectDriver } from "../../../../impl/runtime/driver.ts";
@@ -22,7 +22,7 @@ import type { quorumRegister } from "../../../../specs/replication/quorum-regist
 import { LedCluster } from "./led-cluster.ts";
 import { LedOperation } from "./led-operation.ts";
 
-type Op = ReturnType<Planned["writer"]>;
+type Op = ReturnType<SpecNames["writer"]>;
 type Constants = Parameters<typeof quorumRegister>[0];
 const NOT_OFFERED = "not offered";
 const KEY = "k";
@@ -48,7 +48,7 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
     command:
       kind === "write" ? { type: "put", key: KEY, value: `v${i}` } : { type: "get", key: KEY },
   }));
-  const names = planned(instance, nodes, plan);
+  const names = createSpecNames(instance, nodes, plan);
   /** Each operation has a coordinator of its own, so that nothing of another waits in its log. */
   const coordinator = (op: Op) => nodes[plan.indexOf(names.requestOf(op)) % nodes.length];
 
@@ -139,7 +139,7 @@ export const toured = (instance: Instance<Register>, rules: QuorumRules): Driver
 
 /** What is done too early is done, and not yet in the spec. */
 const operationView = (
-  names: Planned,
+  names: SpecNames,
   one: LedOperation | undefined,
   read: number,
   write: number,
@@ -153,7 +153,7 @@ const operationView = (
       : unobserved,
 });
 
-const resultView = (names: Planned, one: LedOperation | undefined) => {
+const resultView = (names: SpecNames, one: LedOperation | undefined) => {
   const result = one?.isTold ? one.result : undefined;
   if (result?.type === "written") return { type: "Written" as const };
   if (result?.type !== "value") return { type: "None" as const };

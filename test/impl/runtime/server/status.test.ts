@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
-import { statusText } from "../../../../impl/cli/status.ts";
+import { formatStatus } from "../../../../impl/cli/status.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
@@ -77,7 +77,7 @@ test("where nobody listens", async () => {
 
 test("as a table", () => {
   const peer = { address: "10.0.0.2:7001", waiting: 0, dropped: 0 };
-  const text = statusText({
+  const text = formatStatus({
     ...{
       schema: 1,
       node: "a",

@@ -2,7 +2,7 @@
 // isolation that was chosen.
 import { expect, test } from "vitest";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
-import { databaseOf } from "../../../../impl/services/database/database.ts";
+import { createDatabaseProtocol } from "../../../../impl/services/database/database.ts";
 import { directory, type Isolation } from "../../../../impl/services/database/directory.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
 import { serializable } from "../../../../specs/histories/isolation.ts";
@@ -98,7 +98,7 @@ test.each(chosen)(
   "finds the mistake: %s",
   { timeout: 600_000 },
   async (_, { isolation, mistake, moves = false }) => {
-    const protocol = databaseOf({
+    const protocol = createDatabaseProtocol({
       directory,
       shard: { ...shard, apply: { ...apply, ...mistake } } as typeof shard,
     });

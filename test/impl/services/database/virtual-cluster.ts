@@ -16,8 +16,8 @@ import { createStatistics } from "../../../../impl/runtime/simulator/statistics.
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { World } from "../../../../impl/runtime/simulator/world.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
-import type { Asking } from "../../../../impl/services/database/client/asking.ts";
-import { askingOf } from "../../../../impl/services/database/client/asking.ts";
+import type { GroupClient } from "../../../../impl/services/database/client/asking.ts";
+import { createGroupClient } from "../../../../impl/services/database/client/asking.ts";
 import { openDatabase } from "../../../../impl/services/database/client/open.ts";
 import type { Timing } from "../../../../impl/services/database/client/timing.ts";
 import { database } from "../../../../impl/services/database/database.ts";
@@ -143,7 +143,7 @@ export const virtualCluster = ({
       ...time,
       every: (milliseconds, run) => time.every(milliseconds, () => !isDead && !isStalled && run()),
     };
-    const asking: Asking = askingOf(request);
+    const asking: GroupClient = createGroupClient(request);
     return {
       ...openDatabase(asking, { close: async () => undefined, time: own }),
       die: () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import type { Store } from "../../../../impl/services/key-value/store.ts";
-import { bytesOf, textOf } from "../../../../impl/services/key-value/texts.ts";
+import { bytesToText, textToBytes } from "../../../../impl/services/key-value/texts.ts";
 
 const { put, get, delete: remove, cas, list, run, read } = keyValue.apply;
 const ask = { calls: [["GET", "a"]], whole: false };
@@ -170,8 +170,8 @@ test("any bytes have a text of their own", () => {
     Buffer.from([0xff, 0]),
     Buffer.from([0xc3]),
   ].map((one) => Buffer.from(one)))
-    expect(bytesOf(textOf(bytes))).toEqual(bytes);
-  expect(textOf(Buffer.from("é"))).toBe("é");
+    expect(textToBytes(bytesToText(bytes))).toEqual(bytes);
+  expect(bytesToText(Buffer.from("é"))).toBe("é");
   const store = keyValue.initial();
   putting(store, "__proto__");
   expect(get(store, { type: "get", key: "__proto__" })).toMatchObject({ value: "v" });

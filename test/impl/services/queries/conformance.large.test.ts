@@ -2,7 +2,7 @@
 import { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
-import { schemaOf } from "../../../../impl/services/queries/sites.ts";
+import { getSiteSchema } from "../../../../impl/services/queries/sites.ts";
 import { STRATEGIES } from "../../../../impl/services/queries/strategy-name.ts";
 import {
   fragmentOf,
@@ -49,7 +49,8 @@ test("a fragmentation is accepted exactly if it obeys the spec's laws, and the s
     const tables = await opening;
     for (const [i, { site }] of fragments.entries())
       expect(
-        (await database.query(`select * from "${schemaOf(site)}"."t:${i + 1}" order by id`)).rows,
+        (await database.query(`select * from "${getSiteSchema(site)}"."t:${i + 1}" order by id`))
+          .rows,
       ).toEqual(expected[i]);
     const read = (await tables.query("select id, x, y from t")).rows.map(
       ([id, x, y]) => ({ id, x, y }) as Row,

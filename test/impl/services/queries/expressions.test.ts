@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type OpenTables, openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { parseQuery } from "../../../../impl/services/queries/read-query.ts";
-import { columnNamed, textOf } from "../../../../impl/services/queries/syntax.ts";
+import { createColumnRef, formatSql } from "../../../../impl/services/queries/syntax.ts";
 import { isLarge } from "../../../large.ts";
 import { anyExpression, anyQuery } from "./any-query.ts";
 
@@ -93,7 +93,7 @@ test("an error that depends on the rows is the user's", () =>
 /** `textOf` throws unless its text parses back to the same tree. */
 const expectPrintable = async (sql: string): Promise<void> => {
   const select = await parseQuery(sql);
-  expect(await parseQuery(textOf({ SelectStmt: select }))).toMatchObject({ op: select.op });
+  expect(await parseQuery(formatSql({ SelectStmt: select }))).toMatchObject({ op: select.op });
 };
 
 test("generated expressions can be printed", () =>
@@ -126,7 +126,7 @@ test.each([
 
 test("text that would parse to another tree is never returned", async () => {
   // The parser would cut this name short.
-  expect(() => textOf(columnNamed("x".repeat(64)))).toThrow(
+  expect(() => formatSql(createColumnRef("x".repeat(64)))).toThrow(
     "cannot be sent to the sites unchanged",
   );
   await expect(tables.query("select json_value('1', '$')")).rejects.toThrow(

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { CommandReader } from "../../../../../impl/services/key-value/redis/command-reader.ts";
-import { textOf } from "../../../../../impl/services/key-value/texts.ts";
+import { bytesToText } from "../../../../../impl/services/key-value/texts.ts";
 import { until } from "../../../until.ts";
 import { answers } from "./real-server.ts";
 import { type Served, served } from "./served.ts";
@@ -45,7 +45,10 @@ test("commands are found however their bytes arrive", () => {
     "latin1",
   );
   const all = [
-    { words: ["SET", "a", textOf(Buffer.from("\xff\r\n", "latin1"))], cost: expect.any(Number) },
+    {
+      words: ["SET", "a", bytesToText(Buffer.from("\xff\r\n", "latin1"))],
+      cost: expect.any(Number),
+    },
     { words: ["get", "a A\n", "it's"], cost: expect.any(Number) },
     { refused: "ERR the command has 113 bytes; the most is 60" },
     { words: ["GET", ""], cost: 13 },
